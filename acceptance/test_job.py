@@ -79,7 +79,7 @@ def test_the_same_line_begins_joins_takes_over_and_resumes(estafette: Estafette)
     second.signal(signal.SIGTERM)
     second.wait(WORK_IS_LEFT)
     other = job.start(estafette, *HERE, "--lr", 0.5).wait(2)
-    assert "inner.rate is 0.5 here, and not given in the run" in other.screen
+    assert "--lr is 0.5 here, and not given in the run" in other.screen
     last = job.start(estafette, *HERE).wait()
 
     job.assert_each_example_once()

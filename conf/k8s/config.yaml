@@ -13,5 +13,5 @@ data:
       # The ConfigMap estafette-data, or a volume that all pods mount.
       data.path = "/data"
       # The pod network's MTU is 1500 bytes; larger datagrams would be fragmented.
-      channel { mtu = 1408, term = 4MiB, port = 25521 }
+      channel { mtu = 1408,  port = 25521 }
     }

@@ -1,12 +1,11 @@
 package org.estafette.cli;
 
-import org.estafette.cli.job.JobLine;
-
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Stack;
@@ -15,6 +14,8 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.session.OpenedRun;
 import org.estafette.actor.session.RunStart;
 import org.estafette.cli.client.ManagementFile;
+import org.estafette.cli.job.JobLine;
+import org.estafette.cli.job.TaskSettings;
 import org.estafette.training.checkpoint.HeartbeatFile;
 import org.estafette.training.config.Request;
 import org.estafette.training.record.RunFolder;
@@ -90,7 +91,14 @@ final class FolderChoice {
       return new RunStart(options.withModel(request), options.out, null);
     }
     RunFolder folder = resumed(options, request);
-    return new RunStart(options.withModel(request.resuming(folder.config())), null, folder);
+    // The cards and cores of a job's last task mean nothing here.
+    List<String> ofTask =
+        JobLine.read(folder).stream()
+            .flatMap(line -> line.own().stream())
+            .filter(TaskSettings.OF_ONE_HOST::contains)
+            .toList();
+    return new RunStart(
+        options.withModel(request.resuming(folder.config()).forgetting(ofTask)), null, folder);
   }
 
   /** The folder that {@code --resume} continues. */
@@ -111,7 +119,8 @@ final class FolderChoice {
    */
   static void checkInactive(RunFolder folder) throws InterruptedException {
     // A copy of the folder names the same process, but gets no heartbeats. Nor does a frozen run.
-    if ((ManagementFile.isRunning(folder.path()) || Files.exists(JobLine.file(folder))) && new HeartbeatFile(folder.checkpoints(), System::nanoTime).awaitBeat()) {
+    if ((ManagementFile.isRunning(folder.path()) || Files.exists(JobLine.file(folder)))
+        && new HeartbeatFile(folder.checkpoints(), System::nanoTime).awaitBeat()) {
       throw new ConfigException(
           "--resume: the run in "
               + folder.path()

@@ -4,19 +4,29 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.estafette.platform.Platform;
 
 /**
- * Handles Ctrl+C, SIGTERM, SIGUSR1 and SIGHUP, which closing the terminal sends: the first signal ends the
- * run properly, the third ends the process at once. A signal that was ignored when the process
- * started, as SIGHUP is under {@code nohup}, remains so.
+ * Handles Ctrl+C, SIGTERM, SIGUSR1 and SIGHUP, which closing the terminal sends: the first signal
+ * ends the run properly, the third ends the process at once. A signal that was ignored when the
+ * process started, as SIGHUP is under {@code nohup}, remains so.
  */
 public final class InterruptHandler {
   private static volatile boolean received;
 
-private InterruptHandler() {}
+  private InterruptHandler() {}
 
-/** Whether any handler of this process has had a signal. */
-static boolean received() {
-  return received;
-}
+  /**
+   * As {@link #onFirst}, but also if a signal has come before. {@code stop} may be called twice.
+   */
+  static void onFirstOrNow(Runnable stop) {
+    onFirst(stop);
+    if (received) {
+      stop.run();
+    }
+  }
+
+  /** Whether any handler of this process has had a signal. */
+  static boolean received() {
+    return received;
+  }
 
   /**
    * Calls {@code stop} at the first SIGTERM. SIGINT and SIGHUP, which a terminal sends to the whole
@@ -32,7 +42,8 @@ static boolean received() {
     AtomicInteger seen = new AtomicInteger();
     Runnable handler =
         () -> {
-          received = true; int n = seen.incrementAndGet();
+          received = true;
+          int n = seen.incrementAndGet();
           if (n == 1) {
             stop.run();
           } else if (n >= 3) {

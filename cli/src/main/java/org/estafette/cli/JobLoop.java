@@ -1,49 +1,47 @@
 package org.estafette.cli;
 
-import org.estafette.training.invitation.Invitation;
-import java.io.PrintStream;
-import org.estafette.training.record.LongWait;
-import org.estafette.actor.cluster.RunLocator;
-import org.estafette.training.checkpoint.ServerGenerations;
-import java.nio.file.Files;
-import org.estafette.actor.config.ConfigException;
-import java.util.Optional;
-import java.nio.file.Path;
-import org.estafette.channel.ChannelException;
-import org.estafette.training.process.ProcessShare;
-import org.jspecify.annotations.Nullable;
-import org.estafette.platform.PlatformProcesses;
-import java.util.TreeMap;
-import org.estafette.cli.progress.NodeDisplay;
-import org.estafette.actor.cluster.WorkerRole;
-import org.estafette.training.invitation.InvitationFile;
-import org.estafette.training.config.ConfigReader;
-import org.estafette.cli.job.TaskSettings;
-import org.estafette.cli.job.JobLine;
-import org.estafette.training.config.RunConfig;
-import java.util.function.Consumer;
-import org.estafette.notice.Label;
-import org.estafette.training.config.Request;
-import org.estafette.cli.job.Election;
-import org.estafette.cli.job.Allocation;
-import java.io.UncheckedIOException;
-import org.estafette.notice.Notice;
-import org.estafette.cli.job.SharedFolder;
-import org.estafette.actor.cluster.RejoinLoop;
-import org.estafette.training.record.RunFolder;
-import org.estafette.notice.Notices;
-import org.estafette.actor.discovery.JoinException;
-import org.estafette.actor.cluster.RouteRequest;
-import java.util.Map;
-import org.estafette.training.config.Settings;
 import java.io.IOException;
-import java.util.List;
-import org.estafette.actor.session.OpenedRun;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.estafette.actor.cluster.RejoinLoop;
+import org.estafette.actor.cluster.RouteRequest;
+import org.estafette.actor.cluster.RunLocator;
+import org.estafette.actor.cluster.WorkerRole;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.discovery.JoinException;
+import org.estafette.actor.session.OpenedRun;
+import org.estafette.channel.ChannelException;
+import org.estafette.cli.job.Allocation;
+import org.estafette.cli.job.Election;
+import org.estafette.cli.job.JobLine;
+import org.estafette.cli.job.SharedFolder;
+import org.estafette.cli.job.TaskSettings;
+import org.estafette.cli.progress.NodeDisplay;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
+import org.estafette.notice.Notices;
+import org.estafette.platform.PlatformProcesses;
+import org.estafette.training.checkpoint.ServerGenerations;
+import org.estafette.training.config.Request;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.Settings;
+import org.estafette.training.invitation.Invitation;
+import org.estafette.training.invitation.InvitationFile;
+import org.estafette.training.process.ProcessShare;
+import org.estafette.training.record.LongWait;
+import org.estafette.training.record.RunFolder;
+import org.jspecify.annotations.Nullable;
 
 /**
- * {@code train --job}: a task is an invited node while another coordinates its run, and stands by to
- * become the coordinator itself. The exit status is 130 only if work is left.
+ * {@code train --job}: a task is an invited node while another coordinates its run, and stands by
+ * to become the coordinator itself. The exit status is 130 only if work is left.
  */
 final class JobLoop {
   private static final Duration POLL = Duration.ofMillis(300);
@@ -70,43 +68,48 @@ final class JobLoop {
   private long doneWith;
   private int failures;
 
-/** Between the election and the start of the coordinator; otherwise null. */
-private @Nullable JobTenure won;
+  /** Between the election and the start of the coordinator; otherwise null. */
+  private @Nullable JobTenure won;
 
-  JobLoop(TrainCommand train, PrintStream out) throws IOException {
+  JobLoop(TrainCommand train, PrintStream out) throws IOException, InterruptedException {
     this.train = train;
     this.options = train.options;
     this.out = out;
     FolderChoice.takeNamedRun(options);
     Path path = options.out;
     if (path == null || Files.isRegularFile(path)) {
-      throw new ConfigException("--job " + (path == null ? "without --out" : "with the file " + path) + " (expected --out with a folder that all tasks share)");
+      throw new ConfigException(
+          "--job "
+              + (path == null ? "without --out" : "with the file " + path)
+              + " (expected --out with a folder that all tasks share)");
     }
     Settings user = train.request().ofUser();
     refuseOtherLayouts(user);
-    this.defaults = TaskSettings.defaults(user, new Allocation(System.getenv()));
+    Allocation given = new Allocation(System.getenv());
+    this.defaults = TaskSettings.defaults(user, given);
     this.own = user.over(defaults).filter(TaskSettings::isOwn);
     this.line = JobLine.of(train.withAddress(Request.of(own)).given().over(user), otherOptions());
     SharedFolder.check(Files.createDirectories(path));
     this.folder = RunFolder.at(path);
     this.election = new Election(folder.checkpoints(), System::nanoTime);
-    Election.Sight first = election.look();
-    boolean reopens = options.resume && !first.reason().isEmpty()
-        && (first.state() != Election.State.FINISHED || !line.difference(folder).isEmpty());
+    Election.Sight first = look();
+    boolean reopens =
+        options.resume
+            && !given.isRequeued()
+            && !first.reason().isEmpty()
+            && (first.state() != Election.State.FINISHED || !line.difference(folder).isEmpty());
     this.reopened = reopens ? first.generation() : -1;
   }
 
   private void refuseOtherLayouts(Settings user) {
     if (train.processes || train.standby != null) {
-      throw new ConfigException("--job with " + (train.processes ? "--processes" : "--standby")
-          + " (expected more tasks instead: each is a process, and stands by for the coordinator)");
+      throw new ConfigException(
+          "--job with "
+              + (train.processes ? "--processes" : "--standby")
+              + " (expected more tasks instead: each is a process, and stands by for the"
+              + " coordinator)");
     }
-    List<String> keys = List.of("gateway.machines", "cluster.join", "regions.names", "paths.servers", "data.table.sites");
-    for (String key : keys) {
-      if (user.has(key) && !user.get(key).value().equals(ConfigReader.reference().getValue("estafette." + key))) {
-        throw new ConfigException("--job with " + key + " (expected none: it gives certain machines a part, and any task of a job must be able to take any); use --invite instead");
-      }
-    }
+    TaskSettings.refuseFixedParts(user);
   }
 
   private Map<String, String> otherOptions() {
@@ -139,13 +142,22 @@ private @Nullable JobTenure won;
         case STOPPED -> {
           return end(ExitStatus.OK, "the run was " + seen.reason() + "; add --resume to go on");
         }
-        case FAILED -> throw new RunFailedException("the run has " + seen.reason() + "; add --resume to go on, with other settings if need be");
+        case FAILED ->
+            throw new RunFailedException(
+                "the run has "
+                    + seen.reason()
+                    + "; add --resume to go on, with other settings if need be");
         default -> {
           if (InterruptHandler.received()) {
             return end(ExitStatus.INTERRUPTED, "work is left, with which the same line goes on");
           } else if (state == Election.State.VACANT) {
-            var _ = wins(seen); } else { follow(seen); }
-if (won != null) { coordinate(won); }
+            var _ = wins(seen);
+          } else {
+            follow(seen);
+          }
+          if (won != null) {
+            coordinate(won);
+          }
         }
       }
     }
@@ -159,8 +171,13 @@ if (won != null) { coordinate(won); }
   private void checkLine() throws IOException {
     String difference = line.difference(folder);
     if (!difference.isEmpty()) {
-      throw new ConfigException("--job: " + difference + " (expected the same line for all tasks of " + folder.path()
-          + "); choose another --out, or change the run with --resume while it has no other tasks");
+      throw new ConfigException(
+          "--job: "
+              + difference
+              + " (expected the same line for all tasks of "
+              + folder.path()
+              + "); choose another --out, or change the run with --resume while it has no other"
+              + " tasks");
     }
   }
 
@@ -168,10 +185,14 @@ if (won != null) { coordinate(won); }
   private Election.Sight await(Consumer<Notice> screen) throws IOException, InterruptedException {
     LongWait wait = new LongWait(System::nanoTime, screen);
     while (true) {
-      Election.Sight seen = election.look();
+      Election.Sight seen = look();
       boolean serves = seen.state() == Election.State.SERVING;
-      boolean waits = seen.state() == Election.State.STARTING
-          || (serves && (seen.generation() == doneWith || train.launch().nodesOnly() || !election.hasHeardBeat()));
+      boolean waits =
+          seen.state() == Election.State.STARTING
+              || (serves
+                  && (seen.generation() == doneWith
+                      || train.launch().nodesOnly()
+                      || !election.hasHeardBeat()));
       if (!waits || InterruptHandler.received()) {
         return seen;
       }
@@ -181,19 +202,32 @@ if (won != null) { coordinate(won); }
     }
   }
 
-  private boolean wins(Election.Sight seen) throws IOException {
-  if (!options.resume) {
-    checkLine();
+  /** On NFS, a read fails if its file is replaced meanwhile. */
+  private Election.Sight look() throws IOException, InterruptedException {
+    for (int failed = 0; failed < MOST_FAILURES; failed++) {
+      try {
+        return election.look();
+      } catch (IOException e) {
+        Thread.sleep(POLL);
+      }
+    }
+    return election.look();
   }
-  ServerGenerations.Claim claim = election.stand(seen, name).orElse(null);
-  won = claim == null ? null : new JobTenure(options, claim, folder, line, defaults);
-  return won != null;
-}
 
-private void coordinate(JobTenure tenure) throws Exception {
-  won = null;
-  out.println(Notice.of(Label.JOB, name + " coordinates the run").indented());
-  try (tenure) {
+  private boolean wins(Election.Sight seen) throws IOException {
+    if (!options.resume) {
+      checkLine();
+    }
+    ServerGenerations.Claim claim = election.stand(seen, name).orElse(null);
+    won =
+        claim == null ? null : new JobTenure(options, claim, folder, line, defaults, seen.reason());
+    return won != null;
+  }
+
+  private void coordinate(JobTenure tenure) throws Exception {
+    won = null;
+    out.println(Notice.of(Label.JOB, name + " coordinates the run").indented());
+    try (tenure) {
       InterruptHandler.onFirst(() -> exitBeforeStart(tenure));
       try {
         if (!InterruptHandler.received()) {
@@ -206,7 +240,8 @@ private void coordinate(JobTenure tenure) throws Exception {
         if (!tenure.isSuperseded() && !InterruptHandler.received() && !isLoss(e)) {
           throw e;
         }
-        out.println(Notice.of(Label.LOST, String.valueOf(FailureHandler.cause(e).getMessage())).indented());
+        out.println(
+            Notice.of(Label.LOST, String.valueOf(FailureHandler.cause(e).getMessage())).indented());
       }
     }
   }
@@ -214,7 +249,9 @@ private void coordinate(JobTenure tenure) throws Exception {
   /** A task that was suspended may find its cluster or its channel gone, and can begin anew. */
   private boolean isLoss(Exception e) {
     Throwable cause = FailureHandler.cause(e);
-    return (cause instanceof ChannelException || (cause instanceof JoinException join && !join.isPermanent())) && ++failures < MOST_FAILURES;
+    return (cause instanceof ChannelException
+            || (cause instanceof JoinException join && !join.isPermanent()))
+        && ++failures < MOST_FAILURES;
   }
 
   private void exitBeforeStart(JobTenure tenure) {
@@ -259,9 +296,24 @@ private void coordinate(JobTenure tenure) throws Exception {
     int workers = machine.workers().count();
     Settings settings = TaskSettings.asNode(own, folder);
     TrainingProgram program = train.program();
-    return new WorkerRole.Plan(invitation.addresses().getFirst().toString(),
-            own.has("cluster.host") ? machine.network().cluster().host() : "auto", machine.network().cluster().port(), name, workers, 0, settings, display::show)
-        .training(_ -> program.given() ? program.processes(folder.logs(), "task-" + name + "-", ProcessShare.of(machine.device(), workers)) : null, display)
+    return new WorkerRole.Plan(
+            invitation.addresses().getFirst().toString(),
+            own.has("cluster.host") ? machine.network().cluster().host() : "auto",
+            machine.network().cluster().port(),
+            name,
+            workers,
+            0,
+            settings,
+            display::show)
+        .training(
+            _ ->
+                program.given()
+                    ? program.processes(
+                        folder.logs(),
+                        "task-" + name + "-",
+                        ProcessShare.of(machine.device(), workers))
+                    : null,
+            display)
         .routed(new RouteRequest(RouteRequest.Mode.AUTO, invitation, true));
   }
 
@@ -272,8 +324,13 @@ private void coordinate(JobTenure tenure) throws Exception {
     }
     SharedFolder.refresh(folder.path());
     Path file = InvitationFile.in(folder.path());
-    return InvitationFile.read(file).orElseThrow(() -> new ConfigException(
-        "--job: " + file + " cannot be read (expected the invitation of the run's coordinator); start all tasks as the same user"));
+    return InvitationFile.read(file)
+        .orElseThrow(() ->
+            new ConfigException(
+                "--job: "
+                    + file
+                    + " cannot be read (expected the invitation of the run's coordinator); start"
+                    + " all tasks as the same user"));
   }
 
   /** Keeps the node, and so its model, for as long as other tasks coordinate. */
@@ -292,10 +349,14 @@ private void coordinate(JobTenure tenure) throws Exception {
       try {
         Election.Sight seen = await(display::show);
         // Most tasks find that another has been quicker, and need not load the model again.
-        while (seen.state() == Election.State.VACANT && !InterruptHandler.received() && !wins(seen)) {
+        while (seen.state() == Election.State.VACANT
+            && !InterruptHandler.received()
+            && !wins(seen)) {
           seen = await(display::show);
         }
-        return seen.state() == Election.State.SERVING ? Optional.of(invitation(seen)) : Optional.empty();
+        return seen.state() == Election.State.SERVING
+            ? Optional.of(invitation(seen))
+            : Optional.empty();
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

@@ -1,47 +1,50 @@
 package org.estafette.cli;
 
-import java.util.concurrent.ScheduledExecutorService;
-import org.estafette.training.checkpoint.ServerGenerations;
-import org.estafette.actor.session.GatewayPlan;
+import java.io.IOException;
 import java.nio.file.Files;
+import java.util.List;
 import java.util.Optional;
-import org.estafette.training.config.Preset;
-import org.estafette.actor.session.InvitedRun;
-import org.jspecify.annotations.Nullable;
-import org.estafette.actor.record.Summary;
-import org.estafette.training.machine.WorkerChoice;
-import org.estafette.cli.job.TaskSettings;
-import org.estafette.actor.session.RecordedRun;
-import java.util.concurrent.TimeUnit;
-import org.estafette.platform.Platform;
-import org.estafette.cli.job.JobLine;
-import org.estafette.training.config.RunConfig;
-import java.util.function.Consumer;
-import org.estafette.training.plan.EngineKind;
-import org.estafette.training.config.Request;
-import org.estafette.cli.job.Election;
-import org.estafette.actor.session.RunStart;
 import java.util.concurrent.Executors;
-import org.estafette.notice.Notice;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.estafette.actor.cluster.Coordinator;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.protocol.RunEnd;
+import org.estafette.actor.record.Summary;
 import org.estafette.actor.server.RunResult;
+import org.estafette.actor.session.GatewayPlan;
+import org.estafette.actor.session.InvitedRun;
+import org.estafette.actor.session.OpenedRun;
+import org.estafette.actor.session.RecordedRun;
+import org.estafette.actor.session.Resumption;
+import org.estafette.actor.session.RunStart;
+import org.estafette.cli.job.Election;
+import org.estafette.cli.job.JobLine;
 import org.estafette.cli.job.SharedFolder;
+import org.estafette.cli.job.TaskSettings;
+import org.estafette.notice.Notice;
+import org.estafette.platform.Platform;
+import org.estafette.training.checkpoint.CheckpointStore;
+import org.estafette.training.checkpoint.ServerGenerations;
+import org.estafette.training.config.Preset;
+import org.estafette.training.config.Request;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.Settings;
+import org.estafette.training.feed.StepBudget;
+import org.estafette.training.machine.WorkerChoice;
+import org.estafette.training.plan.EngineKind;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.run.StateCheckpoints;
-import org.estafette.actor.cluster.Coordinator;
-import org.estafette.training.checkpoint.CheckpointStore;
-import org.estafette.training.config.Settings;
-import java.io.IOException;
-import java.util.List;
-import org.estafette.training.feed.StepBudget;
-import org.estafette.actor.session.OpenedRun;
-import org.estafette.actor.protocol.RunEnd;
-import org.estafette.actor.session.Resumption;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The time for which a task coordinates its job. It may have been frozen and replaced at any point, so
- * it checks its claim before it writes.
+ * The time for which a task coordinates its job. It may have been frozen and replaced at any point,
+ * so it checks its claim before it writes.
  */
 final class JobTenure extends Tenure implements AutoCloseable {
+  private static final String GONE = "its task has ended";
+
   private final ServerGenerations.Claim claim;
   private final RunFolder folder;
   private final JobLine line;
@@ -49,8 +52,10 @@ final class JobTenure extends Tenure implements AutoCloseable {
   private final Optional<JobLine> former;
   private final boolean begun;
   private final ScheduledExecutorService heart =
-      Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().name("estafette-heartbeat").daemon().factory());
-  private volatile String reason = "its task has ended";
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().name("estafette-heartbeat").daemon().factory());
+  private volatile String reason;
+  private volatile boolean interrupted;
 
   /** The run has finished, but its last coordinator could not say so. */
   static final class NothingLeftException extends IOException {
@@ -59,15 +64,24 @@ final class JobTenure extends Tenure implements AutoCloseable {
 
   /**
    * @param defaults see {@link TaskSettings#defaults}
+   * @param formerEnd why the last coordinator has ended, which holds unless this one starts
    */
-  JobTenure(TrainingOptions options, ServerGenerations.Claim claim, RunFolder folder, JobLine line, Settings defaults) throws IOException {
+  JobTenure(
+      TrainingOptions options,
+      ServerGenerations.Claim claim,
+      RunFolder folder,
+      JobLine line,
+      Settings defaults,
+      String formerEnd)
+      throws IOException {
     super(options);
     this.claim = claim;
+    this.reason = formerEnd.isEmpty() ? GONE : formerEnd;
     this.folder = folder;
     this.line = line;
     this.defaults = defaults;
     SharedFolder.refresh(folder.path());
-this.former = JobLine.read(folder);
+    this.former = JobLine.read(folder);
     this.begun = Files.exists(folder.config());
     // The server beats too, but loading a model may take minutes before that.
     var _ = heart.scheduleWithFixedDelay(this::beat, 1, 1, TimeUnit.SECONDS);
@@ -96,22 +110,64 @@ this.former = JobLine.read(folder);
     if (line.difference(folder).isEmpty()) {
       // The folder has the rest, and also what `estafette change` has changed since.
       applied = new TrainingOptions();
-      request = new Request(request.ofUser().filter(TaskSettings::isOwn), null, null, request.presets(), request.known(), request.found());
+      applied.base = options.base;
+      request =
+          new Request(
+              request.ofUser().filter(TaskSettings::isOwn),
+              null,
+              null,
+              request.presets(),
+              request.known(),
+              request.found());
     }
-    request = request.resuming(folder.config()).forgetting(former.map(JobLine::own).orElse(List.of()));
-    return new RunStart(applied.withModel(request), null, folder);
+    request =
+        request
+            .resuming(folder.config())
+            .forgetting(former.map(JobLine::own).orElse(TaskSettings.OF_ONE_HOST));
+    return new RunStart(applied.withModel(withSameShards(request)), null, folder);
+  }
+
+  /** A task with another number of workers must not split the data anew. */
+  private static Request withSameShards(Request request) {
+    RunConfig before = request.asBegun();
+    RunConfig now = request.resolve();
+    return now.epochs().off()
+            && !now.withoutServer()
+            && now.hasDefault("shards.count")
+            && now.shards().count() != before.shards().count()
+        ? request.withGiven(
+            request
+                .given()
+                .withDerived("shards.count", before.shards().count(), "the job began with so many"))
+        : request;
   }
 
   private static Request withCheckpoints(Request request) {
     RunConfig config = request.resolve();
-    boolean small = config.model().lora().isPresent() || (EngineKind.of(config) != EngineKind.SCRIPT && !WorkerChoice.isLarge(config));
+    boolean small =
+        config.model().lora().isPresent()
+            || (EngineKind.of(config) != EngineKind.SCRIPT && !WorkerChoice.isLarge(config));
     return small && !config.settings().has("checkpoint.every")
-        ? request.withGiven(request.given().withDerived("checkpoint.every", "10s", "a job's coordinator may be killed at any time"))
+        ? request.withGiven(
+            request
+                .given()
+                .withDerived(
+                    "checkpoint.every", "10s", "a job's coordinator may be killed at any time"))
         : request;
   }
 
   @Override
   Optional<GatewayPlan> plan(OpenedRun run, boolean dryRun) throws IOException {
+    RunConfig config = run.config();
+    TaskSettings.refuseFixedParts(config.settings());
+    if (EngineKind.of(config) == EngineKind.SCRIPT
+        && config.withoutServer()
+        && config.hasDefault("shards.count")) {
+      throw new ConfigException(
+          "--job with a program and without a server, but without shards.count (expected --set"
+              + " shards.count=N for N workers in all: they would otherwise train on the same"
+              + " batches)");
+    }
     return InvitedRun.plan(run.config(), null);
   }
 
@@ -147,12 +203,15 @@ this.former = JobLine.read(folder);
   }
 
   @Override
-  @Nullable Resumption resume(RunFolder same, StateCheckpoints checkpoints, StepBudget budget, Consumer<Notice> notices) throws IOException {
+  @Nullable Resumption resume(
+      RunFolder same, StateCheckpoints checkpoints, StepBudget budget, Consumer<Notice> notices)
+      throws IOException {
     checkpoints.adopt(claim);
     if (new CheckpointStore(folder.checkpoints(), 1).list().isEmpty()) {
       return null;
     }
-    Optional<Resumption> resumed = Resumption.of(Resumption.newest(folder, checkpoints, notices), folder, checkpoints, budget);
+    Optional<Resumption> resumed =
+        Resumption.of(Resumption.newest(folder, checkpoints, notices), folder, checkpoints, budget);
     if (resumed.isEmpty()) {
       reason = RunEnd.FINISHED.reason();
       throw new NothingLeftException();
@@ -164,12 +223,19 @@ this.former = JobLine.read(folder);
   @Override
   void remember(Launch launch, RunFolder same) throws IOException {
     claim.check();
+    reason = GONE;
+  }
+
+  @Override
+  void checkHeld() throws IOException {
+    claim.check();
   }
 
   /** Others may read a job's output, so it has no invitation. */
   @Override
   List<String> joinLines(String address, InvitedRun run, RunFolder same) {
-    return List.of("  cluster   " + address + ", which other tasks find in the run's folder",
+    return List.of(
+        "  cluster   " + address + ", which other tasks find in the run's folder",
         "  watch     " + SummaryPrinter.command("status", folder.path()));
   }
 
@@ -180,6 +246,7 @@ this.former = JobLine.read(folder);
 
   @Override
   void interrupt(Coordinator coordinator) {
+    interrupted = !coordinator.result().isDone();
     coordinator.stopAfterRounds();
   }
 
@@ -189,6 +256,9 @@ this.former = JobLine.read(folder);
     Summary summary = super.finish(run, ended);
     if (!run.monitor().divergenceReason().isEmpty()) {
       reason = Election.FAILED + ended.end().reason();
+    } else if (ended.finished() && interrupted) {
+      // Without a summary, the next task makes up for the last validation.
+      Platform.current().files().deleteIfExists(folder.summary());
     } else if (ended.failure().isEmpty()) {
       reason = ended.end().reason();
     }

@@ -1,15 +1,12 @@
 package org.estafette.cli;
 
-import org.estafette.training.invitation.Invitation;
-import org.estafette.training.invitation.InvitationFile;
-import org.estafette.actor.cluster.RunLocator;
-
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.estafette.actor.cluster.RunLocator;
 import org.estafette.actor.discovery.AddressSource;
 import org.estafette.actor.discovery.AddressSources;
 import org.estafette.actor.discovery.LookupException;
@@ -18,6 +15,8 @@ import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
 import org.estafette.training.config.Secrets;
 import org.estafette.training.invitation.GivenInvitation;
+import org.estafette.training.invitation.Invitation;
+import org.estafette.training.invitation.InvitationFile;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,29 +47,29 @@ record JoinFile(Path path) {
   }
 
   /** Follows the invitation that a resume on another machine writes into the file. */
-RunLocator locator(Invitation first) {
-  return new RunLocator() {
-    private volatile Invitation used = first;
+  RunLocator locator(Invitation first) {
+    return new RunLocator() {
+      private volatile Invitation used = first;
 
-    @Override
-    public Optional<Invitation> next(boolean ended) {
-      used = latest();
-      return Optional.of(used);
-    }
+      @Override
+      public Optional<Invitation> next(boolean ended) {
+        used = latest();
+        return Optional.of(used);
+      }
 
-    /** A standby only adds its address, and members follow it by themselves. */
-    @Override
-    public boolean hasMoved() {
-      return !latest().addresses().contains(used.addresses().getFirst());
-    }
+      /** A standby only adds its address, and members follow it by themselves. */
+      @Override
+      public boolean hasMoved() {
+        return !latest().addresses().contains(used.addresses().getFirst());
+      }
 
-    private Invitation latest() {
-      return Files.isRegularFile(path) ? InvitationFile.read(path).orElse(used) : used;
-    }
-  };
-}
+      private Invitation latest() {
+        return Files.isRegularFile(path) ? InvitationFile.read(path).orElse(used) : used;
+      }
+    };
+  }
 
-/** Empty if there is nothing to wait for. */
+  /** Empty if there is nothing to wait for. */
   Optional<String> lack() {
     if (Files.notExists(path)) {
       return Optional.of(

@@ -1,7 +1,5 @@
 package org.estafette.cli;
 
-import org.estafette.actor.cluster.RunLocator;
-
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -16,6 +14,7 @@ import java.util.concurrent.Callable;
 import org.estafette.actor.cluster.LocalFacts;
 import org.estafette.actor.cluster.RejoinLoop;
 import org.estafette.actor.cluster.RouteRequest;
+import org.estafette.actor.cluster.RunLocator;
 import org.estafette.actor.cluster.Shortage;
 import org.estafette.actor.cluster.WorkerRole;
 import org.estafette.actor.config.ConfigException;
@@ -262,7 +261,12 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
       if (log != null) {
         System.out.println("  log       " + log);
       }
-      return takePart(plan, invitation == null || invitation.isPairing() ? Optional.empty() : JoinTarget.file(join, given, System.getenv()).map(file -> file.locator(invitation)));
+      return takePart(
+          plan,
+          invitation == null || invitation.isPairing()
+              ? Optional.empty()
+              : JoinTarget.file(join, given, System.getenv())
+                  .map(file -> file.locator(invitation)));
     }
   }
 
@@ -390,13 +394,14 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
     return program.processes(folder, prefix + "-", ProcessShare.of(machine, workers()));
   }
 
-  private int takePart(WorkerRole.Plan plan, Optional<RunLocator> locator) throws InterruptedException {
+  private int takePart(WorkerRole.Plan plan, Optional<RunLocator> locator)
+      throws InterruptedException {
     try (RejoinLoop node =
         stay
             ? new RejoinLoop(plan)
             : waitingParent != null ? RejoinLoop.once(plan) : RejoinLoop.forOneRun(plan)) {
       locator.ifPresent(node::follow);
-Runnable leave =
+      Runnable leave =
           () -> {
             plan.notices().accept(Notice.plain(modules ? LEAVING_MODULES : LEAVING));
             node.leave();

@@ -44,7 +44,8 @@ final class ServerOutput {
     if (url == null) {
       return;
     }
-    ManagementFile file = new ManagementFile(
+    ManagementFile file =
+        new ManagementFile(
             view.status().identity().run(),
             url,
             ProcessHandle.current().pid(),
@@ -52,7 +53,9 @@ final class ServerOutput {
                 .map(k -> k.path().toString())
                 .orElse(null),
             config.network().management().user(),
-            absolute(config.network().management().passwordFile())); file.write(folder.path()); published = file;
+            absolute(config.network().management().passwordFile()));
+    file.write(folder.path());
+    published = file;
   }
 
   private static @Nullable String absolute(String path) {

@@ -67,13 +67,14 @@ final class SummaryPrinter {
     }
 
     for (WorkerDoubt doubt : s.doubts().stream().limit(LISTED_WORKERS).toList()) {
-out.println("  doubt     " + doubt.finding());
-out.println("            " + doubt.advice(folder.path().toString()));
-}
-if (s.doubts().size() > LISTED_WORKERS) {
-out.println("  doubt     and " + (s.doubts().size() - LISTED_WORKERS) + " more; the report has all");
-}
-FineTuneResult fineTune = s.fineTune();
+      out.println("  doubt     " + doubt.finding());
+      out.println("            " + doubt.advice(folder.path().toString()));
+    }
+    if (s.doubts().size() > LISTED_WORKERS) {
+      out.println(
+          "  doubt     and " + (s.doubts().size() - LISTED_WORKERS) + " more; the report has all");
+    }
+    FineTuneResult fineTune = s.fineTune();
     if (fineTune != null) {
       FineTunePrinter.print(out, fineTune);
     }
@@ -161,7 +162,9 @@ FineTuneResult fineTune = s.fineTune();
 
   /** Prints the command that resumes a run that ended early. A job needs none. */
   static void resumption(PrintStream out, String arguments) {
-    if (!arguments.isEmpty()) { out.println("  resume    " + command() + " " + arguments); }
+    if (!arguments.isEmpty()) {
+      out.println("  resume    " + command() + " " + arguments);
+    }
   }
 
   /**

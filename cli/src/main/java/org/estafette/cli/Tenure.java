@@ -1,26 +1,26 @@
 package org.estafette.cli;
 
-import org.estafette.actor.session.GatewayPlan;
-import java.util.Optional;
-import org.estafette.actor.session.InvitedRun;
-import org.jspecify.annotations.Nullable;
-import org.estafette.actor.record.Summary;
-import org.estafette.actor.session.RecordedRun;
-import org.estafette.training.config.RunConfig;
-import java.util.function.Consumer;
-import org.estafette.training.config.Request;
-import org.estafette.actor.session.RunStart;
-import org.estafette.actor.server.RunResult;
-import org.estafette.notice.Notice;
-import org.estafette.training.record.RunFolder;
-import org.estafette.training.run.StateCheckpoints;
-import org.estafette.actor.cluster.Coordinator;
 import java.io.IOException;
 import java.util.List;
-import org.estafette.training.feed.StepBudget;
-import org.estafette.actor.session.OpenedRun;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.estafette.actor.cluster.Coordinator;
 import org.estafette.actor.protocol.RunEnd;
+import org.estafette.actor.record.Summary;
+import org.estafette.actor.server.RunResult;
+import org.estafette.actor.session.GatewayPlan;
+import org.estafette.actor.session.InvitedRun;
+import org.estafette.actor.session.OpenedRun;
+import org.estafette.actor.session.RecordedRun;
 import org.estafette.actor.session.Resumption;
+import org.estafette.actor.session.RunStart;
+import org.estafette.notice.Notice;
+import org.estafette.training.config.Request;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.feed.StepBudget;
+import org.estafette.training.record.RunFolder;
+import org.estafette.training.run.StateCheckpoints;
+import org.jspecify.annotations.Nullable;
 
 /** How {@code train} holds its run's folder: alone, or for a time as a {@link JobTenure}. */
 sealed class Tenure permits JobTenure {
@@ -35,7 +35,8 @@ sealed class Tenure permits JobTenure {
   }
 
   /** Refuses what it can before the data is read, and says where the gateway would listen. */
-  Optional<GatewayPlan> plan(OpenedRun run, boolean dryRun) throws IOException, InterruptedException {
+  Optional<GatewayPlan> plan(OpenedRun run, boolean dryRun)
+      throws IOException, InterruptedException {
     RunFolder existing = run.existing();
     if (existing != null && !dryRun) {
       FolderChoice.checkInactive(existing);
@@ -55,8 +56,13 @@ sealed class Tenure permits JobTenure {
     return InvitedRun.prepare(config, folder);
   }
 
+  /** Throws if another process has taken the folder over. */
+  void checkHeld() throws IOException {}
+
   /** Null if the run begins. */
-  @Nullable Resumption resume(RunFolder folder, StateCheckpoints checkpoints, StepBudget budget, Consumer<Notice> notices) throws IOException {
+  @Nullable Resumption resume(
+      RunFolder folder, StateCheckpoints checkpoints, StepBudget budget, Consumer<Notice> notices)
+      throws IOException {
     return options.resume ? Resumption.read(folder, checkpoints, budget, notices) : null;
   }
 

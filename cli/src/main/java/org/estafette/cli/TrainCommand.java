@@ -30,7 +30,6 @@ import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
 import org.estafette.notice.Topic;
-import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.Explanation;
 import org.estafette.training.config.GatewaySection;
@@ -40,7 +39,6 @@ import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.Secrets;
 import org.estafette.training.config.Settings;
 import org.estafette.training.feed.DataUse;
-import org.estafette.training.feed.StepBudget;
 import org.estafette.training.invitation.Invitation;
 import org.estafette.training.monitor.WorkerStatus;
 import org.estafette.training.plan.Circumstance;
@@ -81,7 +79,7 @@ import picocli.CommandLine.Option;
       "  estafette train --invite                    other machines can join",
       "  estafette train --machines                  the paired machines join",
       "  srun estafette train --out runs/mine --job  all tasks train one model",
-"  estafette train --invite --stages 2         two machines share the layers",
+      "  estafette train --invite --stages 2         two machines share the layers",
       "  estafette train --resume                    continue the newest run",
       "  estafette train --resume runs/mine          continue that run",
       "  estafette train --workers 2 -- python3 train.py    PyTorch",
@@ -93,7 +91,8 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
   private static final List<String> PINNED_BY_TYPING = List.of("cluster.host", "channel.mtu");
 
   @Mixin TrainingOptions options = new TrainingOptions();
-  private final TrainingProgram program = new TrainingProgram(); private Tenure tenure = new Tenure(options);
+  private final TrainingProgram program = new TrainingProgram();
+  private Tenure tenure = new Tenure(options);
 
   @Option(names = "--processes", description = "One JVM per worker.")
   boolean processes;
@@ -118,8 +117,12 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       description = "Let the machines join that `estafette machines invite` has paired.")
   boolean machines;
 
-@Option(names = "--job", description = "Take part in the run of --out: begin, join or resume it. For Slurm, give all tasks the same line.")
-boolean job;
+  @Option(
+      names = "--job",
+      description =
+          "Take part in the run of --out: begin, join or resume it. For Slurm, give all tasks the"
+              + " same line.")
+  boolean job;
 
   @Option(
       names = "--port",
@@ -219,12 +222,12 @@ boolean job;
   }
 
   Request request() {
-  Request request = options.request();
-  request = request.withGiven(settings().over(request.given()));
-  return program.given() ? request.with(Preset.SCRIPT) : request;
-}
+    Request request = options.request();
+    request = request.withGiven(settings().over(request.given()));
+    return program.given() ? request.with(Preset.SCRIPT) : request;
+  }
 
-private Settings settings() {
+  private Settings settings() {
     return Settings.NONE
         .withOption("--invite", "gateway.enabled", invite ? true : null)
         .withOption("--machines", "gateway.machines", machines ? true : null)
@@ -283,24 +286,29 @@ private Settings settings() {
               + " cluster's own are --set cluster.host=H and --set cluster.port=N");
     }
     if (job && (dryRun || !explained.isEmpty())) {
-  throw new ConfigException("--job with " + (dryRun ? "--dry-run" : "--explain") + " (expected only one of them); --invite in place of --job and --out plans the first task");
-}
+      throw new ConfigException(
+          "--job with "
+              + (dryRun ? "--dry-run" : "--explain")
+              + " (expected only one of them); --invite in place of --job and --out plans the first"
+              + " task");
+    }
     if (!explained.isEmpty()) {
       return explainKeys();
     }
     if (!dryRun) {
-      EngineOffer.enable(screen(), options.plain, true); }
-return job ? new JobLoop(this, screen()).run() : coordinate(tenure);
-}
+      EngineOffer.enable(screen(), options.plain, true);
+    }
+    return job ? new JobLoop(this, screen()).run() : coordinate(tenure);
+  }
 
-private PrintStream screen() {
-  return options.json ? System.err : System.out;
-}
+  private PrintStream screen() {
+    return options.json ? System.err : System.out;
+  }
 
-/** Begins or resumes the run in this process, and returns the exit status. */
-int coordinate(Tenure held) throws Exception {
-  tenure = held;
-  PrintStream out = screen();
+  /** Begins or resumes the run in this process, and returns the exit status. */
+  int coordinate(Tenure held) throws Exception {
+    tenure = held;
+    PrintStream out = screen();
     MachineSetup setup = setUp(Notices.printer(out));
     if (!program.given()) {
       setup.use(TrainingProgram.withoutProgram(setup.run(), nodesOnly));
@@ -363,7 +371,8 @@ int coordinate(Tenure held) throws Exception {
   /** Keeps what decides who trains. The other options of a launch do not change the result. */
   private void recallLaunch(@Nullable RunFolder resumed, Consumer<Notice> screen)
       throws IOException {
-    if (resumed != null && !job) { Launch earlier = Launch.of(resumed);
+    if (resumed != null && !job) {
+      Launch earlier = Launch.of(resumed);
       if (askedNodesOnly == null && earlier.nodesOnly()) {
         askedNodesOnly = true;
         screen.accept(
@@ -524,8 +533,8 @@ int coordinate(Tenure held) throws Exception {
     }
   }
 
-  private static RunConfig model(
-      Processes trainers, RunConfig config, RunFolder folder, PrintStream out) throws IOException {
+  private RunConfig model(Processes trainers, RunConfig config, RunFolder folder, PrintStream out)
+      throws IOException {
     if (!TrainingProgram.needsModel(config)) {
       return config;
     }
@@ -533,7 +542,7 @@ int coordinate(Tenure held) throws Exception {
     out.println(
         Notice.of(Label.WAITING, "until " + trainers + " joins; its output is in " + folder.logs())
             .indented());
-    return TrainingProgram.fetchModel(trainers, config, folder);
+    return TrainingProgram.fetchModel(trainers, config, folder, tenure);
   }
 
   private int train(RunFolder folder, RunParts built, Optional<Notice> time, PrintStream out)
@@ -543,10 +552,11 @@ int coordinate(Tenure held) throws Exception {
     RunConfig config = parts.config();
     StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, parts);
     Resumption resumed = tenure.resume(folder, checkpoints, parts.budget(), Notices.printer(out));
-if (resumed != null) {
-  out.println("  resumed from " + resumed.from().folder() + ", version " + resumed.from().version());
-}
-tenure.remember(launch(), folder);
+    if (resumed != null) {
+      out.println(
+          "  resumed from " + resumed.from().folder() + ", version " + resumed.from().version());
+    }
+    tenure.remember(launch(), folder);
     long began = System.nanoTime();
     boolean elsewhere = processes || nodesOnly;
     int workers = config.workers().count();
@@ -576,7 +586,7 @@ tenure.remember(launch(), folder);
                   display::show,
                   coordinator::died)) {
         coordinator.processes(children::kill);
-        InterruptHandler.onFirst(() -> {
+        InterruptHandler.onFirstOrNow(() -> {
           children.stopRestarting(); // Ctrl+C in a terminal reaches the child processes, too.
           parts.engine().stopLaunching();
           tenure.interrupt(coordinator);
@@ -622,6 +632,4 @@ tenure.remember(launch(), folder);
       return output.end(ended, tenure.finish(run, ended), resumeWith);
     }
   }
-
-  
 }

@@ -108,9 +108,10 @@ final class TrainingProgram {
    *
    * @return the run's configuration with that model
    */
-  static RunConfig fetchModel(Processes processes, RunConfig config, RunFolder folder)
-      throws IOException {
+  static RunConfig fetchModel(
+      Processes processes, RunConfig config, RunFolder folder, Tenure tenure) throws IOException {
     Processes.FirstModel first = processes.begin();
+    tenure.checkHeld();
     processes.saveFiles(ScriptFiles.in(folder.path()));
     RunConfig known = with(config, first.layout());
     if (config.model().init().isEmpty()) {
@@ -123,6 +124,7 @@ final class TrainingProgram {
               TrainingOptions.absolute(file),
               "the parameters that your program began with");
     }
+    tenure.checkHeld();
     folder.writeConfig(ConfigWriter.render(known));
     return known;
   }

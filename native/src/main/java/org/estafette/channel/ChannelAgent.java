@@ -404,7 +404,8 @@ final class ChannelAgent implements Runnable, ErrorHandler {
         "aeron:udp?endpoint="
             + to.udp()
             + "|term-length="
-            + config.termTowards(to) + "|mtu="
+            + config.termTowards(to)
+            + "|mtu="
             + config.mtuTowards(to),
         to.stream(),
         false);

@@ -174,12 +174,15 @@ public record ChannelConfig(
   }
 
   /** Term length by UDP: the smaller of both ends', since each pays for the stream. */
-int termTowards(Endpoint peer) {
-  boolean usable = Integer.bitCount(peer.term()) == 1 && peer.term() / 8 >= mtuTowards(peer) && peer.term() >= MIN_TERM;
-  return usable ? Math.min(termLength, peer.term()) : termLength;
-}
+  int termTowards(Endpoint peer) {
+    boolean usable =
+        Integer.bitCount(peer.term()) == 1
+            && peer.term() / 8 >= mtuTowards(peer)
+            && peer.term() >= MIN_TERM;
+    return usable ? Math.min(termLength, peer.term()) : termLength;
+  }
 
-/** MTU in shared memory: Aeron's maximum message length is an eighth of a term. */
+  /** MTU in shared memory: Aeron's maximum message length is an eighth of a term. */
   int ipcMtu() {
     return Math.min(LOOPBACK_MTU, ipcTermLength() / 8);
   }

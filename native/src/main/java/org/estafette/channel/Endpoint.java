@@ -18,9 +18,15 @@ import org.jspecify.annotations.Nullable;
  * @param guest 0 for the channel itself; otherwise the number of a node to which the channel's
  *     owner forwards
  * @param term the longest term that a stream to it may have; 0 from an earlier release
-*/
+ */
 public record Endpoint(
-    String host, String directory, int stream, @Nullable String udp, int mtu, long guest, int term) {
+    String host,
+    String directory,
+    int stream,
+    @Nullable String udp,
+    int mtu,
+    long guest,
+    int term) {
   /**
    * @throws IllegalArgumentException if {@code stream} is not positive or {@code udp} is not {@code
    *     host:port}
@@ -48,7 +54,9 @@ public record Endpoint(
 
   /** The same channel at another {@code host:port}, as behind NAT; empty leaves it as it is. */
   public Endpoint advertised(String address) {
-    return address.isEmpty() ? this : new Endpoint(host, directory, stream, address, mtu, guest, term);
+    return address.isEmpty()
+        ? this
+        : new Endpoint(host, directory, stream, address, mtu, guest, term);
   }
 
   /**

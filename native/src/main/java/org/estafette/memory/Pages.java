@@ -41,11 +41,24 @@ public final class Pages {
   }
 
   /** Frees the vector's memory if it is large. Its values are undefined afterwards. */
+  public static void release(FlatVector vector) {
+    release(vector, MIN_BYTES);
+  }
+
+  /**
+   * The same for a smaller one that will not be used again. The collector may take minutes to find
+   * it.
+   */
+  public static void discard(FlatVector vector) {
+    release(vector, 4 * BOUNDARY);
+  }
+
   // No finally block is needed around the fence: if the call throws, nothing uses the memory.
   @SuppressWarnings("ReachabilityFenceUsage")
-  public static void release(FlatVector vector) {
+  private static void release(FlatVector vector, long leastBytes) {
     if (vector instanceof Float32Vector f
-        && releases(f.segment().byteSize())
+        && SYSTEM.releases()
+        && f.segment().byteSize() >= leastBytes
         && !PINNED.contains(f)) {
       // The pages at both ends may hold something else, too.
       long from = Math.ceilDiv(f.address(), BOUNDARY) * BOUNDARY;

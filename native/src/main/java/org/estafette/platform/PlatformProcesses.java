@@ -15,7 +15,7 @@ public final class PlatformProcesses {
 
   private static volatile boolean inJob;
 
-private final Platform platform;
+  private final Platform platform;
   private final boolean windows;
 
   PlatformProcesses(Platform platform) {
@@ -54,17 +54,19 @@ private final Platform platform;
   }
 
   /**
- * A scheduler signals all processes of a task. From now on, the Python processes that are started
- * here leave that to this one, which needs them to finish their rounds.
- */
-public static void handleSignalsOfChildren() {
-  inJob = true;
-}
+   * A scheduler signals all processes of a task. From now on, the Python processes that are started
+   * here leave that to this one, which needs them to finish their rounds.
+   */
+  public static void handleSignalsOfChildren() {
+    inJob = true;
+  }
 
-/** Starts a program, which receives its arguments exactly as they are given. */
+  /** Starts a program, which receives its arguments exactly as they are given. */
   public Process start(ProcessBuilder builder) throws IOException {
-    if (inJob && !windows) { builder.environment().put("ESTAFETTE_JOB", "1"); }
-List<String> given = builder.command();
+    if (inJob && !windows) {
+      builder.environment().put("ESTAFETTE_JOB", "1");
+    }
+    List<String> given = builder.command();
     try {
       return builder.command(arguments(given)).start();
     } finally {

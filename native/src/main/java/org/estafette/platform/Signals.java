@@ -33,7 +33,8 @@ public final class Signals {
   }
 
   private final List<String> fromTerminal;
-  private final List<String> fromOthers; private final Handlers handlers;
+  private final List<String> fromOthers;
+  private final Handlers handlers;
   private final @Nullable InputStream requests;
   private final AtomicReference<@Nullable Runnable> onRequest = new AtomicReference<>();
 
@@ -42,11 +43,15 @@ public final class Signals {
     this.fromTerminal =
         platform.os() == Platform.Os.WINDOWS ? List.of("INT") : List.of("INT", "HUP");
     // Slurm and others warn of a job's end with SIGUSR1.
-this.fromOthers = platform.os() == Platform.Os.WINDOWS ? List.of("TERM") : List.of("TERM", "USR1"); this.handlers = handlers;
+    this.fromOthers =
+        platform.os() == Platform.Os.WINDOWS ? List.of("TERM") : List.of("TERM", "USR1");
+    this.handlers = handlers;
     this.requests = "1".equals(environment.get(STOP_ON_INPUT)) ? input : null;
   }
 
-  /** Calls {@code action}, in place of an earlier one, at each SIGINT, SIGTERM, SIGHUP and SIGUSR1. */
+  /**
+   * Calls {@code action}, in place of an earlier one, at each SIGINT, SIGTERM, SIGHUP and SIGUSR1.
+   */
   public void onStop(Runnable action) {
     fromTerminal.forEach(signal -> handlers.set(signal, action));
     fromOthers.forEach(signal -> handlers.set(signal, action));

@@ -1,21 +1,22 @@
 package org.estafette.actor.cluster;
 
-import java.io.File;
-import java.util.function.Supplier;
-import java.util.HashMap;
-import org.estafette.channel.ChannelConfig;
 import akka.actor.typed.ActorSystem;
+import java.io.File;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.Set;
-import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.ChannelSection;
+import org.estafette.channel.ChannelConfig;
 import org.estafette.channel.Endpoint;
-import java.util.Map;
+import org.estafette.training.config.ChannelSection;
+import org.estafette.training.config.RunConfig;
 
 /**
  * Shares out the coordinator's shared memory among the members' streams. Room is promised before a
- * member loads its model, because a hundred may ask before the first has opened a stream. Thread-safe.
+ * member loads its model, because a hundred may ask before the first has opened a stream.
+ * Thread-safe.
  */
 final class BufferRoom {
   /** What members with long terms may take. A hundred members then fit into 1 GiB. */
@@ -26,8 +27,6 @@ final class BufferRoom {
 
   /** The free bytes of the shared memory, and those that the media driver's streams hold. */
   record Space(long free, long inStreams) {}
-
-  
 
   private final int longest;
   private final int shortest;
@@ -44,9 +43,17 @@ final class BufferRoom {
 
   static BufferRoom of(RunConfig config, Endpoint own, ActorSystem<?> system) {
     File driver = new File(own.directory());
-    return new BufferRoom(own.term(), ChannelSection.hasFixedTerm(config) ? own.term() : ChannelSection.SHORT_TERM,
-        () -> new Space(driver.getUsableSpace(), bytesIn(new File(driver, "publications")) + bytesIn(new File(driver, "images"))),
-        () -> NodeActorSystem.members(system).map(m -> m.address().toString()).collect(Collectors.toSet()));
+    return new BufferRoom(
+        own.term(),
+        ChannelSection.hasFixedTerm(config) ? own.term() : ChannelSection.SHORT_TERM,
+        () ->
+            new Space(
+                driver.getUsableSpace(),
+                bytesIn(new File(driver, "publications")) + bytesIn(new File(driver, "images"))),
+        () ->
+            NodeActorSystem.members(system)
+                .map(m -> m.address().toString())
+                .collect(Collectors.toSet()));
   }
 
   private static long bytesIn(File folder) {
@@ -68,8 +75,13 @@ final class BufferRoom {
     int term = generous ? longest : shortest;
     long bytes = bytes(term, local);
     if (bytes > free) {
-      return new RouteService.Reserved(0, "the coordinator has " + (Math.max(0, free) >> 20) + " MiB of shared memory left (expected "
-          + Math.ceilDiv(bytes, 1 << 20) + " MiB for this node; enlarge its /dev/shm)");
+      return new RouteService.Reserved(
+          0,
+          "the coordinator has "
+              + (Math.max(0, free) >> 20)
+              + " MiB of shared memory left (expected "
+              + Math.ceilDiv(bytes, 1 << 20)
+              + " MiB for this node; enlarge its /dev/shm)");
     }
     promised.put(member, bytes);
     return new RouteService.Reserved(term, null);

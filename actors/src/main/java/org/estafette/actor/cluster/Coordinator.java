@@ -59,6 +59,7 @@ public final class Coordinator extends Role implements AutoCloseable {
   private final boolean hasSeeds;
   private final double startSeconds;
   private final Node node;
+  private volatile boolean stopping;
   // Used by the guardian's thread only.
   private int endedWorkers;
   private boolean anyFailed;
@@ -269,6 +270,9 @@ public final class Coordinator extends Role implements AutoCloseable {
   /** Stops the run when its last worker has terminated, unless remote workers are expected. */
   @Override
   void terminated(Terminated worker) {
+    if (stopping) {
+      return; // A script that ends at the same signal has not finished the run.
+    }
     if (regionServers.contains(worker.getRef())) {
       if (worker instanceof ChildFailed failed) {
         stop(new RunEnd.Other("the server of a region has failed: " + failed.cause()));
@@ -336,11 +340,12 @@ public final class Coordinator extends Role implements AutoCloseable {
   }
 
   /** Interrupts the run after the rounds in progress, or after {@code cluster.leave-within}. */
-public void stopAfterRounds() {
-  tell(new ServerMessage.StopAfterRounds());
-}
+  public void stopAfterRounds() {
+    stopping = true;
+    tell(new ServerMessage.StopAfterRounds());
+  }
 
-/** URL of this node's management, without a trailing slash; null if it has none. */
+  /** URL of this node's management, without a trailing slash; null if it has none. */
   public @Nullable String management() {
     return node.management();
   }

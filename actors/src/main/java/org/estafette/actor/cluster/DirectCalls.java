@@ -10,6 +10,7 @@ import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.LongSupplier;
 import org.estafette.actor.https.Caller;
 import org.estafette.actor.https.Dialer;
 import org.estafette.actor.https.Services;
@@ -46,6 +47,7 @@ final class DirectCalls {
 
   private final RunConfig config;
   private final RunDescription run;
+  private final MemberLimit limit;
 
   /**
    * The answer to {@link #OFFER}. With a refusal it says nothing about the cluster.
@@ -67,8 +69,9 @@ final class DirectCalls {
    * @param tcp a port of the caller that sends the {@link #proof} of the token
    * @param udp a port of the caller that answers probes
    * @param keys whether the caller needs keys
+   * @param mayBeGuest whether the {@link MemberLimit} applies to it
    */
-  record Join(int tcp, int udp, byte[] token, boolean keys) {}
+  record Join(int tcp, int udp, byte[] token, boolean keys, boolean mayBeGuest) {}
 
   /**
    * The answer to {@link #JOIN}.
@@ -77,14 +80,15 @@ final class DirectCalls {
    */
   record Verdict(@Nullable String refusal, byte @Nullable [] keys) {}
 
-  private DirectCalls(RunConfig config, RunDescription run) {
+  private DirectCalls(RunConfig config, RunDescription run, LongSupplier members) {
+    this.limit = new MemberLimit(config, members, System::nanoTime);
     this.config = config;
     this.run = run;
   }
 
   /** The calls by name. */
-  static Map<String, Services.Call> of(RunConfig config, RunDescription run) {
-    DirectCalls calls = new DirectCalls(config, run);
+  static Map<String, Services.Call> of(RunConfig config, RunDescription run, LongSupplier members) {
+    DirectCalls calls = new DirectCalls(config, run, members);
     return Map.of(
         OFFER,
         (caller, request) -> write(calls.offer(caller)),
@@ -134,6 +138,9 @@ final class DirectCalls {
     String refusal = refusal(caller.address());
     if (refusal == null) {
       refusal = dialBack(caller.address(), m);
+    }
+    if (refusal == null && m.mayBeGuest()) {
+      refusal = limit.admit();
     }
     if (refusal != null || !m.keys() || config.network().security().keys().isEmpty()) {
       return new Verdict(refusal, null);

@@ -101,7 +101,7 @@ final class DirectTrial {
         .reaches()) {
       return new Guest(PacketSize.unanswered(offer.udp()).note(), true);
     }
-    DirectCalls.Verdict verdict = dialBack(gateway, offer.run(), seen, plan.access().port(), own);
+    DirectCalls.Verdict verdict = dialBack(gateway, offer.run(), seen, plan.access(), own);
     if (verdict.refusal() != null) {
       return new Guest(verdict.refusal(), DirectCalls.isUnanswered(verdict.refusal()));
     }
@@ -115,7 +115,9 @@ final class DirectTrial {
 
   /** Listens at the ports that the member would use, and has the gateway try them. */
   private static DirectCalls.Verdict dialBack(
-      Dialer gateway, long run, InetAddress seen, int port, RunConfig own) throws IOException {
+      Dialer gateway, long run, InetAddress seen, WorkerRole.Plan.Access access, RunConfig own)
+      throws IOException {
+    int port = access.port();
     String bind =
         own.network().cluster().bindHost().isEmpty()
             ? seen.getHostAddress()
@@ -138,7 +140,8 @@ final class DirectTrial {
               port == 0 ? tcp.getLocalPort() : port,
               advertised.isEmpty() ? udp.port() : Endpoint.resolve(advertised).getPort(),
               token,
-              own.network().security().keys().isEmpty());
+              own.network().security().keys().isEmpty(),
+              access.route().mode() == RouteRequest.Mode.AUTO);
       return DirectCalls.read(
           gateway.call(DirectCalls.JOIN, DirectCalls.write(request)), DirectCalls.Verdict.class);
     } catch (ChannelException e) {

@@ -109,7 +109,7 @@ final class GuestNode implements JoinedNode {
         plan.overrides()
             .all()
             .filter(setting -> setting.source().isUser())
-.map(Setting::key)
+            .map(Setting::key)
             .filter(key -> key.matches("(management|channel)\\..*"))
             .toList();
     if (!unused.isEmpty()) {
@@ -216,11 +216,11 @@ final class GuestNode implements JoinedNode {
   }
 
   @Override
-public void lose(JoinException why) {
-  result.completeExceptionally(why);
-}
+  public void lose(JoinException why) {
+    result.completeExceptionally(why);
+  }
 
-/** Vectors in use; for tests. */
+  /** Vectors in use; for tests. */
   int leased() {
     NodeResources open = resources;
     return open == null ? 0 : open.port().leased();

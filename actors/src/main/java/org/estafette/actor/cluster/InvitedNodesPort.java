@@ -56,7 +56,9 @@ final class InvitedNodesPort {
   }
 
   private synchronized void open(Invitations admitted, String host, int number) {
-    Map<String, Services.Call> calls = DirectCalls.of(run.config(), run.description());
+    Map<String, Services.Call> calls =
+        DirectCalls.of(
+            run.config(), run.description(), () -> NodeActorSystem.members(run.system()).count());
     OptionalInt port = ports.listen(admitted, host, number, calls, () -> {});
     if (port.isPresent()) {
       RevokedMembers.remove(run.system(), admitted::valid);

@@ -1,8 +1,7 @@
 package org.estafette.actor.cluster;
 
-import org.estafette.actor.discovery.JoinException;
-
 import java.util.concurrent.CompletableFuture;
+import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.server.RunResult;
 
@@ -15,8 +14,8 @@ public interface JoinedNode extends AutoCloseable {
   void stop(RunEnd end);
 
   /** Fails the node at once, because its coordinator is known to be gone. */
-void lose(JoinException why);
+  void lose(JoinException why);
 
-@Override
+  @Override
   void close();
 }

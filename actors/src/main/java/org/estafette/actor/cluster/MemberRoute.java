@@ -33,7 +33,7 @@ final class MemberRoute {
    *
    * @param packet the size of its packets; 0 in shared memory
    * @param term the longest for which the coordinator has room
-* @param text for the user
+   * @param text for the user
    */
   record Found(int packet, int term, String text) {
     /**
@@ -44,7 +44,10 @@ final class MemberRoute {
       RunConfig config = ConfigReader.joined(run.config(), overrides);
       return packet == 0
           ? ChannelSettings.sharing(config, run.run(), name, Path.of(run.server().directory()))
-          : ChannelSettings.driver(config, run.run(), name).udpMtu(packet).termLength(Math.min(term, config.network().channel().term())).build();
+          : ChannelSettings.driver(config, run.run(), name)
+              .udpMtu(packet)
+              .termLength(Math.min(term, config.network().channel().term()))
+              .build();
     }
   }
 
@@ -61,8 +64,10 @@ final class MemberRoute {
       throw throughGateway(system, run, request, FORCED);
     }
     try {
-int term = reserve(system, run, request);
-if (run.server().onThisMachine()) { return new Found(0, term, "shared memory"); }
+      int term = reserve(system, run, request);
+      if (run.server().onThisMachine()) {
+        return new Found(0, term, "shared memory");
+      }
       long began = System.nanoTime();
       PacketSize size = PacketSize.find(system, run, own);
       LOG.info(
@@ -76,19 +81,24 @@ if (run.server().onThisMachine()) { return new Found(0, term, "shared memory"); 
     }
   }
 
-  private static int reserve(ActorSystem<?> system, RunDescription run, RouteRequest request) throws IOException {
-  if (run.server().term() == 0) {
-    return Integer.MAX_VALUE; // An earlier release does not count.
+  private static int reserve(ActorSystem<?> system, RunDescription run, RouteRequest request)
+      throws IOException {
+    if (run.server().term() == 0) {
+      return Integer.MAX_VALUE; // An earlier release does not count.
+    }
+    boolean local = run.server().onThisMachine();
+    RouteService.Reserved room =
+        RouteService.ask(
+            system,
+            Objects.requireNonNull(run.address()),
+            replyTo -> new RouteService.Reserve(local, replyTo));
+    if (room.refusal() != null) {
+      throw throughGateway(system, run, request, PlainText.line(room.refusal(), PlainText.REASON));
+    }
+    return room.term();
   }
-  boolean local = run.server().onThisMachine();
-  RouteService.Reserved room = RouteService.ask(system, Objects.requireNonNull(run.address()), replyTo -> new RouteService.Reserve(local, replyTo));
-  if (room.refusal() != null) {
-    throw throughGateway(system, run, request, PlainText.line(room.refusal(), PlainText.REASON));
-  }
-  return room.term();
-}
 
-/** How a member ends whose packets have stopped arriving. Blocks. */
+  /** How a member ends whose packets have stopped arriving. Blocks. */
   static RuntimeException blocked(
       ActorSystem<?> system, RunDescription run, RouteRequest request, PacketSize found) {
     return found.bytes() > 0

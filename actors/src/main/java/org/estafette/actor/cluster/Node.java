@@ -191,11 +191,11 @@ public final class Node implements JoinedNode {
   }
 
   @Override
-public void lose(JoinException why) {
-  result.completeExceptionally(why);
-}
+  public void lose(JoinException why) {
+    result.completeExceptionally(why);
+  }
 
-/** Asks the roles to end; {@link #result} follows. */
+  /** Asks the roles to end; {@link #result} follows. */
   @Override
   public void stop(RunEnd end) {
     roles.forEach(role -> role.stop(end));

@@ -1,14 +1,13 @@
 package org.estafette.actor.cluster;
 
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.discovery.AddressSource;
@@ -48,10 +47,10 @@ public final class RejoinLoop implements AutoCloseable {
   // Guarded by the lock, like the node below: only a thread that is still searching is interrupted.
   private @Nullable Thread searching;
   private @Nullable JoinedNode node;
-private @Nullable RunLocator locator;
+  private @Nullable RunLocator locator;
 
-/** Ends the present attempt, whose coordinator is gone; otherwise null. */
-private volatile @Nullable JoinException moved;
+  /** Ends the present attempt, whose coordinator is gone; otherwise null. */
+  private volatile @Nullable JoinException moved;
 
   /**
    * How an attempt ended.
@@ -103,11 +102,11 @@ private volatile @Nullable JoinException moved;
   }
 
   /** Has an invited node follow its run to other machines. Call this before {@link #run}. */
-public void follow(RunLocator run) {
-  locator = run;
-}
+  public void follow(RunLocator run) {
+    locator = run;
+  }
 
-private static WorkerRole.Plan withoutTimeout(WorkerRole.Plan plan) {
+  private static WorkerRole.Plan withoutTimeout(WorkerRole.Plan plan) {
     return plan.with(
         plan.overrides()
             .withDerived("cluster.timeout", NO_TIMEOUT, "the node waits for its run to return"));
@@ -154,7 +153,10 @@ private static WorkerRole.Plan withoutTimeout(WorkerRole.Plan plan) {
         }
         Duration took = Duration.ofNanos(System.nanoTime() - began);
         // A member makes its next attempt only when the cluster answers.
-        if (took.toMinutes() >= 1 || moved != null || last.failure() == null || (last.lostContact() && !invited)) {
+        if (took.toMinutes() >= 1
+            || moved != null
+            || last.failure() == null
+            || (last.lostContact() && !invited)) {
           pauses.reset();
         }
         if (moved == null && (!last.lostContact() || wasLost || invited)) {
@@ -169,13 +171,13 @@ private static WorkerRole.Plan withoutTimeout(WorkerRole.Plan plan) {
           giveUp(loss);
           return;
         }
-if (locator != null) {
-  Optional<Invitation> next = locator.next(last.failure() == null);
-  if (next.isEmpty()) {
-    return;
-  }
-  route.moveTo(next.get());
-}
+        if (locator != null) {
+          Optional<Invitation> next = locator.next(last.failure() == null);
+          if (next.isEmpty()) {
+            return;
+          }
+          route.moveTo(next.get());
+        }
       }
     } finally {
       if (rejoins()) { // Otherwise its parent starts a successor, or cleans up.
@@ -297,48 +299,53 @@ if (locator != null) {
   }
 
   /** The locator knows of a move long before a timeout or the cluster would. */
-private Ending joinWhileThere(RouteChoice route) throws InterruptedException {
-  RunLocator run = locator;
-  if (run == null) {
-    return joinOnce(route);
-  }
-  moved = null;
-  try (ScheduledExecutorService watch = Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().name("estafette-locator").daemon().factory())) {
-    var _ = watch.scheduleWithFixedDelay(() -> loseIfMoved(run), 1, 1, TimeUnit.SECONDS);
-    Ending last = joinOnce(route);
-    JoinException why = moved;
-    return why != null && last.end() == null ? Ending.failed(why) : last;
-  }
-}
-
-private void loseIfMoved(RunLocator run) {
-  if (moved != null || !run.hasMoved()) {
-    return;
-  }
-  JoinException why = JoinException.temporary("the coordinator is gone");
-  synchronized (lock) {
-    moved = why;
-    if (searching != null) {
-      searching.interrupt();
-    } else if (node != null) {
-      node.lose(why);
+  private Ending joinWhileThere(RouteChoice route) throws InterruptedException {
+    RunLocator run = locator;
+    if (run == null) {
+      return joinOnce(route);
+    }
+    moved = null;
+    try (ScheduledExecutorService watch =
+        Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("estafette-locator").daemon().factory())) {
+      var _ = watch.scheduleWithFixedDelay(() -> loseIfMoved(run), 1, 1, TimeUnit.SECONDS);
+      Ending last = joinOnce(route);
+      JoinException why = moved;
+      return why != null && last.end() == null ? Ending.failed(why) : last;
     }
   }
-}
 
-private boolean isCalledOff() {
-  return left() || moved != null;
-}
+  private void loseIfMoved(RunLocator run) {
+    if (moved != null || !run.hasMoved()) {
+      return;
+    }
+    JoinException why = JoinException.temporary("the coordinator is gone");
+    synchronized (lock) {
+      moved = why;
+      if (searching != null) {
+        searching.interrupt();
+      } else if (node != null) {
+        node.lose(why);
+      }
+    }
+  }
 
-private Ending joinOnce(RouteChoice route) throws InterruptedException {
-    synchronized (lock) { if (isCalledOff()) { return Ending.LEFT;
+  private boolean isCalledOff() {
+    return left() || moved != null;
+  }
+
+  private Ending joinOnce(RouteChoice route) throws InterruptedException {
+    synchronized (lock) {
+      if (isCalledOff()) {
+        return Ending.LEFT;
       }
       searching = Thread.currentThread();
     }
     try (JoinedNode started = route.start(rejoins())) {
       synchronized (lock) {
         searching = null;
-        node = started; if (isCalledOff()) {
+        node = started;
+        if (isCalledOff()) {
           boolean _ = Thread.interrupted(); // Otherwise closing the node could not wait.
           return Ending.LEFT;
         }
@@ -351,7 +358,8 @@ private Ending joinOnce(RouteChoice route) throws InterruptedException {
               : new IllegalStateException(e.getCause()));
     } catch (InterruptedException e) {
       // Akka throws this too, undeclared, if leave() interrupts it while it starts.
-      if (!isCalledOff()) { throw e;
+      if (!isCalledOff()) {
+        throw e;
       }
       return Ending.LEFT;
     } catch (RuntimeException e) {
@@ -363,8 +371,9 @@ private Ending joinOnce(RouteChoice route) throws InterruptedException {
       synchronized (lock) {
         searching = null;
         node = null;
-if (isCalledOff()) { boolean _ = Thread.interrupted(); // It may have come after the search had failed.
-}
+        if (isCalledOff()) {
+          boolean _ = Thread.interrupted(); // It may have come after the search had failed.
+        }
       }
     }
   }

@@ -1,9 +1,8 @@
 package org.estafette.actor.cluster;
 
-import java.util.List;
-
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.https.Dialer;
@@ -59,17 +58,21 @@ final class RouteChoice implements AutoCloseable {
   }
 
   /** Uses this invitation from the next attempt on. */
-void moveTo(Invitation invitation) {
-  RouteRequest route = plan.access().route();
-  if (!invitation.text().equals(Objects.requireNonNull(route.invitation()).text())) {
-    redials.reset();
-    plan.joined().servers(List.of());
-    plan = plan.via(invitation.addresses().getFirst().toString(), plan.access().host(), plan.overrides())
-        .routed(new RouteRequest(route.mode(), invitation, route.ownRun()));
+  void moveTo(Invitation invitation) {
+    RouteRequest route = plan.access().route();
+    if (!invitation.text().equals(Objects.requireNonNull(route.invitation()).text())) {
+      redials.reset();
+      plan.joined().servers(List.of());
+      plan =
+          plan.via(
+                  invitation.addresses().getFirst().toString(),
+                  plan.access().host(),
+                  plan.overrides())
+              .routed(new RouteRequest(route.mode(), invitation, route.ownRun()));
+    }
   }
-}
 
-/**
+  /**
    * Makes one attempt to join. It may block while it looks for the run, and can be interrupted. If
    * tensors do not arrive, the node that it returns changes its route by itself.
    *

@@ -7,18 +7,19 @@ import org.jspecify.annotations.Nullable;
  * What a node's user has said about its route.
  *
  * @param invitation null for a node that joins by address
- * @param ownRun whether its user has started the run too, so that the run's paths may be opened here
-*/
+ * @param ownRun whether its user has started the run too, so that the run's paths may be opened
+ *     here
+ */
 public record RouteRequest(Mode mode, @Nullable Invitation invitation, boolean ownRun) {
   /** A node that joins by address, and takes the route that works. */
   public static final RouteRequest DEFAULT = new RouteRequest(Mode.AUTO, null);
 
   /** For a node that trusts a run by address, and none that has invited it. */
-public RouteRequest(Mode mode, @Nullable Invitation invitation) {
-  this(mode, invitation, invitation == null);
-}
+  public RouteRequest(Mode mode, @Nullable Invitation invitation) {
+    this(mode, invitation, invitation == null);
+  }
 
-/** The routes that a node may take. */
+  /** The routes that a node may take. */
   public enum Mode {
     /** Directly if that works, and otherwise through the gateway. */
     AUTO,

@@ -19,7 +19,8 @@ import org.estafette.training.invitation.Invitation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The actor at the server's node that helps a member find its route: it reserves buffers and sends packets, and opens the gateway if either fails. Earlier releases do not have it.
+ * The actor at the server's node that helps a member find its route: it reserves buffers and sends
+ * packets, and opens the gateway if either fails. Earlier releases do not have it.
  */
 final class RouteService {
   /** Name of the actor below the guardian. */
@@ -52,12 +53,12 @@ final class RouteService {
   record Probed(int size, int wanted) implements ControlMessage {}
 
   /** Asks for {@link BufferRoom}, of a coordinator whose endpoint has a term. */
-record Reserve(boolean local, ActorRef<Reserved> replyTo) implements Request, ControlMessage {}
+  record Reserve(boolean local, ActorRef<Reserved> replyTo) implements Request, ControlMessage {}
 
-/** The longest term for the member's streams, or why it can have none. */
-record Reserved(int term, @Nullable String refusal) implements ControlMessage {}
+  /** The longest term for the member's streams, or why it can have none. */
+  record Reserved(int term, @Nullable String refusal) implements ControlMessage {}
 
-/** Asks for an invitation. */
+  /** Asks for an invitation. */
   record OpenGateway(ActorRef<GatewayOpened> replyTo) implements Request, ControlMessage {}
 
   /** The text of an invitation, or why there is none. */
@@ -83,8 +84,10 @@ record Reserved(int term, @Nullable String refusal) implements ControlMessage {}
               try {
                 switch (request) {
                   case Probe m -> m.replyTo().tell(probe(m, run, config));
-                  case Reserve m -> m.replyTo().tell(room.reserve(m.replyTo().path().address().toString(), m.local()));
-case OpenGateway m -> m.replyTo().tell(open(gateway));
+                  case Reserve m ->
+                      m.replyTo()
+                          .tell(room.reserve(m.replyTo().path().address().toString(), m.local()));
+                  case OpenGateway m -> m.replyTo().tell(open(gateway));
                 }
               } finally {
                 tasks.release();

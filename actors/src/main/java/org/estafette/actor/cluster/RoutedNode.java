@@ -1,9 +1,8 @@
 package org.estafette.actor.cluster;
 
-import org.estafette.actor.discovery.JoinException;
-
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.server.RunResult;
 import org.jspecify.annotations.Nullable;
@@ -117,18 +116,18 @@ final class RoutedNode implements JoinedNode {
   }
 
   @Override
-public void lose(JoinException why) {
-  synchronized (lock) {
-    stopped = new RunEnd.Other("lost");
-    if (node != null) {
-      node.lose(why);
-    } else {
-      result.completeExceptionally(why);
+  public void lose(JoinException why) {
+    synchronized (lock) {
+      stopped = new RunEnd.Other("lost");
+      if (node != null) {
+        node.lose(why);
+      } else {
+        result.completeExceptionally(why);
+      }
     }
   }
-}
 
-@Override
+  @Override
   public void close() {
     synchronized (lock) {
       stopped = new RunEnd.Other("closed");

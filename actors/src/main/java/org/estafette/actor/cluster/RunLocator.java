@@ -1,7 +1,7 @@
 package org.estafette.actor.cluster;
 
-import org.estafette.training.invitation.Invitation;
 import java.util.Optional;
+import org.estafette.training.invitation.Invitation;
 
 /** Tells an invited node where its run is, whose coordinator may move to another machine. */
 public interface RunLocator {

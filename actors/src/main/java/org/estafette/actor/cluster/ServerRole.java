@@ -1,8 +1,5 @@
 package org.estafette.actor.cluster;
 
-import org.estafette.training.config.ChannelSection;
-import org.estafette.channel.ChannelConfig;
-
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -33,10 +30,12 @@ import org.estafette.actor.server.RunResult;
 import org.estafette.actor.stage.Chains;
 import org.estafette.actor.worker.TrainingThreads;
 import org.estafette.algorithm.server.ServerState;
+import org.estafette.channel.ChannelConfig;
 import org.estafette.channel.ChannelException;
 import org.estafette.platform.Platform;
 import org.estafette.platform.SleepInhibitor;
 import org.estafette.training.checkpoint.ServerGenerations;
+import org.estafette.training.config.ChannelSection;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.exchange.CentralExchange;
 import org.estafette.training.exchange.PortPlan;
@@ -105,12 +104,15 @@ final class ServerRole extends Role {
     Management.check(config.network().management(), config.network().security());
     this.files = ServedFiles.of(parts, folder());
     this.faults = FaultInjection.of(config);
-    ChannelConfig.Builder channel = ChannelSettings.driver(config, run, name)
-  .termLength(ChannelSection.termFor(config, parts.exchange().payloads().plainBytes()));
-if (driver != null) {
-  channel.directory(driver).driver(ChannelConfig.Driver.ELSEWHERE);
-}
-this.port = new TensorPort(channel.build(),
+    ChannelConfig.Builder channel =
+        ChannelSettings.driver(config, run, name)
+            .termLength(ChannelSection.termFor(config, parts.exchange().payloads().plainBytes()));
+    if (driver != null) {
+      channel.directory(driver).driver(ChannelConfig.Driver.ELSEWHERE);
+    }
+    this.port =
+        new TensorPort(
+            channel.build(),
             config.network().channel().advertise(),
             faults == null ? null : faults.activeFaults(),
             parts.exchange().payloads(),
@@ -236,9 +238,15 @@ this.port = new TensorPort(channel.build(),
     RunDescription description =
         RunDescription.of(
             run, checkpoints.firstRun(), parts, port.endpoint(), port.keys(), guardian.getSystem());
-    
+
     guardian.spawn(
-        RouteService.create(run, parts.config(), BufferRoom.of(parts.config(), port.endpoint(), guardian.getSystem()), gateway::openOnDemand), RouteService.NAME); guardian.spawn(DescriptionActor.create(description), DescriptionActor.NAME);
+        RouteService.create(
+            run,
+            parts.config(),
+            BufferRoom.of(parts.config(), port.endpoint(), guardian.getSystem()),
+            gateway::openOnDemand),
+        RouteService.NAME);
+    guardian.spawn(DescriptionActor.create(description), DescriptionActor.NAME);
     FailoverNotice.announce(guardian, result);
     gateway.serve(guardian, description, folder(), log);
   }

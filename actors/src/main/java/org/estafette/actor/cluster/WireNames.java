@@ -108,7 +108,9 @@ final class WireNames {
           // Between a member and the server's node, about the member's route.
           entry("estafette.Probe", RouteService.Probe.class),
           entry("estafette.Probed", RouteService.Probed.class),
-          entry("estafette.Reserve", RouteService.Reserve.class), entry("estafette.Reserved", RouteService.Reserved.class), entry("estafette.OpenGateway", RouteService.OpenGateway.class),
+          entry("estafette.Reserve", RouteService.Reserve.class),
+          entry("estafette.Reserved", RouteService.Reserved.class),
+          entry("estafette.OpenGateway", RouteService.OpenGateway.class),
           entry("estafette.GatewayOpened", RouteService.GatewayOpened.class),
           // Between nodes that may have the server, and between nodes with management.
           entry("org.estafette.actor.node.Succession$RunOver", FailoverNotice.RunOver.class),

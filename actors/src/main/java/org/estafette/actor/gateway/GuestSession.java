@@ -149,6 +149,7 @@ final class GuestSession implements SocketLink.Side {
 
   @Override
   public void tick() {
+    OldGarbage.collectIfLarge();
     if (!host.valid(invitation)) {
       refuse("invitation " + invitation + " has expired or was revoked", true);
     }

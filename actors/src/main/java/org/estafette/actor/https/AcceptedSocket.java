@@ -4,6 +4,7 @@ import akka.Done;
 import akka.NotUsed;
 import akka.http.javadsl.model.ws.BinaryMessage;
 import akka.http.javadsl.model.ws.Message;
+import akka.stream.Attributes;
 import akka.stream.OverflowStrategy;
 import akka.stream.QueueOfferResult;
 import akka.stream.javadsl.Flow;
@@ -23,6 +24,9 @@ import java.util.function.Consumer;
 
 /** The port's end of a WebSocket. */
 final class AcceptedSocket implements MessageSocket {
+  /** Messages; a hundred guests may wait for their turn with that many each. */
+  private static final Attributes READ_AHEAD = Attributes.inputBuffer(4, 4);
+
   private final Connection connection;
   private final SinkQueueWithCancel<ByteBuffer> in;
   private final SourceQueueWithComplete<Message> out;
@@ -45,7 +49,7 @@ final class AcceptedSocket implements MessageSocket {
         Flow.<Message>create()
             .flatMapConcat(message -> whole(message, connection))
             .watchTermination(Keep.right())
-            .toMat(Sink.<ByteBuffer>queue(), Keep.both());
+            .toMat(Sink.<ByteBuffer>queue().addAttributes(READ_AHEAD), Keep.both());
     return Flow.fromSinkAndSourceMat(
         in,
         Source.<Message>queue(1, OverflowStrategy.backpressure()),

@@ -472,8 +472,8 @@ public sealed interface ServerMessage {
   /** Ends the run: writes a checkpoint, then notifies the workers. */
   record StopRun(RunEnd end) implements ServerMessage {}
 
-/** Interrupts the run once the workers have handed in their rounds. */
-record StopAfterRounds() implements ServerMessage {}
+  /** Interrupts the run once the workers have handed in their rounds. */
+  record StopAfterRounds() implements ServerMessage {}
 
   /** A request from {@code ActorRunControl}, answered through its future. Within this JVM only. */
   sealed interface Command extends ServerMessage {

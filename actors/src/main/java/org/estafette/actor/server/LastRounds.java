@@ -1,9 +1,9 @@
 package org.estafette.actor.server;
 
-import java.util.Map;
 import java.util.HashMap;
-import org.estafette.algorithm.PeerId;
 import java.util.List;
+import java.util.Map;
+import org.estafette.algorithm.PeerId;
 
 /**
  * The rounds for which an interrupted job waits. Its workers have probably had the same signal, and

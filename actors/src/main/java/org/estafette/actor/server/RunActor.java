@@ -157,7 +157,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   private long measuredBudget;
 
   private @Nullable LastRounds lastRounds;
-private boolean interrupted;
+  private boolean interrupted;
   private boolean validatedLast;
   private boolean savedLast;
   private boolean over;
@@ -378,7 +378,7 @@ private boolean interrupted;
       case ServerMessage.CrashServer m -> setup.faults().crash();
       case ServerMessage.MailboxFailed m -> throw m.cause();
       case ServerMessage.StopRun m -> stop(m.end());
-case ServerMessage.StopAfterRounds _ -> awaitLastRounds();
+      case ServerMessage.StopAfterRounds _ -> awaitLastRounds();
       default -> model.on(message);
     }
     runDueWork();
@@ -386,17 +386,17 @@ case ServerMessage.StopAfterRounds _ -> awaitLastRounds();
   }
 
   private void heardFrom(PeerId worker) {
-  pauses.tell(workers.find(worker));
-  if (lastRounds != null) {
-    lastRounds.pushed(worker);
+    pauses.tell(workers.find(worker));
+    if (lastRounds != null) {
+      lastRounds.pushed(worker);
+    }
   }
-}
 
-/** After each message: starts any work that has become due. */
+  /** After each message: starts any work that has become due. */
   private void runDueWork() {
-if (lastRounds != null && lastRounds.areIn(workers)) {
-  stop(RunEnd.INTERRUPTED);
-}
+    if (lastRounds != null && lastRounds.areIn(workers)) {
+      stop(RunEnd.INTERRUPTED);
+    }
     if (ending == null) {
       gate.advance();
     }
@@ -712,10 +712,24 @@ if (lastRounds != null && lastRounds.areIn(workers)) {
 
   // Shutdown.
 
-private void awaitLastRounds() {
-  lastRounds = new LastRounds(ending != null || pauses.paused() ? List.of() : model.busy());
-  getContext().scheduleOnce(setup.config().network().cluster().leaveWithin(), getContext().getSelf(), new ServerMessage.StopRun(RunEnd.INTERRUPTED));
-}
+  /** Without a server, the model names only those that hold up the others. */
+  private List<PeerId> busy() {
+    return setup.config().withoutServer() && !model.busy().isEmpty()
+        ? workers.all().stream()
+            .map(RegisteredWorker::id)
+            .filter(id -> model.whyUnused(id).isEmpty())
+            .toList()
+        : model.busy();
+  }
+
+  private void awaitLastRounds() {
+    lastRounds = new LastRounds(ending != null || pauses.paused() ? List.of() : busy());
+    getContext()
+        .scheduleOnce(
+            setup.config().network().cluster().leaveWithin(),
+            getContext().getSelf(),
+            new ServerMessage.StopRun(RunEnd.INTERRUPTED));
+  }
 
   /** Someone who interrupts a run does not want to wait for its last validation either. */
   private void stop(RunEnd end) {

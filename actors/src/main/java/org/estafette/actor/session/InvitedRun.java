@@ -58,27 +58,35 @@ public record InvitedRun(RunConfig config, GatewayPlan plan, @Nullable Invitatio
       throws IOException {
     GatewayPlan plan = plan(config, folder.path()).orElse(null);
     return plan == null ? Optional.empty() : Optional.of(prepare(config, folder, plan));
-}
-
-/**
- * The same for a coordinator whose nodes read the invitation from the folder, so that any port will do. Other
- * users share its machine, and its owner sits at another, so the management gets TLS and a password.
- */
-public static InvitedRun prepareJob(RunConfig config, RunFolder folder) throws IOException {
-  checkOutsideData(config, folder.path());
-  GatewayPlan plan = GatewayPlan.of(config, 0, MachineAddresses.find());
-  if (!config.network().security().keys().isEmpty()) {
-    return prepare(config, folder, plan);
   }
-  String host = plan.clusterOnLoopback() && config.network().gateway().hosts().isEmpty() ? plan.addresses().getFirst().host() : plan.clusterHost();
-  boolean given = config.settings().givenBy("management.host").isUser();
-  var _ = Invitations.open(Invitations.folderOf(folder.path())); // Makes it for its owner only.
-  KeyFolderGenerator.renewFor(keys(folder), given ? List.of(host, config.network().management().host()) : List.of(host));
-  Settings open = Settings.NONE.withTemporary("management.host", host, "a job is watched from another machine");
-  return prepare(given ? config : config.with(open), folder, plan);
-}
 
-private static InvitedRun prepare(RunConfig config, RunFolder folder, GatewayPlan plan) throws IOException {
+  /**
+   * The same for a coordinator whose nodes read the invitation from the folder, so that any port
+   * will do. Other users share its machine, and its owner sits at another, so the management gets
+   * TLS and a password.
+   */
+  public static InvitedRun prepareJob(RunConfig config, RunFolder folder) throws IOException {
+    checkOutsideData(config, folder.path());
+    GatewayPlan plan = GatewayPlan.of(config, 0, MachineAddresses.find());
+    if (!config.network().security().keys().isEmpty()) {
+      return prepare(config, folder, plan);
+    }
+    String host =
+        plan.clusterOnLoopback() && config.network().gateway().hosts().isEmpty()
+            ? plan.addresses().getFirst().host()
+            : plan.clusterHost();
+    boolean given = config.settings().givenBy("management.host").isUser();
+    var _ = Invitations.open(Invitations.folderOf(folder.path())); // Makes it for its owner only.
+    KeyFolderGenerator.renewFor(
+        keys(folder), given ? List.of(host, config.network().management().host()) : List.of(host));
+    Settings open =
+        Settings.NONE.withTemporary(
+            "management.host", host, "a job is watched from another machine");
+    return prepare(given ? config : config.with(open), folder, plan);
+  }
+
+  private static InvitedRun prepare(RunConfig config, RunFolder folder, GatewayPlan plan)
+      throws IOException {
     Invitations invitations = Invitations.open(Invitations.folderOf(folder.path()));
     Path file = InvitationFile.in(folder.path());
     Invitation invitation =

@@ -150,18 +150,21 @@ public record OpenedRun(
               ? RunFolder.createAt(out)
               : RunFolder.create(
                   Path.of(config.output().runFolder()), config.name(), LocalDateTime.now());
-    } else if (Files.exists(folder.config())) { PrivateRun.beforeNewConfig(folder, config);
+    } else if (Files.exists(folder.config())) {
+      PrivateRun.beforeNewConfig(folder, config);
     }
     folder.writeConfig(ConfigWriter.render(config));
-    logTo(log(folder)); return folder; }
-
-/** Moves this process's log to a file. */
-public static void logTo(String file) {
-  System.setProperty("estafette.log", file);
-  if (hasLogback()) {
-    LoggingDefaults.logTo(file);
+    logTo(log(folder));
+    return folder;
   }
-}
+
+  /** Moves this process's log to a file. */
+  public static void logTo(String file) {
+    System.setProperty("estafette.log", file);
+    if (hasLogback()) {
+      LoggingDefaults.logTo(file);
+    }
+  }
 
   private static String log(RunFolder folder) {
     return folder.logs().resolve("estafette.log").toString();
@@ -192,11 +195,11 @@ public static void logTo(String file) {
   }
 
   /** Whether metrics have been written since the run was opened. */
-public boolean hasRecorded(RunFolder folder) throws IOException {
-  return metricsBytes(folder) > (previous == null ? 0 : previous.metricsBytes());
-}
+  public boolean hasRecorded(RunFolder folder) throws IOException {
+    return metricsBytes(folder) > (previous == null ? 0 : previous.metricsBytes());
+  }
 
-/** The folder of claimed epochs does not count: a server that failed to start has one, too. */
+  /** The folder of claimed epochs does not count: a server that failed to start has one, too. */
   private static boolean hasCheckpoint(RunFolder folder) throws IOException {
     try (Stream<Path> content = Files.list(folder.checkpoints())) {
       return content.anyMatch(p -> !p.getFileName().toString().equals("epochs"));

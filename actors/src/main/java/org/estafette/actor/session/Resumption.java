@@ -1,9 +1,8 @@
 package org.estafette.actor.session;
 
-import java.util.Optional;
-
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.actor.config.ConfigException;
@@ -41,22 +40,37 @@ public record Resumption(
   public static Resumption read(
       RunFolder folder, StateCheckpoints checkpoints, StepBudget budget, Consumer<Notice> notices)
       throws IOException {
-    return of(newest(folder, checkpoints, notices), folder, checkpoints, budget).orElseThrow(() ->
- new ConfigException("the run in " + folder.path() + " has finished its " + budget.tokens() + " tokens; train it further with "
-   + (budget.byEpochs() ? "a larger --epochs N" : "--tokens N") + " --resume"));
-}
-
-/** Reads a checkpoint; empty if the run has nothing left to do. */
-public static Optional<Resumption> of(StoredCheckpoint from, RunFolder folder, StateCheckpoints checkpoints, StepBudget budget) throws IOException {
-  ServerState state = checkpoints.read(from);
-  budget.measured(state.localSteps(), state.tokens());
-  if (state.finished() && budget.wholeSteps(state.localSteps(), state.tokens()) >= budget.steps() && hasSummary(folder, state)) {
-    return Optional.empty();
+    return of(newest(folder, checkpoints, notices), folder, checkpoints, budget)
+        .orElseThrow(() ->
+            new ConfigException(
+                "the run in "
+                    + folder.path()
+                    + " has finished its "
+                    + budget.tokens()
+                    + " tokens; train it further with "
+                    + (budget.byEpochs() ? "a larger --epochs N" : "--tokens N")
+                    + " --resume"));
   }
+
+  /** Reads a checkpoint; empty if the run has nothing left to do. */
+  public static Optional<Resumption> of(
+      StoredCheckpoint from, RunFolder folder, StateCheckpoints checkpoints, StepBudget budget)
+      throws IOException {
+    ServerState state = checkpoints.read(from);
+    budget.measured(state.localSteps(), state.tokens());
+    if (state.finished()
+        && budget.wholeSteps(state.localSteps(), state.tokens()) >= budget.steps()
+        && hasSummary(folder, state)) {
+      return Optional.empty();
+    }
     SavedCounters counters = checkpoints.counters(from);
-    return Optional.of(new Resumption( from,
-        state,
-        counters != null && state.finished() ? afterValidation(folder, state, counters) : counters));
+    return Optional.of(
+        new Resumption(
+            from,
+            state,
+            counters != null && state.finished()
+                ? afterValidation(folder, state, counters)
+                : counters));
   }
 
   /** A run that was killed during its last validation has its final model, but no results yet. */

@@ -24,9 +24,12 @@ class RoutedNodeTest {
     final CompletableFuture<RunResult> result = new CompletableFuture<>();
     volatile int closed;
 
-    @Override public void lose(JoinException why) { result.completeExceptionally(why); }
+    @Override
+    public void lose(JoinException why) {
+      result.completeExceptionally(why);
+    }
 
-@Override
+    @Override
     public CompletableFuture<RunResult> result() {
       return result.copy();
     }

@@ -17,6 +17,7 @@ import org.estafette.algorithm.Message;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Pull;
+import org.estafette.algorithm.codec.EightBitProvider;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.Encoding;
 import org.estafette.algorithm.codec.FourBitProvider;
@@ -47,10 +48,18 @@ public final class EncodingServer extends ForwardingServer {
    */
   private static final Encoding FROM_INITIAL = new FourBitProvider().encoding();
 
+  private static final Encoding LIGHT = new EightBitProvider().encoding();
+
+  /** What the parameters of more than a few workers may take, unless their links are very slow. */
+  private static final long MOST_KNOWN_BYTES = 640L << 20;
+
+  private static final int FEW_WORKERS = 32;
+
   private final Function<Encoding, Optional<PushEncoder>> encoders;
 
-  private final @Nullable InitialParameters initial;
+  private final @Nullable InitialParameters initial; private final long mostKnownBytes;
   private final Map<PeerId, Receiver> receivers = new HashMap<>();
+  private @Nullable PushEncoder ofFirstAnswers;
 
   /** A worker that can receive differences. */
   private static final class Receiver {
@@ -99,7 +108,12 @@ public final class EncodingServer extends ForwardingServer {
       Server server,
       Function<Encoding, Optional<PushEncoder>> encoders,
       @Nullable InitialParameters initial) {
-    super(server);
+    this(server, encoders, initial, MOST_KNOWN_BYTES);
+}
+
+EncodingServer(Server server, Function<Encoding, Optional<PushEncoder>> encoders, @Nullable InitialParameters initial, long mostKnownBytes) {
+super(server);
+this.mostKnownBytes = mostKnownBytes;
     this.encoders = encoders;
     this.initial = initial;
   }
@@ -126,6 +140,18 @@ public final class EncodingServer extends ForwardingServer {
       default -> {}
     }
     super.on(event, new EncodingEffects(effects));
+  }
+
+  /** In a large run, workers whose links need little compression get whole answers. */
+  private boolean isDispensable(Receiver receiver) {
+    if (receiver.known == null
+        || (receiver.encoder != null && !receiver.encoder.encoding().equals(LIGHT))) {
+      return false;
+    }
+    long most =
+        Math.max(FEW_WORKERS, mostKnownBytes / Float.BYTES / receiver.known.vector().length());
+    return receivers.size() > most
+        && receivers.values().stream().filter(r -> r.known != null).count() > most;
   }
 
   private void forget(PeerId worker) {
@@ -164,6 +190,9 @@ public final class EncodingServer extends ForwardingServer {
                   && model.parameters().vector() instanceof Float32Vector x
               ? encoded(model, x, to, receiver)
               : message);
+      if (receiver != null && isDispensable(receiver)) {
+        forget(to);
+      }
     }
 
     private GlobalModel encoded(GlobalModel model, Float32Vector x, PeerId to, Receiver receiver) {
@@ -182,7 +211,10 @@ public final class EncodingServer extends ForwardingServer {
       if (known != null && encoder != null) {
         return difference(model, known.vector(), base, encoder, to, receiver);
       }
-      PushEncoder first = fromInitial ? encoders.apply(FROM_INITIAL).orElse(null) : null;
+      if (fromInitial && ofFirstAnswers == null) {
+        ofFirstAnswers = encoders.apply(FROM_INITIAL).orElse(null);
+      }
+      PushEncoder first = fromInitial ? ofFirstAnswers : null;
       if (first == null || initial == null) {
         receiver.setKnown(model.parameters().retain());
         return model;
@@ -190,7 +222,7 @@ public final class EncodingServer extends ForwardingServer {
       Float32Vector start = initial.values().get();
       GlobalModel answer = difference(model, start, InitialParameters.BASE, first, to, receiver);
 
-      Pages.release(start);
+      Pages.discard(start);
       return answer;
     }
 

@@ -1,21 +1,22 @@
 package org.estafette.bench.nodes;
 
-import org.estafette.platform.Platform;
-import java.util.LinkedHashMap;
-import org.estafette.training.checkpoint.ServerGenerations;
-import java.util.ArrayList;
-import org.estafette.cli.client.ManagementClient;
-import java.util.Map;
-import org.estafette.cli.Main;
-import java.util.List;
-import java.util.SplittableRandom;
-import org.estafette.platform.PlatformProcesses;
-import org.jspecify.annotations.Nullable;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import org.estafette.cli.Main;
+import org.estafette.cli.client.ManagementClient;
+import org.estafette.platform.Platform;
+import org.estafette.platform.PlatformProcesses;
+import org.estafette.training.checkpoint.ServerGenerations;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Twelve tasks, of which one is ended, killed or frozen every 30 s. A new process replaces one that has gone, and
- * counts as living once it has joined. A frozen one wakes after 25 s, and counts again at once.
+ * Twelve tasks, of which one is ended, killed or frozen every 30 s. A new process replaces one that
+ * has gone, and counts as living once it has joined. A frozen one wakes after 25 s, and counts
+ * again at once.
  */
 final class Churn {
   private static final int TASKS = 12;
@@ -34,13 +35,15 @@ final class Churn {
     this.job = job;
   }
 
-  static Map<String, Object> measure(int minutes, boolean coordinatorToo) throws IOException, InterruptedException {
+  static Map<String, Object> measure(int minutes, boolean coordinatorToo)
+      throws IOException, InterruptedException {
     try (Job job = new Job(1000, "--set history.record=true")) {
       return new Churn(job).run(minutes * 60 / PERIOD, coordinatorToo);
     }
   }
 
-  private Map<String, Object> run(int faults, boolean coordinatorToo) throws IOException, InterruptedException {
+  private Map<String, Object> run(int faults, boolean coordinatorToo)
+      throws IOException, InterruptedException {
     for (int i = 0; i < TASKS; i++) {
       tasks.add(job.startTask());
     }
@@ -58,7 +61,8 @@ final class Churn {
     for (int fault = 0; fault < faults; fault++) {
       long coordinator = ServerGenerations.process(job.run.resolve("checkpoints")).orElse(0);
       boolean takeover = coordinatorToo && fault % FAULTS_PER_TAKEOVER == 1;
-      List<Process> victims = tasks.stream().filter(t -> (t.pid() == coordinator) == takeover).toList();
+      List<Process> victims =
+          tasks.stream().filter(t -> (t.pid() == coordinator) == takeover).toList();
       strike(victims.get(random.nextInt(victims.size())), fault);
     }
     long steps = steps() - calm;
@@ -71,7 +75,10 @@ final class Churn {
     row.put("share", steps / (calmRate * livingSeconds));
     tasks.forEach(Process::destroy);
     row.put("exit_statuses", tasks.stream().map(t -> t.onExit().join().exitValue()).toList());
-    row.put("history_passes", job.start(List.of(), Main.class, List.of("history", "check", job.run.toString())).waitFor() == 0);
+    row.put(
+        "history_passes",
+        job.start(List.of(), Main.class, List.of("history", "check", job.run.toString())).waitFor()
+            == 0);
     return row;
   }
 
@@ -92,7 +99,8 @@ final class Churn {
     pass(PERIOD, null);
   }
 
-  private void pass(int seconds, @Nullable Process frozen) throws IOException, InterruptedException {
+  private void pass(int seconds, @Nullable Process frozen)
+      throws IOException, InterruptedException {
     for (int i = 0; i < seconds; i++) {
       long began = System.nanoTime();
       Thread.sleep(1000);

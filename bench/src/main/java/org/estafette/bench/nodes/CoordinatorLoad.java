@@ -1,53 +1,69 @@
 package org.estafette.bench.nodes;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.estafette.channel.ChannelConfig;
+import org.estafette.cli.client.ManagementClient;
 import org.estafette.training.monitor.RunStatus;
 import org.estafette.training.monitor.WorkerStatus;
-import java.nio.file.Path;
-import java.util.LinkedHashMap;
-import java.nio.file.Files;
-import java.util.ArrayList;
-import org.estafette.cli.client.ManagementClient;
-import java.time.Duration;
-import java.util.Objects;
-import org.estafette.channel.ChannelConfig;
-import java.util.Collections;
-import java.util.stream.Collectors;
-import java.util.Map;
-import java.util.List;
-import java.util.stream.Stream;
-import java.io.IOException;
 
 /** What many nodes with adapters of 20 MB cost their coordinator. */
 final class CoordinatorLoad {
   private static final int RANK = 864;
+  private static final int SECONDS = 100;
 
   /** A step takes that long for each node, so that all sizes have the same rate of pushes. */
   private static final long MILLIS_PER_PUSH = 500;
 
   /** With shared memory of their own, the nodes have to use sockets. */
-  private static final List<String> ELSEWHERE = List.of("nice", "unshare", "--map-root-user", "--mount", "sh", "-c", "mount -t tmpfs tmpfs /dev/shm && exec \"$@\"", "sh");
+  private static final List<String> ELSEWHERE =
+      List.of(
+          "nice",
+          "unshare",
+          "--map-root-user",
+          "--mount",
+          "sh",
+          "-c",
+          "mount -t tmpfs tmpfs /dev/shm && exec \"$@\"",
+          "sh");
 
   private CoordinatorLoad() {}
 
-  static Map<String, Object> measure(int nodes, int members, int seconds) throws IOException, InterruptedException {
+  static Map<String, Object> measure(int nodes) throws IOException, InterruptedException {
     // AdamW's moments for a hundred nodes would take 4 GB more.
-    try (Job job = new Job(nodes * MILLIS_PER_PUSH, "--nodes-only --rank " + RANK + " --set inner.optimizer=sgd --set inner.momentum=0")) {
+    try (Job job =
+        new Job(
+            nodes * MILLIS_PER_PUSH,
+            "--nodes-only --rank " + RANK + " --set inner.optimizer=sgd")) {
       Process coordinator = job.startTask();
       job.await("the coordinator has started", () -> job.hasStarted(coordinator));
-      var _ = job.start(ELSEWHERE, ManyNodes.class, List.of(job.run.toString(), "" + nodes, "" + members));
+      var _ = job.start(ELSEWHERE, ManyNodes.class, List.of(job.run.toString(), "" + nodes));
       try (ManagementClient client = job.client()) {
-        job.await("all nodes have pushed", () -> rounds(client).values().stream().filter(n -> n > 0).count() >= nodes);
-        return watch(coordinator, client, seconds);
+        job.await(
+            "all nodes have pushed",
+            () -> rounds(client).values().stream().filter(n -> n > 0).count() >= nodes);
+        return watch(coordinator, client);
       }
     }
   }
 
-  private static Map<String, Object> watch(Process coordinator, ManagementClient client, int seconds) throws IOException, InterruptedException {
+  private static Map<String, Object> watch(Process coordinator, ManagementClient client)
+      throws IOException, InterruptedException {
     Map<String, Long> rounds = rounds(client);
     long version = Job.status(client).version();
     Duration before = coordinator.info().totalCpuDuration().orElseThrow();
     List<Double> answers = new ArrayList<>();
-    for (int second = 0; second < seconds; second++) {
+    for (int second = 0; second < SECONDS; second++) {
       for (String path : List.of("/estafette/run", "/alive", "/ready")) {
         long asked = System.nanoTime();
         var _ = client.get(path);
@@ -59,22 +75,33 @@ final class CoordinatorLoad {
     RunStatus end = Job.status(client);
     Collections.sort(answers);
     Map<String, Object> row = new LinkedHashMap<>();
-    row.put("routes", workers(client).collect(Collectors.groupingBy(w -> Objects.requireNonNull(w.machine()).route() + "", Collectors.counting())));
-    row.put("nodes_that_pushed", workers(client).filter(w -> w.work().rounds() > rounds.getOrDefault(w.worker(), 0L)).count());
+    row.put(
+        "routes",
+        workers(client)
+            .collect(
+                Collectors.groupingBy(
+                    w -> Objects.requireNonNull(w.machine()).route() + "", Collectors.counting())));
+    row.put(
+        "nodes_that_pushed",
+        workers(client)
+            .filter(w -> w.work().rounds() > rounds.getOrDefault(w.worker(), 0L))
+            .count());
     row.put("restarts", end.crew().restarts());
     row.put("pushes", end.version() - version);
     row.put("processor_seconds_per_push", used.toMillis() / 1e3 / (end.version() - version));
     row.put("http_seconds_p99", answers.get((int) (0.99 * answers.size())));
     row.put("http_seconds_most", answers.getLast());
     row.put("peak_bytes", peak(coordinator));
-    try (Stream<Path> files = Files.walk(ChannelConfig.directoryFor("run-" + end.identity().run()))) {
+    try (Stream<Path> files =
+        Files.walk(ChannelConfig.directoryFor("run-" + end.identity().run()))) {
       row.put("shared_memory_bytes", files.mapToLong(file -> file.toFile().length()).sum());
     }
     return row;
   }
 
   private static Stream<WorkerStatus> workers(ManagementClient client) throws InterruptedException {
-    return Stream.of(client.read(client.get("/estafette/workers"), WorkerStatus[].class)).filter(WorkerStatus::live);
+    return Stream.of(client.read(client.get("/estafette/workers"), WorkerStatus[].class))
+        .filter(WorkerStatus::live);
   }
 
   private static Map<String, Long> rounds(ManagementClient client) throws InterruptedException {

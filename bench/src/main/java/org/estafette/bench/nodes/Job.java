@@ -1,20 +1,20 @@
 package org.estafette.bench.nodes;
 
-import org.estafette.training.monitor.RunStatus;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.LinkedHashMap;
-import java.nio.file.Files;
-import java.util.ArrayList;
-import org.estafette.cli.client.ManagementClient;
-import org.estafette.cli.ChildJvm;
-import java.util.Objects;
-import java.util.Map;
-import org.estafette.cli.client.ManagementTarget;
-import org.estafette.cli.Main;
-import java.util.List;
-import java.util.stream.Stream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.estafette.cli.ChildJvm;
+import org.estafette.cli.Main;
+import org.estafette.cli.client.ManagementClient;
+import org.estafette.cli.client.ManagementTarget;
+import org.estafette.training.monitor.RunStatus;
 
 /** The tasks of a LoRA fine-tune of stories260K with {@link SleepingSteps}, on loopback. */
 final class Job implements AutoCloseable {
@@ -34,29 +34,47 @@ final class Job implements AutoCloseable {
     this.folder = Files.createTempDirectory("estafette-nodes-");
     this.run = folder.resolve("run");
     this.stepMillis = stepMillis;
-    this.line = List.of(("train --job --plain --host 127.0.0.1 --threads 1 --model docs/data/stories260K --data LICENSE --lora"
-        + " --context 8 --batch 1 --epochs 100 --set evaluation.every=1 --set data.transform=" + SleepingSteps.class.getName() + " " + options).split(" ", -1));
+    this.line =
+        List.of(
+            ("train --job --plain --host 127.0.0.1 --threads 1 --model docs/data/stories260K --data"
+                    + " LICENSE --lora --context 8 --batch 1 --epochs 100 --set evaluation.every=1"
+                    + " --set data.transform="
+                    + SleepingSteps.class.getName()
+                    + " "
+                    + options)
+                .split(" ", -1));
     System.out.println("the processes write to " + folder);
   }
 
   Process startTask() throws IOException {
-    return start(List.of(), Main.class, Stream.concat(line.stream(), Stream.of("--out", run.toString())).toList());
+    return start(
+        List.of(),
+        Main.class,
+        Stream.concat(line.stream(), Stream.of("--out", run.toString())).toList());
   }
 
   /** Starts a JVM with the launcher's flags. */
   Process start(List<String> prefix, Class<?> main, List<String> arguments) throws IOException {
     Path output = folder.resolve(outputs.size() + ".out");
     List<String> command = new ArrayList<>(prefix);
-    command.addAll(ChildJvm.command(folder.resolve(outputs.size() + ".log"), List.of("-D" + SleepingSteps.MILLIS + "=" + stepMillis)));
+    command.addAll(
+        ChildJvm.command(
+            folder.resolve(outputs.size() + ".log"),
+            List.of("-D" + SleepingSteps.MILLIS + "=" + stepMillis)));
     command.set(command.size() - 1, main.getName());
     command.addAll(arguments);
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile()).start();
+    Process process =
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
     outputs.put(process, output);
     return process;
   }
 
   String output(Process process) throws IOException {
-    return new String(Files.readAllBytes(Objects.requireNonNull(outputs.get(process))), StandardCharsets.UTF_8);
+    return new String(
+        Files.readAllBytes(Objects.requireNonNull(outputs.get(process))), StandardCharsets.UTF_8);
   }
 
   /** Whether the task has got as far as to train. */
@@ -65,7 +83,9 @@ final class Job implements AutoCloseable {
   }
 
   ManagementClient client() throws IOException {
-    return new ManagementClient(ManagementTarget.find(new ManagementTarget.Given(null, run, null, null, null), folder, _ -> null));
+    return new ManagementClient(
+        ManagementTarget.find(
+            new ManagementTarget.Given(null, run, null, null, null), folder, _ -> null));
   }
 
   static RunStatus status(ManagementClient client) throws InterruptedException {

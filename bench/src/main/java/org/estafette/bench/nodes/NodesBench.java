@@ -1,18 +1,19 @@
 package org.estafette.bench.nodes;
 
-import java.nio.file.Path;
-import java.util.Objects;
-import java.io.IOException;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.LinkedHashMap;
-import org.estafette.bench.Benchmarks;
-import java.nio.file.Files;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.estafette.bench.Benchmarks;
 
 /**
- * {@code dev/bench nodes}, on Linux. A row is a number of nodes for {@link CoordinatorLoad}, or {@link Churn} of
- * {@code all} tasks or only of {@code workers}. Rows that are not run stay in the file.
+ * {@code dev/bench nodes}, on Linux. A row is a number of nodes for {@link CoordinatorLoad}, or
+ * {@link Churn} of {@code all} tasks or only of {@code workers}. Rows that are not run stay in the
+ * file.
  */
 public final class NodesBench {
   private NodesBench() {}
@@ -22,7 +23,7 @@ public final class NodesBench {
     Map<String, String> options = new LinkedHashMap<>();
     options.put("--out", "bench/results/nodes.json");
     options.put("--rows", "10,100,all,workers");
-    options.put("--member-share", "1");
+
     options.put("--minutes", "15");
     Benchmarks.parse(args, options);
     Path out = Path.of(Objects.requireNonNull(options.get("--out")));
@@ -31,7 +32,11 @@ public final class NodesBench {
       System.out.println(row + ": " + figures);
       Map<String, Object> rows = new TreeMap<>();
       if (Files.exists(out)) {
-        new ObjectMapper().readTree(out.toFile()).path("rows").properties().forEach(e -> rows.put(e.getKey(), e.getValue()));
+        new ObjectMapper()
+            .readTree(out.toFile())
+            .path("rows")
+            .properties()
+            .forEach(e -> rows.put(e.getKey(), e.getValue()));
       }
       rows.put(row, figures);
       Map<String, Object> report = Benchmarks.report("nodes");
@@ -40,11 +45,11 @@ public final class NodesBench {
     }
   }
 
-  private static Map<String, Object> measure(String row, Map<String, String> options) throws IOException, InterruptedException {
+  private static Map<String, Object> measure(String row, Map<String, String> options)
+      throws IOException, InterruptedException {
     if (row.equals("all") || row.equals("workers")) {
       return Churn.measure(Integer.parseInt(options.get("--minutes")), row.equals("all"));
     }
-    int nodes = Integer.parseInt(row);
-    return CoordinatorLoad.measure(nodes, (int) Math.round(nodes * Double.parseDouble(options.get("--member-share"))), 100);
+    return CoordinatorLoad.measure(Integer.parseInt(row));
   }
 }

@@ -1,10 +1,10 @@
 package org.estafette.bench.nodes;
 
-import org.estafette.algorithm.method.OptionValues;
-import org.estafette.algorithm.train.DataTransformProvider;
-import org.estafette.algorithm.train.DataTransform;
-import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.method.MethodInfo;
+import org.estafette.algorithm.method.OptionValues;
+import org.estafette.algorithm.train.DataTransform;
+import org.estafette.algorithm.train.DataTransformProvider;
 
 /** Makes a tiny model's step as long as a large one's, without using a core. */
 public final class SleepingSteps implements DataTransformProvider {

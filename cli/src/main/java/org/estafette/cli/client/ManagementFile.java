@@ -77,15 +77,15 @@ public record ManagementFile(
   }
 
   /** Whether the folder still has this very file. */
-public boolean isIn(Path folder) {
-  try {
-    return equals(read(folder));
-  } catch (ConfigException | IOException e) {
-    return false;
+  public boolean isIn(Path folder) {
+    try {
+      return equals(read(folder));
+    } catch (ConfigException | IOException e) {
+      return false;
+    }
   }
-}
 
-/** The folder below {@code runs} with the newest file whose process is still running. */
+  /** The folder below {@code runs} with the newest file whose process is still running. */
   public static Optional<Path> newest(Path runs) throws IOException {
     if (!Files.isDirectory(runs)) {
       return Optional.empty();

@@ -74,7 +74,11 @@ public record ManagementTarget(
       origin =
           " (from "
               + ManagementFile.in(folder)
-              + (file.alive() || !loopback(uri("url (from " + ManagementFile.in(folder) + ")", file.url()).getHost()) ? "" : "; its process " + file.pid() + " is gone")
+              + (file.alive()
+                      || !loopback(
+                          uri("url (from " + ManagementFile.in(folder) + ")", file.url()).getHost())
+                  ? ""
+                  : "; its process " + file.pid() + " is gone")
               + ")";
     }
     Path keys =

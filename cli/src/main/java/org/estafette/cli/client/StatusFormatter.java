@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Formats a run's status as text. */
 public final class StatusFormatter {
-  private static final int LISTED_WARNINGS = 8; private static final double GIB = 1L << 30;
+  private static final int LISTED_WARNINGS = 8;
+  private static final double GIB = 1L << 30;
 
   private StatusFormatter() {}
 
@@ -125,9 +126,9 @@ public final class StatusFormatter {
       fact(lines, "log", s.folder() + "/logs/estafette.log");
     }
     s.warnings().stream().limit(LISTED_WARNINGS).forEach(w -> fact(lines, "warning", w));
-if (s.warnings().size() > LISTED_WARNINGS) {
-  fact(lines, "", "and " + (s.warnings().size() - LISTED_WARNINGS) + " more; --json lists all");
-}
+    if (s.warnings().size() > LISTED_WARNINGS) {
+      fact(lines, "", "and " + (s.warnings().size() - LISTED_WARNINGS) + " more; --json lists all");
+    }
     return lines;
   }
 

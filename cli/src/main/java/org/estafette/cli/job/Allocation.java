@@ -1,12 +1,12 @@
 package org.estafette.cli.job;
 
-import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.stream.IntStream;
-import java.util.regex.Pattern;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * What Slurm has given this task. It need not enforce that, and the tasks of one job on one host
@@ -17,12 +17,14 @@ public record Allocation(Map<String, String> environment) {
 
   /** Empty outside Slurm, as is the memory. */
   public Optional<Integer> cores() {
-    return number("SLURM_CPUS_PER_TASK").or(() -> number("SLURM_CPUS_ON_NODE").map(all -> Math.max(1, all / tasksHere())));
+    return number("SLURM_CPUS_PER_TASK")
+        .or(() -> number("SLURM_CPUS_ON_NODE").map(all -> Math.max(1, all / tasksHere())));
   }
 
   /** In MiB. */
   public Optional<Integer> memory() {
-    return number("SLURM_MEM_PER_CPU").flatMap(each -> cores().map(cores -> each * cores))
+    return number("SLURM_MEM_PER_CPU")
+        .flatMap(each -> cores().map(cores -> each * cores))
         .or(() -> number("SLURM_MEM_PER_GPU").map(each -> each * cards().size()))
         .or(() -> number("SLURM_MEM_PER_NODE").map(all -> all / tasksHere()))
         .filter(size -> size > 0);
@@ -30,15 +32,36 @@ public record Allocation(Map<String, String> environment) {
 
   /** This task's among the visible cards, counted from 0; none if Slurm has given it none. */
   public List<Integer> cards() {
-    String listed = environment.getOrDefault("CUDA_VISIBLE_DEVICES", environment.getOrDefault("ROCR_VISIBLE_DEVICES", ""));
-    int visible = (int) Stream.of(listed.split(",", -1)).filter(card -> card.matches("\\d+|(GPU|MIG)-.+")).count();
+    String listed =
+        environment.getOrDefault(
+            "CUDA_VISIBLE_DEVICES", environment.getOrDefault("ROCR_VISIBLE_DEVICES", ""));
+    int visible =
+        (int)
+            Stream.of(listed.split(",", -1))
+                .filter(card -> card.matches("\\d+|(GPU|MIG)-.+"))
+                .count();
     if (visible == 0 || !environment.containsKey("SLURM_JOB_ID")) {
       return List.of();
     }
-    boolean bound = environment.containsKey("SLURM_GPUS_PER_TASK") || visible < number("SLURM_GPUS_ON_NODE").orElse(0);
+    boolean bound =
+        environment.containsKey("SLURM_GPUS_PER_TASK")
+            || visible < number("SLURM_GPUS_ON_NODE").orElse(0);
     int sharers = bound ? 1 : Math.min(visible, tasksHere());
     int own = number("SLURM_LOCALID").orElse(0) % sharers;
     return IntStream.range(0, visible).filter(card -> card % sharers == own).boxed().toList();
+  }
+
+  /** Whether any card of this host is somebody else's. */
+  public boolean lacksCards() {
+    return environment.containsKey("SLURM_JOB_ID")
+        && environment.keySet().stream()
+            .noneMatch(
+                name -> name.matches("SLURM_(JOB_|STEP_)?GPUS.*|(CUDA|ROCR)_VISIBLE_DEVICES"));
+  }
+
+  /** Whether Slurm, and not its user, has started the job this time. */
+  public boolean isRequeued() {
+    return number("SLURM_RESTART_COUNT").orElse(0) > 0;
   }
 
   /** The variable has the form {@code 2(x3),1}, in the order of the step's hosts. */
@@ -55,6 +78,8 @@ public record Allocation(Map<String, String> environment) {
   }
 
   private Optional<Integer> number(String variable) {
-    return Optional.ofNullable(environment.get(variable)).filter(text -> text.matches("\\d{1,9}")).map(Integer::valueOf);
+    return Optional.ofNullable(environment.get(variable))
+        .filter(text -> text.matches("\\d{1,9}"))
+        .map(Integer::valueOf);
   }
 }

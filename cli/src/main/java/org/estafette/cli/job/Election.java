@@ -1,13 +1,13 @@
 package org.estafette.cli.job;
 
-import org.estafette.training.checkpoint.ServerGenerations;
 import java.io.IOException;
-import java.util.function.LongSupplier;
-import java.util.Optional;
-import org.estafette.training.checkpoint.HeartbeatFile;
-import org.estafette.actor.protocol.RunEnd;
-import java.time.Duration;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.estafette.actor.protocol.RunEnd;
+import org.estafette.training.checkpoint.HeartbeatFile;
+import org.estafette.training.checkpoint.ServerGenerations;
 
 /**
  * One task's view of who coordinates its run. The holder of the newest of the {@link
@@ -40,7 +40,9 @@ public final class Election {
   private final LongSupplier nanoTime;
   private final HeartbeatFile heartbeat;
   private long lookedAt;
-  private long watched; private boolean heard; private boolean looked;
+  private long watched;
+  private boolean heard;
+  private boolean looked;
 
   /** Watches the run with this folder of checkpoints. */
   public Election(Path checkpoints, LongSupplier nanoTime) {
@@ -58,23 +60,28 @@ public final class Election {
     long generation = ServerGenerations.newestIn(checkpoints);
     Duration silence = heartbeat.silence().orElse(HeartbeatFile.DEAD);
     heard = looked && (silence.isZero() || (heard && silence.compareTo(HeartbeatFile.FRESH) < 0));
-looked = true;
-Optional<String> released = ServerGenerations.released(checkpoints, generation);
+    looked = true;
+    Optional<String> released = ServerGenerations.released(checkpoints, generation);
     if (released.isPresent()) {
       return new Sight(after(released.get()), generation, released.get());
     }
     if (generation == 0 || silence.compareTo(HeartbeatFile.DEAD) >= 0) {
       return new Sight(State.VACANT, generation, "");
     }
-    return new Sight(ServerGenerations.run(checkpoints).isPresent() ? State.SERVING : State.STARTING, generation, "");
+    return new Sight(
+        ServerGenerations.run(checkpoints).isPresent() ? State.SERVING : State.STARTING,
+        generation,
+        "");
   }
 
-  /** Whether a heartbeat has just come. A killed coordinator seems to serve for some seconds more. */
-public synchronized boolean hasHeardBeat() {
-  return heard;
-}
+  /**
+   * Whether a heartbeat has just come. A killed coordinator seems to serve for some seconds more.
+   */
+  public synchronized boolean hasHeardBeat() {
+    return heard;
+  }
 
-private static State after(String reason) {
+  private static State after(String reason) {
     return switch (RunEnd.parse(reason)) {
       case RunEnd.Finished _ -> State.FINISHED;
       case RunEnd.Stopped _ -> State.STOPPED;

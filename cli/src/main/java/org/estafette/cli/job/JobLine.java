@@ -1,25 +1,27 @@
 package org.estafette.cli.job;
 
-import org.estafette.training.config.Setting;
-import java.util.Map;
-import org.estafette.training.config.Settings;
-import org.estafette.training.text.Json;
-import java.util.TreeMap;
-import java.io.IOException;
-import org.estafette.training.config.Secrets;
-import java.nio.file.Files;
-import org.estafette.actor.config.ConfigException;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import java.util.List;
-import org.estafette.training.record.RunFolder;
-import java.util.Optional;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.training.config.Secrets;
+import org.estafette.training.config.Setting;
+import org.estafette.training.config.Settings;
+import org.estafette.training.record.RunFolder;
+import org.estafette.training.security.SecretFiles;
+import org.estafette.training.text.Json;
 
 /**
- * {@code job.json}: the command line of the latest coordinator, with which other tasks compare theirs.
+ * {@code job.json}: the command line of the latest coordinator, with which other tasks compare
+ * theirs.
  *
  * @param trained the settings and options that decide what is trained
  * @param own the keys that the task has set for itself, which its successor must not inherit
@@ -30,9 +32,13 @@ public record JobLine(Map<String, String> trained, List<String> own) {
    */
   public static JobLine of(Settings settings, Map<String, String> options) {
     Map<String, String> trained = new TreeMap<>(options);
-    settings.all().filter(s -> !TaskSettings.isOwn(s)).forEach(s -> trained.put(s.key(), String.valueOf(s.value().unwrapped())));
+    settings
+        .all()
+        .filter(s -> !TaskSettings.isOwn(s))
+        .forEach(s -> trained.put(s.key(), String.valueOf(s.value().unwrapped())));
     trained.replaceAll((_, value) -> Secrets.areIn(value) ? Secrets.hidden(value) : value);
-    return new JobLine(trained, settings.all().filter(TaskSettings::isOwn).map(Setting::key).toList());
+    return new JobLine(
+        trained, settings.all().filter(TaskSettings::isOwn).map(Setting::key).toList());
   }
 
   /** Where a run has it. */
@@ -52,26 +58,33 @@ public record JobLine(Map<String, String> trained, List<String> own) {
     } catch (JsonProcessingException e) {
       // Reported below.
     }
-    throw new ConfigException(file(folder) + " is damaged (expected the JSON that --job writes); delete it, and add --resume");
+    throw new ConfigException(
+        file(folder)
+            + " is damaged (expected the JSON that --job writes); delete it, and add --resume");
   }
 
-  /** Replaces the file. */
+  /** Only the owner can read the file, since a program's arguments may hold secrets. */
   public void write(RunFolder folder) throws IOException {
-    RunFolder.replace(file(folder), Json.line(this) + "\n");
+    SecretFiles.replace(file(folder), Json.line(this) + "\n");
   }
 
-  /** In what this line differs from that of a run; empty if in nothing, or if the run has not begun. */
+  /**
+   * In what this line differs from that of a run; empty if in nothing, or if the run has not begun.
+   */
   public String difference(RunFolder folder) throws IOException {
     SharedFolder.refresh(folder.path());
     if (!Files.exists(folder.config())) {
       return "";
     }
-    return read(folder).map(run ->
-        Stream.concat(trained.keySet().stream(), run.trained.keySet().stream()).distinct()
-          .filter(key -> !value(key).equals(run.value(key)))
-          .map(key -> key + " is " + value(key) + " here, and " + run.value(key) + " in the run")
-          .collect(Collectors.joining("; ")))
-      .orElse("the run began without --job");
+    return read(folder)
+        .map(run ->
+            Stream.concat(trained.keySet().stream(), run.trained.keySet().stream())
+                .distinct()
+                .filter(key -> !value(key).equals(run.value(key)))
+                .map(key ->
+                    key + " is " + value(key) + " here, and " + run.value(key) + " in the run")
+                .collect(Collectors.joining("; ")))
+        .orElse("the run began without --job");
   }
 
   private String value(String key) {

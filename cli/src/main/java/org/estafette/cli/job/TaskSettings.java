@@ -1,39 +1,102 @@
 package org.estafette.cli.job;
 
-import org.estafette.training.config.Setting;
-import org.estafette.training.config.Request;
-import org.estafette.training.config.Settings;
 import java.util.List;
-import org.estafette.training.record.RunFolder;
+import java.util.stream.Stream;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.NodeSettings;
-import org.estafette.training.python.Gpus;
+import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.Setting;
+import org.estafette.training.config.Settings;
 import org.estafette.training.machine.ConfiguredThreads;
+import org.estafette.training.python.Gpus;
+import org.estafette.training.record.RunFolder;
 
 /** The settings in which the tasks of a job may differ, and their defaults. */
 public final class TaskSettings {
   private static final String WORKERS = "workers.count";
   private static final List<String> ALSO_OWN =
-      List.of(WORKERS, "workers.speeds", "compute.precision", "model.recompute", "channel.mtu", "gateway.enabled");
+      List.of(WORKERS, "workers.speeds", "channel.mtu", "gateway.enabled");
+
+  /** What an ordinary run may have recorded of the one machine that it was meant for. */
+  public static final List<String> OF_ONE_HOST =
+      List.of(
+          "device",
+          "compute.threads",
+          "compute.memory",
+          "workers.speeds",
+          "gateway.host",
+          "gateway.bind-host",
+          "cluster.host",
+          "cluster.port",
+          "cluster.bind-host",
+          "cluster.bind-port",
+          "channel.host",
+          "channel.port",
+          "channel.advertise",
+          "management.host");
 
   private TaskSettings() {}
 
-  /** Whether a setting is about the task, and not about what is trained. */
-  public static boolean isOwn(Setting setting) {
-    return NodeSettings.isOfMachine(setting.key()) || ALSO_OWN.contains(setting.key());
+  /**
+   * @throws ConfigException if the run gives certain machines a part that no other can take
+   */
+  public static void refuseFixedParts(Settings run) {
+    Stream.of(
+            "gateway.machines",
+            "cluster.join",
+            "regions.names",
+            "paths.servers",
+            "data.table.sites",
+            "privacy")
+        .flatMap(run::in)
+        .filter(s -> !s.value().equals(ConfigReader.reference().getValue("estafette." + s.key())))
+        .findFirst()
+        .ifPresent(s -> {
+          throw new ConfigException(
+              "--job with "
+                  + s.key()
+                  + " (expected none: it counts on certain machines, and any task of a job may go);"
+                  + " use --invite instead");
+        });
   }
 
-  /** What a task has unless its user says otherwise: a worker for each card, or one for all cores. */
+  /** Whether a setting is about the task, and not about what is trained. */
+  public static boolean isOwn(Setting setting) {
+    return (NodeSettings.isOfMachine(setting.key()) && !setting.key().equals("evaluation.reward"))
+        || ALSO_OWN.contains(setting.key());
+  }
+
+  /**
+   * What a task has unless its user says otherwise: a worker for each card, or one for all cores.
+   */
   public static Settings defaults(Settings user, Allocation given) {
-    RunConfig asked = Request.of(user.filter(s -> s.key().equals("device") || s.key().equals(WORKERS))).resolve();
-    List<String> cards = asked.device().automatic() ? given.cards().stream().map(card -> "cuda:" + card).toList() : asked.device().entries();
-    int devices = cards.stream().anyMatch(card -> card.endsWith(":*")) ? Gpus.forTraining().size() : cards.size();
+    RunConfig asked =
+        Request.of(user.filter(s -> s.key().equals("device") || s.key().equals(WORKERS))).resolve();
+    List<String> cards =
+        asked.device().automatic()
+            ? given.cards().stream().map(card -> "cuda:" + card).toList()
+            : asked.device().entries();
+    int devices =
+        cards.stream().anyMatch(card -> card.endsWith(":*"))
+            ? Gpus.forTraining().size()
+            : cards.size();
     int workers = user.has(WORKERS) ? asked.workers().count() : Math.max(1, devices);
     return Settings.NONE
         .withOption("--job", WORKERS, workers)
         .withOption("--job", "device", cards.isEmpty() ? null : String.join(",", cards))
-        .withOption("--job", "compute.threads", given.cores().map(cores -> Math.max(1, Math.min(cores, ConfiguredThreads.processors()) / workers)).orElse(null))
-        .withOption("--job", "compute.memory", given.memory().map(size -> size + "MiB").orElse(null))
+        .withOption("--job", "device", given.lacksCards() ? "cpu" : null)
+        .withOption(
+            "--job",
+            "compute.threads",
+            given
+                .cores()
+                .map(
+                    cores -> Math.max(1, Math.min(cores, ConfiguredThreads.processors()) / workers))
+                .orElse(null))
+        .withOption(
+            "--job", "compute.memory", given.memory().map(size -> size + "MiB").orElse(null))
         .withOption("--job", "gateway.enabled", true)
         .withDerived("gateway.port", 0, "several jobs may share a host")
         .withDerived("management.writes", true, "only the job's owner has its password")
@@ -42,10 +105,19 @@ public final class TaskSettings {
 
   /** Of a task's own settings, those for the time in which another task coordinates. */
   public static Settings asNode(Settings own, RunFolder folder) {
-    return own.filter(s -> !s.key().matches("(gateway|management|rewards|evaluation|faults|run)\\..*|data.table.sites|" + WORKERS))
+    return own.filter(s -> !s.key().matches("(gateway|management|rewards|faults|run)\\..*"))
+        // The run has the coordinator's number, but speeds are checked against one.
+        .filter(s -> !s.key().equals(WORKERS) || own.has("workers.speeds"))
         .withDerived("management.enabled", false, "other users of the host could read it")
-        .over(Settings.NONE
-            .withDerived("history.folder", folder.path().resolve("history"), "all tasks share the run's folder")
-            .withDerived("cluster.rejoin-within", "15m", "a task that cannot reach its run gives its machine back"));
+        .over(
+            Settings.NONE
+                .withDerived(
+                    "history.folder",
+                    folder.path().resolve("history"),
+                    "all tasks share the run's folder")
+                .withDerived(
+                    "cluster.rejoin-within",
+                    "15m",
+                    "a task that cannot reach its run gives its machine back"));
   }
 }

@@ -61,7 +61,7 @@ class DirectTrialTest {
 
   private Services.Call call(String direct, String name) {
     var config = ConfigReader.read(null, Map.of("gateway.direct", direct));
-    return Objects.requireNonNull(DirectCalls.of(config, run).get(name));
+    return Objects.requireNonNull(DirectCalls.of(config, run, () -> 1).get(name));
   }
 
   private DirectTrial.Outcome trial(String direct, InetAddress seen) throws IOException {
@@ -104,7 +104,7 @@ class DirectTrialTest {
 
   private DirectCalls.Verdict join(String direct, int tcp, int udp, byte[] token)
       throws IOException {
-    byte[] request = DirectCalls.write(new DirectCalls.Join(tcp, udp, token, true));
+    byte[] request = DirectCalls.write(new DirectCalls.Join(tcp, udp, token, true, true));
     return DirectCalls.read(
         call(direct, DirectCalls.JOIN).answer(new Caller("id", HERE), request),
         DirectCalls.Verdict.class);

@@ -1,8 +1,5 @@
 package org.estafette.training.checkpoint;
 
-import org.estafette.platform.Platform;
-import java.nio.file.NoSuchFileException;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -10,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
@@ -21,6 +19,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.estafette.platform.Platform;
 
 /**
  * Decides which server may write to a run's folder. Each server, before it registers any worker,
@@ -37,7 +36,7 @@ public final class ServerGenerations {
   public static final String FOLDER = "epochs";
 
   private static final String RELEASED = ".ended";
-private static final String RUN = "run ";
+  private static final String RUN = "run ";
   private static final String PROCESS = "process ";
   private static final Pattern CLAIM = Pattern.compile("epoch-(\\d{8,18})");
 
@@ -57,24 +56,29 @@ private static final String RUN = "run ";
     }
 
     /** Adds to a claim from {@link #tryClaim} that its server has started. */
-public Claim serve(String server, long run) throws IOException {
-  check();
-  publish(name(generation), text(server, run));
-  return new Claim(folder, generation, server);
-}
+    public Claim serve(String server, long run) throws IOException {
+      check();
+      publish(name(generation), text(server, run));
+      return new Claim(folder, generation, server);
+    }
 
-/** Says that the holder has ended and why, so that nobody waits for its heartbeats to stop. */
-public void release(String reason) throws IOException {
-  publish(name(generation) + RELEASED, reason);
-}
+    /** Says that the holder has ended and why, so that nobody waits for its heartbeats to stop. */
+    public void release(String reason) throws IOException {
+      publish(name(generation) + RELEASED, reason);
+    }
 
-private void publish(String name, String text) throws IOException {
-  Path part = folder.resolve("." + name);
-  Files.writeString(part, text, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.SYNC);
-  Platform.current().files().replace(part, folder.resolve(name));
-}
+    private void publish(String name, String text) throws IOException {
+      Path part = folder.resolve("." + name);
+      Files.writeString(
+          part,
+          text,
+          StandardOpenOption.CREATE,
+          StandardOpenOption.TRUNCATE_EXISTING,
+          StandardOpenOption.SYNC);
+      Platform.current().files().replace(part, folder.resolve(name));
+    }
 
-/**
+    /**
      * Checks that no later generation has been claimed.
      *
      * @throws SupersededException if one has; the message says by whom
@@ -121,49 +125,60 @@ private void publish(String name, String text) throws IOException {
     while (true) {
       long generation = Math.max(atLeast, newest(folder) + 1);
       if (create(checkpoints, generation, text(holder, run))) {
-  return new Claim(folder, generation, holder);
-} } }
-
-/**
- * Claims exactly this generation, for a server that has yet to start. Of all who have seen the one
- * before it end, only one succeeds.
- */
-public static Optional<Claim> tryClaim(Path checkpoints, long generation, String holder) throws IOException {
-  Path folder = Files.createDirectories(checkpoints.resolve(FOLDER));
-  HeartbeatFile.beat(checkpoints);
-  return create(checkpoints, generation, holder + "\n") ? Optional.of(new Claim(folder, generation, holder)) : Optional.empty();
-}
-
-private static String text(String holder, long run) {
-  return holder + "\n" + RUN + run + "\n" + PROCESS + ProcessHandle.current().pid() + "\n";
-}
-
-/** False if another was faster. */
-private static boolean create(Path checkpoints, long generation, String content) throws IOException {
-  Path folder = checkpoints.resolve(FOLDER);
-  try (FileChannel channel = FileChannel.open(folder.resolve(name(generation)), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-    ByteBuffer text = ByteBuffer.wrap(content.getBytes(StandardCharsets.UTF_8));
-    while (text.hasRemaining()) {
-      channel.write(text);
+        return new Claim(folder, generation, holder);
+      }
     }
-    channel.force(true);
-  } catch (FileAlreadyExistsException e) {
-    return false;
   }
-  DurableFiles disk = new DurableFiles(CrashPoints.NONE);
-  disk.forceFolder(folder);
-  disk.forceFolder(checkpoints);
-  return true;
-}
 
-/** The reason that was given to {@link Claim#release}, if any. */
-public static Optional<String> released(Path checkpoints, long generation) throws IOException {
-  try {
-    return Optional.of(Files.readString(checkpoints.resolve(FOLDER).resolve(name(generation) + RELEASED)));
-  } catch (NoSuchFileException e) {
-    return Optional.empty();
+  /**
+   * Claims exactly this generation, for a server that has yet to start. Of all who have seen the
+   * one before it end, only one succeeds.
+   */
+  public static Optional<Claim> tryClaim(Path checkpoints, long generation, String holder)
+      throws IOException {
+    Path folder = Files.createDirectories(checkpoints.resolve(FOLDER));
+    HeartbeatFile.beat(checkpoints);
+    return create(checkpoints, generation, holder + "\n")
+        ? Optional.of(new Claim(folder, generation, holder))
+        : Optional.empty();
   }
-}
+
+  private static String text(String holder, long run) {
+    return holder + "\n" + RUN + run + "\n" + PROCESS + ProcessHandle.current().pid() + "\n";
+  }
+
+  /** False if another was faster. */
+  private static boolean create(Path checkpoints, long generation, String content)
+      throws IOException {
+    Path folder = checkpoints.resolve(FOLDER);
+    try (FileChannel channel =
+        FileChannel.open(
+            folder.resolve(name(generation)),
+            StandardOpenOption.CREATE_NEW,
+            StandardOpenOption.WRITE)) {
+      ByteBuffer text = ByteBuffer.wrap(content.getBytes(StandardCharsets.UTF_8));
+      while (text.hasRemaining()) {
+        channel.write(text);
+      }
+      channel.force(true);
+    } catch (FileAlreadyExistsException e) {
+      return false;
+    }
+    DurableFiles disk = new DurableFiles(CrashPoints.NONE);
+    disk.forceFolder(folder);
+    disk.forceFolder(checkpoints);
+    return true;
+  }
+
+  /** The reason that was given to {@link Claim#release}, if any. */
+  public static Optional<String> released(Path checkpoints, long generation) throws IOException {
+    try {
+      return Optional.of(
+          Files.readString(checkpoints.resolve(FOLDER).resolve(name(generation) + RELEASED)));
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    }
+  }
 
   /** The highest claimed generation; 0 if there is none. */
   public static long newestIn(Path checkpoints) throws IOException {

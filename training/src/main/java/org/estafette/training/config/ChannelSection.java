@@ -15,7 +15,9 @@ public record ChannelSection(int term, int mtu, String host, int port, String ad
       Option.bytes(
               "channel.term",
               "16MiB",
-              "Aeron's term length. A stream takes three in shared memory; a local one at most" + " 128KiB each, plus a 2MiB ring. Unless you set it, it is lower for small models and many nodes.")
+              "Aeron's term length. A stream takes three in shared memory; a local one at most"
+                  + " 128KiB each, plus a 2MiB ring. Unless you set it, it is lower for small"
+                  + " models and many nodes.")
           .where(
               "a power of two, 512KiB … 1GiB",
               term -> term >= 512 * 1024 && term <= 1 << 30 && Long.bitCount(term) == 1)
@@ -52,20 +54,24 @@ public record ChannelSection(int term, int mtu, String host, int port, String ad
           .scope("channel", Scope.MACHINE);
 
   /** The shortest term that is chosen. It fills 10 Gbit/s if a round trip takes 0.4 ms. */
-public static final int SHORT_TERM = 1 << 20;
+  public static final int SHORT_TERM = 1 << 20;
 
-/** Whether the term is not ours to shorten. Stages send activations, and not the model. */
-public static boolean hasFixedTerm(RunConfig config) {
-  return config.typed(TERM.name()) || !config.hasDefault(TERM.name()) || config.features().stages().count() > 1;
-}
+  /** Whether the term is not ours to shorten. Stages send activations, and not the model. */
+  public static boolean hasFixedTerm(RunConfig config) {
+    return config.typed(TERM.name())
+        || !config.hasDefault(TERM.name())
+        || config.features().stages().count() > 1;
+  }
 
-/** The term for vectors of that size. Half a term may be in flight, which is then two of them. */
-public static int termFor(RunConfig config, long vectorBytes) {
-  int most = config.network().channel().term();
-  return hasFixedTerm(config) ? most : Math.clamp(8 * Long.highestOneBit(vectorBytes), SHORT_TERM, most);
-}
+  /** The term for vectors of that size. Half a term may be in flight, which is then two of them. */
+  public static int termFor(RunConfig config, long vectorBytes) {
+    int most = config.network().channel().term();
+    return hasFixedTerm(config)
+        ? most
+        : Math.clamp(8 * Long.highestOneBit(vectorBytes), SHORT_TERM, most);
+  }
 
-static ChannelSection read(SectionReader v, ClusterSection cluster) {
+  static ChannelSection read(SectionReader v, ClusterSection cluster) {
     String host = v.get(HOST);
     if (host.equals("auto")) {
       host = cluster.bindHost().isEmpty() ? cluster.host() : cluster.bindHost();

@@ -89,11 +89,11 @@ public final class NodeSettings {
   }
 
   /** Whether a key concerns one machine alone. */
-public static boolean isOfMachine(String key) {
-  return Reference.scope(key) == Scope.MACHINE;
-}
+  public static boolean isOfMachine(String key) {
+    return Reference.scope(key) == Scope.MACHINE;
+  }
 
-/** Without the keys that concern one machine alone. */
+  /** Without the keys that concern one machine alone. */
   static Settings withoutMachine(Settings all) {
     return all.filter(setting -> !isOfMachine(setting.key()));
   }

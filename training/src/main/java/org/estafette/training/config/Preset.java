@@ -12,8 +12,8 @@ public enum Preset {
   /** The defaults of {@code --lora}. */
   ADAPTERS,
 
-/** The defaults of {@code --job}, whose tasks come and go in any number. */
-JOB,
+  /** The defaults of {@code --job}, whose tasks come and go in any number. */
+  JOB,
 
   /** The model and the data come from the user's training script. */
   SCRIPT

@@ -1,8 +1,7 @@
 package org.estafette.training.config;
 
-import java.util.Collection;
-
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.EnumSet;
 import java.util.Objects;
 import java.util.Set;
@@ -52,16 +51,16 @@ public record Request(
   }
 
   /** Without these settings of the begun run. */
-public Request forgetting(Collection<String> keys) {
-  return withBegun(Objects.requireNonNull(begun).filter(s -> !keys.contains(s.key())));
-}
+  public Request forgetting(Collection<String> keys) {
+    return withBegun(Objects.requireNonNull(begun).filter(s -> !keys.contains(s.key())));
+  }
 
-/** The command line over the file, checked and with its references resolved. */
-public Settings ofUser() {
-  return Resolver.checked(file == null ? given : given.over(file));
-}
+  /** The command line over the file, checked and with its references resolved. */
+  public Settings ofUser() {
+    return Resolver.checked(file == null ? given : given.over(file));
+  }
 
-Request withBegun(Settings run) {
+  Request withBegun(Settings run) {
     return new Request(given, file, run, presets, known, found);
   }
 

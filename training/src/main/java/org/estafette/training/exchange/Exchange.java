@@ -1,13 +1,12 @@
 package org.estafette.training.exchange;
 
-import org.estafette.training.config.ChannelSection;
-
 import java.util.Map;
 import java.util.Optional;
 import org.estafette.algorithm.codec.PersistentMemory;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.channel.ChannelConfig;
 import org.estafette.memory.Footprint;
+import org.estafette.training.config.ChannelSection;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.engine.Engine;
 import org.estafette.training.feature.privacy.ConfiguredPrivacy;

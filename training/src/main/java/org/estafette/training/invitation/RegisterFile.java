@@ -55,7 +55,14 @@ final class RegisterFile {
               file.resolveSibling("invitations.lock"),
               StandardOpenOption.CREATE,
               StandardOpenOption.WRITE)) {
-        lock.lock();
+        try {
+          lock.lock();
+        } catch (IOException e) {
+          // Lustre may be mounted without locks. The file is still replaced whole.
+          if (!lock.isOpen()) {
+            throw e;
+          }
+        }
         Register changed = how.apply(read());
         SecretFiles.replace(file, changed.json());
         return changed;

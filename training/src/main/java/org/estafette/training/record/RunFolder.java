@@ -70,12 +70,13 @@ public record RunFolder(Path path) {
         }
       }
     }
-    return at(path); }
+    return at(path);
+  }
 
-/** The folder at this path, which is made if need be, whatever it holds. */
-public static RunFolder at(Path path) throws IOException {
-  return new RunFolder(path).withSubfolders();
-}
+  /** The folder at this path, which is made if need be, whatever it holds. */
+  public static RunFolder at(Path path) throws IOException {
+    return new RunFolder(path).withSubfolders();
+  }
 
   /**
    * Opens an existing run folder.

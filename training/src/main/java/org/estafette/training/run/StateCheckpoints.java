@@ -86,7 +86,7 @@ public final class StateCheckpoints {
 
   private final Object claiming = new Object();
   private volatile @Nullable Held held;
- private volatile ServerGenerations.@Nullable Claim elected;
+  private volatile ServerGenerations.@Nullable Claim elected;
 
   private record Held(ServerGenerations.Claim claim, String holder, long number) {}
 
@@ -246,13 +246,15 @@ public final class StateCheckpoints {
   public ServerGenerations.Claim claim(String holder, long number) throws IOException {
     long saved = 0;
     ServerGenerations.Claim early = elected;
-if (ServerGenerations.newestIn(store.folder()) == 0) {
- // Written by a release without claims, or copied without them.
+    if (ServerGenerations.newestIn(store.folder()) == 0) {
+      // Written by a release without claims, or copied without them.
       StoredCheckpoint newest = store.latest().checkpoint();
       saved = newest == null ? 0 : JSON.readValue(newest.file(STATE), Scalars.class).generation();
     }
     ServerGenerations.Claim claim =
-        early != null ? early.serve(holder, number) : ServerGenerations.claim(store.folder(), saved + 1, holder, number);
+        early != null
+            ? early.serve(holder, number)
+            : ServerGenerations.claim(store.folder(), saved + 1, holder, number);
     CrashInjection.reached(CrashInjection.CLAIMED);
     guard = WriteGuard.of(claim).and(extraGuard);
     store.guard(guard);
@@ -289,11 +291,11 @@ if (ServerGenerations.newestIn(store.folder()) == 0) {
   }
 
   /** Has {@link #claim} use one that this process holds already. */
-public void adopt(ServerGenerations.Claim claim) {
-  elected = claim;
-}
+  public void adopt(ServerGenerations.Claim claim) {
+    elected = claim;
+  }
 
-/** The latest generation that this object has claimed; 0 if none. */
+  /** The latest generation that this object has claimed; 0 if none. */
   public long claimedGeneration() {
     synchronized (claiming) {
       return generation;

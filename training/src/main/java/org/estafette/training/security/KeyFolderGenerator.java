@@ -1,7 +1,5 @@
 package org.estafette.training.security;
 
-import org.estafette.platform.Platform;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +19,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.platform.Platform;
 
 /** Creates key folders. */
 public final class KeyFolderGenerator {
@@ -102,17 +101,20 @@ public final class KeyFolderGenerator {
         folder, files, force, "replaces its certificate with a new one for the same cluster");
   }
 
-  /** Gives a folder a certificate for these hosts. It keeps its authority and password, or gets them. */
-public static void renewFor(Path folder, List<String> hosts) throws IOException {
-  if (canIssue(folder) && Files.exists(folder.resolve(KeyFiles.PASSWORD))) {
-    add(folder, folder, hosts, CertificateAuthority.MIN_DAYS, true);
-  } else {
-    create(folder, hosts, CertificateAuthority.MIN_DAYS, true);
-    Platform.current().files().deleteIfExists(folder.resolve(KeyFiles.CLUSTER_ONLY));
+  /**
+   * Gives a folder a certificate for these hosts. It keeps its authority and password, or gets
+   * them.
+   */
+  public static void renewFor(Path folder, List<String> hosts) throws IOException {
+    if (canIssue(folder) && Files.exists(folder.resolve(KeyFiles.PASSWORD))) {
+      add(folder, folder, hosts, CertificateAuthority.MIN_DAYS, true);
+    } else {
+      create(folder, hosts, CertificateAuthority.MIN_DAYS, true);
+      Platform.current().files().deleteIfExists(folder.resolve(KeyFiles.CLUSTER_ONLY));
+    }
   }
-}
 
-/** Whether a folder has the authority's key. */
+  /** Whether a folder has the authority's key. */
   public static boolean canIssue(Path folder) {
     return Files.exists(KeyFiles.caKey(folder));
   }

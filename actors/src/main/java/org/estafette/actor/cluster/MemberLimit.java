@@ -1,0 +1,48 @@
+package org.estafette.actor.cluster;
+
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.estafette.training.config.GatewaySection;
+import org.estafette.training.config.RunConfig;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the cluster of a run with a server small. Members keep connections to each other, whose
+ * number grows with the square of theirs, and all tensors go to the coordinator anyway.
+ * Thread-safe.
+ */
+final class MemberLimit {
+  /** With the coordinator. */
+  static final int MOST = 12;
+
+  /** A node that was admitted so long ago is in the cluster, or will not come. */
+  private static final long ENTRY_NANOS = 30_000_000_000L;
+
+  private final boolean applies;
+  private final LongSupplier members;
+  private final LongSupplier nanoTime;
+  private long expected;
+  private long admittedAt;
+
+  MemberLimit(RunConfig config, LongSupplier members, LongSupplier nanoTime) {
+    this.applies =
+        !config.withoutServer()
+            && config.network().gateway().direct() != GatewaySection.Direct.ALWAYS
+            && config.features().stages().count() <= 1
+            && Stream.of("regions.names", "paths.servers").allMatch(config::hasDefault);
+    this.members = members;
+    this.nanoTime = nanoTime;
+  }
+
+  /** Counts a node in that could also be a guest, or says why it is to be one. */
+  synchronized @Nullable String admit() {
+    long now = nanoTime.getAsLong();
+    expected = Math.max(members.getAsLong(), now - admittedAt < ENTRY_NANOS ? expected : 0);
+    if (applies && expected >= MOST) {
+      return "the cluster has " + MOST + " members already (gateway.direct = always admits more)";
+    }
+    expected++;
+    admittedAt = now;
+    return null;
+  }
+}

@@ -1,0 +1,25 @@
+package org.estafette.actor.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.estafette.training.config.ConfigReader;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class MemberLimitTest {
+  private long nanos;
+
+  @ParameterizedTest
+  @CsvSource({"strategy, async, 11", "strategy, gossip, 30", "gateway.direct, always, 30"})
+  void thoseWhoAreOnTheirWayShouldCountForAWhile(String key, String value, int admitted) {
+    MemberLimit limit =
+        new MemberLimit(ConfigReader.read(null, Map.of(key, value)), () -> 1, () -> nanos);
+    assertThat(IntStream.range(0, 30).filter(_ -> limit.admit() == null).count())
+        .isEqualTo(admitted);
+    nanos += Duration.ofMinutes(1).toNanos();
+    assertThat(limit.admit()).isNull();
+  }
+}
