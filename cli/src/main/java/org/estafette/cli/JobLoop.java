@@ -1,5 +1,9 @@
 package org.estafette.cli;
 
+import org.estafette.training.invitation.GatewayAddress;
+import org.estafette.actor.discovery.PortProbe;
+import org.estafette.actor.discovery.HostPort;
+
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -44,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * to become the coordinator itself. The exit status is 130 only if work is left.
  */
 final class JobLoop {
-  private static final Duration POLL = Duration.ofMillis(300);
+  private static final Duration POLL = Duration.ofMillis(300); private static final Duration GATEWAY_OPENS = Duration.ofSeconds(3);
 
   /** A coordinator that is alive but fails so many attempts to join is out of this task's reach. */
   private static final int MOST_FAILURES = 3;
@@ -317,20 +321,27 @@ final class JobLoop {
         .routed(new RouteRequest(RouteRequest.Mode.AUTO, invitation, true));
   }
 
-  private Invitation invitation(Election.Sight seen) throws IOException {
+  private Invitation invitation(Election.Sight seen) throws IOException, InterruptedException {
     if (seen.generation() != followed) {
       followed = seen.generation();
       failures = 0;
     }
     SharedFolder.refresh(folder.path());
     Path file = InvitationFile.in(folder.path());
-    return InvitationFile.read(file)
+    Invitation found = InvitationFile.read(file)
         .orElseThrow(() ->
             new ConfigException(
                 "--job: "
                     + file
                     + " cannot be read (expected the invitation of the run's coordinator); start"
                     + " all tasks as the same user"));
+// The gateway opens just after the server, and a refused call would print advice.
+GatewayAddress first = found.addresses().getFirst();
+long deadline = System.nanoTime() + GATEWAY_OPENS.toNanos();
+while (System.nanoTime() < deadline && !PortProbe.accepts(new HostPort(first.host(), first.port()))) {
+  Thread.sleep(POLL);
+}
+return found;
   }
 
   /** Keeps the node, and so its model, for as long as other tasks coordinate. */

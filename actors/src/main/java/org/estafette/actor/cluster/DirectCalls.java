@@ -1,5 +1,7 @@
 package org.estafette.actor.cluster;
 
+import org.estafette.platform.Platform;
+
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
@@ -81,7 +83,7 @@ final class DirectCalls {
   record Verdict(@Nullable String refusal, byte @Nullable [] keys) {}
 
   private DirectCalls(RunConfig config, RunDescription run, LongSupplier members) {
-    this.limit = new MemberLimit(config, members, System::nanoTime);
+    this.limit = new MemberLimit(config, Platform.current().machine().processors(), members, System::nanoTime);
     this.config = config;
     this.run = run;
   }

@@ -1,5 +1,8 @@
 package org.estafette.actor.cluster;
 
+import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.Settings;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -61,7 +64,7 @@ public final class JoinedRun implements AutoCloseable {
       RunDescription found, @Nullable FileSource files, Supplier<RunParts> open) {
     RunDescription before = run;
     boolean same = isSame(found);
-    boolean reusable = before != null && same && before.config().equals(found.config());
+    boolean reusable = before != null && same && values(before).equals(values(found));
     if (keeps && (before == null || before.run() != found.run())) {
       String former = stamps;
       stamps = stamps(files);
@@ -83,7 +86,12 @@ public final class JoinedRun implements AutoCloseable {
     return parts;
   }
 
-  /**
+  /** Without the comments, which a resume adds. */
+private static Settings values(RunDescription run) {
+  return ConfigReader.sent(run.config(), _ -> {});
+}
+
+/**
    * For a node that hosts a part of the model, and so keeps nothing open between two attempts.
    *
    * @throws JoinException if it is not this node's run

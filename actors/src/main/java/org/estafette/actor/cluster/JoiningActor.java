@@ -298,8 +298,9 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
   /** Called on any thread. A shared media driver ends with the process that started it. */
   private void channelLost(RunDescription described, String why) {
     Runnable end = () -> owner.failed(JoinException.temporary(why));
-    if (described.server().onThisMachine()) {
-      downing.await(described.address(), end);
+    // The wait is for a standby's sake. A task that was frozen has only to join again.
+boolean alone = plan.access().route().invitation() != null && plan.joined().servers().size() <= 1;
+if (described.server().onThisMachine() && !alone) { downing.await(described.address(), end);
     } else {
       end.run();
     }

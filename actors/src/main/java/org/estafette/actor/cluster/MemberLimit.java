@@ -12,25 +12,28 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class MemberLimit {
-  /** With the coordinator. */
-  static final int MOST = 12;
+  
 
   /** A node that was admitted so long ago is in the cluster, or will not come. */
   private static final long ENTRY_NANOS = 30_000_000_000L;
 
   private final boolean applies;
+
+/** With the coordinator. Twelve that joined at once kept two cores busy for a minute. */
+private final int most;
+
   private final LongSupplier members;
   private final LongSupplier nanoTime;
   private long expected;
   private long admittedAt;
 
-  MemberLimit(RunConfig config, LongSupplier members, LongSupplier nanoTime) {
+  MemberLimit(RunConfig config, int cores, LongSupplier members, LongSupplier nanoTime) {
     this.applies =
         !config.withoutServer()
             && config.network().gateway().direct() != GatewaySection.Direct.ALWAYS
             && config.features().stages().count() <= 1
             && Stream.of("regions.names", "paths.servers").allMatch(config::hasDefault);
-    this.members = members;
+    this.most = Math.clamp(2L * cores, 4, 12); this.members = members;
     this.nanoTime = nanoTime;
   }
 
@@ -38,8 +41,8 @@ final class MemberLimit {
   synchronized @Nullable String admit() {
     long now = nanoTime.getAsLong();
     expected = Math.max(members.getAsLong(), now - admittedAt < ENTRY_NANOS ? expected : 0);
-    if (applies && expected >= MOST) {
-      return "the cluster has " + MOST + " members already (gateway.direct = always admits more)";
+    if (applies && expected >= most) {
+      return "the cluster has " + most + " members already (gateway.direct = always admits more)";
     }
     expected++;
     admittedAt = now;

@@ -1,5 +1,7 @@
 package org.estafette.actor.cluster;
 
+import org.estafette.actor.config.ConfigException;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -221,11 +223,12 @@ final class RouteChoice implements AutoCloseable {
       }
       return new AsGuest(gateway, reason);
     }
-    if (own != null
+    // A busy coordinator that drops a handshake looks like one with other keys, but these are its own.
+boolean unanswered = failure instanceof JoinException e ? !e.isPermanent() : keys != null && failure instanceof ConfigException;
+if (own != null
         && !entered
         && plan.access().route().mode() == RouteRequest.Mode.AUTO
-        && failure instanceof JoinException e
-        && !e.isPermanent()) {
+        && unanswered) {
       return new AsGuest(
           dial(own), "the cluster at " + member.plan().access().join() + " does not answer");
     }

@@ -9,7 +9,7 @@ public final class CrowdLimit {
   private static final int LEAST_STEPS = 16;
 
   /** So few workers cannot crowd out the fastest. */
-  private static final int FEW = 8;
+  public static final int FEW = 8;
 
   /** Tells a worker beyond the limit why it waits. */
   public static final String REASON =
@@ -24,7 +24,12 @@ public final class CrowdLimit {
     return speed * (1 - 1e-9 * slot);
   }
 
-  /**
+  /** The speed that only the {@link #FEW} fastest have; the speeds are as for {@link #leastSpeed}. */
+public static double ofFew(double[] speeds) {
+  return speeds.length > FEW ? speeds[speeds.length - FEW] : 0;
+}
+
+/**
    * The speed below which a worker waits; 0 if the run has use for all.
    *
    * @param speeds {@link #ranked}, in whole batches per second and ascending order

@@ -1,5 +1,7 @@
 package org.estafette.algorithm.peer;
 
+import java.util.function.IntToDoubleFunction;
+
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -38,17 +40,16 @@ public final class PeerPaces {
   /**
    * The settings of weights by {@link Agreement}.
    *
-   * @param longest the largest factor, beyond which a worker would overshoot before its update
+   * @param longest by the number of workers, the largest factor, beyond which a worker would overshoot before its update
    *     spreads
    * @param together the most that all updates of a round weigh
-   * @param budget the local steps of the run
+   * @param smallGraph whether the graph was chosen for a few workers, and would mix more of them too slowly
+* @param budget the local steps of the run
    * @param peakRate see {@link Agreement#reach}
    * @param ownShards whether each worker has other data, so that all steps count alike
    */
   public record ByAgreement(
-      double longest,
-      double together,
-      long budget,
+      IntToDoubleFunction longest, double together, boolean smallGraph, long budget,
       double peakRate,
       boolean ownShards,
       BatchSize batch) {}
@@ -127,8 +128,13 @@ public final class PeerPaces {
 
   /** See {@link CrowdLimit#leastSpeed}. */
   double leastSpeed(double[] speeds) {
-    return weights == null ? 0 : CrowdLimit.leastSpeed(speeds, parts(), weights.budget());
-  }
+    if (weights == null) { return 0; }
+return weights.smallGraph() ? CrowdLimit.ofFew(speeds) : CrowdLimit.leastSpeed(speeds, parts(), weights.budget()); }
+
+/** Why a worker below that speed waits. */
+String whySurplus() {
+  return weights != null && weights.smallGraph() ? "the run's graph was chosen for a few workers, and takes only the " + CrowdLimit.FEW + " fastest; start it with --job, or with --nodes-only and the number of --workers" : CrowdLimit.REASON;
+}
 
   /** Into how many parts a batch can be cut. */
   int parts() {
@@ -251,7 +257,7 @@ public final class PeerPaces {
               squares * tokensOfStep, most, weights.budget() / batches * most, weights.peakRate());
       double weight =
           Math.min(weights.together() / claims, reach * agreement.weight(1, claims, squares));
-      double exact = Math.min(weights.longest(), work.size() * weight);
+      double exact = Math.min(weights.longest().applyAsDouble(work.size()), work.size() * weight);
       factor = Math.pow(GRID, Math.floor(Math.log(exact) / Math.log(GRID)));
     }
     Map<PeerId, RoundPace> changed = new TreeMap<>();

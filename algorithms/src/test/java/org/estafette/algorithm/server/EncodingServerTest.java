@@ -110,7 +110,7 @@ void onlyVerySlowLinksShouldGetVectorsBeyondTheLimit() {
       }
     };
     for (int slot = 0; slot < 100; slot++) {
-      Encoding encoding = (slot < 97 ? new EightBitProvider() : new FourBitProvider()).encoding();
+      Encoding encoding = slot < 97 ? new EightBitProvider().encoding() : new FourBitProvider().encoding();
       Header header = new Header(7, PeerId.worker(slot), 1, 1, 1, 0, 1);
       large.on(new Event.Received(new PseudoGradient(header, EncodedVector.arrived(pool.lease(), encoding), new RoundReport(1, 1, 1, 1, 0)), 0), delivered);
     }

@@ -14,7 +14,7 @@ import org.estafette.training.checkpoint.ServerGenerations;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Twelve tasks, of which one is ended, killed or frozen every 30 s. A new process replaces one that
+ * Twelve tasks with steps of a second, of which one is ended, killed or frozen every 30 s. A new process replaces one that
  * has gone, and counts as living once it has joined. A frozen one wakes after 25 s, and counts
  * again at once.
  */
@@ -51,11 +51,7 @@ final class Churn {
       job.await("all tasks have started", () -> job.hasStarted(task));
     }
     pass(PERIOD / 2, null);
-    livingSeconds = 0;
-    long start = steps();
-    pass(PERIOD, null);
-    long calm = steps();
-    double calmRate = (calm - start) / livingSeconds;
+    long before = steps();
     livingSeconds = 0;
     SplittableRandom random = new SplittableRandom(1);
     for (int fault = 0; fault < faults; fault++) {
@@ -65,14 +61,14 @@ final class Churn {
           tasks.stream().filter(t -> (t.pid() == coordinator) == takeover).toList();
       strike(victims.get(random.nextInt(victims.size())), fault);
     }
-    long steps = steps() - calm;
+    long steps = steps() - before;
     Map<String, Object> row = new LinkedHashMap<>();
     row.put("faults", faults);
     row.put("takeovers", ServerGenerations.newestIn(job.run.resolve("checkpoints")) - 1);
-    row.put("calm_steps_per_second", calmRate);
+    
     row.put("living_seconds", livingSeconds);
     row.put("steps_in_model", steps);
-    row.put("share", steps / (calmRate * livingSeconds));
+    row.put("share", steps / livingSeconds);
     tasks.forEach(Process::destroy);
     row.put("exit_statuses", tasks.stream().map(t -> t.onExit().join().exitValue()).toList());
     row.put(
@@ -106,7 +102,8 @@ final class Churn {
       Thread.sleep(1000);
       int living = 0;
       for (Process task : tasks) {
-        living += !task.equals(frozen) && job.hasStarted(task) ? 1 : 0;
+        if (!task.isAlive()) { throw new IOException("a task has ended unasked:\n" + job.output(task)); }
+living += !task.equals(frozen) && job.hasStarted(task) ? 1 : 0;
       }
       livingSeconds += living * ((System.nanoTime() - began) / 1e9);
     }
