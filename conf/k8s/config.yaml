@@ -10,6 +10,8 @@ data:
     estafette {
       name = "cluster"
       workers.count = 3
+      # Whether those who have the password may pause, change and stop the run.
+      management.writes = false
       # The ConfigMap estafette-data, or a volume that all pods mount.
       data.path = "/data"
       # The pod network's MTU is 1500 bytes; larger datagrams would be fragmented.

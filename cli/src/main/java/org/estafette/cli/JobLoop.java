@@ -1,9 +1,5 @@
 package org.estafette.cli;
 
-import org.estafette.training.invitation.GatewayAddress;
-import org.estafette.actor.discovery.PortProbe;
-import org.estafette.actor.discovery.HostPort;
-
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -19,7 +15,9 @@ import org.estafette.actor.cluster.RouteRequest;
 import org.estafette.actor.cluster.RunLocator;
 import org.estafette.actor.cluster.WorkerRole;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.JoinException;
+import org.estafette.actor.discovery.PortProbe;
 import org.estafette.actor.session.OpenedRun;
 import org.estafette.channel.ChannelException;
 import org.estafette.cli.job.Allocation;
@@ -36,6 +34,7 @@ import org.estafette.training.checkpoint.ServerGenerations;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.Settings;
+import org.estafette.training.invitation.GatewayAddress;
 import org.estafette.training.invitation.Invitation;
 import org.estafette.training.invitation.InvitationFile;
 import org.estafette.training.process.ProcessShare;
@@ -48,7 +47,8 @@ import org.jspecify.annotations.Nullable;
  * to become the coordinator itself. The exit status is 130 only if work is left.
  */
 final class JobLoop {
-  private static final Duration POLL = Duration.ofMillis(300); private static final Duration GATEWAY_OPENS = Duration.ofSeconds(3);
+  private static final Duration POLL = Duration.ofMillis(300);
+  private static final Duration GATEWAY_OPENS = Duration.ofSeconds(3);
 
   /** A coordinator that is alive but fails so many attempts to join is out of this task's reach. */
   private static final int MOST_FAILURES = 3;
@@ -328,20 +328,22 @@ final class JobLoop {
     }
     SharedFolder.refresh(folder.path());
     Path file = InvitationFile.in(folder.path());
-    Invitation found = InvitationFile.read(file)
-        .orElseThrow(() ->
-            new ConfigException(
-                "--job: "
-                    + file
-                    + " cannot be read (expected the invitation of the run's coordinator); start"
-                    + " all tasks as the same user"));
-// The gateway opens just after the server, and a refused call would print advice.
-GatewayAddress first = found.addresses().getFirst();
-long deadline = System.nanoTime() + GATEWAY_OPENS.toNanos();
-while (System.nanoTime() < deadline && !PortProbe.accepts(new HostPort(first.host(), first.port()))) {
-  Thread.sleep(POLL);
-}
-return found;
+    Invitation found =
+        InvitationFile.read(file)
+            .orElseThrow(() ->
+                new ConfigException(
+                    "--job: "
+                        + file
+                        + " cannot be read (expected the invitation of the run's coordinator);"
+                        + " start all tasks as the same user"));
+    // The gateway opens just after the server, and a refused call would print advice.
+    GatewayAddress first = found.addresses().getFirst();
+    long deadline = System.nanoTime() + GATEWAY_OPENS.toNanos();
+    while (System.nanoTime() < deadline
+        && !PortProbe.accepts(new HostPort(first.host(), first.port()))) {
+      Thread.sleep(POLL);
+    }
+    return found;
   }
 
   /** Keeps the node, and so its model, for as long as other tasks coordinate. */

@@ -74,7 +74,7 @@ final class PlatformProcessesTest {
     windows.ignoreTerminal();
     assertThat(handlers).hasSize(2).containsEntry("INT", null).containsEntry("TERM", stop);
     new Signals(Platform.MACOS_ARM64, handlers::put, Map.of(), none).onStop(stop);
-    assertThat(handlers).containsOnlyKeys("INT", "TERM", "HUP").doesNotContainValue(null);
+    assertThat(handlers).containsOnlyKeys("INT", "TERM", "HUP", "USR1").doesNotContainValue(null);
   }
 
   @Test

@@ -1,7 +1,5 @@
 package org.estafette.actor.cluster;
 
-import org.estafette.platform.Platform;
-
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
@@ -19,6 +17,7 @@ import org.estafette.actor.https.Services;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.channel.Endpoint;
 import org.estafette.channel.PacketProbe;
+import org.estafette.platform.Platform;
 import org.estafette.platform.Sha256;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.invitation.MachineAddresses;
@@ -83,7 +82,9 @@ final class DirectCalls {
   record Verdict(@Nullable String refusal, byte @Nullable [] keys) {}
 
   private DirectCalls(RunConfig config, RunDescription run, LongSupplier members) {
-    this.limit = new MemberLimit(config, Platform.current().machine().processors(), members, System::nanoTime);
+    this.limit =
+        new MemberLimit(
+            config, Platform.current().machine().processors(), members, System::nanoTime);
     this.config = config;
     this.run = run;
   }

@@ -1,8 +1,5 @@
 package org.estafette.actor.cluster;
 
-import org.estafette.training.config.ConfigReader;
-import org.estafette.training.config.Settings;
-
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -12,6 +9,8 @@ import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.worker.ErrorFeedbackFile;
+import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.Settings;
 import org.estafette.training.files.FileSource;
 import org.estafette.training.run.RunParts;
 import org.jspecify.annotations.Nullable;
@@ -87,11 +86,11 @@ public final class JoinedRun implements AutoCloseable {
   }
 
   /** Without the comments, which a resume adds. */
-private static Settings values(RunDescription run) {
-  return ConfigReader.sent(run.config(), _ -> {});
-}
+  private static Settings values(RunDescription run) {
+    return ConfigReader.sent(run.config(), _ -> {});
+  }
 
-/**
+  /**
    * For a node that hosts a part of the model, and so keeps nothing open between two attempts.
    *
    * @throws JoinException if it is not this node's run

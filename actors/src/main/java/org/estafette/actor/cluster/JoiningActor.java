@@ -299,8 +299,10 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
   private void channelLost(RunDescription described, String why) {
     Runnable end = () -> owner.failed(JoinException.temporary(why));
     // The wait is for a standby's sake. A task that was frozen has only to join again.
-boolean alone = plan.access().route().invitation() != null && plan.joined().servers().size() <= 1;
-if (described.server().onThisMachine() && !alone) { downing.await(described.address(), end);
+    boolean alone =
+        plan.access().route().invitation() != null && plan.joined().servers().size() <= 1;
+    if (described.server().onThisMachine() && !alone) {
+      downing.await(described.address(), end);
     } else {
       end.run();
     }

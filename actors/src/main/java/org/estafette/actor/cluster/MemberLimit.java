@@ -12,15 +12,14 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class MemberLimit {
-  
 
   /** A node that was admitted so long ago is in the cluster, or will not come. */
   private static final long ENTRY_NANOS = 30_000_000_000L;
 
   private final boolean applies;
 
-/** With the coordinator. Twelve that joined at once kept two cores busy for a minute. */
-private final int most;
+  /** With the coordinator. Twelve that joined at once kept two cores busy for a minute. */
+  private final int most;
 
   private final LongSupplier members;
   private final LongSupplier nanoTime;
@@ -33,7 +32,8 @@ private final int most;
             && config.network().gateway().direct() != GatewaySection.Direct.ALWAYS
             && config.features().stages().count() <= 1
             && Stream.of("regions.names", "paths.servers").allMatch(config::hasDefault);
-    this.most = Math.clamp(2L * cores, 4, 12); this.members = members;
+    this.most = Math.clamp(2L * cores, 4, 12);
+    this.members = members;
     this.nanoTime = nanoTime;
   }
 

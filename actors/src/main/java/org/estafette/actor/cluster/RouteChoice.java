@@ -1,11 +1,10 @@
 package org.estafette.actor.cluster;
 
-import org.estafette.actor.config.ConfigException;
-
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.https.Dialer;
 import org.estafette.actor.https.HttpsDialer;
@@ -223,9 +222,13 @@ final class RouteChoice implements AutoCloseable {
       }
       return new AsGuest(gateway, reason);
     }
-    // A busy coordinator that drops a handshake looks like one with other keys, but these are its own.
-boolean unanswered = failure instanceof JoinException e ? !e.isPermanent() : keys != null && failure instanceof ConfigException;
-if (own != null
+    // A busy coordinator that drops a handshake looks like one with other keys, but these are its
+    // own.
+    boolean unanswered =
+        failure instanceof JoinException e
+            ? !e.isPermanent()
+            : keys != null && failure instanceof ConfigException;
+    if (own != null
         && !entered
         && plan.access().route().mode() == RouteRequest.Mode.AUTO
         && unanswered) {

@@ -13,8 +13,14 @@ final class MemberLimitTest {
   private long nanos;
 
   @ParameterizedTest
-  @CsvSource({"strategy, async, 64, 11", "strategy, sync, 2, 3", "strategy, gossip, 2, 30", "gateway.direct, always, 2, 30"})
-  void thoseWhoAreOnTheirWayShouldCountForAWhile(String key, String value, int cores, int admitted) {
+  @CsvSource({
+    "strategy, async, 64, 11",
+    "strategy, sync, 2, 3",
+    "strategy, gossip, 2, 30",
+    "gateway.direct, always, 2, 30"
+  })
+  void thoseWhoAreOnTheirWayShouldCountForAWhile(
+      String key, String value, int cores, int admitted) {
     MemberLimit limit =
         new MemberLimit(ConfigReader.read(null, Map.of(key, value)), cores, () -> 1, () -> nanos);
     assertThat(IntStream.range(0, 30).filter(_ -> limit.admit() == null).count())

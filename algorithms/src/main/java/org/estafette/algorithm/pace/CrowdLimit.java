@@ -24,12 +24,14 @@ public final class CrowdLimit {
     return speed * (1 - 1e-9 * slot);
   }
 
-  /** The speed that only the {@link #FEW} fastest have; the speeds are as for {@link #leastSpeed}. */
-public static double ofFew(double[] speeds) {
-  return speeds.length > FEW ? speeds[speeds.length - FEW] : 0;
-}
+  /**
+   * The speed that only the {@link #FEW} fastest have; the speeds are as for {@link #leastSpeed}.
+   */
+  public static double ofFew(double[] speeds) {
+    return speeds.length > FEW ? speeds[speeds.length - FEW] : 0;
+  }
 
-/**
+  /**
    * The speed below which a worker waits; 0 if the run has use for all.
    *
    * @param speeds {@link #ranked}, in whole batches per second and ascending order

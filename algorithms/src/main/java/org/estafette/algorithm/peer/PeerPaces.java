@@ -1,7 +1,5 @@
 package org.estafette.algorithm.peer;
 
-import java.util.function.IntToDoubleFunction;
-
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -10,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntToDoubleFunction;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.pace.Agreement;
@@ -40,16 +39,20 @@ public final class PeerPaces {
   /**
    * The settings of weights by {@link Agreement}.
    *
-   * @param longest by the number of workers, the largest factor, beyond which a worker would overshoot before its update
-   *     spreads
+   * @param longest by the number of workers, the largest factor, beyond which a worker would
+   *     overshoot before its update spreads
    * @param together the most that all updates of a round weigh
-   * @param smallGraph whether the graph was chosen for a few workers, and would mix more of them too slowly
-* @param budget the local steps of the run
+   * @param smallGraph whether the graph was chosen for a few workers, and would mix more of them
+   *     too slowly
+   * @param budget the local steps of the run
    * @param peakRate see {@link Agreement#reach}
    * @param ownShards whether each worker has other data, so that all steps count alike
    */
   public record ByAgreement(
-      IntToDoubleFunction longest, double together, boolean smallGraph, long budget,
+      IntToDoubleFunction longest,
+      double together,
+      boolean smallGraph,
+      long budget,
       double peakRate,
       boolean ownShards,
       BatchSize batch) {}
@@ -128,13 +131,22 @@ public final class PeerPaces {
 
   /** See {@link CrowdLimit#leastSpeed}. */
   double leastSpeed(double[] speeds) {
-    if (weights == null) { return 0; }
-return weights.smallGraph() ? CrowdLimit.ofFew(speeds) : CrowdLimit.leastSpeed(speeds, parts(), weights.budget()); }
+    if (weights == null) {
+      return 0;
+    }
+    return weights.smallGraph()
+        ? CrowdLimit.ofFew(speeds)
+        : CrowdLimit.leastSpeed(speeds, parts(), weights.budget());
+  }
 
-/** Why a worker below that speed waits. */
-String whySurplus() {
-  return weights != null && weights.smallGraph() ? "the run's graph was chosen for a few workers, and takes only the " + CrowdLimit.FEW + " fastest; start it with --job, or with --nodes-only and the number of --workers" : CrowdLimit.REASON;
-}
+  /** Why a worker below that speed waits. */
+  String whySurplus() {
+    return weights != null && weights.smallGraph()
+        ? "the run's graph was chosen for a few workers, and takes only the "
+            + CrowdLimit.FEW
+            + " fastest; start it with --job, or with --nodes-only and the number of --workers"
+        : CrowdLimit.REASON;
+  }
 
   /** Into how many parts a batch can be cut. */
   int parts() {

@@ -279,10 +279,13 @@ public final class PeerRoster {
     fastest = speeds.length == 0 ? 0 : speeds[speeds.length - 1];
     leastPace = speeds.length == 0 ? 0 : CommonRounds.leastPace(speeds, paces.parts());
     leastSpeed = paces.leastSpeed(speeds);
-    long inside = members.values().stream().filter(m -> m.place == Place.IN || m.place == Place.CALLED_BACK).count();
-// An equal must be able to take a place that has become free.
-double enough = inside < CrowdLimit.FEW ? leastSpeed : MARGIN * leastSpeed;
-members.forEach((worker, member) -> {
+    long inside =
+        members.values().stream()
+            .filter(m -> m.place == Place.IN || m.place == Place.CALLED_BACK)
+            .count();
+    // An equal must be able to take a place that has become free.
+    double enough = inside < CrowdLimit.FEW ? leastSpeed : MARGIN * leastSpeed;
+    members.forEach((worker, member) -> {
       if (member.place == Place.SLOW
           && member.pace() >= MARGIN * leastPace
           && member.ranked() >= enough) {

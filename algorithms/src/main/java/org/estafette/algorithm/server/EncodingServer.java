@@ -57,7 +57,8 @@ public final class EncodingServer extends ForwardingServer {
 
   private final Function<Encoding, Optional<PushEncoder>> encoders;
 
-  private final @Nullable InitialParameters initial; private final long mostKnownBytes;
+  private final @Nullable InitialParameters initial;
+  private final long mostKnownBytes;
   private final Map<PeerId, Receiver> receivers = new HashMap<>();
   private @Nullable PushEncoder ofFirstAnswers;
 
@@ -109,11 +110,15 @@ public final class EncodingServer extends ForwardingServer {
       Function<Encoding, Optional<PushEncoder>> encoders,
       @Nullable InitialParameters initial) {
     this(server, encoders, initial, MOST_KNOWN_BYTES);
-}
+  }
 
-EncodingServer(Server server, Function<Encoding, Optional<PushEncoder>> encoders, @Nullable InitialParameters initial, long mostKnownBytes) {
-super(server);
-this.mostKnownBytes = mostKnownBytes;
+  EncodingServer(
+      Server server,
+      Function<Encoding, Optional<PushEncoder>> encoders,
+      @Nullable InitialParameters initial,
+      long mostKnownBytes) {
+    super(server);
+    this.mostKnownBytes = mostKnownBytes;
     this.encoders = encoders;
     this.initial = initial;
   }

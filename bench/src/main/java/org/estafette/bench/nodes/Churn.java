@@ -14,9 +14,9 @@ import org.estafette.training.checkpoint.ServerGenerations;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Twelve tasks with steps of a second, of which one is ended, killed or frozen every 30 s. A new process replaces one that
- * has gone, and counts as living once it has joined. A frozen one wakes after 25 s, and counts
- * again at once.
+ * Twelve tasks with steps of a second, of which one is ended, killed or frozen every 30 s. A new
+ * process replaces one that has gone, and counts as living once it has joined. A frozen one wakes
+ * after 25 s, and counts again at once.
  */
 final class Churn {
   private static final int TASKS = 12;
@@ -65,7 +65,7 @@ final class Churn {
     Map<String, Object> row = new LinkedHashMap<>();
     row.put("faults", faults);
     row.put("takeovers", ServerGenerations.newestIn(job.run.resolve("checkpoints")) - 1);
-    
+
     row.put("living_seconds", livingSeconds);
     row.put("steps_in_model", steps);
     row.put("share", steps / livingSeconds);
@@ -102,8 +102,10 @@ final class Churn {
       Thread.sleep(1000);
       int living = 0;
       for (Process task : tasks) {
-        if (!task.isAlive()) { throw new IOException("a task has ended unasked:\n" + job.output(task)); }
-living += !task.equals(frozen) && job.hasStarted(task) ? 1 : 0;
+        if (!task.isAlive()) {
+          throw new IOException("a task has ended unasked:\n" + job.output(task));
+        }
+        living += !task.equals(frozen) && job.hasStarted(task) ? 1 : 0;
       }
       livingSeconds += living * ((System.nanoTime() - began) / 1e9);
     }

@@ -192,7 +192,9 @@ final class CrowdRules {
 
   private static boolean needsWiderGraph(Draft run) {
     return !run.hasServer()
-        && (run.workers() > FEW_PEERS || run.has(Preset.JOB)) && byAgreement(run); }
+        && (run.workers() > FEW_PEERS || run.has(Preset.JOB))
+        && byAgreement(run);
+  }
 
   /** Whether several workers are weighed by agreement, now or once they have joined. */
   static boolean isCrowd(Draft run) {

@@ -1,11 +1,10 @@
 package org.estafette.training.exchange;
 
-import java.util.function.IntToDoubleFunction;
-
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntToDoubleFunction;
 import org.estafette.algorithm.guard.GuardState;
 import org.estafette.algorithm.pace.Agreement;
 import org.estafette.algorithm.pace.LocalSteps;
@@ -39,8 +38,8 @@ public final class DecentralizedExchange extends Exchange {
   /** The largest factor on an update with few neighbours, which several rounds spread. */
   private static final int SMALL_GRAPH = 4;
 
-/** An elastic graph may grow to any size, and a port makes only the vectors that it needs. */
-private static final int LARGE_GRAPH = 1024;
+  /** An elastic graph may grow to any size, and a port makes only the vectors that it needs. */
+  private static final int LARGE_GRAPH = 1024;
 
   private final RunConfig config;
 
@@ -187,29 +186,40 @@ private static final int LARGE_GRAPH = 1024;
           runWide);
     }
     int neighbours = ConfiguredPeers.maxNeighbours(config);
-IntToDoubleFunction longest = workers -> ConfiguredPeers.averagesExactly(config) ? Double.POSITIVE_INFINITY
-  : Math.max(SMALL_GRAPH, 1 + Math.max(neighbours, isElastic() ? elasticNeighbours(workers) : 0));
-boolean smallGraph = !isElastic() && config.workers().count() <= SMALL_GRAPH;
-// A scaled rate has taken most of the gain, and peers learn of an overshoot rounds later.
+    IntToDoubleFunction longest =
+        workers ->
+            ConfiguredPeers.averagesExactly(config)
+                ? Double.POSITIVE_INFINITY
+                : Math.max(
+                    SMALL_GRAPH,
+                    1 + Math.max(neighbours, isElastic() ? elasticNeighbours(workers) : 0));
+    boolean smallGraph = !isElastic() && config.workers().count() <= SMALL_GRAPH;
+    // A scaled rate has taken most of the gain, and peers learn of an overshoot rounds later.
     double together = config.hasDefault("schedule.scaling") ? Agreement.MOST_WEIGHT : 1.5;
     StepBudget budget = setup().feed().budget();
     return new PeerPaces(
         schedule,
         runWide,
         new PeerPaces.ByAgreement(
-            longest, together, smallGraph, budget.steps(), peakRate(), ownShards(), budget.batch()));
+            longest,
+            together,
+            smallGraph,
+            budget.steps(),
+            peakRate(),
+            ownShards(),
+            budget.batch()));
   }
 
   private boolean isElastic() {
-  return config.topology().graph().name().equals("elastic");
-}
+    return config.topology().graph().name().equals("elastic");
+  }
 
-/** About as many as each of so many workers has: two for each power of two. */
-private static int elasticNeighbours(int workers) {
-  return 2 * Integer.numberOfTrailingZeros(Integer.highestOneBit(workers)) - 1;
-}
+  /** About as many as each of so many workers has: two for each power of two. */
+  private static int elasticNeighbours(int workers) {
+    return 2 * Integer.numberOfTrailingZeros(Integer.highestOneBit(workers)) - 1;
+  }
 
-/** Chooses who takes part, and at what pace. */
+  /** Chooses who takes part, and at what pace. */
   public PeerRoster newRoster(PeerLedger ledger, PeerRoster.Workers workers) {
 
     boolean needsAll =
@@ -243,7 +253,7 @@ private static int elasticNeighbours(int workers) {
     // A worker keeps the newest message of each neighbour and part while those of the next
     // exchanges arrive. With fewer vectors, it could block the message that it is waiting for.
     long most = Math.max(neighbours(), isElastic() ? elasticNeighbours(LARGE_GRAPH) : 0);
-long all = PER_NEIGHBOUR * most * local + served + 2L;
+    long all = PER_NEIGHBOUR * most * local + served + 2L;
     return PortPlan.holding((int) Math.min(Integer.MAX_VALUE, all));
   }
 

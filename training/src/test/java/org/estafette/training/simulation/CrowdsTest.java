@@ -124,15 +124,18 @@ final class CrowdsTest {
     assertThat(end.whyLastIsUnused()).startsWith("the run is too short");
   }
 
-@ParameterizedTest
-@ValueSource(strings = {"gossip", "relay"})
-void aGraphForAFewShouldTakeOnlyEightAndRefillTheirPlaces(String strategy) throws IOException {
-  String joining = " simulation.nodes=[" + "{at:0,speed:1},".repeat(14) + "]";
-  End end = run("tokens=25600 strategy=" + strategy + tail(1, 1) + joining, "kind=kill, who=worker-0, at=20, downtime=1e6");
+  @ParameterizedTest
+  @ValueSource(strings = {"gossip", "relay"})
+  void aGraphForAFewShouldTakeOnlyEightAndRefillTheirPlaces(String strategy) throws IOException {
+    String joining = " simulation.nodes=[" + "{at:0,speed:1},".repeat(14) + "]";
+    End end =
+        run(
+            "tokens=25600 strategy=" + strategy + tail(1, 1) + joining,
+            "kind=kill, who=worker-0, at=20, downtime=1e6");
 
-  assertThat(end.seconds()).as("200 with eight, and 226 with seven").isBetween(190.0, 215.0);
-  assertThat(end.loss()).isLessThan(1);
-}
+    assertThat(end.seconds()).as("200 with eight, and 226 with seven").isBetween(190.0, 215.0);
+    assertThat(end.loss()).isLessThan(1);
+  }
 
   @ParameterizedTest
   @ValueSource(strings = {"async", "sync", "gossip", "relay"})
