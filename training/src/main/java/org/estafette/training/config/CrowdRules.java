@@ -33,11 +33,7 @@ final class CrowdRules {
                   WEIGHT,
                   BY_AGREEMENT,
                   CrowdRules::suits,
-                  "all updates in flight move the model no farther than one of them%s")
-              .naming(run ->
-                  run.onCommandLine("inner.rate")
-                      ? ", and less far if your learning rate is high for their batch"
-                      : "")
+                  "all updates in flight move the model no farther than one of them")
               .listed(),
           choose(
                   "topology.kind",
