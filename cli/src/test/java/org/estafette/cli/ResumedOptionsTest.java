@@ -88,9 +88,12 @@ final class ResumedOptionsTest {
   private static final List<String> PRINTED =
       List.of("--nodes-only", "--processes", "--standby=2", "--plain", "--json", "--verbose");
 
-  /** The first two are in every printed command, and no run begins with the others. */
+  /**
+   * The first two are in every printed command, a job resumes by its own line, and no run begins
+   * with the others.
+   */
   private static final List<String> OTHERS =
-      List.of("--resume", "--out", "--dry-run", "--explain", "--help", "--version");
+      List.of("--resume", "--out", "--job", "--dry-run", "--explain", "--help", "--version");
 
   /** The configurations without an example, which most rows share. */
   private static final Map<String, RunConfig> WITHOUT = new HashMap<>();

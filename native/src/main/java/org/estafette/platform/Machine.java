@@ -9,6 +9,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -91,6 +92,14 @@ public final class Machine {
               ? unix.getMaxFileDescriptorCount()
               : -1;
     };
+  }
+
+  /** The mounted file systems in the format of fstab; empty where the system has no such list. */
+  public String mounts() throws IOException {
+    Path list = Path.of("/proc/self/mounts");
+    return os == Platform.Os.LINUX && Files.isReadable(list)
+        ? new String(Files.readAllBytes(list), StandardCharsets.UTF_8)
+        : "";
   }
 
   private static long softLimit() {

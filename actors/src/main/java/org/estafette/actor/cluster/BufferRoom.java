@@ -81,7 +81,7 @@ final class BufferRoom {
               + (Math.max(0, free) >> 20)
               + " MiB of shared memory left (expected "
               + Math.ceilDiv(bytes, 1 << 20)
-              + " MiB for this node; enlarge its /dev/shm)");
+              + " MiB for this node)");
     }
     promised.put(member, bytes);
     return new RouteService.Reserved(term, null);

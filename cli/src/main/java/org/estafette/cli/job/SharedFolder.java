@@ -1,7 +1,6 @@
 package org.estafette.cli.job;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -9,6 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.platform.Platform;
 
 /**
  * What an {@link Election} needs of a file system: only one of several can create a file, a rename
@@ -17,7 +17,7 @@ import org.estafette.actor.config.ConfigException;
  * one machine only.
  */
 public final class SharedFolder {
-  private static final Path MOUNTS = Path.of("/proc/self/mounts");
+
   private static final Pattern WEAK_TYPE =
       Pattern.compile(
           "(fuse\\.)?(s3fs|gcsfuse|rclone|goofys|geesefs|sshfs|blobfuse2?|mountpoint-s3)");
@@ -29,11 +29,7 @@ public final class SharedFolder {
    * @throws ConfigException if the folder is on a file system that is known to promise less
    */
   public static void check(Path folder) throws IOException {
-    if (Files.isReadable(MOUNTS)) {
-      check(
-          folder.toRealPath().toString(),
-          new String(Files.readAllBytes(MOUNTS), StandardCharsets.UTF_8));
-    }
+    check(folder.toRealPath().toString(), Platform.current().machine().mounts());
   }
 
   static void check(String folder, String mounts) {
