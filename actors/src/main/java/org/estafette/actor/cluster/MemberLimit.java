@@ -4,7 +4,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.estafette.training.config.GatewaySection;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.feature.stages.ChainSettings;
+import org.estafette.training.plan.EngineKind;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +31,7 @@ final class MemberLimit {
     this.applies =
         !config.withoutServer()
             && config.network().gateway().direct() != GatewaySection.Direct.ALWAYS
-            && !ChainSettings.wanted(config)
+            && EngineKind.of(config) != EngineKind.CHAIN
             && Stream.of("regions.names", "paths.servers").allMatch(config::hasDefault);
     this.most = Math.clamp(2L * cores, 4, 12);
     this.members = members;
