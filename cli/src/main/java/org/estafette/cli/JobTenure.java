@@ -219,9 +219,9 @@ final class JobTenure extends Tenure implements AutoCloseable {
     return resumed.get();
   }
 
-  /** Each task has its own. */
+  /** The former end no longer holds. No options are kept, since each task has its own. */
   @Override
-  void remember(Launch launch, RunFolder same) throws IOException {
+  void started(Launch launch, RunFolder same) throws IOException {
     claim.check();
     reason = GONE;
   }

@@ -66,8 +66,8 @@ sealed class Tenure permits JobTenure {
     return options.resume ? Resumption.read(folder, checkpoints, budget, notices) : null;
   }
 
-  /** Keeps the options that a resume is to know. */
-  void remember(Launch launch, RunFolder folder) throws IOException {
+  /** The coordinator has started. Keeps the options that a resume is to know. */
+  void started(Launch launch, RunFolder folder) throws IOException {
     launch.write(folder);
   }
 

@@ -556,7 +556,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       out.println(
           "  resumed from " + resumed.from().folder() + ", version " + resumed.from().version());
     }
-    tenure.remember(launch(), folder);
+    tenure.started(launch(), folder);
     long began = System.nanoTime();
     boolean elsewhere = processes || nodesOnly;
     int workers = config.workers().count();

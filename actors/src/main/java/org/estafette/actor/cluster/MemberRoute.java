@@ -87,20 +87,11 @@ final class MemberRoute {
       return Integer.MAX_VALUE; // An earlier release does not count.
     }
     boolean local = run.server().onThisMachine();
-    RouteService.Reserved room;
-    try {
-      room =
-          RouteService.ask(
-              system,
-              Objects.requireNonNull(run.address()),
-              replyTo -> new RouteService.Reserve(local, replyTo));
-    } catch (IOException e) {
-      if (!local || Thread.currentThread().isInterrupted()) {
-        throw e;
-      }
-      LOG.info("no room was reserved: {}", e.getMessage()); // Local streams are small.
-      return Integer.MAX_VALUE;
-    }
+    RouteService.Reserved room =
+        RouteService.ask(
+            system,
+            Objects.requireNonNull(run.address()),
+            replyTo -> new RouteService.Reserve(local, replyTo));
     if (room.refusal() != null) {
       throw throughGateway(system, run, request, PlainText.line(room.refusal(), PlainText.REASON));
     }

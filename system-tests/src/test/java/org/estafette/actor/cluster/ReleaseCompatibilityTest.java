@@ -13,14 +13,17 @@ import akka.cluster.typed.JoinSeedNodes;
 import akka.serialization.jackson.JacksonObjectMapperProvider;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.protocol.ProtocolVersions;
 import org.estafette.actor.protocol.RunDescription;
@@ -49,7 +52,8 @@ final class ReleaseCompatibilityTest {
   private final Queue<ServerMessage.Register> hellos = new ConcurrentLinkedQueue<>();
   private final Queue<String> notices = new ConcurrentLinkedQueue<>();
 
-  private ActorSystem<Void> coordinator(RunConfig config, RunDescription description) {
+  private ActorSystem<Void> coordinator(
+      RunConfig config, Function<String, RunDescription> description) {
     ActorSystem<Void> system =
         NodeActorSystem.start(
             Behaviors.setup(context -> {
@@ -59,7 +63,10 @@ final class ReleaseCompatibilityTest {
                           .onMessage(
                               ServerMessage.DescribeRun.class,
                               m -> {
-                                m.replyTo().tell(description);
+                                m.replyTo()
+                                    .tell(
+                                        description.apply(
+                                            NodeActorSystem.address(context.getSystem())));
                                 return Behaviors.same();
                               })
                           .onMessage(
@@ -74,6 +81,18 @@ final class ReleaseCompatibilityTest {
                   .getSystem()
                   .receptionist()
                   .tell(Receptionist.register(ServerMessage.KEY, server));
+              BufferRoom room =
+                  new BufferRoom(
+                      1 << 20, 1 << 20, () -> new BufferRoom.Space(1L << 30, 0), Set::of);
+              context.spawn(
+                  RouteService.create(
+                      1,
+                      config,
+                      room,
+                      () -> {
+                        throw new IOException("no gateway");
+                      }),
+                  RouteService.NAME);
               return Behaviors.empty();
             }),
             config,
@@ -91,11 +110,12 @@ final class ReleaseCompatibilityTest {
         newest,
         oldest,
         more,
-        new Endpoint("another machine", "/dev/shm/elsewhere", 1001, "127.0.0.1:9"));
+        new Endpoint("another machine", "/dev/shm/elsewhere", 1001, "127.0.0.1:9"),
+        "127.0.0.1:1");
   }
 
   private RunDescription described(
-      RunConfig config, int newest, int oldest, String more, Endpoint server) {
+      RunConfig config, int newest, int oldest, String more, Endpoint server, String address) {
     return new RunDescription(
         1,
         UpdateCodec.VERSION,
@@ -103,7 +123,7 @@ final class ReleaseCompatibilityTest {
         server,
         null,
         "theirs",
-        "127.0.0.1:1",
+        address,
         "9.3.1",
         newest,
         oldest);
@@ -136,7 +156,7 @@ final class ReleaseCompatibilityTest {
   @Test
   void shouldRefuseAnIncompatibleReleaseByName() throws Exception {
     RunConfig config = config();
-    ActorSystem<Void> coordinator = coordinator(config, described(config, 9, 8, ""));
+    ActorSystem<Void> coordinator = coordinator(config, _ -> described(config, 9, 8, ""));
     try (Node node = join(coordinator)) {
       assertThatThrownBy(() -> node.result().get(60, TimeUnit.SECONDS))
           .hasCauseInstanceOf(JoinException.class)
@@ -166,12 +186,14 @@ final class ReleaseCompatibilityTest {
       ActorSystem<Void> coordinator =
           coordinator(
               config,
-              described(
-                  config,
-                  9,
-                  1,
-                  "\nestafette.outer.brand-new { one = 1, two = [2] }\n",
-                  port.endpoint()));
+              address ->
+                  described(
+                      config,
+                      9,
+                      1,
+                      "\nestafette.outer.brand-new { one = 1, two = [2] }\n",
+                      port.endpoint(),
+                      address));
       try (Node node = join(coordinator)) {
         await().atMost(Duration.ofSeconds(60)).until(() -> !hellos.isEmpty());
         assertThat(notices).anyMatch(n -> n.contains("9.3.1") && n.contains("outer.brand-new"));
