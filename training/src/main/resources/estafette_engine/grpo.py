@@ -1,5 +1,6 @@
 """The loss for learning from rewards. The node's class Grpo has its formula."""
 
+import itertools
 from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import cast
@@ -19,7 +20,7 @@ from .passes import Example, Floats, Pass, Unit
 class Rollout(Example):
     """A prompt with one of its answers."""
 
-    advantage: float
+    advantages: Floats
     sampled: Floats
     """The log-probability with which each token of the answer was drawn."""
     step_tokens: int
@@ -27,7 +28,7 @@ class Rollout(Example):
 
 
 class Grpo(Loss):
-    """Its unit is a group."""
+    """Its unit is the turns that share a context."""
 
     def __init__(self, settings: Message, reference: Tensor | None) -> None:
         self._temperature: float = settings["temperature"]
@@ -37,7 +38,8 @@ class Grpo(Loss):
         self._of_reference: Tensor | None = None
 
     def read(self, request: Message, link: Link) -> list[Unit]:
-        return [tuple(_rollouts(group, request["terms"], link)) for group in request["groups"]]
+        turns = [_turn(before, own, request["terms"], link) for before, own in request["turns"]]
+        return [tuple(same) for _, same in itertools.groupby(turns, _context)]
 
     def for_validation(self) -> Loss:
         return CrossEntropy()
@@ -66,7 +68,7 @@ class Grpo(Loss):
 
     def sums(self, model: LanguageModel, step: Pass) -> Tensor:
         rollouts = cast(list[Rollout], step.examples)
-        known = np.hstack([np.broadcast_arrays(r.sampled, r.advantage, 1) for r in rollouts])
+        known = np.hstack([np.broadcast_arrays(r.sampled, r.advantages, 1) for r in rollouts])
         known = np.pad(known, [(0, 0), (0, step.counted.shape[1] - known.shape[1])])
         sampled, advantages, counts = model.device.upload(known.astype(np.float32))
         own = model.token_log_probabilities(step, self._temperature)
@@ -79,10 +81,13 @@ class Grpo(Loss):
         return torch.stack([loss, torch.full_like(loss, torch.nan)])
 
 
-def _rollouts(group: Message, step_tokens: int, link: Link) -> Iterator[Rollout]:
-    prompt = passes.read_ints(link, group["prompt"])
-    for length, advantage in zip(group["answers"], group["advantages"]):
-        answer, sampled = passes.read_ints(link, length), passes.read_floats(link, length)
-        inputs = np.concatenate([prompt, answer[:-1]])
-        targets = np.concatenate([np.full(len(prompt) - 1, -1), answer])
-        yield Rollout(inputs, targets, advantage, sampled, step_tokens)
+def _turn(before: int, own: int, step_tokens: int, link: Link) -> Rollout:
+    context, answer = passes.read_ints(link, before), passes.read_ints(link, own)
+    sampled, advantages = passes.read_floats(link, own), passes.read_floats(link, own)
+    inputs = np.concatenate([context, answer[:-1]])
+    targets = np.concatenate([np.full(before - 1, -1), answer])
+    return Rollout(inputs, targets, advantages, sampled, step_tokens)
+
+
+def _context(turn: Rollout) -> bytes:
+    return turn.inputs[: len(turn.inputs) - len(turn.sampled) + 1].tobytes()

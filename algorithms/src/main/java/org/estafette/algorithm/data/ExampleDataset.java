@@ -174,20 +174,8 @@ public final class ExampleDataset implements CountedValidation, CountedEpochs, R
     return longest;
   }
 
-  /**
-   * A dataset with the same batches, in which each training example begins with its index in place
-   * of a token. It tells which examples a step has, even if some have the same tokens.
-   */
-  public ExampleDataset numbered() {
-    List<Example> numbered = new ArrayList<>();
-    for (Example example : examples.training()) {
-      int[] tokens = new int[example.length()];
-      tokens[0] = numbered.size();
-      numbered.add(new Example(tokens, new BitSet()));
-    }
-    return new ExampleDataset(
-        new Examples(numbered, List.of(), examples.paired()), tokenizer, request);
-  }
+  /** The indices of the training samples with which {@link #fill} fills a batch of that size. */
+public int[] samples(int shard, long step, int batchSize) { return shards[shard].samples(step, batchSize); }
 
   /** The most tokens that examples take of a sequence; the rest of it is always padding. */
   public int filledLength() {

@@ -1,5 +1,7 @@
 package org.estafette.algorithm.reward;
 
+import org.estafette.algorithm.train.StepLoss;
+
 import java.util.List;
 import java.util.function.Supplier;
 import org.estafette.algorithm.model.Decoder;
@@ -9,18 +11,18 @@ import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.estafette.memory.Float32Vector;
 
-/** A built-in decoder as a policy. */
-record DecoderPolicy(Device device, Decoder decoder, Grpo method, Supplier<Float32Vector> reference)
-    implements Policy {
-  @Override
-  public Sampler sampler(DeviceVector parameters) {
-    return new Generator(decoder, parameters);
+/**
+ * A built-in decoder that learns from scored turns.
+ *
+ * @param reference the parameters that the run began with; only a KL term asks for them
+ */
+public record DecoderPolicy(Device device, Decoder decoder, Grpo method, Supplier<Float32Vector> reference) {
+  public StepLoss lossOf(Turns turns) {
+    return (parameters, gradient) -> lossAndGradient(turns, parameters, gradient);
   }
 
-  @Override
-  public double lossAndGradient(
-      List<Group> groups, DeviceVector parameters, DeviceVector gradient) {
-    GrpoStep loss = new GrpoStep(device, decoder, method, groups);
+  private double lossAndGradient(Turns turns, DeviceVector parameters, DeviceVector gradient) {
+    GrpoStep loss = new GrpoStep(device, decoder, method, turns);
     double[][] ofReference =
         method.beta() > 0 ? ofReference(loss, parameters, gradient) : new double[0][];
     return loss.lossAndGradient(ofReference, parameters, gradient);

@@ -21,7 +21,28 @@ public record Group(int[] prompt, List<Completion> answers, double[] rewards) {
     return Arrays.stream(known).anyMatch(reward -> reward != known[0]);
   }
 
-  double[] knownRewards() {
+  /** The rewards minus their mean, in that unit; 0 for an answer without one. */
+  double[] centred(double unit) {
+    if (!rewardsDiffer()) {
+      return new double[rewards.length]; // The mean of equal rewards may be rounded.
+    }
+    double mean = mean();
+    return Arrays.stream(rewards).map(reward -> Double.isNaN(reward) ? 0 : (reward - mean) / unit).toArray();
+  }
+
+  double mean() {
+    double[] known = knownRewards();
+    return Arrays.stream(known).sum() / known.length;
+  }
+
+  double deviation() {
+    double[] known = knownRewards();
+    double mean = mean();
+    double squares = Arrays.stream(known).map(reward -> (reward - mean) * (reward - mean)).sum();
+    return Math.sqrt(squares / (known.length - 1));
+  }
+
+  private double[] knownRewards() {
     return Arrays.stream(rewards).filter(reward -> !Double.isNaN(reward)).toArray();
   }
 }

@@ -11,33 +11,13 @@ import java.util.Arrays;
  *
  * <p>A step's loss is the mean of this over the tokens of all its answers.
  *
- * @param scalesRewards whether an advantage A is divided by its group's standard deviation
  * @param epsilon how far r may fall below 1 before a token of a bad answer is left alone
  * @param epsilonHigh how far it may rise above 1, for a good answer
  * @param beta the weight of the KL term
  */
 public record Grpo(
-    double temperature, boolean scalesRewards, double epsilon, double epsilonHigh, double beta) {
-  private static final double LEAST_DEVIATION = 1e-4;
-
-  /** Whether a group has a gradient, and so needs a pass. */
-  public boolean learnsFrom(Group group) {
-    return beta > 0 || group.rewardsDiffer();
-  }
-
-  /** The advantage of each answer; 0 for one without a reward. */
-  public double[] advantages(Group group) {
-    if (!group.rewardsDiffer()) {
-      return new double[group.rewards().length]; // The mean of equal rewards may be rounded.
-    }
-    double[] known = group.knownRewards();
-    double mean = Arrays.stream(known).sum() / known.length;
-    double squares = Arrays.stream(known).map(reward -> (reward - mean) * (reward - mean)).sum();
-    double unit = scalesRewards ? Math.sqrt(squares / (known.length - 1)) + LEAST_DEVIATION : 1;
-    return Arrays.stream(group.rewards())
-        .map(reward -> Double.isNaN(reward) ? 0 : (reward - mean) / unit)
-        .toArray();
-  }
+    double temperature,  double epsilon, double epsilonHigh, double beta) {
+  
 
   /** A token's term of the loss. Without a KL term, the reference is not used. */
   public double loss(double advantage, double logP, double logQ, double logReference) {

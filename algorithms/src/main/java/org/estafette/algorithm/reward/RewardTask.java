@@ -1,5 +1,8 @@
 package org.estafette.algorithm.reward;
 
+import org.estafette.algorithm.model.Sampler;
+import org.estafette.algorithm.train.StepSource;
+
 /** The problems and rewards of a run, as an engine sees them. */
 public interface RewardTask {
   /**
@@ -17,6 +20,7 @@ public interface RewardTask {
 
   /**
    * @param worker its index at this node
+   * @param model draws with that worker's current parameters
    */
-  Rollouts rollouts(int worker);
+  StepSource<Turns> steps(int worker, Sampler model);
 }

@@ -8,9 +8,10 @@ import org.estafette.algorithm.model.Sampler;
 @FunctionalInterface
 public interface Rollouts {
   /**
+   * @param tokens of the run's data that the step has used
    * @param figures for display, under the names of {@link RewardFigures}
    */
-  record Step(List<Group> groups, Map<String, Double> figures) {}
+  record Step(List<Group> groups, int tokens, Map<String, Double> figures) {}
 
   /** The steps that follow are consecutive and end before that one, so one may be sampled early. */
   default void beginRound(long end) {}

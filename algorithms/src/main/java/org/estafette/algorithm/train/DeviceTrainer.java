@@ -16,7 +16,7 @@ import org.estafette.algorithm.loss.LossModel;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.random.CounterRandom;
-import org.estafette.algorithm.reward.PolicyModel;
+
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.estafette.device.PendingCopy;
@@ -57,6 +57,10 @@ public final class DeviceTrainer implements LocalTrainer {
   private final @Nullable DeviceVector transfer;
 
   private @Nullable AdaptiveBatches adaptive;
+
+/** Null if the steps are taken on batches. */
+private @Nullable StepSource<StepLoss> source;
+
   private long optimizerStep;
 
   /** Where in the data the round began. */
@@ -164,7 +168,10 @@ public final class DeviceTrainer implements LocalTrainer {
     });
   }
 
-  @Override
+  /** Takes the steps on these losses, and not on batches. Validation keeps the model's own. */
+public void trainOn(StepSource<StepLoss> steps) { source = steps; }
+
+@Override
   public long dimension() {
     return parameters.length();
   }
@@ -244,8 +251,7 @@ public final class DeviceTrainer implements LocalTrainer {
     losses.begin(shard, shardStep);
     losses.cutBatches(
         step.estimates() || options.optimizer().choosesGradients() ? 1 : order.share());
-    if (model instanceof PolicyModel policy) {
-      policy.beginSteps(shardStep + order.steps());
+    if (source != null) { source.beginRound(shardStep + order.steps());
     }
     if (order.phase() == 0) {
       showStart(order, interrupted);
@@ -276,12 +282,22 @@ public final class DeviceTrainer implements LocalTrainer {
     long ofStep = 0;
     while (taken < to && !interrupted.getAsBoolean()) {
       losses.next(shardStep + taken);
-      double loss = step.estimates() ? step.lossAndGradient(optimizerStep + 1) : losses.gradient();
-      int terms = tallyBatch();
+      double loss; int terms;
+if (source == null) {
+ loss = step.estimates() ? step.lossAndGradient(optimizerStep + 1) : losses.gradient();
+ Batch used = losses.evaluated();
+ terms = model.terms(used);
+ tokens += model.readsExamples() ? used.unpadded() : used.tokens();
+ figures.add(model, terms);
+} else {
+ StepSource.Step<StepLoss> next = source.next(shard, shardStep + taken);
+ loss = next.input().lossAndGradient(parameters, gradient);
+ terms = next.terms();
+ tokens += next.tokens();
+ figures.add(next.figures());
+}
       last = terms > 0 ? loss : last;
       sum += weight(terms) * loss;
-      Batch used = losses.evaluated();
-      tokens += model.readsExamples() ? used.unpadded() : used.tokens();
       counted += terms;
       ofStep += terms;
       taken++;
@@ -318,16 +334,7 @@ public final class DeviceTrainer implements LocalTrainer {
         figures.means());
   }
 
-  /** Adds the figures of the latest batch, and returns the terms of its loss. */
-  private int tallyBatch() {
-    if (model instanceof PolicyModel policy) {
-      figures.add(policy.figures()); // A step without a gradient has rewards too.
-      return policy.counted();
-    }
-    int terms = model.terms(losses.evaluated());
-    figures.add(model, terms);
-    return terms;
-  }
+  
 
   /** Follows the last step of a round with that mean loss. */
   void endRound(double loss) {

@@ -1,5 +1,8 @@
 package org.estafette.algorithm.reward;
 
+import org.estafette.algorithm.model.Completion;
+import java.util.Collections;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
@@ -9,33 +12,34 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class GrpoTest {
-  private static final Grpo PLAIN = new Grpo(1, false, 0.2, 0.28, 0);
-  private static final Grpo SCALED = new Grpo(1, true, 0.2, 0.28, 0);
-  private static final Grpo WITH_KL = new Grpo(1, false, 0.2, 0.28, 0.1);
+  private static final Grpo PLAIN = new Grpo(1, 0.2, 0.28, 0);
+  private static final Grpo WITH_KL = new Grpo(1, 0.2, 0.28, 0.1);
 
   private static Group group(double... rewards) {
-    return new Group(new int[] {1}, List.of(), rewards);
+    return new Group(new int[] {1}, Collections.nCopies(rewards.length, new Completion(new int[1], new float[1], true)), rewards);
   }
+
+private static boolean needsPass(Grpo loss, Group group) { return !Turns.of(List.of(group), Advantages.STANDARDIZED, loss).learned().isEmpty(); }
 
   @Test
   void equalRewardsShouldTeachNothingHoweverTheirMeanIsRounded() {
     Group equal = group(0.1, 0.1, Double.NaN, 0.1);
-    assertThat(SCALED.advantages(equal)).containsOnly(0);
-    assertThat(SCALED.learnsFrom(equal)).isFalse();
-    assertThat(SCALED.learnsFrom(group(Double.NaN, Double.NaN))).isFalse();
-    assertThat(WITH_KL.learnsFrom(equal)).isTrue();
+    assertThat(Advantages.STANDARDIZED.of(equal)).containsOnly(0);
+    assertThat(needsPass(PLAIN, equal)).isFalse();
+    assertThat(needsPass(PLAIN, group(Double.NaN, Double.NaN))).isFalse();
+    assertThat(needsPass(WITH_KL, equal)).isTrue();
   }
 
   @Test
   void aConstantInTheRewardsShouldChangeNothing() {
-    assertThat(PLAIN.advantages(group(7, 8, 12))).containsExactly(-2, -1, 3);
-    assertThat(SCALED.advantages(group(7, 8, 12)))
-        .containsExactly(SCALED.advantages(group(0, 1, 5)));
+    assertThat(Advantages.CENTRED.of(group(7, 8, 12))).containsExactly(-2, -1, 3);
+    assertThat(Advantages.STANDARDIZED.of(group(7, 8, 12)))
+        .containsExactly(Advantages.STANDARDIZED.of(group(0, 1, 5)));
   }
 
   @Test
   void anAnswerWithoutARewardShouldBeLeftOutOfMeanAndDeviation() {
-    assertThat(SCALED.advantages(group(0, Double.NaN, 2, 4)))
+    assertThat(Advantages.STANDARDIZED.of(group(0, Double.NaN, 2, 4)))
         .containsExactly(new double[] {-1, 0, 0, 1}, within(1e-4));
   }
 

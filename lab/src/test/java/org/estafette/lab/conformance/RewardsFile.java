@@ -1,5 +1,8 @@
 package org.estafette.lab.conformance;
 
+import org.estafette.algorithm.reward.Advantages;
+import org.estafette.algorithm.reward.Turns;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -67,11 +70,11 @@ final class RewardsFile {
     Grpo method =
         new Grpo(
             settings.get("temperature").asDouble(),
-            settings.get("scale_rewards").asText().equals("group"),
+            
             settings.get("epsilon").asDouble(),
             settings.get("epsilon_high").asDouble(),
             settings.get("beta").asDouble());
-    double[][] logQ = table(entry.get("log_q"));
+    Advantages rule = settings.get("scale_rewards").asText().equals("group") ? Advantages.STANDARDIZED : Advantages.CENTRED; double[][] logQ = table(entry.get("log_q"));
     double[][] reference = method.beta() > 0 ? table(root.get("log_reference")) : logQ;
     List<Group> groups = groups(logQ);
     List<AnswerPasses.Answer> answers =
@@ -80,7 +83,7 @@ final class RewardsFile {
                 g -> g.answers().stream().map(a -> new AnswerPasses.Answer(g.prompt(), a.tokens())))
             .toList();
     double[] advantages =
-        groups.stream().map(method::advantages).flatMapToDouble(Arrays::stream).toArray();
+        groups.stream().map(rule::of).flatMapToDouble(Arrays::stream).toArray();
     compare.vector("advantages", entry.get("advantages"), advantages);
 
     // Tests run in the module's folder, and dev/conformance in the one above.
@@ -110,7 +113,7 @@ final class RewardsFile {
       compare.number(
           "loss",
           entry.get("loss"),
-          new GrpoStep(CPU, model, method, groups)
+          new GrpoStep(CPU, model, method, Turns.of(groups, rule, method))
               .lossAndGradient(reference, x.all(), gradient.all()));
       compareGradient(entry, compare, model.layout(), gradient.all());
     }

@@ -1,5 +1,7 @@
 package org.estafette.training.config;
 
+import org.estafette.algorithm.reward.Advantages;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -28,7 +30,7 @@ public record RewardsSection(
     int group,
     int reasoningTokens,
     Duration timeout,
-    Grpo method) {
+    Advantages advantages, Grpo method) {
   /** Each score is a figure of the run, and a run has few of those. */
   private static final int MOST_SCORES = 8;
 
@@ -125,7 +127,7 @@ public record RewardsSection(
         v.get(GROUP),
         v.get(REASONING_TOKENS),
         v.get(TIMEOUT),
-        new Grpo(v.get(TEMPERATURE), v.get(SCALE), EPSILON, EPSILON_HIGH, v.get(BETA)));
+        v.get(SCALE) ? Advantages.STANDARDIZED : Advantages.CENTRED, new Grpo(v.get(TEMPERATURE), EPSILON, EPSILON_HIGH, v.get(BETA)));
   }
 
   /** Whether the run learns from rewards. */

@@ -155,15 +155,14 @@ public class JavaEngine implements Engine {
       }
       trainer = newTrainer(of, device, index, encoder, asyncCopies);
     }
-    trainer.trainOn(feed.batches(index), feed.transform(), config.seed());
-    return trainer;
+    trainer.trainOn(feed.batches(index), feed.transform(), config.seed()); if (setup.rewards().isPresent()) { of.learnFrom(setup.rewards().get(), trainer, device, index); } return trainer;
   }
 
   private DeviceTrainer newTrainer(
       JavaModels of, Device device, int index, @Nullable PushEncoder encoder, boolean asyncCopies) {
     return new DeviceTrainer(
         device,
-        of.createForWorker(device, index),
+        of.create(device),
         feed.dataset(),
         config.model().stepBatch(),
         ConfiguredMethods.trainer(config, feed.budget().steps(), encoder),

@@ -166,9 +166,21 @@ public final class Feed {
 
   private BatchSource source(int index) {
     BatchSource source = counted != null ? counted : dataset::fill;
-    BatchSource local = (batch, _, step) -> source.fill(batch, index % dataset.shards(), step);
-    return own ? local : shared() ? source.dealtTo(shards()) : source;
-  }
+    return (batch, shard, step) -> source.fill(batch, shardOfData(index, shard), stepOfData(shard, step)); }
+
+private int shardOfData(int index, int shard) { return own ? index % dataset.shards() : shared() ? 0 : shard; }
+
+/** The steps of a shared shard are dealt in turn. */
+private long stepOfData(int shard, long step) { return !own && shared() ? step * shards() + shard : step; }
+
+/** The numbers of the examples in a step of that worker, for data that consists of examples. */
+public int[] examples(int index, int shard, long step) {
+ return ((ExampleDataset) dataset).samples(shardOfData(index, shard), stepOfData(shard, step), config.model().stepBatch());
+}
+
+/** The tokens of one of those. */
+public int tokensOf(int example) { return ((ExampleDataset) dataset).examples().training().get(example).length(); }
+
 
   /** The data, which all workers of the node share. */
   public Dataset dataset() {
@@ -197,7 +209,7 @@ public final class Feed {
             curriculum,
             dataset,
             source(index),
-            shard -> own ? index % dataset.shards() : shared() ? 0 : shard,
+            shard -> shardOfData(index, shard),
             config.model().stepBatch(),
             ConfiguredMethods.scheduleSteps(config, budget.steps()),
             config.seed());

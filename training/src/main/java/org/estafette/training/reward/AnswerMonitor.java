@@ -22,7 +22,10 @@ final class AnswerMonitor {
   /** Groups whose best and worst answer are kept for display. */
   private static final int SHOWN_GROUPS = 2;
 
-  private record Rewarded(int problem, Group group) {}
+  /** A step's answers with their rewards, and its figures. */
+record Seen(List<Group> groups, Map<String, Double> figures) {}
+
+private record Rewarded(int problem, Group group) {}
 
   private final Problems problems;
   private final Diagnosis diagnosis;
@@ -50,7 +53,7 @@ final class AnswerMonitor {
   }
 
   /** Takes note of a step, and returns its answers with their rewards. */
-  synchronized Rollouts.Step add(List<SampledGroup> step, List<Completion> answers, Grades grades) {
+  synchronized Seen add(List<SampledGroup> step, List<Completion> answers, Grades grades) {
     int each = answers.size() / step.size();
     List<Rewarded> all = new ArrayList<>();
     for (SampledGroup sampled : step) {
@@ -73,7 +76,7 @@ final class AnswerMonitor {
     List<Group> groups = all.stream().map(Rewarded::group).toList();
     Map<String, Double> figures = StepFigures.of(groups, grades, lowest);
     groups.forEach(_ -> recent.add(figures));
-    return new Rollouts.Step(groups, figures);
+    return new Seen(groups, figures);
   }
 
   List<RewardedAnswer> latest() {

@@ -1,5 +1,10 @@
 package org.estafette.training.reward;
 
+import org.estafette.algorithm.reward.RewardSteps;
+import org.estafette.algorithm.reward.Turns;
+import org.estafette.algorithm.model.Sampler;
+import org.estafette.algorithm.train.StepSource;
+
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -38,8 +43,8 @@ public final class RunRewards implements RewardTask {
   private final RunConfig config;
   private final Problems problems;
 
-  /** Its batches have the numbers of the problems. */
-  private final Feed numbers;
+  
+  private final Feed feed;
 
   private final Size size;
   private final AnswerMonitor monitor;
@@ -70,7 +75,7 @@ public final class RunRewards implements RewardTask {
     }
     this.config = plan.config();
     this.problems = new Problems(config, examples);
-    this.numbers = new Feed(plan, examples.numbered(), data.run());
+    this.feed = new Feed(plan, examples, data.run());
     this.size =
         new Size(
             config.model().stepBatch(),
@@ -78,7 +83,7 @@ public final class RunRewards implements RewardTask {
             most(question -> question.prompt().length),
             most(problems::answerTokens),
             most(question -> question.prompt().length + problems.reasonedTokens(question)));
-    long steps = numbers.budget().steps();
+    long steps = feed.budget().steps();
     double epochs = (double) steps * size.problems() / problems.questions().size();
     String kept = whyAnswersStay(plan);
     boolean node = use instanceof DataUse.Joined || use instanceof DataUse.Own;
@@ -133,7 +138,7 @@ public final class RunRewards implements RewardTask {
 
   /** Empty if a node sends its answers to the coordinator. */
   private String whyAnswersStay(RunPlan plan) {
-    if (numbers.ownData()) {
+    if (feed.ownData()) {
       return "it has data of its own";
     } else if (!plan.has(Privacy.NONE)) {
       return "they would reveal what the privacy settings protect";
@@ -218,10 +223,13 @@ public final class RunRewards implements RewardTask {
     return monitor.figures();
   }
 
-  @Override
-  public Rollouts rollouts(int worker) {
+  @Override public StepSource<Turns> steps(int worker, Sampler model) {
+ return new RewardSteps(rollouts(worker), model, config.rewards().advantages(), method());
+}
+
+Rollouts rollouts(int worker) {
     Grader chosen = Objects.requireNonNull(sends ? connected.get(worker) : grader);
-    return new WorkerRollouts(config, problems, numbers, worker, chosen, monitor);
+    return new WorkerRollouts(config, problems, feed, worker, chosen, monitor);
   }
 
   /**

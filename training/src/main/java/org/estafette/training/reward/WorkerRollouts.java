@@ -52,30 +52,26 @@ final class WorkerRollouts implements Rollouts {
 
   private final RunConfig config;
   private final Problems problems;
-  private final Feed numbers;
-  private final BatchSource source;
-  private final Batch.Tokens batch;
+  private final Feed feed;
+  private final int worker;
   private final Grader grader;
   private final AnswerMonitor monitor;
   private long groups;
   private long endOfRound;
   private @Nullable Sampled ahead;
 
-  /**
-   * @param numbers whose batches have the numbers of the problems
-   */
+  
   WorkerRollouts(
       RunConfig config,
       Problems problems,
-      Feed numbers,
+      Feed feed,
       int worker,
       Grader grader,
       AnswerMonitor monitor) {
     this.config = config;
     this.problems = problems;
-    this.numbers = numbers;
-    this.source = numbers.batches(worker);
-    this.batch = (Batch.Tokens) numbers.dataset().newBatch(config.model().stepBatch());
+    this.feed = feed;
+    this.worker = worker;
     this.grader = grader;
     this.monitor = monitor;
   }
@@ -99,25 +95,20 @@ final class WorkerRollouts implements Rollouts {
     } else if (grader.isLate(now.groups(), patience)) {
       ahead = sample(model, shard, step + 1);
     }
-    return now.groups().isEmpty()
-        ? new Step(List.of(), Map.of())
-        : monitor.add(now.groups(), now.answers(), grader.grade(now.groups()));
+    if (now.groups().isEmpty()) { return new Step(List.of(), 0, Map.of()); }
+AnswerMonitor.Seen seen = monitor.add(now.groups(), now.answers(), grader.grade(now.groups()));
+int tokens = now.groups().stream().mapToInt(group -> feed.tokensOf(group.problem())).sum();
+return new Step(seen.groups(), tokens, seen.figures());
   }
 
   private Sampled sample(Sampler model, int shard, long step) {
     long began = System.nanoTime();
-    source.fill(batch, shard, step);
-    int[] chosen =
-        IntStream.range(0, batch.size())
-            .map(row -> row * batch.length())
-            .filter(at -> batch.targets()[at] != Batch.Tokens.PADDING)
-            .map(at -> batch.inputs()[at])
-            .toArray();
+    int[] chosen = feed.examples(worker, shard, step);
     if (chosen.length == 0) {
       return new Sampled(List.of(), List.of(), 0);
     }
     int each = config.rewards().group();
-    long ofRun = numbers.ownData() ? step : step * numbers.shards() + shard;
+    long ofRun = feed.ownData() ? step : step * feed.shards() + shard;
     SampledGroup[] finished = new SampledGroup[chosen.length];
     Completion[] answers = new Completion[chosen.length * each];
     int[] counts = new int[chosen.length];

@@ -1,5 +1,8 @@
 package org.estafette.training.engine.torch;
 
+import org.estafette.algorithm.reward.Turns;
+import org.estafette.algorithm.reward.ScoredTurn;
+
 import java.nio.IntBuffer;
 import java.util.List;
 import java.util.Map;
@@ -36,51 +39,22 @@ sealed interface StepInput {
     }
   }
 
-  /**
-   * The groups of a step that have a gradient.
-   *
-   * @param stepTokens of all the step's answers, over which the loss is the mean
-   */
-  record Answers(Grpo method, List<Group> groups, int stepTokens) implements StepInput {
-    static Answers of(Grpo method, List<Group> all) {
-      return new Answers(
-          method,
-          all.stream().filter(method::learnsFrom).toList(),
-          all.stream().mapToInt(Group::answerTokens).sum());
-    }
+/** The model's own answers. */
+record Answers(Turns turns) implements StepInput {
+ @Override public Map<String, ?> fields() {
+  return Map.of("terms", turns.stepTokens(), "turns", turns.learned().stream().map(turn -> List.of(turn.context().length, turn.advantages().length)).toList());
+ }
 
-    int tokens() {
-      return groups.stream().mapToInt(Group::answerTokens).sum();
-    }
+ @Override public int words() {
+  return turns.learned().stream().mapToInt(turn -> turn.context().length + 3 * turn.advantages().length).sum();
+ }
 
-    @Override
-    public Map<String, ?> fields() {
-      return Map.of("terms", stepTokens, "groups", groups.stream().map(this::describe).toList());
-    }
-
-    private Map<String, Object> describe(Group group) {
-      return Map.of(
-          "prompt", group.prompt().length,
-          "answers", group.answers().stream().map(answer -> answer.tokens().length).toList(),
-          "advantages", method.advantages(group));
-    }
-
-    @Override
-    public int words() {
-      return groups.stream().mapToInt(group -> group.prompt().length).sum() + 2 * tokens();
-    }
-
-    @Override
-    public void write(IntBuffer data) {
-      for (Group group : groups) {
-        data.put(group.prompt());
-        for (Completion answer : group.answers()) {
-          data.put(answer.tokens());
-          for (float each : answer.logProbabilities()) {
-            data.put(Float.floatToRawIntBits(each));
-          }
-        }
-      }
-    }
+ @Override public void write(IntBuffer data) {
+  for (ScoredTurn turn : turns.learned()) {
+   data.put(turn.context()).put(turn.completion().tokens());
+   for (float each : turn.completion().logProbabilities()) { data.put(Float.floatToRawIntBits(each)); }
+   for (double each : turn.advantages()) { data.put(Float.floatToRawIntBits((float) each)); }
   }
+ }
+}
 }

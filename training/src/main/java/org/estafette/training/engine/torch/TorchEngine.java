@@ -1,7 +1,10 @@
 package org.estafette.training.engine.torch;
 
+import org.estafette.algorithm.data.BatchSource;
+
 import java.util.LinkedHashMap;
 import java.util.List;
+import org.estafette.algorithm.train.StepSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -142,27 +145,16 @@ public final class TorchEngine implements Engine {
     Device cpu = setup.devices().cpu();
     int step = config.model().stepBatch();
     Replica replica = session.newReplica(true);
-    Sampler sampler = replica.sampler(setup.model().spec().vocabulary());
+    int vocabulary = setup.model().spec().vocabulary();
     Optional<AdamW> adam = ownOptimizer(options);
     if (adam.isEmpty()) {
-      TorchModel plain = new TorchModel(replica, layout, objective, true);
-      Model model =
-          setup
-              .rewards()
-              .map(task -> plain.rewarded(sampler, task.rollouts(index), task.method()))
-              .orElse(plain);
+      TorchModel model = new TorchModel(replica, layout, objective, true);
       DeviceTrainer trainer = new DeviceTrainer(cpu, model, feed.dataset(), step, options);
-      trainer.trainOn(feed.batches(index), feed.transform(), config.seed());
+      trainer.trainOn(feed.batches(index), feed.transform(), config.seed()); setup.rewards().map(task -> task.steps(index, model.sampler(trainer.parameters(), vocabulary))).ifPresent(steps -> trainer.trainOn(steps.map(model::lossOf)));
       return trainer;
     }
     replica.optimize(adam.get(), options.clipNorm());
-    Batch.Tokens batch = (Batch.Tokens) feed.dataset().newBatch(step);
-    StepSource data = StepSource.ofBatches(feed.batches(index), batch, objective);
-    StepSource steps =
-        setup
-            .rewards()
-            .map(task -> data.answered(sampler, task.rollouts(index), task.method()))
-            .orElse(data);
+    StepSource<StepInput> steps = setup.rewards().map(task -> task.steps(index, replica.sampler(vocabulary)).<StepInput>map(StepInput.Answers::new)).orElseGet(() -> stepsOnBatches(index));
     TorchTrainer trainer = new TorchTrainer(replica, layout.length(), steps, options, cpu);
     if (config.exchange().overlap() != ExchangeSection.Overlap.OFF) {
       trainer.expectOverlap();
@@ -170,7 +162,14 @@ public final class TorchEngine implements Engine {
     return trainer;
   }
 
-  @Override
+  private StepSource<StepInput> stepsOnBatches(int worker) {
+ BatchSource batches = setup.feed().batches(worker);
+ Batch.Tokens batch = (Batch.Tokens) setup.feed().dataset().newBatch(config.model().stepBatch());
+ StepInput input = new StepInput.Examples(batch);
+ return (shard, step) -> { batches.fill(batch, shard, step); return new StepSource.Step<>(input, batch.unpadded(), objective.terms(batch), Map.of()); };
+}
+
+@Override
   public boolean scores() {
     return true;
   }

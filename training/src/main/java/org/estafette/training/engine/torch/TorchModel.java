@@ -1,5 +1,8 @@
 package org.estafette.training.engine.torch;
 
+import org.estafette.algorithm.reward.Turns;
+import org.estafette.algorithm.train.StepLoss;
+
 import java.lang.foreign.MemorySegment;
 import java.util.List;
 import org.estafette.algorithm.data.Batch;
@@ -8,8 +11,8 @@ import org.estafette.algorithm.model.Sampler;
 import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.reward.Group;
 import org.estafette.algorithm.reward.Grpo;
-import org.estafette.algorithm.reward.Policy;
-import org.estafette.algorithm.reward.PolicyModel;
+
+
 import org.estafette.algorithm.reward.Rollouts;
 import org.estafette.device.DeviceVector;
 import org.estafette.memory.Float32Vector;
@@ -62,24 +65,14 @@ final class TorchModel implements Model {
     return with(parameters).score((Batch.Tokens) batch);
   }
 
-  /** This model for a worker that learns from rewards. */
-  Model rewarded(Sampler sampler, Rollouts rollouts, Grpo method) {
-    Policy policy =
-        new Policy() {
-          @Override
-          public Sampler sampler(DeviceVector parameters) {
-            replica.put(onHost(parameters));
-            return sampler;
-          }
+  /** Draws with the values that these parameters have by then. */
+Sampler sampler(DeviceVector parameters, int vocabulary) {
+  return (draws, temperature, stops, listener) -> with(parameters).sampler(vocabulary).sample(draws, temperature, stops, listener);
+}
 
-          @Override
-          public double lossAndGradient(
-              List<Group> groups, DeviceVector parameters, DeviceVector gradient) {
-            return replica.gradient(StepInput.Answers.of(method, groups), onHost(gradient));
-          }
-        };
-    return new PolicyModel(this, policy, method, rollouts);
-  }
+StepLoss lossOf(Turns turns) {
+  return (parameters, gradient) -> with(parameters).gradient(new StepInput.Answers(turns), onHost(gradient));
+}
 
   private Replica with(DeviceVector parameters) {
     if (sendsParameters) {

@@ -1,6 +1,7 @@
 package org.estafette.training.engine.torch;
 
 import java.util.List;
+import org.estafette.algorithm.train.StepSource;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class TorchTrainer implements LocalTrainer {
   private final Replica replica;
   private final long dimension;
-  private final StepSource source;
+  private final StepSource<StepInput> source;
   private final TrainerOptions options;
   private final Device cpu;
   private final RoundTally tally = new RoundTally();
@@ -64,7 +65,7 @@ final class TorchTrainer implements LocalTrainer {
    * @param replica has its optimizer, and is closed with this
    */
   TorchTrainer(
-      Replica replica, long dimension, StepSource source, TrainerOptions options, Device cpu) {
+      Replica replica, long dimension, StepSource<StepInput> source, TrainerOptions options, Device cpu) {
     this.replica = replica;
     this.dimension = dimension;
     this.source = source;
@@ -138,7 +139,7 @@ final class TorchTrainer implements LocalTrainer {
     double rate = Double.NaN;
     double known = 0;
     for (; taken < order.steps() && !interrupted.getAsBoolean(); taken++) {
-      StepSource.Step step = source.next(shard, shardStep + taken);
+      StepSource.Step<StepInput> step = source.next(shard, shardStep + taken);
       figures.add(step.figures());
       rate = options.learningRate().at(order, taken);
       int terms = step.terms();

@@ -1,5 +1,7 @@
 package org.estafette.algorithm.reward;
 
+import org.estafette.algorithm.model.Generator;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
@@ -36,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class PolicyModelTest {
+class RewardStepsTest {
   private static final Device CPU = Devices.open("cpu");
   private static final int[] PROMPT = {1, 2, 3};
   private static final int REWARDED = 5;
@@ -57,13 +59,13 @@ class PolicyModelTest {
               .toArray();
       sampled.add(new Group(PROMPT, answers, rewards));
       return new Rollouts.Step(
-          List.of(sampled.getLast()),
+          List.of(sampled.getLast()), PROMPT.length,
           Map.of("reward", Arrays.stream(rewards).sum() / 8, "step", (double) step));
     };
   }
 
   private DeviceTrainer trainer(double beta, double factor) {
-    Model model = new Gpt(CPU, new GptConfig(7, 8, 1, 2, 8, true), TextLimits.of(4, 8));
+    Decoder model = new Gpt(CPU, new GptConfig(7, 8, 1, 2, 8, true), TextLimits.of(4, 8));
     Float32Vector initial = Float32Vector.allocate(model.layout().length());
     model.initialize(initial, 1);
     BitSet counted = new BitSet();
@@ -74,15 +76,15 @@ class PolicyModelTest {
             new Examples(problems, problems, false),
             new ByteTokenizer(),
             new DatasetRequest(Map.of(), 1, 8, 1));
-    Grpo method = new Grpo(TEMPERATURE, false, 0.2, 0.28, beta);
+    Grpo method = new Grpo(TEMPERATURE, 0.2, 0.28, beta);
     DeviceTrainer trainer =
         new DeviceTrainer(
             CPU,
-            new PolicyModel(model, CPU, method, rollouts(factor), () -> initial),
+            model,
             data,
             1,
             new TrainerOptions(AdamW.withDefaults(0.1), LearningRate.constant(0.02), 1, false));
-    trainer.load(initial);
+    trainer.load(initial); trainer.trainOn(new RewardSteps(rollouts(factor), new Generator(model, trainer.parameters()), Advantages.CENTRED, method).map(new DecoderPolicy(CPU, model, method, () -> initial)::lossOf));
     return trainer;
   }
 
@@ -118,9 +120,9 @@ class PolicyModelTest {
   void freshAnswersShouldHaveTheSamplersProbabilities() {
     try (DeviceTrainer trainer = trainer(0, 0)) {
       train(trainer, 0, 1);
-      GrpoStep step =
+      Grpo method = new Grpo(TEMPERATURE, 0.2, 0.28, 1); GrpoStep step =
           new GrpoStep(
-              CPU, (Decoder) trainer.model(), new Grpo(TEMPERATURE, false, 0.2, 0.28, 1), sampled);
+              CPU, (Decoder) trainer.model(), method, Turns.of(sampled, Advantages.CENTRED, method));
       double[][] logP = step.logProbabilities(trainer.parameters());
       for (int a = 0; a < 8; a++) {
         for (int t = 0; t < 3; t++) {
