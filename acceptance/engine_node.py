@@ -151,12 +151,13 @@ class Node:
 
     def draw(
         self, prompts: list[list[int]], uniforms: Any, temperature: float, stops: list[int],
-        top_k: int = 0,
+        top_k: int = 0, avoided: list[int] | None = None,
     ) -> None:
         data = b"".join(map(_words, prompts, uniforms))
         self.ask(
             "draw", data, lengths=list(map(len, prompts)), limits=list(map(len, uniforms)),
             temperature=temperature, stops=stops, top_k=top_k,
+            avoided=avoided or [-1] * len(prompts),
             vocabulary=self.config.get("text_config", self.config)["vocab_size"])
 
     def sample(self, prompts: list[list[int]], *how: Any) -> dict[str, Any]:
@@ -174,11 +175,11 @@ class Node:
 
     def on_groups(self, op: str, groups: list[Group], **fields: Any) -> dict[str, Any]:
         data = b"".join(
-            _words(g.prompt, []) + b"".join(map(_words, g.answers, g.sampled)) for g in groups)
-        described = [
-            dict(prompt=len(g.prompt), answers=list(map(len, g.answers)), advantages=g.advantages)
-            for g in groups]
-        return self.ask(op, data, groups=described, **fields)
+            _words([*g.prompt, *answer], [*sampled, *[advantage] * len(answer)])
+            for g in groups
+            for answer, sampled, advantage in zip(g.answers, g.sampled, g.advantages))
+        turns = [(len(g.prompt), len(answer)) for g in groups for answer in g.answers]
+        return self.ask(op, data, turns=turns, **fields)
 
     # What the engine takes for its link.
 

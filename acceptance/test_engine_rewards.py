@@ -92,6 +92,18 @@ def test_a_group_has_one_row_until_its_answers_differ(models: Models, family: st
     assert shapes == [(1, 11), (1, 1), (2, 1)]
 
 
+def test_an_avoided_token_leaves_the_others_their_probabilities(
+    models: Models, tmp_path: Path
+) -> None:
+    node = Node(models("qwen3"))
+    [logs] = distributions(merged(node, node.values, tmp_path), PROMPTS[0], [0]).detach()
+    first, second = logs.topk(2).indices.tolist()
+    drawn = node.sample([PROMPTS[0]] * 2, [[0.5]] * 2, 1e-4, [], 0, [-1, first])
+    assert drawn["texts"] == [[first], [second]]
+    drawn = node.sample([PROMPTS[0]], [[0.5]], TEMPERATURE, [], 0, [first])
+    assert drawn["log_probabilities"][0] == pytest.approx(logs[drawn["texts"][0]], abs=1e-4)
+
+
 def test_rounded_lengths_change_no_answer(models: Models, monkeypatch: pytest.MonkeyPatch) -> None:
     node, prompts = Node(models("qwen3")), [p for p in PROMPTS for _ in range(2)]
     shapes = watch_passes(node)

@@ -79,6 +79,18 @@ def test_a_child_process_under_a_fault_plan(tmp_path: Path) -> None:
     assert_each_step_once(estafette, 1)
 
 
+@pytest.mark.parametrize("strategy", ["async", "sync"])
+def test_a_single_partner_that_flips_its_signs_does_not_ruin_the_model(
+    tmp_path: Path, strategy: str
+) -> None:
+    (tmp_path / "plan.conf").write_text(
+        "faults.list = [{ kind = poison, who = worker-1, venom = sign, at = 0, seconds = 1e6 }]")
+    summary = Estafette(tmp_path, with_python(tmp_path)).run(
+        "simulate", *task(tmp_path), "--lora", "--epochs", 3, "--faults", "plan.conf", "--json",
+        *settings({"simulation.nodes": "[{ at = 0 }]", "strategy": strategy})).json()
+    assert summary["fine_tune"]["score"]["after"]["value"] > 0.9
+
+
 def test_a_simulated_node_with_oversized_pushes_is_named_and_takes_no_step(tmp_path: Path) -> None:
     (tmp_path / "plan.conf").write_text(
         "faults.list = [{ kind = poison, who = worker-1, venom = scale, at = 0, seconds = 1e6 }]")

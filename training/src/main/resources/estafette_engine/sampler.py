@@ -30,12 +30,18 @@ class Draw:
     prompt: Ints
     uniforms: Floats
     """A number in [0, 1) for each token that it may get."""
+    avoided: int = -1
+    """A token that it must not begin with. Its log-probabilities stay the model's own."""
     tokens: list[int] = field(default_factory=list)
     log_probabilities: list[float] = field(default_factory=list)
 
     @property
     def reach(self) -> int:
         return len(self.prompt) + len(self.uniforms)
+
+    @property
+    def avoids(self) -> int:
+        return -1 if self.tokens else self.avoided
 
     @property
     def text(self) -> Ints:
@@ -60,7 +66,7 @@ class Choice:
     def is_done(self, draw: Draw) -> bool:
         return len(draw.tokens) == len(draw.uniforms) or not self.stops.isdisjoint(draw.tokens[-1:])
 
-    def choose(self, logits: Tensor, uniforms: Tensor) -> Tensor:
+    def choose(self, logits: Tensor, uniforms: Tensor, avoided: Tensor | None = None) -> Tensor:
         """A token and its log-probability for each number. It overwrites the logits."""
         if self.temperature == 0:
             largest, tokens = logits[:, : self.vocabulary].max(1, keepdim=True)
@@ -73,7 +79,11 @@ class Choice:
         if 0 < self.top_k < known.shape[1]:
             logits.masked_fill_(logits < known.topk(self.top_k).values[:, -1:], -math.inf)
         logs = logits.log_softmax(1)[:, : self.vocabulary]
-        sums = logs.exp().cumsum_(1)
+        if avoided is None:
+            sums = logs.exp().cumsum_(1)
+        else:
+            banned = torch.arange(logs.shape[1], device=logs.device) == avoided[:, None]
+            sums = logs.masked_fill(banned, -math.inf).softmax(1).cumsum_(1)
         tokens = torch.searchsorted(sums, uniforms * sums[:, -1:], right=True)
         tokens.clamp_(max=sums.shape[1] - 1)  # No sum exceeds NaN.
         return torch.stack([tokens.float(), logs.gather(1, tokens)], -1)
@@ -116,7 +126,8 @@ class Sampler:
     def _write(
         self, batch: Batch, capacity: int, draws: list[Draw], choice: Choice
     ) -> Iterator[None]:
-        groups = [list(same) for _, same in itertools.groupby(draws, lambda d: d.text.tobytes())]
+        alike = itertools.groupby(draws, lambda draw: (draw.text.tobytes(), draw.avoids))
+        groups = [list(same) for _, same in alike]
         waiting = deque(g[i : i + capacity] for g in groups for i in range(0, len(g), capacity))
         rows: list[Row] = []
         while rows or waiting:
@@ -136,7 +147,9 @@ class Sampler:
         uniforms = np.zeros((len(rows), max(map(len, rows))), np.float32)
         for numbers, row in zip(uniforms, rows):
             numbers[: len(row)] = [draw.uniforms[len(draw.tokens)] for draw in row]
-        chosen = choice.choose(logits, self._model.device.upload(uniforms)).cpu()
+        upload, avoided = self._model.device.upload, np.array([row[0].avoids for row in rows])
+        banned = upload(avoided) if avoided.max() >= 0 else None
+        chosen = choice.choose(logits, upload(uniforms), banned).cpu()
         self._model.weights.check_range(chosen)
         for row, results in zip(rows, chosen.tolist()):
             for draw, (token, log_probability) in zip(row, results):

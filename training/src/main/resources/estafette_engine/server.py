@@ -297,9 +297,12 @@ class Server:
 
     def do_draw(self, request: Message) -> None:
         """Takes texts to continue, each of which comes with the numbers that choose its tokens."""
+        link = self._link
         draws = [
-            Draw(passes.read_ints(self._link, length), passes.read_floats(self._link, most))
-            for length, most in zip(request["lengths"], request["limits"])
+            Draw(passes.read_ints(link, length), passes.read_floats(link, most), avoided)
+            for length, most, avoided in zip(
+                request["lengths"], request["limits"], request["avoided"]
+            )
         ]
         temperature, stops = float(request["temperature"]), set(request["stops"])
         choice = Choice(temperature, request["top_k"], stops, request["vocabulary"])

@@ -31,7 +31,7 @@ final class RewardOptions {
   @Option(
       names = "--temperature",
       paramLabel = "T",
-      description = "Temperature at which answers are sampled. Default: 1.")
+      description = "Temperature at which answers are sampled. Default: 0.7.")
   @Nullable Double temperature;
 
   Settings settings() {

@@ -202,6 +202,9 @@ final class ServerDriver implements ModelSource {
 
   @Override
   public void welcome(RegisteredWorker worker) {
+    if (WorkerRegistry.startedByRun(worker.key())) {
+      server.startedByCoordinator(worker.id());
+    }
     worker
         .actor()
         .tell(

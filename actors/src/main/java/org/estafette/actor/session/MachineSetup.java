@@ -126,7 +126,9 @@ public final class MachineSetup {
         !local
             ? Known.Layout.OTHER_NODES
             : processes ? Known.Layout.PROCESSES : Known.Layout.THREADS;
-    return request.knowing(new Known.Machine(workers, reason, layout, sharing(workers)));
+    boolean samplesOnGpu = local && asked.rewards().enabled() && WorkerChoice.expectsGpu(asked);
+    return request.knowing(
+        new Known.Machine(workers, reason, layout, sharing(workers), samplesOnGpu));
   }
 
   private Known.Sharing sharing(int workers) {

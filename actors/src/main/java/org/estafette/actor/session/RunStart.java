@@ -40,9 +40,10 @@ public record RunStart(Request request, @Nullable Path out, @Nullable RunFolder 
     return (first, data, found) -> {
       boolean preferences = Feed.isPreferences(data);
       long rows = TableSettings.columns(first).map(TableColumns::rows).orElse(0L);
+      int samples = data instanceof ExampleDataset chats ? chats.examples().training().size() : 0;
       try {
         return request
-            .knowing(new Known.Data(data instanceof ExampleDataset, preferences, rows))
+            .knowing(new Known.Data(data instanceof ExampleDataset, preferences, rows, samples))
             .withFound(found)
             .withFound(BaseSettings.reference(first, preferences))
             .resolve();

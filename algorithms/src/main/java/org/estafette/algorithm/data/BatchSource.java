@@ -5,6 +5,4 @@ package org.estafette.algorithm.data;
 public interface BatchSource {
   /** Fills a batch as {@link Dataset#fill} does. */
   void fill(Batch batch, int shard, long step);
-
-  
 }

@@ -1,9 +1,7 @@
 package org.estafette.algorithm.data;
 
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.ToIntFunction;
@@ -175,7 +173,9 @@ public final class ExampleDataset implements CountedValidation, CountedEpochs, R
   }
 
   /** The indices of the training samples with which {@link #fill} fills a batch of that size. */
-public int[] samples(int shard, long step, int batchSize) { return shards[shard].samples(step, batchSize); }
+  public int[] samples(int shard, long step, int batchSize) {
+    return shards[shard].samples(step, batchSize);
+  }
 
   /** The most tokens that examples take of a sequence; the rest of it is always padding. */
   public int filledLength() {

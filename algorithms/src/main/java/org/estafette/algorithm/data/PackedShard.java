@@ -69,20 +69,23 @@ final class PackedShard implements DataOrder.Samples {
   synchronized void fill(Batch.Tokens batch, long step) {
     int size = batch.size() / sides;
     int epoch = epochOf(step, size);
-packs(epoch).fill(batch, (step - stepsOfEpochs(epoch, size)) * batch.size()); }
+    packs(epoch).fill(batch, (step - stepsOfEpochs(epoch, size)) * batch.size());
+  }
 
-synchronized int[] samples(long step, int size) {
- int epoch = epochOf(step, size);
- int first = (int) (step - stepsOfEpochs(epoch, size)) * size;
- return packs(epoch).samples(first, first + (long) size);
-}
+  synchronized int[] samples(long step, int size) {
+    int epoch = epochOf(step, size);
+    int first = (int) (step - stepsOfEpochs(epoch, size)) * size;
+    return packs(epoch).samples(first, first + (long) size);
+  }
 
-private int epochOf(long step, int size) {
- int epoch = 0;
- long within = step;
- while (within >= stepsOf(epoch, size)) { within -= stepsOf(epoch++, size); }
- return epoch;
-}
+  private int epochOf(long step, int size) {
+    int epoch = 0;
+    long within = step;
+    while (within >= stepsOf(epoch, size)) {
+      within -= stepsOf(epoch++, size);
+    }
+    return epoch;
+  }
 
   synchronized long stepsOfEpochs(double epochs, int size) {
     long steps = 0;

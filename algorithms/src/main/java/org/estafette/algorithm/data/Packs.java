@@ -66,9 +66,11 @@ final class Packs {
   }
 
   /** The samples of those packs. */
-int[] samples(int from, long to) { return Arrays.copyOfRange(samples, starts[from], starts[(int) Math.min(to, count())]); }
+  int[] samples(int from, long to) {
+    return Arrays.copyOfRange(samples, starts[from], starts[(int) Math.min(to, count())]);
+  }
 
-/** Fills a batch with the sequences from {@code first} on. Those beyond the last are padding. */
+  /** Fills a batch with the sequences from {@code first} on. Those beyond the last are padding. */
   void fill(Batch.Tokens batch, long first) {
     fill(batch, first, _ -> true);
   }

@@ -3,6 +3,7 @@ package org.estafette.algorithm.guard;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.IntPredicate;
 import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,10 @@ public final class OpposingPushes {
   /** What rounding may leave of a push that only repeats the previous one. */
   private static final double ROUNDING = 1e-6;
 
+  /** A worker's weight falls once the bets against it have gained more than this factor. */
+  private static final double TOLERATED = 2;
+
+  private final IntPredicate ofCoordinator;
   private final DirectionHistory directions;
   private final CoordinateSample sample;
   private final double[] push;
@@ -37,12 +42,16 @@ public final class OpposingPushes {
     /** The previous push, normalized. */
     final double[] previous;
 
+    /** Of its recent cosines. */
+    double meanSquare;
+
     double capital = 1;
 
     // Since the test last started anew.
     int pushes;
     int opposing;
 
+    boolean present;
     boolean outvoted;
     boolean marked;
 
@@ -75,8 +84,13 @@ public final class OpposingPushes {
     }
   }
 
-  /** For pushes of {@code length} elements. */
-  public OpposingPushes(long length, long seed) {
+  /**
+   * For pushes of {@code length} elements.
+   *
+   * @param ofCoordinator the slots that are believed where there is no majority
+   */
+  public OpposingPushes(long length, long seed, IntPredicate ofCoordinator) {
+    this.ofCoordinator = ofCoordinator;
     directions = new DirectionHistory(length, seed);
     sample = directions.sample();
     push = new double[sample.size()];
@@ -98,8 +112,12 @@ public final class OpposingPushes {
       double rest = Math.sqrt(dot(push, push));
       double cosine = dot(push, others) / (rest * Math.sqrt(dot(others, others)));
       if (rest > ROUNDING * norm && Double.isFinite(cosine)) {
-        // A cosine within the error of the sample counts only in part.
-        worker.bet(Math.clamp(cosine / (Outliers.STANDARD_ERRORS * directions.error()), -1, 1));
+
+        // A cosine counts only in part if it is within the sample's error, or smaller than usual.
+        double unit =
+            Math.max(Outliers.STANDARD_ERRORS * directions.error(), Math.sqrt(worker.meanSquare));
+        worker.bet(Math.clamp(cosine / unit, -1, 1));
+        worker.meanSquare += (cosine * cosine - worker.meanSquare) / DirectionHistory.MIN_PUSHES;
       }
     }
     return worker.outvoted ? worker.evidence() : null;
@@ -107,12 +125,14 @@ public final class OpposingPushes {
 
   /**
    * Records a checked push as accepted. Later ones are refused only if the others agree among
-   * themselves, since an honest worker also opposes a faulty one.
+   * themselves, or if the only other is the coordinator's, since an honest worker also opposes a
+   * faulty one.
    *
    * @return a change of the mark that stands in for refusals among two workers; null for none
    */
   public Outliers.@Nullable Finding accepted(int slot, FlatVector delta) {
     Worker worker = Objects.requireNonNull(workers.get(slot));
+    worker.present = true;
     boolean hasMajority = directions.add(slot, delta);
     if (worker.marked && worker.pushes == 0) {
       worker.marked = false;
@@ -121,15 +141,39 @@ public final class OpposingPushes {
     if (worker.capital < ODDS) {
       return null;
     }
-    if (hasMajority && Outliers.othersAgree(directions)) {
+    if (hasMajority ? Outliers.othersAgree(directions) : opposesCoordinator(slot)) {
       worker.outvoted = true;
       withdraw(slot);
-    } else if (!hasMajority && !worker.marked && !worker.outvoted) {
+    } else if (!hasMajority && !isBelieved(slot) && !worker.marked && !worker.outvoted) {
       worker.marked = true;
       return new Outliers.Finding(
           true, worker.evidence() + "; of two workers, either may be wrong");
     }
     return null;
+  }
+
+  private boolean opposesCoordinator(int slot) {
+    return !ofCoordinator.test(slot) && anyPresent(ofCoordinator);
+  }
+
+  private boolean isBelieved(int slot) {
+    return ofCoordinator.test(slot) && anyPresent(ofCoordinator.negate());
+  }
+
+  private boolean anyPresent(IntPredicate slots) {
+    return workers.entrySet().stream()
+        .anyMatch(e -> e.getValue().present && slots.test(e.getKey()));
+  }
+
+  /**
+   * The factor on a worker's weight. A model could be ruined before the test is certain, so
+   * suspicion lowers it.
+   */
+  public double trust(int slot) {
+    Worker worker = workers.get(slot);
+    return worker == null || worker.capital <= TOLERATED || isBelieved(slot)
+        ? 1
+        : TOLERATED / worker.capital;
   }
 
   /** Stops comparing the others with a worker that has left or is in quarantine. */
@@ -142,6 +186,7 @@ public final class OpposingPushes {
   /** What speaks against the others may only be that they opposed this worker. */
   private void withdraw(int slot) {
     directions.forget(slot);
+    Objects.requireNonNull(workers.get(slot)).present = false;
     workers.values().stream().filter(w -> !w.outvoted).forEach(Worker::restart);
   }
 

@@ -56,7 +56,10 @@ final class Draft {
 
   /** Draws the next token from the logits that were weighed last. */
   void append(TokenChoice choice) {
-    int token = choice.token(draw.uniform(written));
+    int token =
+        written == 0 && draw.avoided() != Draw.NONE
+            ? choice.otherThan(draw.avoided(), draw.uniform(0))
+            : choice.token(draw.uniform(written));
     text[length()] = token;
     logProbabilities[written++] = choice.logProbability(token);
     ended = stops.contains(token);

@@ -13,8 +13,16 @@ public interface Sampler {
    *
    * @param prompt at least one token
    * @param most new tokens, including the stop token
+   * @param avoided a token with which it must not begin, or {@link #NONE}. Its log-probabilities
+   *     stay the model's own
    */
-  record Draw(int[] prompt, int most, long seed) {
+  record Draw(int[] prompt, int most, long seed, int avoided) {
+    public static final int NONE = -1;
+
+    public Draw(int[] prompt, int most, long seed) {
+      this(prompt, most, seed, NONE);
+    }
+
     /**
      * The number in [0, 1) that chooses a new token: the first token, in the order of the
      * vocabulary, whose cumulative probability exceeds it.

@@ -87,6 +87,27 @@ final class TokenChoice {
     return token;
   }
 
+  /** The same among all tokens but one. It takes that one only if no other has a chance. */
+  int otherThan(int avoided, double uniform) {
+    if (certain >= 0) {
+      return certain;
+    }
+    // The sums of the blocks have lost what is tiny beside the avoided token.
+    double others = 0;
+    for (int i = 0; i < weights.length; i++) {
+      others += i == avoided ? 0 : weights[i];
+    }
+    double left = uniform * others;
+    int token = avoided;
+    for (int i = 0; i < weights.length && left >= 0; i++) {
+      if (i != avoided && weights[i] > 0) {
+        token = i;
+        left -= weights[i];
+      }
+    }
+    return token;
+  }
+
   /** The logarithm of the probability with which {@link #token} has chosen this one. */
   float logProbability(int token) {
     return certain >= 0 ? 0 : (float) StrictMath.log(weights[token] / total());

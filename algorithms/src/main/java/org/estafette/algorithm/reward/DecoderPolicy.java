@@ -1,12 +1,8 @@
 package org.estafette.algorithm.reward;
 
-import org.estafette.algorithm.train.StepLoss;
-
-import java.util.List;
 import java.util.function.Supplier;
 import org.estafette.algorithm.model.Decoder;
-import org.estafette.algorithm.model.Generator;
-import org.estafette.algorithm.model.Sampler;
+import org.estafette.algorithm.train.StepLoss;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.estafette.memory.Float32Vector;
@@ -16,7 +12,8 @@ import org.estafette.memory.Float32Vector;
  *
  * @param reference the parameters that the run began with; only a KL term asks for them
  */
-public record DecoderPolicy(Device device, Decoder decoder, Grpo method, Supplier<Float32Vector> reference) {
+public record DecoderPolicy(
+    Device device, Decoder decoder, Grpo method, Supplier<Float32Vector> reference) {
   public StepLoss lossOf(Turns turns) {
     return (parameters, gradient) -> lossAndGradient(turns, parameters, gradient);
   }

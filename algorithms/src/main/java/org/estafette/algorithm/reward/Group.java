@@ -27,7 +27,14 @@ public record Group(int[] prompt, List<Completion> answers, double[] rewards) {
       return new double[rewards.length]; // The mean of equal rewards may be rounded.
     }
     double mean = mean();
-    return Arrays.stream(rewards).map(reward -> Double.isNaN(reward) ? 0 : (reward - mean) / unit).toArray();
+    return Arrays.stream(rewards)
+        .map(reward -> Double.isNaN(reward) ? 0 : (reward - mean) / unit)
+        .toArray();
+  }
+
+  /** The highest reward; NaN if there is none. */
+  double best() {
+    return Arrays.stream(knownRewards()).max().orElse(Double.NaN);
   }
 
   double mean() {

@@ -1,7 +1,5 @@
 package org.estafette.algorithm.reward;
 
-import java.util.Arrays;
-
 /**
  * Group relative policy optimization (Shao et al., 2024), with the loss that TRL calls dapo. For a
  * token with the probability p, which the sampler gave q, and with r = p/q and d = log p_ref − log
@@ -15,9 +13,7 @@ import java.util.Arrays;
  * @param epsilonHigh how far it may rise above 1, for a good answer
  * @param beta the weight of the KL term
  */
-public record Grpo(
-    double temperature,  double epsilon, double epsilonHigh, double beta) {
-  
+public record Grpo(double temperature, double epsilon, double epsilonHigh, double beta) {
 
   /** A token's term of the loss. Without a KL term, the reference is not used. */
   public double loss(double advantage, double logP, double logQ, double logReference) {

@@ -1,16 +1,13 @@
 package org.estafette.algorithm.reward;
 
-import java.util.ArrayList;
 import java.util.List;
 import org.estafette.algorithm.model.AnswerPasses;
-import org.estafette.algorithm.model.Completion;
 import org.estafette.algorithm.model.Decoder;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 
 /** The loss of one step's turns on a built-in decoder, and its gradient. */
 public final class GrpoStep {
-  
 
   private final Grpo method;
   private final List<ScoredTurn> learned;
@@ -19,7 +16,9 @@ public final class GrpoStep {
 
   public GrpoStep(Device device, Decoder model, Grpo method, Turns turns) {
     this.method = method;
-    this.answerTokens = turns.stepTokens(); this.learned = turns.learned(); List<AnswerPasses.Answer> answers =
+    this.answerTokens = turns.stepTokens();
+    this.learned = turns.learned();
+    List<AnswerPasses.Answer> answers =
         learned.stream()
             .map(one -> new AnswerPasses.Answer(one.context(), one.completion().tokens()))
             .toList();
@@ -42,7 +41,8 @@ public final class GrpoStep {
     double[] loss = {0};
     AnswerPasses.TokenWeights weights =
         (answer, index, logP) -> {
-          ScoredTurn one = learned.get(answer); double advantage = one.advantages()[index];
+          ScoredTurn one = learned.get(answer);
+          double advantage = one.advantages()[index];
           double logQ = one.completion().logProbabilities()[index];
           double logReference = method.beta() > 0 ? reference[answer][index] : logP;
           loss[0] += method.loss(advantage, logP, logQ, logReference) / answerTokens;

@@ -17,6 +17,12 @@ public final class RewardFigures {
   /** The share of groups whose answers all have the same reward. */
   public static final String EQUAL_GROUPS = "equal_groups";
 
+  /** The mean of −log p over the sampled tokens, which estimates their entropy in nats. */
+  public static final String ENTROPY = "entropy";
+
+  /** The share of groups that were drawn a second time. */
+  public static final String REDRAWN = "redrawn";
+
   /** The share of answers for which a reward function has failed. */
   public static final String FAILED = "reward_failed";
 

@@ -4,12 +4,25 @@ import org.estafette.algorithm.model.Sampler;
 import org.estafette.algorithm.train.StepSource;
 
 /** Steps on a model's own answers, for either engine. */
-public record RewardSteps(Rollouts rollouts, Sampler model, Advantages advantages, Grpo loss) implements StepSource<Turns> {
-  @Override public void beginRound(long end) { rollouts.beginRound(end); }
+public record RewardSteps(Rollouts rollouts, Sampler model, Advantages advantages, Grpo loss)
+    implements StepSource<Turns> {
+  @Override
+  public void beginRound(long end) {
+    rollouts.beginRound(end);
+  }
 
-  @Override public StepSource.Step<Turns> next(int shard, long step) {
+  @Override
+  public StepSource.Step<Turns> next(int shard, long step) {
     Rollouts.Step collected = rollouts.collect(model, shard, step);
-    int terms = collected.groups().stream().filter(group -> loss.beta() > 0 || group.rewardsDiffer()).mapToInt(Group::answerTokens).sum();
-    return new StepSource.Step<>(Turns.of(collected.groups(), advantages, loss), collected.tokens(), terms, collected.figures());
+    int terms =
+        collected.groups().stream()
+            .filter(group -> loss.beta() > 0 || group.rewardsDiffer())
+            .mapToInt(Group::answerTokens)
+            .sum();
+    return new StepSource.Step<>(
+        Turns.of(collected.groups(), advantages, loss),
+        collected.tokens(),
+        terms,
+        collected.figures());
   }
 }

@@ -1,8 +1,8 @@
 package org.estafette.algorithm.reward;
 
-import java.util.List;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.estafette.algorithm.model.Completion;
 
 /**

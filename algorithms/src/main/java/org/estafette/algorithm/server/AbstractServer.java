@@ -72,7 +72,13 @@ abstract class AbstractServer implements Server {
     this.model = model.apply(crew);
     this.phased = phased;
     this.scheduler = new RoundScheduler(plan, policies, crew, this.model);
-    this.guard = new AdmissionGuard(plan, this.model, workers, budget);
+    this.guard =
+        new AdmissionGuard(
+            plan,
+            this.model,
+            workers,
+            budget,
+            policies.honestPushes(plan, this.model.parameters().length()));
   }
 
   @Override
@@ -201,11 +207,12 @@ abstract class AbstractServer implements Server {
   abstract void forget(KnownWorker worker);
 
   /** Discards a push, and records why. */
-  final void refuse(PseudoGradient push, Outcome.Refused why, Effects effects) {
+  final void refuse(
+      PseudoGradient push, Outcome.Refused why, AdmissionGuard.Checked checked, Effects effects) {
     Header h = push.header();
     push.discard();
     effects.decided(new Decision.Refused(h, why.reason(), why.detail()));
-    guard.refused(h, why, effects);
+    guard.refused(h, why, checked, effects);
   }
 
   /**
@@ -386,6 +393,11 @@ abstract class AbstractServer implements Server {
   public final void ownData(PeerId worker, boolean own) {
     workers.ownData(worker, own);
     guard.forgetEvidence(worker); // It has just registered.
+  }
+
+  @Override
+  public final void startedByCoordinator(PeerId worker) {
+    workers.startedByCoordinator(worker);
   }
 
   @Override

@@ -3,6 +3,7 @@ package org.estafette.algorithm.server;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.LongToDoubleFunction;
 import org.estafette.algorithm.Decision;
@@ -17,7 +18,6 @@ import org.estafette.algorithm.codec.Encoding;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.guard.GuardState;
 import org.estafette.algorithm.guard.NormHistory;
-import org.estafette.algorithm.guard.OpposingPushes;
 import org.estafette.algorithm.guard.Outliers;
 import org.estafette.algorithm.guard.PushSize;
 import org.estafette.algorithm.guard.Standing;
@@ -31,8 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Validates pushes before they change anything, and keeps the statistics behind that. After {@link
- * #push}, the caller reports the result through {@link #recordAndWeigh} or {@link #refused(Header,
- * Outcome.Refused, Effects) refused}.
+ * #push}, the caller reports the result through {@link #recordAndWeigh} or {@link #refused}.
  */
 final class AdmissionGuard {
   /** A script that joins may have a larger batch than the run, but not by more than this factor. */
@@ -46,10 +45,7 @@ final class AdmissionGuard {
   private final BatchSize batch;
   private final NormHistory history;
   private final @Nullable Outliers outliers;
-  private final GuardPlan.@Nullable Rewards rewards;
-  private final @Nullable MissingGradients missingGradients;
-  private final @Nullable OpposingPushes opposingPushes;
-  private final HeldBackSteps heldBack = new HeldBackSteps();
+  private final HonestPushes honest;
 
   /** Whether steps that leave the parameters as they were are a sign of a broken worker. */
   private final boolean expectsMovement;
@@ -58,7 +54,7 @@ final class AdmissionGuard {
 
   /**
    * Whether a first round with a rate may not move: the rate of its first step is still 0 on the
-   * nodes of earlier releases, and with rewards that may be the only step with a gradient.
+   * nodes of earlier releases.
    */
   private final boolean mayStartStill;
 
@@ -68,28 +64,38 @@ final class AdmissionGuard {
   /** By worker, the accepted pushes that are its own, or are older than its recent refusals. */
   private final Map<PeerId, Long> acceptedBeforeRefusals = new HashMap<>();
 
-  /** Of the push whose values were checked last. */
-  private PushSize size = new PushSize(0, 0, 1, Double.NaN);
+  /**
+   * What a check has found.
+   *
+   * @param refusal null if the push may be applied
+   * @param inconclusive see {@link HonestPushes#isInconclusive}
+   */
+  record Checked(Outcome.@Nullable Refused refusal, PushSize size, boolean inconclusive) {
+    /** Before the values were looked at. */
+    static Checked unmeasured(Outcome.Refused why) {
+      return new Checked(why, new PushSize(0, 0, 1, Double.NaN), false);
+    }
 
-  /** Whether that push had no gradient, and so shows nothing of its worker's health. */
-  private boolean inconclusive;
+    Checked refused(Refusal reason, String detail) {
+      return new Checked(new Outcome.Refused(reason, detail), size, inconclusive);
+    }
+  }
 
-  AdmissionGuard(ServerPlan server, SharedModel model, KnownWorkers workers, StepBudget budget) {
+  AdmissionGuard(
+      ServerPlan server,
+      SharedModel model,
+      KnownWorkers workers,
+      StepBudget budget,
+      HonestPushes honest) {
     boolean sharedData = budget instanceof SharedSteps;
     this.workers = workers;
     this.run = server.run();
     this.batch = server.batch();
     this.model = model;
     this.plan = server.guard();
-    this.rewards = plan.rewards();
-    this.missingGradients =
-        rewards != null && sharedData && comparesNorms() ? new MissingGradients() : null;
-    this.opposingPushes =
-        missingGradients != null && plan.outliers()
-            ? new OpposingPushes(model.parameters().length(), server.seed())
-            : null;
+    this.honest = honest;
     this.bindsRounds = sharedData || model.needsRound();
-    this.mayStartStill = server.rate() instanceof ScaledRate || rewards != null;
+    this.mayStartStill = server.rate() instanceof ScaledRate || honest.mayStartStill();
     this.normalized = server.stepScale() == StepScale.NORMALIZED;
     this.history =
         normalized
@@ -99,10 +105,7 @@ final class AdmissionGuard {
                 server.stepScale().peakRate(server.rate(), server.budget()))
             : new NormHistory(plan);
     // Otherwise a worker's own data may be fitted perfectly.
-    this.expectsMovement =
-        (rewards == null || (normalized && !rewards.kl()))
-            && comparesNorms()
-            && (normalized || sharedData);
+    this.expectsMovement = honest.alwaysMove() && comparesNorms() && (normalized || sharedData);
     this.outliers =
         plan.outliers() ? new Outliers(model.parameters().length(), server.seed()) : null;
   }
@@ -147,8 +150,17 @@ final class AdmissionGuard {
     return null;
   }
 
-  /** Null if the push may be applied. */
-  Outcome.@Nullable Refused push(PseudoGradient push, long generation, long version) {
+  Checked push(PseudoGradient push, long generation, long version) {
+    Outcome.Refused malformed = checkForm(push, generation, version);
+    if (malformed != null) {
+      return Checked.unmeasured(malformed);
+    }
+    KnownWorker worker = Objects.requireNonNull(workers.find(push.header().sender()));
+    Checked values = checkValues(push, worker);
+    return values.refusal() == null ? checkStanding(values, worker) : values;
+  }
+
+  private Outcome.@Nullable Refused checkForm(PseudoGradient push, long generation, long version) {
     Header h = push.header();
     Outcome.Refused origin = checkOrigin(h);
     if (origin != null) {
@@ -221,8 +233,8 @@ final class AdmissionGuard {
               + worker.assignedSteps()
               + " that were assigned)");
     }
-    // It weighs the push. Only with rewards, where answers count, may it exceed the data's tokens.
-    long perToken = rewards == null ? 1 : rewards.groupTokens();
+    // It weighs the push.
+    long perToken = honest.termsPerToken();
     if (Math.ceilDiv(push.report().counted(), perToken) > push.report().tokens()) {
       return new Outcome.Refused(
           Refusal.WRONG_SHAPE,
@@ -230,7 +242,7 @@ final class AdmissionGuard {
               + push.report().counted()
               + " (expected 0 … tokens="
               + push.report().tokens()
-              + (rewards == null ? "" : " times " + perToken)
+              + (perToken == 1 ? "" : " times " + perToken)
               + ")");
     }
     // Where batches can be cut, the tokens tell a resumed run how far it has come.
@@ -251,96 +263,84 @@ final class AdmissionGuard {
       // not known.
       return new Outcome.Refused(Refusal.ROUND_OVER, "round " + h.round() + " is not assigned");
     }
-    Outcome.Refused badValues = checkValues(push, worker);
-    if (badValues == null && worker.standing.quarantined()) {
-      if (saysNothing()) {
-        return new Outcome.Refused(
-            Refusal.QUARANTINED, "a round without a gradient does not count towards its release");
-      }
-      if (!history.isUsual(size)) {
-        return new Outcome.Refused(Refusal.QUARANTINED, "its pushes are still unusually large");
-      }
-      return new Outcome.Refused(
-          Refusal.QUARANTINED,
-          "good pushes="
-              + (worker.standing.good() + 1)
-              + " (released after "
-              + plan.probation()
-              + " in a row)");
+    return null;
+  }
+
+  private Checked checkStanding(Checked good, KnownWorker worker) {
+    if (!worker.standing.quarantined()) {
+      return worker.activity().voided() == Voided.ON_PROBATION
+          ? good.refused(
+              Refusal.QUARANTINED,
+              "the round was assigned during quarantine (the next one counts again)")
+          : good;
     }
-    if (badValues == null && voided == Voided.ON_PROBATION) {
-      return new Outcome.Refused(
-          Refusal.QUARANTINED,
-          "the round was assigned during quarantine (the next one counts again)");
+    if (saysNothing(good)) {
+      return good.refused(
+          Refusal.QUARANTINED, "a round without a gradient does not count towards its release");
     }
-    return badValues;
+    if (!history.isUsual(good.size())) {
+      return good.refused(Refusal.QUARANTINED, "its pushes are still unusually large");
+    }
+    return good.refused(
+        Refusal.QUARANTINED,
+        "good pushes="
+            + (worker.standing.good() + 1)
+            + " (released after "
+            + plan.probation()
+            + " in a row)");
   }
 
   /** Checks the values in one pass: if the sum of squares is finite, so is every element. */
-  private Outcome.@Nullable Refused checkValues(PseudoGradient push, KnownWorker worker) {
+  private Checked checkValues(PseudoGradient push, KnownWorker worker) {
     FlatVector delta = push.delta().vector();
     double squared = delta.squaredNorm();
     // The squares may overflow float64 even if the elements are finite.
     if (!Double.isFinite(squared) && !delta.isFinite()) {
-      return new Outcome.Refused(
-          Refusal.NOT_FINITE,
-          "the pseudo-gradient of round " + push.header().round() + " contains NaN or infinity");
+      return Checked.unmeasured(
+          new Outcome.Refused(
+              Refusal.NOT_FINITE,
+              "the pseudo-gradient of round "
+                  + push.header().round()
+                  + " contains NaN or infinity"));
     }
     int slot = worker.id().slot();
-    int steps = push.report().steps();
-    if (rewards != null) {
-      steps = heldBack.add(worker.id(), steps, EncodedVector.encoding(push.delta()) != null);
-    }
-    size = new PushSize(slot, wholeNorm(push, squared), steps, worker.round().rate());
-    inconclusive = rewards != null && push.report().withoutGradient();
-    // Problems of a worker's own may be easier or harder, so it is compared with nobody.
-    String missing =
-        missingGradients == null || workers.hasOwnData(worker)
-            ? null
-            : missingGradients.check(push.header(), push.report());
+    PushSize size =
+        new PushSize(slot, wholeNorm(push, squared), honest.steps(push), worker.round().rate());
+    Checked measured = new Checked(null, size, honest.isInconclusive(push));
+    String missing = honest.missingGradient(push, worker);
     if (missing != null && workers.anyTrusted(other -> other != worker)) {
-      return new Outcome.Refused(Refusal.ONLY_ZEROS, missing);
+      return measured.refused(Refusal.ONLY_ZEROS, missing);
     }
-    if (squared == 0 && shouldHaveMoved(push) && !history.zerosAreUsual(slot, voters())) {
-      return new Outcome.Refused(
+    if (squared == 0 && shouldHaveMoved(push, size) && !history.zerosAreUsual(slot, voters())) {
+      return measured.refused(
           Refusal.ONLY_ZEROS, "round " + push.header().round() + " has changed no parameter");
     }
     String tooLarge = history.tooLarge(size, model.parameters());
     if (tooLarge != null) {
-      return new Outcome.Refused(Refusal.NORM_TOO_LARGE, tooLarge);
+      return measured.refused(Refusal.NORM_TOO_LARGE, tooLarge);
     }
-    String opposing =
-        opposingPushes != null && sharesGradient(push, worker)
-            ? opposingPushes.check(slot, delta)
-            : null;
+    String opposing = honest.opposition(push, worker);
     return opposing != null && workers.anyTrusted(other -> other != worker)
-        ? new Outcome.Refused(Refusal.WRONG_DIRECTION, opposing)
-        : null;
+        ? measured.refused(Refusal.WRONG_DIRECTION, opposing)
+        : measured;
   }
 
-  /** Whether the push that was checked last estimates the same gradient as the others'. */
-  private boolean sharesGradient(PseudoGradient push, KnownWorker worker) {
-    return !inconclusive && push.report().coverage().isAll() && !workers.hasOwnData(worker);
-  }
-
-  /** Whether the last push leaves a probation as it is. The last worker must be able to end it. */
-  private boolean saysNothing() {
-    return inconclusive && workers.anyTrusted(_ -> true);
+  /** Whether a push leaves a probation as it is. The last worker must be able to end it. */
+  private boolean saysNothing(Checked push) {
+    return push.inconclusive() && workers.anyTrusted(_ -> true);
   }
 
   /** Gives a new start to a worker that may have been repaired. */
   void forgetEvidence(PeerId worker) {
-    if (missingGradients != null) {
-      missingGradients.forget(worker);
-    }
-    // In quarantine, only its pushes can show that it no longer opposes the others.
-    KnownWorker known = workers.find(worker);
-    if (opposingPushes != null && known != null && !known.standing.quarantined()) {
-      opposingPushes.forget(worker.slot());
-    }
+    honest.forget(worker);
   }
 
-  private boolean shouldHaveMoved(PseudoGradient push) {
+  /** See {@link HonestPushes#trust}. */
+  double trust(PseudoGradient push) {
+    return honest.trust(push.header().sender());
+  }
+
+  private boolean shouldHaveMoved(PseudoGradient push, PushSize size) {
     // Codecs that do more than round to a few bits may hold a whole push back for later ones.
     Encoding encoding = EncodedVector.encoding(push.delta());
     return expectsMovement
@@ -358,20 +358,19 @@ final class AdmissionGuard {
   }
 
   /**
-   * Records the push that was checked last as accepted.
+   * Records a push as accepted.
    *
    * @return weight in (0, 1] from the plan's norm clipping
    */
-  double recordAndWeigh(PseudoGradient push, KnownWorker worker, Effects effects) {
+  double recordAndWeigh(PseudoGradient push, Checked checked, KnownWorker worker, Effects effects) {
+    PushSize size = checked.size();
     double factor = plan.clip().factor(size.norm(), history.typical(size.steps()));
 
     worker.standing.accepted();
     accepted++;
     acceptedBeforeRefusals.merge(worker.id(), 1L, Long::sum);
-    if (missingGradients != null && !workers.hasOwnData(worker)) {
-      missingGradients.accepted(push.header(), push.report());
-    }
-    if (inconclusive) {
+    report(worker, honest.accepted(push, worker), effects);
+    if (checked.inconclusive()) {
       return factor; // It holds at most what rounding has left, which is no norm to go by.
     }
     double ratio = history.ratio(size);
@@ -380,20 +379,17 @@ final class AdmissionGuard {
     if (outliers != null && push.report().coverage().isAll()) {
       report(worker, outliers.accepted(worker.id().slot(), push.delta().vector(), ratio), effects);
     }
-    if (opposingPushes != null && sharesGradient(push, worker)) {
-      report(worker, opposingPushes.accepted(worker.id().slot(), push.delta().vector()), effects);
-    }
+
     return factor;
   }
 
-  private boolean isMarked(int slot) {
-    return (opposingPushes != null && opposingPushes.isMarked(slot))
-        || (outliers != null && outliers.isMarked(slot));
+  private boolean isMarked(PeerId worker) {
+    return honest.isMarked(worker) || (outliers != null && outliers.isMarked(worker.slot()));
   }
 
   /** Both tests share one flag, which stays while either marks the worker. */
   private void report(KnownWorker worker, Outliers.@Nullable Finding found, Effects effects) {
-    if (found != null && (found.marked() || !isMarked(worker.id().slot()))) {
+    if (found != null && (found.marked() || !isMarked(worker.id()))) {
       effects.decided(new Decision.Outlier(worker.id(), found.marked(), found.reason()));
     }
   }
@@ -404,9 +400,7 @@ final class AdmissionGuard {
     if (outliers != null) {
       outliers.gone(worker.id().slot());
     }
-    if (opposingPushes != null) {
-      opposingPushes.gone(worker.id().slot());
-    }
+    honest.left(worker.id());
   }
 
   /**
@@ -449,7 +443,8 @@ final class AdmissionGuard {
   }
 
   /** Records a refused push or a round that diverged, which may quarantine its sender. */
-  void refused(Header h, Outcome.Refused why, Effects effects) {
+  void refused(Header h, Outcome.Refused why, Checked checked, Effects effects) {
+    PushSize size = checked.size();
     KnownWorker worker = workers.find(h.sender());
     if (worker == null) {
       return;
@@ -459,7 +454,7 @@ final class AdmissionGuard {
       // A worker released by an operator may still push a round assigned in quarantine.
       if (status.quarantined() && !history.isUsual(size)) {
         status.quarantine();
-      } else if (status.quarantined() && !saysNothing() && status.good(plan)) {
+      } else if (status.quarantined() && !saysNothing(checked) && status.good(plan)) {
         effects.decided(new Decision.Released(worker.id(), plan.probation(), ""));
       }
     } else if (why.reason().badContent() || why.reason().badTraining()) {
@@ -512,7 +507,7 @@ final class AdmissionGuard {
    */
   void restore(GuardState state, LongToDoubleFunction rate) {
     history.restore(state, rate);
-    heldBack.restore(state);
+    honest.restore(state);
     acceptedBeforeRefusals.clear();
     if (outliers != null) {
       outliers.restore(state.outliers());
@@ -530,7 +525,7 @@ final class AdmissionGuard {
     Outcome.Refused why =
         new Outcome.Refused(Refusal.DIVERGED, "round " + h.round() + " produced NaN or infinity");
     effects.decided(new Decision.Refused(h, why.reason(), why.detail()));
-    refused(h, why, effects);
+    refused(h, why, Checked.unmeasured(why), effects);
     return why;
   }
 }

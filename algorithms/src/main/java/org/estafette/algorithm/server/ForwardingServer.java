@@ -53,6 +53,11 @@ public class ForwardingServer implements Server {
   }
 
   @Override
+  public void startedByCoordinator(PeerId worker) {
+    to.startedByCoordinator(worker);
+  }
+
+  @Override
   public String whyUnused(PeerId worker) {
     return to.whyUnused(worker);
   }

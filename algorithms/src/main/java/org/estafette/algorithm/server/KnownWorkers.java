@@ -1,6 +1,7 @@
 package org.estafette.algorithm.server;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -28,6 +29,8 @@ final class KnownWorkers {
 
   /** Announced before a worker's first pull, and so before it is known. */
   private final Set<PeerId> withOwnData = new HashSet<>();
+
+  private final BitSet ofCoordinator = new BitSet();
 
   /** The number of workers that cover only some of the parameters. */
   private int partial;
@@ -71,6 +74,14 @@ final class KnownWorkers {
     } else {
       withOwnData.remove(worker);
     }
+  }
+
+  void startedByCoordinator(PeerId worker) {
+    ofCoordinator.set(worker.slot());
+  }
+
+  boolean isOfCoordinator(int slot) {
+    return ofCoordinator.get(slot);
   }
 
   boolean hasOwnData(KnownWorker worker) {

@@ -123,13 +123,14 @@ public final class ParameterServer extends AbstractServer {
     boolean overtook = false;
     for (PseudoGradient push : pushes) {
       long staleness = version + admitted.size() - push.header().version();
-      Outcome.Refused why = check(push, at);
+      AdmissionGuard.Checked checked = guard.push(push, generation, version);
+      Outcome.Refused why = checked.refusal() != null ? checked.refusal() : tooLate(push, at);
       double discount = why == null ? plan.staleness().factor(staleness) : 0;
       if (Double.isNaN(discount)) {
         why = new Outcome.Refused(Refusal.TOO_STALE, "staleness=" + staleness);
       }
       if (why != null) {
-        refuse(push, why, effects);
+        refuse(push, why, checked, effects);
         refused.add(new RefusedPush(push.header(), why));
         continue;
       }
@@ -138,7 +139,11 @@ public final class ParameterServer extends AbstractServer {
       overtook |= overtakeRival(sender);
       weighting.accepted(push, sender);
       double weight = model.commonWeight(weigher.weigh(push, sender));
-      weights[admitted.size()] = weight * discount * guard.recordAndWeigh(push, sender, effects);
+      weights[admitted.size()] =
+          weight
+              * discount
+              * guard.trust(push)
+              * guard.recordAndWeigh(push, checked, sender, effects);
       admitted.add(push);
       if (plan.compensation() != 0) {
         // Compensation depends on the parameters at the moment this push is applied.
@@ -154,11 +159,7 @@ public final class ParameterServer extends AbstractServer {
     return overtook;
   }
 
-  private Outcome.@Nullable Refused check(PseudoGradient push, double at) {
-    Outcome.Refused why = guard.push(push, generation, version);
-    if (why != null) {
-      return why;
-    }
+  private Outcome.@Nullable Refused tooLate(PseudoGradient push, double at) {
     if (finished) {
       return new Outcome.Refused(Refusal.RUN_OVER, "version=" + version);
     }

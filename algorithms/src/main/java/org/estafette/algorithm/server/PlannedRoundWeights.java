@@ -1,14 +1,17 @@
 package org.estafette.algorithm.server;
 
-import java.util.Arrays;
 import java.util.List;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.guard.Clipping;
 
 /** The weights that a plan gives the pushes of a synchronous round. */
 record PlannedRoundWeights(
-    ServerPlan plan, PushWeighting weighting, RoundCoordinator.Averaging averaging)
+    ServerPlan plan,
+    PushWeighting weighting,
+    RoundCoordinator.Averaging averaging,
+    ToDoubleFunction<PseudoGradient> trust)
     implements RoundWeights {
   @Override
   public double[] of(List<PseudoGradient> pushes) {
@@ -21,8 +24,7 @@ record PlannedRoundWeights(
   @Override
   public double[] clipping(List<PseudoGradient> pushes) {
     int n = pushes.size();
-    double[] factors = new double[n];
-    Arrays.fill(factors, 1);
+    double[] factors = pushes.stream().mapToDouble(trust).toArray();
     Clipping clip = plan.guard().clip();
     if (n == 0 || !clip.active()) {
       return factors;
@@ -42,7 +44,7 @@ record PlannedRoundWeights(
     int moved = sorted.length;
     double median = moved == 0 ? Double.NaN : (sorted[(moved - 1) / 2] + sorted[moved / 2]) / 2;
     for (int j = 0; j < n; j++) {
-      factors[j] = clip.factor(norms[j], median);
+      factors[j] *= clip.factor(norms[j], median);
     }
     return factors;
   }

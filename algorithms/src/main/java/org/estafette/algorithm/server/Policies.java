@@ -1,5 +1,6 @@
 package org.estafette.algorithm.server;
 
+import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.outer.PhasedOuter;
 import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.server.SlowWorkers.Criterion;
@@ -87,6 +88,14 @@ record Policies<S extends StepSharing>(
                 plan, workers, byAgreement(plan) ? Criterion.HOLDS_UP_ROUNDS : Criterion.NOBODY),
             phased),
         weightingOf(plan, workers, budget));
+  }
+
+  /** For pushes of that length. */
+  HonestPushes honestPushes(ServerPlan plan, long length) {
+    GuardPlan.Rewards rewards = plan.guard().rewards();
+    return rewards == null
+        ? new HonestPushes.Steady()
+        : new RewardedPushes(plan, rewards, workers, length);
   }
 
   private static StepBudget budgetOf(ServerPlan plan, KnownWorkers workers) {

@@ -147,7 +147,8 @@ public final class RoundCoordinator extends AbstractServer {
               + " pushed)");
     }
     this.sharing = policies.sharing();
-    this.roundWeights = new PlannedRoundWeights(plan, policies.weighting(), averaging);
+    this.roundWeights =
+        new PlannedRoundWeights(plan, policies.weighting(), averaging, guard::trust);
     this.aggregation = aggregation;
     this.quorum = quorum;
     this.quorumTimeout = quorumTimeout;
@@ -218,7 +219,8 @@ public final class RoundCoordinator extends AbstractServer {
 
   private void pushed(PseudoGradient push, double at, Effects effects) {
     Header h = push.header();
-    Outcome.Refused why = guard.push(push, generation, version);
+    AdmissionGuard.Checked checked = guard.push(push, generation, version);
+    Outcome.Refused why = checked.refusal();
     if (why == null && (!running || h.version() != version || !expected.contains(h.sender()))) {
       why =
           new Outcome.Refused(
@@ -226,7 +228,7 @@ public final class RoundCoordinator extends AbstractServer {
               "base version=" + h.version() + " (expected " + version + ")");
     }
     if (why != null) {
-      refuse(push, why, effects);
+      refuse(push, why, checked, effects);
       KnownWorker worker = workers.find(h.sender());
       if (why.reason() == Refusal.ROUND_OVER
           && worker != null
@@ -249,7 +251,7 @@ public final class RoundCoordinator extends AbstractServer {
       return;
     }
     KnownWorker worker = crew.sender(push);
-    guard.recordAndWeigh(push, worker, effects);
+    guard.recordAndWeigh(push, checked, worker, effects);
     worker.receipts.recordSeen(h);
     crew.weighting().accepted(push, worker);
     measure(worker, push.report(), at);

@@ -41,6 +41,9 @@ public interface Server extends Participant {
   /** Says whether a worker has data of its own, so that no other can train in its place. */
   default void ownData(PeerId worker, boolean own) {}
 
+  /** Names a worker on the run's own machine, which is believed if only one other opposes it. */
+  default void startedByCoordinator(PeerId worker) {}
+
   /** Why the run goes on without that worker, and what would help; empty if it is of use. */
   default String whyUnused(PeerId worker) {
     return "";

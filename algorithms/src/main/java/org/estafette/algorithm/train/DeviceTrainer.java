@@ -16,7 +16,6 @@ import org.estafette.algorithm.loss.LossModel;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.random.CounterRandom;
-
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.estafette.device.PendingCopy;
@@ -58,8 +57,8 @@ public final class DeviceTrainer implements LocalTrainer {
 
   private @Nullable AdaptiveBatches adaptive;
 
-/** Null if the steps are taken on batches. */
-private @Nullable StepSource<StepLoss> source;
+  /** Null if the steps are taken on batches. */
+  private @Nullable StepSource<StepLoss> source;
 
   private long optimizerStep;
 
@@ -169,9 +168,11 @@ private @Nullable StepSource<StepLoss> source;
   }
 
   /** Takes the steps on these losses, and not on batches. Validation keeps the model's own. */
-public void trainOn(StepSource<StepLoss> steps) { source = steps; }
+  public void trainOn(StepSource<StepLoss> steps) {
+    source = steps;
+  }
 
-@Override
+  @Override
   public long dimension() {
     return parameters.length();
   }
@@ -251,7 +252,8 @@ public void trainOn(StepSource<StepLoss> steps) { source = steps; }
     losses.begin(shard, shardStep);
     losses.cutBatches(
         step.estimates() || options.optimizer().choosesGradients() ? 1 : order.share());
-    if (source != null) { source.beginRound(shardStep + order.steps());
+    if (source != null) {
+      source.beginRound(shardStep + order.steps());
     }
     if (order.phase() == 0) {
       showStart(order, interrupted);
@@ -282,20 +284,21 @@ public void trainOn(StepSource<StepLoss> steps) { source = steps; }
     long ofStep = 0;
     while (taken < to && !interrupted.getAsBoolean()) {
       losses.next(shardStep + taken);
-      double loss; int terms;
-if (source == null) {
- loss = step.estimates() ? step.lossAndGradient(optimizerStep + 1) : losses.gradient();
- Batch used = losses.evaluated();
- terms = model.terms(used);
- tokens += model.readsExamples() ? used.unpadded() : used.tokens();
- figures.add(model, terms);
-} else {
- StepSource.Step<StepLoss> next = source.next(shard, shardStep + taken);
- loss = next.input().lossAndGradient(parameters, gradient);
- terms = next.terms();
- tokens += next.tokens();
- figures.add(next.figures());
-}
+      double loss;
+      int terms;
+      if (source == null) {
+        loss = step.estimates() ? step.lossAndGradient(optimizerStep + 1) : losses.gradient();
+        Batch used = losses.evaluated();
+        terms = model.terms(used);
+        tokens += model.readsExamples() ? used.unpadded() : used.tokens();
+        figures.add(model, terms);
+      } else {
+        StepSource.Step<StepLoss> next = source.next(shard, shardStep + taken);
+        loss = next.input().lossAndGradient(parameters, gradient);
+        terms = next.terms();
+        tokens += next.tokens();
+        figures.add(next.figures());
+      }
       last = terms > 0 ? loss : last;
       sum += weight(terms) * loss;
       counted += terms;
@@ -333,8 +336,6 @@ if (source == null) {
         uncovered.coverage(),
         figures.means());
   }
-
-  
 
   /** Follows the last step of a round with that mean loss. */
   void endRound(double loss) {

@@ -1,7 +1,7 @@
 package org.estafette.algorithm.train;
 
-import java.util.function.Function;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * Gives a trainer what each of its steps learns from.
@@ -20,16 +20,22 @@ public interface StepSource<I> {
   /** May sample from the trainer's model, and wait for the network. */
   Step<I> next(int shard, long step);
 
-  /** The steps that follow are consecutive and end before that one, so one may be prepared early. */
+  /**
+   * The steps that follow are consecutive and end before that one, so one may be prepared early.
+   */
   default void beginRound(long end) {}
 
   /** The same steps in the form that an engine takes. */
   default <J> StepSource<J> map(Function<I, J> convert) {
     StepSource<I> source = this;
     return new StepSource<>() {
-      @Override public void beginRound(long end) { source.beginRound(end); }
+      @Override
+      public void beginRound(long end) {
+        source.beginRound(end);
+      }
 
-      @Override public Step<J> next(int shard, long step) {
+      @Override
+      public Step<J> next(int shard, long step) {
         Step<I> next = source.next(shard, step);
         return new Step<>(convert.apply(next.input()), next.tokens(), next.terms(), next.figures());
       }

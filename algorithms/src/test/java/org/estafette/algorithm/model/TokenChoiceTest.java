@@ -29,4 +29,13 @@ final class TokenChoiceTest {
     }
     assertThat(choice.token(Math.nextDown(1.0))).isEqualTo(1000);
   }
+
+  @Test
+  void aNearlyCertainTokenCanBeAvoided() {
+    TokenChoice choice = new TokenChoice(3);
+    choice.weigh(new float[] {0, 40, 0}, new Sampling(1, 0, 0));
+    assertThat(choice.otherThan(1, 0.49)).isZero();
+    assertThat(choice.otherThan(1, 0.51)).isEqualTo(2);
+    assertThat(choice.logProbability(2)).isCloseTo(-40, within(1e-3f));
+  }
 }

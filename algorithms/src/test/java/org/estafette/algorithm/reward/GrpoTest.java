@@ -1,12 +1,11 @@
 package org.estafette.algorithm.reward;
 
-import org.estafette.algorithm.model.Completion;
-import java.util.Collections;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import java.util.Collections;
 import java.util.List;
+import org.estafette.algorithm.model.Completion;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -16,10 +15,15 @@ class GrpoTest {
   private static final Grpo WITH_KL = new Grpo(1, 0.2, 0.28, 0.1);
 
   private static Group group(double... rewards) {
-    return new Group(new int[] {1}, Collections.nCopies(rewards.length, new Completion(new int[1], new float[1], true)), rewards);
+    return new Group(
+        new int[] {1},
+        Collections.nCopies(rewards.length, new Completion(new int[1], new float[1], true)),
+        rewards);
   }
 
-private static boolean needsPass(Grpo loss, Group group) { return !Turns.of(List.of(group), Advantages.STANDARDIZED, loss).learned().isEmpty(); }
+  private static boolean needsPass(Grpo loss, Group group) {
+    return !Turns.of(List.of(group), Advantages.STANDARDIZED, loss).learned().isEmpty();
+  }
 
   @Test
   void equalRewardsShouldTeachNothingHoweverTheirMeanIsRounded() {

@@ -1,7 +1,5 @@
 package org.estafette.algorithm.reward;
 
-import org.estafette.algorithm.model.Generator;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
@@ -19,9 +17,9 @@ import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.data.Examples;
 import org.estafette.algorithm.model.Completion;
 import org.estafette.algorithm.model.Decoder;
+import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.Gpt;
 import org.estafette.algorithm.model.GptConfig;
-import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.Sampler;
 import org.estafette.algorithm.model.TextLimits;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
@@ -59,7 +57,8 @@ class RewardStepsTest {
               .toArray();
       sampled.add(new Group(PROMPT, answers, rewards));
       return new Rollouts.Step(
-          List.of(sampled.getLast()), PROMPT.length,
+          List.of(sampled.getLast()),
+          PROMPT.length,
           Map.of("reward", Arrays.stream(rewards).sum() / 8, "step", (double) step));
     };
   }
@@ -84,7 +83,14 @@ class RewardStepsTest {
             data,
             1,
             new TrainerOptions(AdamW.withDefaults(0.1), LearningRate.constant(0.02), 1, false));
-    trainer.load(initial); trainer.trainOn(new RewardSteps(rollouts(factor), new Generator(model, trainer.parameters()), Advantages.CENTRED, method).map(new DecoderPolicy(CPU, model, method, () -> initial)::lossOf));
+    trainer.load(initial);
+    trainer.trainOn(
+        new RewardSteps(
+                rollouts(factor),
+                new Generator(model, trainer.parameters()),
+                Advantages.CENTRED,
+                method)
+            .map(new DecoderPolicy(CPU, model, method, () -> initial)::lossOf));
     return trainer;
   }
 
@@ -120,9 +126,13 @@ class RewardStepsTest {
   void freshAnswersShouldHaveTheSamplersProbabilities() {
     try (DeviceTrainer trainer = trainer(0, 0)) {
       train(trainer, 0, 1);
-      Grpo method = new Grpo(TEMPERATURE, 0.2, 0.28, 1); GrpoStep step =
+      Grpo method = new Grpo(TEMPERATURE, 0.2, 0.28, 1);
+      GrpoStep step =
           new GrpoStep(
-              CPU, (Decoder) trainer.model(), method, Turns.of(sampled, Advantages.CENTRED, method));
+              CPU,
+              (Decoder) trainer.model(),
+              method,
+              Turns.of(sampled, Advantages.CENTRED, method));
       double[][] logP = step.logProbabilities(trainer.parameters());
       for (int a = 0; a < 8; a++) {
         for (int t = 0; t < 3; t++) {

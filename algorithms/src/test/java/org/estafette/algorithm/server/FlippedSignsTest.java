@@ -3,6 +3,7 @@ package org.estafette.algorithm.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import java.util.List;
 import java.util.SplittableRandom;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
@@ -88,6 +89,23 @@ class FlippedSignsTest {
         .extracting(Decision.Outlier::marked)
         .containsExactly(true, true, false, false);
     assertThat(rig.effects.decisions(Decision.Refused.class)).isEmpty();
+  }
+
+  @Test
+  void theCoordinatorsWorkerShouldOutweighAndThenOutvoteAPartner() {
+    rig.server.startedByCoordinator(PeerId.worker(0));
+    start(2);
+    train(100, SIGNAL, 0.4, -1);
+    assertThat(rig.effects.decisions(Decision.Quarantined.class))
+        .extracting(q -> q.worker().slot())
+        .containsExactly(FLIPPED);
+    List<Double> weights =
+        rig.effects.decisions(Decision.Applied.class).stream()
+            .filter(push -> push.header().sender().slot() == FLIPPED)
+            .map(Decision.Applied::weight)
+            .toList();
+    assertThat(weights.getLast()).isLessThan(0.01 * weights.getFirst());
+    assertThat(rig.effects.decisions(Decision.Outlier.class)).isEmpty();
   }
 
   @Test

@@ -16,7 +16,10 @@ class PlannedRoundWeightsTest {
           .with(new GuardPlan(20, 8, 3, new Clipping(2, 5), 2, 4, 2, false));
   private final RoundWeights weights =
       new PlannedRoundWeights(
-          plan, Policies.synchronous(plan, null).weighting(), RoundCoordinator.Averaging.UNIFORM);
+          plan,
+          Policies.synchronous(plan, null).weighting(),
+          RoundCoordinator.Averaging.UNIFORM,
+          _ -> 1);
 
   @Test
   void anEmptyRoundShouldHaveNoWeights() {

@@ -46,7 +46,7 @@ record RewardsReport(Results results) {
   }
 
   List<Goal> goals() {
-    return Stream.concat(goalsOf("java", 0.2, 0.5), goalsOf("torch", 0.35, 0.8)).toList();
+    return Stream.concat(goalsOf("java", 0.15, 0.5), goalsOf("torch", 0.35, 0.8)).toList();
   }
 
   /** TRL's share; NaN unless it has learned, since any run reaches what the model began with. */

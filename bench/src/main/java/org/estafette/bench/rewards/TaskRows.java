@@ -58,6 +58,9 @@ final class TaskRows implements Rows.Judge {
         }
       }
     }
+    for (String mode : List.of("float32-8-2", "float32-8-3")) {
+      rows.put("trl-" + mode, row -> peer(row, answers, mode));
+    }
     for (String engine : List.of("java", "torch")) {
       for (int seed : List.of(1, 2, 3)) {
         rows.put(engine + "-" + seed, row -> ours(row, engine, answers, seed));

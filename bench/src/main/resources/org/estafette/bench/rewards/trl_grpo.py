@@ -2,8 +2,8 @@
 
 Usage: trl_grpo.py MODEL TRAIN.jsonl OUT ANSWERS ANSWER_TOKENS MODE
 
-MODE is a precision and the answers in one backward pass, such as float32-8. OUT gets the adapter,
-and curve.json with the reward of each step.
+MODE is a precision, the answers in one backward pass and perhaps a seed, such as float32-8 or
+float32-8-2. OUT gets the adapter, and curve.json with the reward of each step.
 """
 
 import json
@@ -35,9 +35,9 @@ def exact(completions: list[Any], answer: list[str], **_: Any) -> list[float]:
 
 def main(model: str, data: str, out: str, answers: str, tokens: str, mode: str) -> None:
     problems = [json.loads(line) for line in Path(data).read_text(encoding="utf-8").splitlines()]
-    precision, at_once = mode.split("-")
+    precision, at_once, seed, *_ = *mode.split("-"), "1"
     settings = GRPOConfig(
-        output_dir=out, max_steps=int(answers) // STEP, num_generations=8,
+        output_dir=out, max_steps=int(answers) // STEP, num_generations=8, seed=int(seed),
         per_device_train_batch_size=int(at_once), gradient_accumulation_steps=STEP // int(at_once),
         max_completion_length=int(tokens), learning_rate=1e-4, lr_scheduler_type="constant",
         optim="adamw_torch_fused", gradient_checkpointing=False, use_cpu=True, bf16=False,

@@ -103,7 +103,7 @@ final class ProgressLine {
       line.append(exchanges.held()).append(" held, ");
       line.append(exchanges.superseded()).append(" superseded, ");
       line.append(point.pushes().refusals()).append(" refused");
-    } else {
+    } else if (!isAlone(point)) {
       line.append("  pushes ").append(point.pushes().accepted()).append(" accepted, ");
       line.append(point.pushes().merged()).append(" merged, ");
       line.append(point.pushes().refusals()).append(" refused");
@@ -151,7 +151,7 @@ final class ProgressLine {
       if (exchanges.held() > 0) {
         pieces.add(new Piece(NumberFormats.count(exchanges.held()) + " held", 2, ""));
       }
-    } else {
+    } else if (!isAlone(point)) {
       pieces.add(new Piece(pushes(point.pushes()), point.rewards() == null ? 4 : 3, ""));
       pieces.add(
           new Piece(
@@ -173,6 +173,14 @@ final class ProgressLine {
       pieces.add(new Piece("ETA " + clock(view.etaSeconds()), 6, "36"));
     }
     return pieces;
+  }
+
+  /** With rewards, the line needs its room for better things than a lone worker's pushes. */
+  private static boolean isAlone(Metric.ProgressPoint point) {
+    return point.rewards() != null
+        && point.workers() <= 1
+        && point.staleness().max() == 0
+        && point.pushes().refusals() == 0;
   }
 
   private static void appendLosses(StringBuilder line, ProgressView view) {
@@ -212,6 +220,7 @@ final class ProgressLine {
         .map(figure ->
             switch (figure.name()) {
               case RewardFigures.REWARD -> new Piece(figure.toString(), 9, "1");
+              case RewardFigures.ENTROPY -> new Piece(figure.toString(), 6, "");
               case RewardFigures.FAILED -> new Piece(figure.toString(), 7, "33");
               default -> new Piece(figure.toString(), 5, "");
             })

@@ -22,7 +22,7 @@ import org.estafette.training.config.RunConfig;
 final class RewardTrials {
   /** The problems in a step, as multiples of the default, and the factors on the rate for each. */
   private static final double[][] SEARCHED = {
-    {1, 0.7}, {1, 1.4}, {2, 1}, {2, 1.4}, {4, 1.4}, {4, 2}, {8, 2}
+    {0.25, 0.7}, {0.5, 0.7}, {0.5, 1}, {1, 0.7}, {1, 1.4}, {2, 1}, {2, 1.4}
   };
 
   /** The search has seeds of its own, or the luckiest setting would keep its luck. */
@@ -71,7 +71,8 @@ final class RewardTrials {
     List<Choice> choices = new ArrayList<>(List.of(defaults()));
     for (double[] factors : SEARCHED) {
       choices.add(
-          new Choice((int) factors[0] * defaults().batch(), factors[1] * defaults().rate()));
+          new Choice(
+              (int) Math.ceil(factors[0] * defaults().batch()), factors[1] * defaults().rate()));
     }
     for (Choice choice : choices) {
       searched.put(choice, alone(choice, firstSeed + SEARCH_SEEDS, Math.ceilDiv(seeds, 2)));

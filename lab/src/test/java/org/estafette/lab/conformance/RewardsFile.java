@@ -1,8 +1,5 @@
 package org.estafette.lab.conformance;
 
-import org.estafette.algorithm.reward.Advantages;
-import org.estafette.algorithm.reward.Turns;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,9 +13,11 @@ import org.estafette.algorithm.model.AnswerPasses;
 import org.estafette.algorithm.model.Completion;
 import org.estafette.algorithm.model.Decoder;
 import org.estafette.algorithm.model.TextLimits;
+import org.estafette.algorithm.reward.Advantages;
 import org.estafette.algorithm.reward.Group;
 import org.estafette.algorithm.reward.Grpo;
 import org.estafette.algorithm.reward.GrpoStep;
+import org.estafette.algorithm.reward.Turns;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceArena;
 import org.estafette.device.DeviceVector;
@@ -70,11 +69,14 @@ final class RewardsFile {
     Grpo method =
         new Grpo(
             settings.get("temperature").asDouble(),
-            
             settings.get("epsilon").asDouble(),
             settings.get("epsilon_high").asDouble(),
             settings.get("beta").asDouble());
-    Advantages rule = settings.get("scale_rewards").asText().equals("group") ? Advantages.STANDARDIZED : Advantages.CENTRED; double[][] logQ = table(entry.get("log_q"));
+    Advantages rule =
+        settings.get("scale_rewards").asText().equals("group")
+            ? Advantages.STANDARDIZED
+            : Advantages.CENTRED;
+    double[][] logQ = table(entry.get("log_q"));
     double[][] reference = method.beta() > 0 ? table(root.get("log_reference")) : logQ;
     List<Group> groups = groups(logQ);
     List<AnswerPasses.Answer> answers =
@@ -82,8 +84,7 @@ final class RewardsFile {
             .flatMap(
                 g -> g.answers().stream().map(a -> new AnswerPasses.Answer(g.prompt(), a.tokens())))
             .toList();
-    double[] advantages =
-        groups.stream().map(rule::of).flatMapToDouble(Arrays::stream).toArray();
+    double[] advantages = groups.stream().map(rule::of).flatMapToDouble(Arrays::stream).toArray();
     compare.vector("advantages", entry.get("advantages"), advantages);
 
     // Tests run in the module's folder, and dev/conformance in the one above.

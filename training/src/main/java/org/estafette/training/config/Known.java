@@ -25,8 +25,9 @@ public record Known(@Nullable Model model, @Nullable Data data, @Nullable Machin
    *
    * @param examples whether it consists of chats or preferences
    * @param rows of a table, at all sites together; 0 for other data
+   * @param samples the number of those examples
    */
-  public record Data(boolean examples, boolean preferences, long rows) {}
+  public record Data(boolean examples, boolean preferences, long rows, int samples) {}
 
   /**
    * The machine that starts a run.
@@ -35,8 +36,10 @@ public record Known(@Nullable Model model, @Nullable Data data, @Nullable Machin
    * @param reason for that number; empty if the machine has no say in it
    * @param layout where its workers run
    * @param sharing whether its only worker will share the model with others
+   * @param samplesOnGpu whether its workers are likely to write answers on a GPU
    */
-  public record Machine(int workers, String reason, Layout layout, Sharing sharing) {}
+  public record Machine(
+      int workers, String reason, Layout layout, Sharing sharing, boolean samplesOnGpu) {}
 
   /** Where the workers of a machine run. */
   public enum Layout {

@@ -51,7 +51,8 @@ final class RateRules {
                   "its steps are very small; it grows back with the workers' speed"),
               factor(
                   RateRules::shareOfLoss,
-                  "this loss needs a different learning rate from cross-entropy")));
+                  "this loss needs a different learning rate from cross-entropy"),
+              factor(RewardRules::gainOfBatch, "a step on more problems is less noisy")));
 
   /** Tuning applies it once it has chosen the optimizer, if the rate is still open. */
   static final Rule MUON =

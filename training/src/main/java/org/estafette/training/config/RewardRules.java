@@ -11,6 +11,14 @@ final class RewardRules {
   private static final String SCORES = RewardsSection.SCORES.name();
   private static final String FUNCTIONS = RewardsSection.FUNCTIONS.name();
 
+  private static final int SMALL_BATCH = 2;
+  private static final int MEDIUM_BATCH = 4;
+  private static final int LARGE_BATCH = 8;
+  private static final int FEWEST_STEPS = 16;
+
+  /** A CPU saves little with the large batch, which is worth fewer steps only in a long run. */
+  private static final int STEPS_OF_LONG_RUN = 64;
+
   /** Only this machine's user can name code for it, and a coordinator cannot. */
   private static final List<Rule> OWN_FUNCTIONS =
       List.of(
@@ -30,14 +38,34 @@ final class RewardRules {
 
   private static final List<Rule> DEFAULTS =
       List.of(
+          choose(
+              RewardsSection.METHOD.name(),
+              RewardsSection.REDRAW,
+              _ -> true,
+              "plain GRPO can stall once all answers of a group are alike"),
+          choose(
+              "rewards.temperature",
+              0.7,
+              RewardRules::redraws,
+              "right answers are then more frequent, and redraws keep the model exploring"),
           choose("data.problems", true, _ -> true, "rewards are for answers to problems"),
           choose("data.pack-tokens", 1, _ -> true, "each problem is a sequence of its own"),
-          choose("model.batch", 2, _ -> true, "small steps learn most from each answer"),
+          Rule.compute(
+              "model.batch",
+              run -> batchOfMachine(run) > SMALL_BATCH,
+              RewardRules::batchOfMachine,
+              "this machine samples more answers at once for less, and the run has enough steps"),
+          choose("model.batch", SMALL_BATCH, _ -> true, "small steps learn most from each answer"),
           choose(
               RewardsSection.REASONING_TOKENS.name(),
               1024,
               run -> run.values().get(EvaluationSection.ANSWER_TOKENS) == 0,
               "any model may have been taught to reason first"),
+          choose(
+              "schedule.warmup",
+              0,
+              run -> hasCosine(run) && redraws(run),
+              "the first answers teach most, and redraws undo a hasty start"),
           choose(
               "schedule.warmup",
               0.1,
@@ -59,6 +87,32 @@ final class RewardRules {
 
   static boolean hasRewards(Draft run) {
     return !scores(run).isEmpty();
+  }
+
+  /** Several CPUs make a larger batch together. */
+  private static int batchOfMachine(Draft run) {
+    if (!redraws(run) || !run.hasData() || !run.hasDefault("model.accumulate")) {
+      return SMALL_BATCH;
+    }
+    boolean gpu = run.hasMachine() && run.machine().samplesOnGpu();
+    boolean alone = Membership.of(run).isLoneWorker() && run.hasDefault("simulation.nodes");
+    double epochs = Epochs.read(run.values()).count();
+    long problems = Math.round(run.data().samples() * (epochs > 0 ? epochs : 1));
+    boolean isLong = problems >= STEPS_OF_LONG_RUN * LARGE_BATCH;
+    int wanted = gpu || (alone && isLong) ? LARGE_BATCH : alone ? MEDIUM_BATCH : SMALL_BATCH;
+    return Math.clamp(
+        Long.highestOneBit(problems / FEWEST_STEPS / run.workers()), SMALL_BATCH, wanted);
+  }
+
+  /** A rate that went on growing with the root of the batch was too high for 8 problems. */
+  static double gainOfBatch(Draft run) {
+    return hasRewards(run) && redraws(run) && run.values().get(ModelSection.BATCH) >= MEDIUM_BATCH
+        ? 1.4
+        : 1;
+  }
+
+  private static boolean redraws(Draft run) {
+    return run.is(RewardsSection.METHOD.name(), RewardsSection.REDRAW);
   }
 
   private static boolean hasCosine(Draft run) {

@@ -1,7 +1,5 @@
 package org.estafette.training.config;
 
-import org.estafette.algorithm.reward.Advantages;
-
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -11,6 +9,7 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.method.Scope;
+import org.estafette.algorithm.reward.Advantages;
 import org.estafette.algorithm.reward.Grpo;
 
 /**
@@ -22,6 +21,7 @@ import org.estafette.algorithm.reward.Grpo;
  * @param group answers to each problem
  * @param reasoningTokens by which the default limit grows for an answer that reasons
  * @param timeout of one call of a function
+ * @param redraws whether groups that are stuck are drawn again
  */
 public record RewardsSection(
     List<String> scores,
@@ -30,7 +30,9 @@ public record RewardsSection(
     int group,
     int reasoningTokens,
     Duration timeout,
-    Advantages advantages, Grpo method) {
+    Advantages advantages,
+    boolean redraws,
+    Grpo method) {
   /** Each score is a figure of the run, and a run has few of those. */
   private static final int MOST_SCORES = 8;
 
@@ -74,7 +76,15 @@ public record RewardsSection(
           "rewards.temperature",
           1,
           Range.within(0.01, 10),
-          "The temperature at which answers are sampled.");
+          "The temperature at which answers are sampled; a new run with redraws takes 0.7.");
+  static final String REDRAW = "redraw";
+
+  static final Option<String> METHOD =
+      Option.choice(
+          "rewards.method",
+          "grpo",
+          List.of("grpo", REDRAW),
+          "Plain GRPO, or one that draws stuck groups again; a new run takes redraw.");
   private static final Option<Boolean> SCALE =
       Option.flag(
           "rewards.scale",
@@ -109,6 +119,7 @@ public record RewardsSection(
               GROUP,
               REASONING_TOKENS,
               TEMPERATURE,
+              METHOD,
               SCALE,
               BETA,
               TIMEOUT);
@@ -127,12 +138,19 @@ public record RewardsSection(
         v.get(GROUP),
         v.get(REASONING_TOKENS),
         v.get(TIMEOUT),
-        v.get(SCALE) ? Advantages.STANDARDIZED : Advantages.CENTRED, new Grpo(v.get(TEMPERATURE), EPSILON, EPSILON_HIGH, v.get(BETA)));
+        v.get(SCALE) ? Advantages.STANDARDIZED : Advantages.CENTRED,
+        v.get(METHOD).equals(REDRAW),
+        new Grpo(v.get(TEMPERATURE), EPSILON, EPSILON_HIGH, v.get(BETA)));
   }
 
   /** Whether the run learns from rewards. */
   public boolean enabled() {
     return !scores.isEmpty();
+  }
+
+  /** The reward of an answer that gets 1 from each score. */
+  public double full() {
+    return weights.stream().map(weight -> Math.max(0, weight)).reduce(0.0, Double::sum);
   }
 
   /** The functions among these scores, with absolute paths. */

@@ -155,7 +155,11 @@ public class JavaEngine implements Engine {
       }
       trainer = newTrainer(of, device, index, encoder, asyncCopies);
     }
-    trainer.trainOn(feed.batches(index), feed.transform(), config.seed()); if (setup.rewards().isPresent()) { of.learnFrom(setup.rewards().get(), trainer, device, index); } return trainer;
+    trainer.trainOn(feed.batches(index), feed.transform(), config.seed());
+    if (setup.rewards().isPresent()) {
+      of.learnFrom(setup.rewards().get(), trainer, device, index);
+    }
+    return trainer;
   }
 
   private DeviceTrainer newTrainer(

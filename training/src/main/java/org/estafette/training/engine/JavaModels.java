@@ -1,18 +1,16 @@
 package org.estafette.training.engine;
 
-import org.estafette.algorithm.model.Decoder;
-import org.estafette.algorithm.model.lora.FrozenModels;
-import org.estafette.algorithm.reward.DecoderPolicy;
-import org.estafette.algorithm.train.DeviceTrainer;
-
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.estafette.algorithm.model.Decoder;
 import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.TextLimits;
-
+import org.estafette.algorithm.model.lora.FrozenModels;
+import org.estafette.algorithm.reward.DecoderPolicy;
 import org.estafette.algorithm.reward.RewardTask;
+import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.device.Device;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Footprint;
@@ -74,11 +72,12 @@ public final class JavaModels implements AutoCloseable {
   }
 
   /** Has a worker's trainer of such a model learn from the rewards of its own answers. */
-void learnFrom(RewardTask task, DeviceTrainer trainer, Device on, int worker) {
-  Decoder decoder = FrozenModels.decoder(trainer.model()).orElseThrow();
-  DecoderPolicy policy = new DecoderPolicy(on, decoder, task.method(), loss::reference);
-  trainer.trainOn(task.steps(worker, new Generator(decoder, trainer.parameters())).map(policy::lossOf));
-}
+  void learnFrom(RewardTask task, DeviceTrainer trainer, Device on, int worker) {
+    Decoder decoder = FrozenModels.decoder(trainer.model()).orElseThrow();
+    DecoderPolicy policy = new DecoderPolicy(on, decoder, task.method(), loss::reference);
+    trainer.trainOn(
+        task.steps(worker, new Generator(decoder, trainer.parameters())).map(policy::lossOf));
+  }
 
   /** A new model for gradients on the data's own targets. */
   Model create(Device on) {

@@ -166,21 +166,29 @@ public final class Feed {
 
   private BatchSource source(int index) {
     BatchSource source = counted != null ? counted : dataset::fill;
-    return (batch, shard, step) -> source.fill(batch, shardOfData(index, shard), stepOfData(shard, step)); }
+    return (batch, shard, step) ->
+        source.fill(batch, shardOfData(index, shard), stepOfData(shard, step));
+  }
 
-private int shardOfData(int index, int shard) { return own ? index % dataset.shards() : shared() ? 0 : shard; }
+  private int shardOfData(int index, int shard) {
+    return own ? index % dataset.shards() : shared() ? 0 : shard;
+  }
 
-/** The steps of a shared shard are dealt in turn. */
-private long stepOfData(int shard, long step) { return !own && shared() ? step * shards() + shard : step; }
+  /** The steps of a shared shard are dealt in turn. */
+  private long stepOfData(int shard, long step) {
+    return !own && shared() ? step * shards() + shard : step;
+  }
 
-/** The numbers of the examples in a step of that worker, for data that consists of examples. */
-public int[] examples(int index, int shard, long step) {
- return ((ExampleDataset) dataset).samples(shardOfData(index, shard), stepOfData(shard, step), config.model().stepBatch());
-}
+  /** The numbers of the examples in a step of that worker, for data that consists of examples. */
+  public int[] examples(int index, int shard, long step) {
+    return ((ExampleDataset) dataset)
+        .samples(shardOfData(index, shard), stepOfData(shard, step), config.model().stepBatch());
+  }
 
-/** The tokens of one of those. */
-public int tokensOf(int example) { return ((ExampleDataset) dataset).examples().training().get(example).length(); }
-
+  /** The tokens of one of those. */
+  public int tokensOf(int example) {
+    return ((ExampleDataset) dataset).examples().training().get(example).length();
+  }
 
   /** The data, which all workers of the node share. */
   public Dataset dataset() {

@@ -129,6 +129,16 @@ public record WorkerChoice(int count, String reason) {
                 () -> choose(config, machine.get(), most(config) / config.workers().count()));
   }
 
+  /** Whether this machine's workers will compute on a GPU, unless it fails its proof. */
+  public static boolean expectsGpu(RunConfig config) {
+    if (!EngineChoice.of(config).isLikelyTorch()) {
+      return Machine.of(config).gpus() > 0;
+    }
+    return config.device().automatic()
+        ? !Gpus.forTraining().isEmpty()
+        : !config.device().entries().contains("cpu");
+  }
+
   /** Workers on one device of PyTorch would only take turns. */
   private static Optional<WorkerChoice> forTorch(RunConfig config) {
     if (!EngineChoice.of(config).isLikelyTorch()) {

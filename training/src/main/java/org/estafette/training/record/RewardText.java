@@ -26,19 +26,26 @@ public final class RewardText {
 
   private RewardText() {}
 
-  /** The reward, and then the other figures that are known. Failures appear once there are any. */
+  /**
+   * The reward, and then the other figures that are known. Redraws and failures appear if there are
+   * any.
+   */
   public static List<Figure> of(Map<String, Double> figures) {
     List<String> names = new ArrayList<>(List.of(RewardFigures.REWARD));
     figures.keySet().stream()
         .filter(n -> n.startsWith(RewardFigures.PART))
         .sorted()
         .forEach(names::add);
-    Stream.of(RewardFigures.LENGTH, RewardFigures.CUT_OFF, RewardFigures.EQUAL_GROUPS)
+    Stream.of(
+            RewardFigures.ENTROPY,
+            RewardFigures.LENGTH,
+            RewardFigures.CUT_OFF,
+            RewardFigures.EQUAL_GROUPS)
         .filter(figures::containsKey)
         .forEach(names::add);
-    if (figures.getOrDefault(RewardFigures.FAILED, 0.0) > 0) {
-      names.add(RewardFigures.FAILED);
-    }
+    Stream.of(RewardFigures.REDRAWN, RewardFigures.FAILED)
+        .filter(name -> figures.getOrDefault(name, 0.0) > 0)
+        .forEach(names::add);
     return names.stream().map(n -> figure(n, figures.getOrDefault(n, Double.NaN))).toList();
   }
 
@@ -50,11 +57,14 @@ public final class RewardText {
   static Figure figure(String name, double value) {
     String share = NumberFormats.percent(value);
     return switch (name) {
+      case RewardFigures.ENTROPY ->
+          new Figure(name, name, reward(value), "nats for a sampled token");
+      case RewardFigures.REDRAWN -> new Figure(name, name, share, "groups that were stuck");
       case RewardFigures.LENGTH ->
           new Figure(name, "length", NumberFormats.count(value), "tokens in an answer");
       case RewardFigures.CUT_OFF -> new Figure(name, "cut off", share, "answers that did not end");
       case RewardFigures.EQUAL_GROUPS ->
-          new Figure(name, "equal groups", share, "groups that teach nothing");
+          new Figure(name, "equal groups", share, "groups with equal rewards");
       case RewardFigures.FAILED -> new Figure(name, "failed", share, "answers whose reward failed");
       default -> new Figure(name, name, reward(value), "mean of the latest steps");
     };

@@ -11,7 +11,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.estafette.algorithm.model.Completion;
 import org.estafette.algorithm.reward.Group;
-import org.estafette.algorithm.reward.Rollouts;
 import org.estafette.training.record.RewardedAnswer;
 import org.estafette.training.score.Answer;
 import org.estafette.training.score.Grades;
@@ -23,9 +22,9 @@ final class AnswerMonitor {
   private static final int SHOWN_GROUPS = 2;
 
   /** A step's answers with their rewards, and its figures. */
-record Seen(List<Group> groups, Map<String, Double> figures) {}
+  record Seen(List<Group> groups, Map<String, Double> figures) {}
 
-private record Rewarded(int problem, Group group) {}
+  private record Rewarded(int problem, Group group) {}
 
   private final Problems problems;
   private final Diagnosis diagnosis;
@@ -41,6 +40,10 @@ private record Rewarded(int problem, Group group) {}
 
   /** Takes note of another machine's group, whose probabilities have stayed there. */
   void add(SampledGroup group, Grades grades) {
+    if (group.redrawn()) {
+      redrawn();
+      return;
+    }
     Set<Integer> stops = problems.parser().stops();
     add(
         List.of(group),
@@ -74,9 +77,14 @@ private record Rewarded(int problem, Group group) {}
     }
     latest = Stream.concat(all.stream(), latest.stream()).limit(SHOWN_GROUPS).toList();
     List<Group> groups = all.stream().map(Rewarded::group).toList();
-    Map<String, Double> figures = StepFigures.of(groups, grades, lowest);
+    Map<String, Double> figures = StepFigures.of(step, groups, grades, lowest);
     groups.forEach(_ -> recent.add(figures));
     return new Seen(groups, figures);
+  }
+
+  /** Takes note of a group that was drawn a second time. */
+  void redrawn() {
+    recent.redrawn();
   }
 
   List<RewardedAnswer> latest() {

@@ -193,8 +193,9 @@ final class Diagnosis {
                   Locale.ROOT,
                   "the model has stopped exploring: the last %,d problems taught nothing, and for"
                       + " %,d of them it only repeated one wrong answer\n"
-                      + "if the score stays where it is, start again with a larger --batch or"
-                      + " another --seed",
+                      + "if the score stays where it is, check that a right answer earns a reward,"
+                      + " or fine-tune on examples first; plain GRPO may also need rewards.method ="
+                      + " redraw",
                   equalGroups,
                   stuckGroups));
     }

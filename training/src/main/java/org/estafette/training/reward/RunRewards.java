@@ -1,10 +1,5 @@
 package org.estafette.training.reward;
 
-import org.estafette.algorithm.reward.RewardSteps;
-import org.estafette.algorithm.reward.Turns;
-import org.estafette.algorithm.model.Sampler;
-import org.estafette.algorithm.train.StepSource;
-
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -16,9 +11,13 @@ import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.ExampleDataset;
+import org.estafette.algorithm.model.Sampler;
 import org.estafette.algorithm.reward.Grpo;
+import org.estafette.algorithm.reward.RewardSteps;
 import org.estafette.algorithm.reward.RewardTask;
 import org.estafette.algorithm.reward.Rollouts;
+import org.estafette.algorithm.reward.Turns;
+import org.estafette.algorithm.train.StepSource;
 import org.estafette.format.chat.Question;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.notice.Label;
@@ -43,7 +42,6 @@ public final class RunRewards implements RewardTask {
   private final RunConfig config;
   private final Problems problems;
 
-  
   private final Feed feed;
 
   private final Size size;
@@ -118,10 +116,7 @@ public final class RunRewards implements RewardTask {
               step -> process.reached(step, steps, epochs),
               notices);
     }
-    double full =
-        config.rewards().weights().stream()
-            .map(weight -> Math.max(0, weight))
-            .reduce(0.0, Double::sum);
+
     List<Question> cramped =
         problems.questions().stream()
             .filter(question -> problems.answerTokens(question) < problems.wantedTokens(question))
@@ -130,10 +125,18 @@ public final class RunRewards implements RewardTask {
     this.monitor =
         new AnswerMonitor(
             problems,
-            new Diagnosis(functions, full, limitSuffices, sends ? _ -> {} : notices),
+            new Diagnosis(
+                functions, config.rewards().full(), limitSuffices, sends ? _ -> {} : notices),
             new RecentFigures(steps, size.problems()));
     describeLimit(cramped, notices);
     checkRoomToEnd(notices);
+    if (!node && config.rewards().scores().equals(List.of("exact"))) {
+      notices.accept(
+          Notice.note(
+              "unless the model is to reason first, a fine-tune on the expected answers tends to"
+                  + " learn them at least as well; try --score exact in place of --reward, with"
+                  + " --fields completion=FIELD"));
+    }
   }
 
   /** Empty if a node sends its answers to the coordinator. */
@@ -223,11 +226,12 @@ public final class RunRewards implements RewardTask {
     return monitor.figures();
   }
 
-  @Override public StepSource<Turns> steps(int worker, Sampler model) {
- return new RewardSteps(rollouts(worker), model, config.rewards().advantages(), method());
-}
+  @Override
+  public StepSource<Turns> steps(int worker, Sampler model) {
+    return new RewardSteps(rollouts(worker), model, config.rewards().advantages(), method());
+  }
 
-Rollouts rollouts(int worker) {
+  Rollouts rollouts(int worker) {
     Grader chosen = Objects.requireNonNull(sends ? connected.get(worker) : grader);
     return new WorkerRollouts(config, problems, feed, worker, chosen, monitor);
   }

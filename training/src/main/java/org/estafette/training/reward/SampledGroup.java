@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The answers to one problem. They are only numbers, so any machine with the problems can judge
@@ -15,9 +16,18 @@ import java.util.stream.Stream;
  * @param first the index of the first of these answers, since a long group travels in pieces
  * @param answers each with its stop token, unless it was cut off
  * @param claimed the rewards that the worker has given the whole group; empty if it waits for them
+ * @param entropy of its tokens; null from release 0.5.0
+ * @param redrawn whether its answers were forced off their way, and so say nothing of the model
  */
 public record SampledGroup(
-    long id, long step, int problem, int first, List<List<Integer>> answers, List<Double> claimed) {
+    long id,
+    long step,
+    int problem,
+    int first,
+    List<List<Integer>> answers,
+    List<Double> claimed,
+    @Nullable Double entropy,
+    boolean redrawn) {
   /** A token takes up to five bytes, and a control message has 256 KiB. */
   static final int PIECE_TOKENS = 45_000;
 
@@ -26,16 +36,27 @@ public record SampledGroup(
     claimed = List.copyOf(claimed);
   }
 
+  /** A group as release 0.5.0 sends it. */
+  public SampledGroup(
+      long id,
+      long step,
+      int problem,
+      int first,
+      List<List<Integer>> answers,
+      List<Double> claimed) {
+    this(id, step, problem, first, answers, claimed, null, false);
+  }
+
   int[] tokens(int answer) {
     return answers.get(answer).stream().mapToInt(Integer::intValue).toArray();
   }
 
   SampledGroup with(int from, List<List<Integer>> others) {
-    return new SampledGroup(id, step, problem, from, others, claimed);
+    return new SampledGroup(id, step, problem, from, others, claimed, entropy, redrawn);
   }
 
   SampledGroup claiming(List<Double> rewards) {
-    return new SampledGroup(id, step, problem, first, answers, rewards);
+    return new SampledGroup(id, step, problem, first, answers, rewards, entropy, redrawn);
   }
 
   /**

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
@@ -11,6 +12,7 @@ import org.estafette.algorithm.model.Completion;
 import org.estafette.algorithm.reward.Group;
 import org.estafette.algorithm.reward.RewardFigures;
 import org.estafette.training.score.Grades;
+import org.jspecify.annotations.Nullable;
 
 /** What a step reports on its answers. A figure without a value is left out. */
 final class StepFigures {
@@ -22,7 +24,8 @@ final class StepFigures {
   /**
    * @param lowest values so far, by figure; it is updated
    */
-  static Map<String, Double> of(List<Group> groups, Grades grades, Map<String, Double> lowest) {
+  static Map<String, Double> of(
+      List<SampledGroup> sent, List<Group> groups, Grades grades, Map<String, Double> lowest) {
     List<Completion> answers = groups.stream().flatMap(group -> group.answers().stream()).toList();
     double[] rewards =
         groups.stream().map(Group::rewards).flatMapToDouble(Arrays::stream).toArray();
@@ -35,6 +38,12 @@ final class StepFigures {
               values.put(
                   figureOf(name, values.keySet()), withFailures(name, marks, grades, lowest)));
     }
+    values.put(
+        RewardFigures.ENTROPY,
+        sent.stream()
+            .map(SampledGroup::entropy)
+            .filter(Objects::nonNull)
+            .mapToDouble(Double::doubleValue));
     values.put(
         RewardFigures.LENGTH, answers.stream().mapToDouble(answer -> answer.tokens().length));
     values.put(
@@ -49,6 +58,19 @@ final class StepFigures {
     values.forEach((name, all) ->
         all.filter(Double::isFinite).average().ifPresent(mean -> means.put(name, mean)));
     return means;
+  }
+
+  /** The mean of −log p over the tokens; null if the model has diverged. */
+  static @Nullable Double entropy(List<Completion> answers) {
+    double sum = 0;
+    int tokens = 0;
+    for (Completion answer : answers) {
+      for (float logP : answer.logProbabilities()) {
+        sum -= logP;
+        tokens++;
+      }
+    }
+    return Double.isFinite(sum) ? sum / tokens : null;
   }
 
   /**

@@ -2,18 +2,19 @@ package org.estafette.training.reward;
 
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
-import org.estafette.algorithm.data.Batch;
-import org.estafette.algorithm.data.BatchSource;
 import org.estafette.algorithm.model.Completion;
 import org.estafette.algorithm.model.Sampler;
 import org.estafette.algorithm.random.CounterRandom;
+import org.estafette.algorithm.reward.Group;
+import org.estafette.algorithm.reward.Redraws;
+import org.estafette.algorithm.reward.RewardFigures;
 import org.estafette.algorithm.reward.Rollouts;
-import org.estafette.format.chat.Question;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.feed.Feed;
 import org.estafette.training.score.Problems;
@@ -28,27 +29,11 @@ final class WorkerRollouts implements Rollouts {
 
   private record Sampled(List<SampledGroup> groups, List<Completion> answers, long nanos) {}
 
-  /** An answer that may have so many more tokens. */
-  private record Unfinished(int index, Completion begun, int more) {
-    Sampler.Draw after(Sampler.Draw first) {
-      return new Sampler.Draw(
-          joined(first.prompt(), begun.tokens()),
-          more,
-          CounterRandom.key(first.seed(), first.most()));
-    }
+  private static final long BRANCHES_KEY = CounterRandom.key("branches of answers");
+  private static final Completion NOTHING = new Completion(new int[0], new float[0], false);
 
-    Completion followedBy(Completion rest) {
-      int[] tokens = joined(begun.tokens(), rest.tokens());
-      float[] all = Arrays.copyOf(begun.logProbabilities(), tokens.length);
-      System.arraycopy(
-          rest.logProbabilities(), 0, all, begun.tokens().length, rest.tokens().length);
-      return new Completion(tokens, all, rest.ended());
-    }
-
-    private static int[] joined(int[] first, int[] second) {
-      return IntStream.concat(IntStream.of(first), IntStream.of(second)).toArray();
-    }
-  }
+  /** An answer that is to be continued, with any token but the avoided one. */
+  private record Begun(int problem, Completion tokens, long seed, int avoided) {}
 
   private final RunConfig config;
   private final Problems problems;
@@ -60,7 +45,6 @@ final class WorkerRollouts implements Rollouts {
   private long endOfRound;
   private @Nullable Sampled ahead;
 
-  
   WorkerRollouts(
       RunConfig config,
       Problems problems,
@@ -95,88 +79,160 @@ final class WorkerRollouts implements Rollouts {
     } else if (grader.isLate(now.groups(), patience)) {
       ahead = sample(model, shard, step + 1);
     }
-    if (now.groups().isEmpty()) { return new Step(List.of(), 0, Map.of()); }
-AnswerMonitor.Seen seen = monitor.add(now.groups(), now.answers(), grader.grade(now.groups()));
-int tokens = now.groups().stream().mapToInt(group -> feed.tokensOf(group.problem())).sum();
-return new Step(seen.groups(), tokens, seen.figures());
+    if (now.groups().isEmpty()) {
+      return new Step(List.of(), 0, Map.of());
+    }
+    AnswerMonitor.Seen seen = monitor.add(now.groups(), now.answers(), grader.grade(now.groups()));
+    int tokens = now.groups().stream().mapToInt(group -> feed.tokensOf(group.problem())).sum();
+    Step first = new Step(seen.groups(), tokens, seen.figures());
+    return config.rewards().redraws()
+        ? redrawn(
+            first, now.groups(), model, CounterRandom.key(BRANCHES_KEY, config.seed(), shard, step))
+        : first;
+  }
+
+  private Step redrawn(Step first, List<SampledGroup> sent, Sampler model, long seed) {
+    Redraws redraws = new Redraws(config.rewards().full());
+    List<Integer> stuck = new ArrayList<>();
+    List<Begun> begun = new ArrayList<>();
+    for (int i = 0; i < sent.size(); i++) {
+      double uniform = (CounterRandom.bits(seed, i) >>> 11) * 0x1p-53;
+      List<Redraws.Branch> branches = redraws.of(first.groups().get(i), first.groups(), uniform);
+      if (!branches.isEmpty()) {
+        stuck.add(i);
+      }
+      for (Redraws.Branch branch : branches) {
+        begun.add(
+            new Begun(
+                sent.get(i).problem(),
+                branch.answer().first(branch.position()),
+                CounterRandom.key(seed, i, begun.size()),
+                branch.avoided()));
+      }
+    }
+    List<Group> all = new ArrayList<>(first.groups());
+    if (!stuck.isEmpty()) {
+      Sampled again = sample(model, begun, sent.getFirst().step());
+      double[] rewards = grader.grade(again.groups()).total();
+      int from = 0;
+      for (int i : stuck) {
+        int to = from + config.rewards().group();
+        all.set(
+            i,
+            Redraws.improved(
+                all.get(i),
+                again.answers().subList(from, to),
+                Arrays.copyOfRange(rewards, from, to)));
+        from = to;
+        monitor.redrawn();
+      }
+    }
+    Map<String, Double> figures = new LinkedHashMap<>(first.figures());
+    figures.put(RewardFigures.REDRAWN, (double) stuck.size() / all.size());
+    return new Step(all, first.tokens(), figures);
   }
 
   private Sampled sample(Sampler model, int shard, long step) {
-    long began = System.nanoTime();
-    int[] chosen = feed.examples(worker, shard, step);
-    if (chosen.length == 0) {
-      return new Sampled(List.of(), List.of(), 0);
+    long seed = CounterRandom.key(ANSWERS_KEY, config.seed(), shard, step);
+    List<Begun> begun = new ArrayList<>();
+    for (int problem : feed.examples(worker, shard, step)) {
+      for (int answer = 0; answer < config.rewards().group(); answer++) {
+        begun.add(
+            new Begun(
+                problem,
+                NOTHING,
+                CounterRandom.key(seed, problem, begun.size()),
+                Sampler.Draw.NONE));
+      }
     }
+    return sample(model, begun, feed.ownData() ? step : step * feed.shards() + shard);
+  }
+
+  /** Finishes whole groups of answers, and submits each group as soon as it can. */
+  private Sampled sample(Sampler model, List<Begun> begun, long stepOfRun) {
+    long began = System.nanoTime();
     int each = config.rewards().group();
-    long ofRun = feed.ownData() ? step : step * feed.shards() + shard;
-    SampledGroup[] finished = new SampledGroup[chosen.length];
-    Completion[] answers = new Completion[chosen.length * each];
-    int[] counts = new int[chosen.length];
+    SampledGroup[] finished = new SampledGroup[begun.size() / each];
+    Completion[] answers = new Completion[begun.size()];
+    int[] counts = new int[finished.length];
     write(
         model,
-        chosen,
-        draws(chosen, CounterRandom.key(ANSWERS_KEY, config.seed(), shard, step)),
+        begun,
         (index, answer) -> {
           answers[index] = answer;
           int i = index / each;
           if (++counts[i] == each) {
             finished[i] =
-                submit(ofRun, chosen[i], Arrays.asList(answers).subList(i * each, (i + 1) * each));
+                submit(
+                    stepOfRun,
+                    begun.get(index),
+                    Arrays.asList(answers).subList(i * each, (i + 1) * each));
           }
         });
     return new Sampled(List.of(finished), List.of(answers), System.nanoTime() - began);
   }
 
   /** Answers that turn out to reason go on in a second batch, so that the others stay cheap. */
-  private void write(
-      Sampler model, int[] chosen, List<Sampler.Draw> draws, Sampler.Listener listener) {
-    double temperature = config.rewards().method().temperature();
-    Set<Integer> stops = problems.parser().stops();
-    List<Unfinished> open = new ArrayList<>();
+  private void write(Sampler model, List<Begun> begun, Sampler.Listener listener) {
+    if (begun.isEmpty()) {
+      return;
+    }
+    List<Sampler.Draw> draws = begun.stream().map(this::draw).toList();
+    SortedMap<Integer, Begun> open = new TreeMap<>();
     model.sample(
         draws,
-        temperature,
-        stops,
-        (index, answer) -> {
-          Question question = problems.questions().get(chosen[index / config.rewards().group()]);
-          int more =
-              answer.ended()
-                  ? 0
-                  : problems.answerTokens(question, answer.tokens()) - draws.get(index).most();
-          if (more > 0) {
-            open.add(new Unfinished(index, answer, more));
+        config.rewards().method().temperature(),
+        problems.parser().stops(),
+        (index, rest) -> {
+          Begun first = begun.get(index);
+          Completion answer = first.tokens().followedBy(rest);
+          if (!answer.ended()
+              && limit(first.problem(), answer) > limit(first.problem(), first.tokens())) {
+            open.put(
+                index,
+                new Begun(
+                    first.problem(),
+                    answer,
+                    CounterRandom.key(first.seed(), draws.get(index).most()),
+                    Sampler.Draw.NONE));
           } else {
             listener.finished(index, answer);
           }
         });
-    if (!open.isEmpty()) {
-      open.sort(Comparator.comparingInt(Unfinished::index));
-      model.sample(
-          open.stream().map(each -> each.after(draws.get(each.index()))).toList(),
-          temperature,
-          stops,
-          (i, rest) -> listener.finished(open.get(i).index(), open.get(i).followedBy(rest)));
-    }
+    List<Integer> indices = List.copyOf(open.keySet());
+    write(
+        model,
+        List.copyOf(open.values()),
+        (i, answer) -> listener.finished(indices.get(i), answer));
   }
 
-  private List<Sampler.Draw> draws(int[] chosen, long seed) {
-    List<Sampler.Draw> draws = new ArrayList<>();
-    for (int problem : chosen) {
-      Question question = problems.questions().get(problem);
-      int most = problems.answerTokens(question);
-      for (int answer = 0; answer < config.rewards().group(); answer++) {
-        draws.add(
-            new Sampler.Draw(
-                question.prompt(), most, CounterRandom.key(seed, problem, draws.size())));
-      }
-    }
-    return draws;
+  private int limit(int problem, Completion begun) {
+    return problems.answerTokens(problems.questions().get(problem), begun.tokens());
   }
 
-  private SampledGroup submit(long step, int problem, List<Completion> answers) {
+  private Sampler.Draw draw(Begun begun) {
+    int[] prompt = problems.questions().get(begun.problem()).prompt();
+    int[] own = begun.tokens().tokens();
+    return new Sampler.Draw(
+        IntStream.concat(IntStream.of(prompt), IntStream.of(own)).toArray(),
+        limit(begun.problem(), begun.tokens()) - own.length,
+        begun.seed(),
+        begun.avoided());
+  }
+
+  private SampledGroup submit(long step, Begun any, List<Completion> answers) {
     List<List<Integer>> tokens =
         answers.stream().map(answer -> IntStream.of(answer.tokens()).boxed().toList()).toList();
-    SampledGroup group = new SampledGroup(groups++, step, problem, 0, tokens, List.of());
+    SampledGroup group =
+        new SampledGroup(
+            groups++,
+            step,
+            any.problem(),
+            0,
+            tokens,
+            List.of(),
+            StepFigures.entropy(answers),
+            any.avoided() != Sampler.Draw.NONE);
     grader.submit(group);
     return group;
   }

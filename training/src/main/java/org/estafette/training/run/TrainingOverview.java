@@ -203,7 +203,8 @@ public final class TrainingOverview {
             .mapToObj(i -> times(keys.weights().get(i)) + keys.scores().get(i))
             .collect(Collectors.joining(" + "))
         + ", learned with GRPO"
-        + (beta > 0 ? " and a KL term of weight " + plain(BigDecimal.valueOf(beta)) : "");
+        + (beta > 0 ? " and a KL term of weight " + plain(BigDecimal.valueOf(beta)) : "")
+        + (keys.redraws() ? "; groups that are stuck are drawn again" : "");
   }
 
   private static String times(double weight) {

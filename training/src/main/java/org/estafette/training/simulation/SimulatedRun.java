@@ -194,13 +194,21 @@ public final class SimulatedRun implements AutoCloseable {
                 plan(), this::peer, pool::lease, peers, HistoryListener.NONE, monitor::fault);
   }
 
+  private Server newServer() {
+    Server server = parts.servers().newServer(RUN, parts.model().initialParameters(), key(-1, 0));
+    IntStream.range(0, config.workers().count())
+        .mapToObj(PeerId::worker)
+        .forEach(server::startedByCoordinator);
+    return server;
+  }
+
   private ServerSimulator serverSimulator() {
     return new ServerSimulator(
         plan(),
         new SimulatedServerParts(
             () ->
                 regions == null
-                    ? parts.servers().newServer(RUN, parts.model().initialParameters(), key(-1, 0))
+                    ? newServer()
                     : regions.globalServer(RUN, parts.model().initialParameters()),
             ConfiguredMailbox.create(config),
             config.simulation().serverSeconds(),

@@ -294,7 +294,7 @@
   for (const name of new Set(data.runs.flatMap((run) => Object.keys(run.figures ?? {})))) {
     const kind = 'figure:' + name;
     data.runs.forEach((run) => { run[kind] = Object.hasOwn(run.figures ?? {}, name) ? run.figures[name] : run.seconds.map(() => null); });
-    kinds[kind] = curve(kind, 'value', ['cut_off', 'equal_groups', 'reward_failed'].includes(name) ? { range: [0, 1] } : {});
+    kinds[kind] = curve(kind, 'value', ['cut_off', 'equal_groups', 'redrawn', 'reward_failed'].includes(name) ? { range: [0, 1] } : {});
   }
   const logs = {};
   const draw = () => {

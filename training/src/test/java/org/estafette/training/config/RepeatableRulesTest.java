@@ -41,7 +41,7 @@ final class RepeatableRulesTest {
     assertAdapts(
         request("gateway.enabled = true")
             .withBegun(FormerDefaults.complete(written, Source.BEGUN_RUN))
-            .knowing(new Known.Machine(1, "", Known.Layout.THREADS, Known.Sharing.SHARED))
+            .knowing(new Known.Machine(1, "", Known.Layout.THREADS, Known.Sharing.SHARED, false))
             .resolve());
   }
 

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -113,6 +114,7 @@ final class RunRewardsTest {
                   "4"));
       keys.put(
           "rewards.scores", Json.line(scores.replace("my.py", code.toString()).split(",", -1)));
+      keys.put("rewards.method", "grpo"); // Most tests script one group for each step.
       for (int i = 0; i < more.length; i += 2) {
         keys.put(more[i], more[i + 1]);
       }
@@ -317,6 +319,43 @@ final class RunRewardsTest {
     assertThat(step.figures()).containsEntry("cut_off", 0.25);
     assertThat(new Desk(run, false).ask(run.group(0, reasoned))).startsWith("0 [1.0");
     assertThat(new Desk(run, false).ask(run.group(0, texts.get(2)))).startsWith("rejected");
+  }
+
+  @Test
+  void aStuckGroupShouldLearnFromARedrawThatIsCheckedButNotShownAsItsReward() throws Exception {
+    Run node = new Run(new DataUse.Joined(), SUM, "exact", "rewards.method", "redraw");
+    List<SampledGroup> sent = new ArrayList<>();
+    var _ = node.rewards.connect(0, sent::add);
+    int[] wrong = node.written("8", STOP).tokens();
+    int[] right = node.written("7", STOP).tokens();
+    int differs = Arrays.mismatch(wrong, right);
+    Sampler model =
+        (draws, _, _, listener) -> {
+          for (int i = 0; i < draws.size(); i++) {
+            int avoided = draws.get(i).avoided();
+            int[] tokens =
+                avoided == Sampler.Draw.NONE
+                    ? wrong
+                    : avoided == wrong[differs]
+                        ? new int[] {right[differs], STOP}
+                        : new int[] {wrong[differs], wrong[differs], STOP};
+            float[] logs = new float[tokens.length];
+            Arrays.fill(logs, -0.25f);
+            listener.finished(i, new Completion(tokens, logs, true));
+          }
+        };
+    Rollouts.Step step = node.rewards.rollouts(0).collect(model, 0, 0);
+    assertThat(step.groups().getFirst().rewards()).startsWith(1).endsWith(0);
+    assertThat(step.groups().getFirst().answers().getFirst().tokens()).isEqualTo(right);
+
+    Run run = new Run(SUM, "exact");
+    Desk desk = new Desk(run, false);
+    for (SampledGroup group : sent) {
+      assertThat(desk.ask(group.claiming(List.of()))).doesNotContain("rejected");
+    }
+    Map<String, Double> shown = Map.of("reward", 0.0, "redrawn", 1.0, "entropy", 0.25);
+    assertThat(step.figures()).containsAllEntriesOf(shown);
+    assertThat(run.rewards.recentFigures()).containsAllEntriesOf(shown);
   }
 
   @Test

@@ -11,9 +11,11 @@ const mean = (a, b) => (a == null ? b : b == null ? a : (a + b) / 2);
 // A named figure is a column like any other, under a prefix that keeps it from replacing one.
 export const FIGURE = 'figure:';
 export const REWARD_FIGURES = new Map([
+  ['entropy', { title: 'Entropy', meaning: 'nats for a sampled token' }],
   ['answer_tokens', { title: 'Length', meaning: 'tokens in an answer' }],
   ['cut_off', { title: 'Cut off', meaning: 'answers that did not end', share: true }],
-  ['equal_groups', { title: 'Equal groups', meaning: 'groups that teach nothing', share: true }],
+  ['equal_groups', { title: 'Equal groups', meaning: 'groups with equal rewards', share: true }],
+  ['redrawn', { title: 'Redrawn', meaning: 'groups that were stuck', share: true }],
   ['reward_failed', { title: 'Failed', meaning: 'answers whose reward failed', share: true }],
 ]);
 const figuresOf = (p) => Object.keys(p).filter((key) => key.startsWith(FIGURE));

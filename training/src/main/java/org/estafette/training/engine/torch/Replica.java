@@ -213,6 +213,8 @@ final class Replica implements AutoCloseable {
             draws.stream().map(draw -> draw.prompt().length).toList(),
             "limits",
             draws.stream().map(Sampler.Draw::most).toList(),
+            "avoided",
+            draws.stream().map(Sampler.Draw::avoided).toList(),
             "temperature",
             sampling.temperature(),
             "top_k",

@@ -1,15 +1,11 @@
 package org.estafette.training.engine.torch;
 
-import org.estafette.algorithm.reward.Turns;
-import org.estafette.algorithm.reward.ScoredTurn;
-
 import java.nio.IntBuffer;
 import java.util.List;
 import java.util.Map;
 import org.estafette.algorithm.data.Batch;
-import org.estafette.algorithm.model.Completion;
-import org.estafette.algorithm.reward.Group;
-import org.estafette.algorithm.reward.Grpo;
+import org.estafette.algorithm.reward.ScoredTurn;
+import org.estafette.algorithm.reward.Turns;
 
 /** What the engine computes a loss on, as the {@code read} of that loss expects it. */
 sealed interface StepInput {
@@ -39,22 +35,37 @@ sealed interface StepInput {
     }
   }
 
-/** The model's own answers. */
-record Answers(Turns turns) implements StepInput {
- @Override public Map<String, ?> fields() {
-  return Map.of("terms", turns.stepTokens(), "turns", turns.learned().stream().map(turn -> List.of(turn.context().length, turn.advantages().length)).toList());
- }
+  /** The model's own answers. */
+  record Answers(Turns turns) implements StepInput {
+    @Override
+    public Map<String, ?> fields() {
+      return Map.of(
+          "terms",
+          turns.stepTokens(),
+          "turns",
+          turns.learned().stream()
+              .map(turn -> List.of(turn.context().length, turn.advantages().length))
+              .toList());
+    }
 
- @Override public int words() {
-  return turns.learned().stream().mapToInt(turn -> turn.context().length + 3 * turn.advantages().length).sum();
- }
+    @Override
+    public int words() {
+      return turns.learned().stream()
+          .mapToInt(turn -> turn.context().length + 3 * turn.advantages().length)
+          .sum();
+    }
 
- @Override public void write(IntBuffer data) {
-  for (ScoredTurn turn : turns.learned()) {
-   data.put(turn.context()).put(turn.completion().tokens());
-   for (float each : turn.completion().logProbabilities()) { data.put(Float.floatToRawIntBits(each)); }
-   for (double each : turn.advantages()) { data.put(Float.floatToRawIntBits((float) each)); }
+    @Override
+    public void write(IntBuffer data) {
+      for (ScoredTurn turn : turns.learned()) {
+        data.put(turn.context()).put(turn.completion().tokens());
+        for (float each : turn.completion().logProbabilities()) {
+          data.put(Float.floatToRawIntBits(each));
+        }
+        for (double each : turn.advantages()) {
+          data.put(Float.floatToRawIntBits((float) each));
+        }
+      }
+    }
   }
- }
-}
 }

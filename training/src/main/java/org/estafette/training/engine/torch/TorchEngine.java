@@ -1,10 +1,7 @@
 package org.estafette.training.engine.torch;
 
-import org.estafette.algorithm.data.BatchSource;
-
 import java.util.LinkedHashMap;
 import java.util.List;
-import org.estafette.algorithm.train.StepSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -12,13 +9,13 @@ import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.data.Batch;
-import org.estafette.algorithm.model.Model;
-import org.estafette.algorithm.model.Sampler;
+import org.estafette.algorithm.data.BatchSource;
 import org.estafette.algorithm.train.AdamW;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.train.LocalScorer;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.PushPreparation;
+import org.estafette.algorithm.train.StepSource;
 import org.estafette.algorithm.train.TrainerOptions;
 import org.estafette.device.Device;
 import org.estafette.kernel.WeightFormat;
@@ -150,11 +147,21 @@ public final class TorchEngine implements Engine {
     if (adam.isEmpty()) {
       TorchModel model = new TorchModel(replica, layout, objective, true);
       DeviceTrainer trainer = new DeviceTrainer(cpu, model, feed.dataset(), step, options);
-      trainer.trainOn(feed.batches(index), feed.transform(), config.seed()); setup.rewards().map(task -> task.steps(index, model.sampler(trainer.parameters(), vocabulary))).ifPresent(steps -> trainer.trainOn(steps.map(model::lossOf)));
+      trainer.trainOn(feed.batches(index), feed.transform(), config.seed());
+      setup
+          .rewards()
+          .map(task -> task.steps(index, model.sampler(trainer.parameters(), vocabulary)))
+          .ifPresent(steps -> trainer.trainOn(steps.map(model::lossOf)));
       return trainer;
     }
     replica.optimize(adam.get(), options.clipNorm());
-    StepSource<StepInput> steps = setup.rewards().map(task -> task.steps(index, replica.sampler(vocabulary)).<StepInput>map(StepInput.Answers::new)).orElseGet(() -> stepsOnBatches(index));
+    StepSource<StepInput> steps =
+        setup
+            .rewards()
+            .map(task ->
+                task.steps(index, replica.sampler(vocabulary))
+                    .<StepInput>map(StepInput.Answers::new))
+            .orElseGet(() -> stepsOnBatches(index));
     TorchTrainer trainer = new TorchTrainer(replica, layout.length(), steps, options, cpu);
     if (config.exchange().overlap() != ExchangeSection.Overlap.OFF) {
       trainer.expectOverlap();
@@ -163,13 +170,16 @@ public final class TorchEngine implements Engine {
   }
 
   private StepSource<StepInput> stepsOnBatches(int worker) {
- BatchSource batches = setup.feed().batches(worker);
- Batch.Tokens batch = (Batch.Tokens) setup.feed().dataset().newBatch(config.model().stepBatch());
- StepInput input = new StepInput.Examples(batch);
- return (shard, step) -> { batches.fill(batch, shard, step); return new StepSource.Step<>(input, batch.unpadded(), objective.terms(batch), Map.of()); };
-}
+    BatchSource batches = setup.feed().batches(worker);
+    Batch.Tokens batch = (Batch.Tokens) setup.feed().dataset().newBatch(config.model().stepBatch());
+    StepInput input = new StepInput.Examples(batch);
+    return (shard, step) -> {
+      batches.fill(batch, shard, step);
+      return new StepSource.Step<>(input, batch.unpadded(), objective.terms(batch), Map.of());
+    };
+  }
 
-@Override
+  @Override
   public boolean scores() {
     return true;
   }

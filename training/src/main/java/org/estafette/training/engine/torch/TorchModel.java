@@ -1,19 +1,12 @@
 package org.estafette.training.engine.torch;
 
-import org.estafette.algorithm.reward.Turns;
-import org.estafette.algorithm.train.StepLoss;
-
 import java.lang.foreign.MemorySegment;
-import java.util.List;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.Sampler;
 import org.estafette.algorithm.model.Score;
-import org.estafette.algorithm.reward.Group;
-import org.estafette.algorithm.reward.Grpo;
-
-
-import org.estafette.algorithm.reward.Rollouts;
+import org.estafette.algorithm.reward.Turns;
+import org.estafette.algorithm.train.StepLoss;
 import org.estafette.device.DeviceVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
@@ -66,13 +59,15 @@ final class TorchModel implements Model {
   }
 
   /** Draws with the values that these parameters have by then. */
-Sampler sampler(DeviceVector parameters, int vocabulary) {
-  return (draws, temperature, stops, listener) -> with(parameters).sampler(vocabulary).sample(draws, temperature, stops, listener);
-}
+  Sampler sampler(DeviceVector parameters, int vocabulary) {
+    return (draws, temperature, stops, listener) ->
+        with(parameters).sampler(vocabulary).sample(draws, temperature, stops, listener);
+  }
 
-StepLoss lossOf(Turns turns) {
-  return (parameters, gradient) -> with(parameters).gradient(new StepInput.Answers(turns), onHost(gradient));
-}
+  StepLoss lossOf(Turns turns) {
+    return (parameters, gradient) ->
+        with(parameters).gradient(new StepInput.Answers(turns), onHost(gradient));
+  }
 
   private Replica with(DeviceVector parameters) {
     if (sendsParameters) {

@@ -1,7 +1,6 @@
 package org.estafette.training.engine.torch;
 
 import java.util.List;
-import org.estafette.algorithm.train.StepSource;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
@@ -10,6 +9,7 @@ import java.util.stream.IntStream;
 import org.estafette.algorithm.train.FigureTally;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.RoundTally;
+import org.estafette.algorithm.train.StepSource;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.algorithm.train.TrainerOptions;
@@ -65,7 +65,11 @@ final class TorchTrainer implements LocalTrainer {
    * @param replica has its optimizer, and is closed with this
    */
   TorchTrainer(
-      Replica replica, long dimension, StepSource<StepInput> source, TrainerOptions options, Device cpu) {
+      Replica replica,
+      long dimension,
+      StepSource<StepInput> source,
+      TrainerOptions options,
+      Device cpu) {
     this.replica = replica;
     this.dimension = dimension;
     this.source = source;
