@@ -341,6 +341,8 @@ def test_both_engines_learn_the_same_from_rewards(
         weights[engine] = load_file(next(run.checkpoints()[-1].glob("*model.safetensors")))
         last = [line for line in run.metrics() if line["type"] == "progress"][-1]
         ends[engine] = last["rewards"]["samples"], last["telemetry"]["figures"]
+    entropies = [figures.pop("entropy") for _, figures in ends.values()]
+    assert entropies[0] == pytest.approx(entropies[1], abs=1e-3)
     assert ends["torch"] == ends["java"]
     assert ends["java"][1]["equal_groups"] < 1
     for name, expected in weights["java"].items():

@@ -83,3 +83,12 @@ def test_it_computes_the_loss_of_separate_examples(tmp_path: Path, family: str) 
     text = GroupBatch(node.server.model, 1, len(tokens))
     text.add([tokens[:-1].long().numpy()])
     assert error(text.step([int(tokens[-1])])[0], logits) < 1e-3
+
+    # And in a batch, of whichever kind passes its trial.
+    prompts = [chat[0] for chat in CHATS[:3]]
+    drawn = node.sample(prompts, [[0.3, 0.6, 0.9]] * 3, 1, [])
+    for prompt, answer, logs in zip(prompts, drawn["texts"], drawn["log_probabilities"]):
+        with torch.no_grad():
+            logits = model(input_ids=torch.tensor([prompt + answer[:-1]])).logits[0, -1]
+        assert logs[-1] == pytest.approx(logits.log_softmax(0)[answer[-1]].item(), abs=5e-3)
+    print(family, node.server.sampler.slow_paths)

@@ -14,7 +14,7 @@ import reward_oracle
 import test_engine_steps
 from engine_node import ADAMW, Group, Node
 from estafette_engine import devices
-from estafette_engine.decoding import GroupBatch, MaskedBatch
+from estafette_engine.decoding import MaskedBatch
 from launcher import ROOT
 from test_engine_steps import PACKS, Models, as_gpu, cases, chat, error, gradient_of, merged
 
@@ -68,10 +68,9 @@ def test_each_token_is_the_one_that_its_number_chooses(
         assert text == below.sum(1).tolist()
         assert logs == pytest.approx(expected[range(len(text)), text].tolist(), abs=1e-4)
         assert not set(text[:-1]) & set(STOPS) and (len(text) == 4 or text[-1] in STOPS)
-    per_token = node.server.sampler.bytes_per_token(GroupBatch)
-    assert per_token > 1, "a group is not sampled together"
+    assert not node.server.sampler.slow_paths
     for rows in 3, 7:
-        node.server.sampler.cache_bytes = rows * 15 * per_token
+        node.server.sampler.cache_bytes = rows * node.server.sampler.row_size(MaskedBatch).at(15)
         assert node.sample(prompts, numbers, TEMPERATURE, STOPS)["texts"] == drawn["texts"]
 
 
@@ -109,15 +108,16 @@ def test_rounded_lengths_change_no_answer(models: Models, monkeypatch: pytest.Mo
     shapes = watch_passes(node)
     expected = node.sample(prompts, uniforms(6, 4), 1, [])["texts"]
     shapes.clear()
+    node.server.sampler.cache_bytes = 6 * node.server.sampler.row_size(MaskedBatch).at(15)
     monkeypatch.setattr(devices.Device, "padded", staticmethod(devices.few_lengths))
     assert node.sample(prompts, uniforms(6, 4), 1, [])["texts"] == expected
-    assert {tokens for _, tokens in shapes} == {1, 32}
+    assert shapes == [(1, 32), (6, 1), (6, 1), (6, 1)]
 
 
 def test_a_finished_answer_makes_room_for_the_next(models: Models) -> None:
     node = Node(models("qwen3"))
     shapes = watch_passes(node)
-    node.server.sampler.cache_bytes = 2 * 7 * node.server.sampler.bytes_per_token(MaskedBatch)
+    node.server.sampler.cache_bytes = 2 * node.server.sampler.row_size(MaskedBatch).at(7)
     node.sample([[3, 4], [5, 6], [7, 8, 9]], [np.zeros(most) for most in (2, 5, 3)], 0, [])
     assert shapes == [(2, 2), (2, 1), (1, 1), (1, 3), (2, 1), (2, 1)]
 
@@ -148,7 +148,11 @@ def test_a_batch_that_lacks_memory_is_halved(
 
     monkeypatch.setattr(MaskedBatch, "step", short_step)
     assert node.sample(*request)["texts"] == expected
-    assert node.server.sampler.cache_bytes < 1e6
+    monkeypatch.undo()
+    shapes = watch_passes(node)
+    for _ in range(12):
+        node.sample(*request)
+    assert max(rows for rows, _ in shapes) > 4, "the batch never grows back"
 
 
 def test_sampling_reports_an_overflow_of_float16(models: Models) -> None:

@@ -197,8 +197,7 @@ def test_a_batch_writes_what_each_text_gets_alone(models: Models, family: str, k
     stop = alone(texts[2], 2, -1)[1]
     answer = node.sample(texts, [np.zeros(most) for most in limits], 0, [stop])
     assert answer["texts"] == [alone(text, most, stop) for text, most in zip(texts, limits)]
-    if node.server.model.packable:
-        assert node.server.sampler.bytes_per_token(MaskedBatch), "it takes one prompt at a time"
+    assert node.server.sampler.row_size(MaskedBatch), "it takes one prompt at a time"
 
 
 def test_steps_are_those_of_adamw_with_clipping(models: Models) -> None:

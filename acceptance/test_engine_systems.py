@@ -62,7 +62,9 @@ def test_segments_expand_only_with_cuda_on_linux_itself(
     environment.prepare()
     assert ("PYTORCH_ALLOC_CONF" in os.environ) == expands
     assert ("TORCH_ROCM_AOTRITON_ENABLE_EXPERIMENTAL" in os.environ) == (not cuda)
-    assert len(environment.options) == (expands or not cuda)
+    assert ("TORCH_CUDNN_SDPA_DEPRIORITIZED" in os.environ) == bool(cuda)
+    assert (environment.GRAPHS in environment.options) == bool(cuda)
+    assert len(environment.options) == 1 + expands
 
     environment.options.clear()
     environment.prepare()

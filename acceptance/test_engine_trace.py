@@ -74,7 +74,7 @@ def test_linear_attention_without_its_kernels_is_named(models: Models) -> None:
 def test_the_trace_has_the_cache_of_a_token(models: Models) -> None:
     node = Node(models("qwen3"))
     node.on("score", PACKS)
-    real = node.server.sampler.bytes_per_token(MaskedBatch)
+    real = node.server.sampler.row_size(MaskedBatch).at(1)
     assert node.trace(1, 8, answers=True)["cache_per_token"] == real > 0
 
 
@@ -119,3 +119,10 @@ def test_a_mac_is_held_to_its_share(models: Models, monkeypatch: pytest.MonkeyPa
     node.ask("limit", share=0, cache=1)
     node.ask("limit", share=3_000, cache=1)
     assert fractions == [0.25]
+    emptied = []
+    monkeypatch.setattr(torch.mps, "empty_cache", lambda: emptied.append(held))
+    monkeypatch.setattr(torch.mps, "driver_allocated_memory", lambda: held)
+    monkeypatch.setattr(torch.mps, "current_allocated_memory", lambda: 1_500)
+    for held in 2_000, 2_900:
+        node.server.device.trim()
+    assert emptied == [2_900]

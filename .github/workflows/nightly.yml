@@ -34,7 +34,7 @@ jobs:
     # The scripts take their programs from Debian, and make network namespaces as root.
     container:
       image: debian:bookworm
-      options: --privileged --shm-size=4g
+      options: --init --privileged --shm-size=4g
     # Half an hour, and the time to install and build.
     timeout-minutes: 50
     strategy:

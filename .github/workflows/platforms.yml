@@ -60,12 +60,20 @@ jobs:
       - name: Portable tests
         if: ${{ !cancelled() && steps.build.outcome == 'success' }}
         run: dev/portable-tests
+      - name: Install the PyTorch engine
+        if: ${{ !cancelled() && steps.build.outcome == 'success' }}
+        run: ./estafette engine install
       - name: Self-test
         if: ${{ !cancelled() && steps.build.outcome == 'success' }}
         run: ./estafette doctor --self-test
       - name: Short training
         if: ${{ !cancelled() && steps.build.outcome == 'success' }}
         run: ./estafette train --plain --workers 2 --tokens 50000
+      - name: Train with a reward function through PyTorch
+        if: ${{ !cancelled() && steps.build.outcome == 'success' }}
+        run: >-
+          ./estafette train --plain --engine torch --model docs/data/stories260K --lora --epochs 0.1
+          --data docs/data/subjects --reward docs/data/subjects.py:short --answer-tokens 16
       - name: Pack and try the release
         id: release
         if: ${{ !cancelled() && steps.build.outcome == 'success' }}

@@ -31,7 +31,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: estafette
-          image: estafette:latest
+          image: localhost/estafette:latest
           # Otherwise :latest is pulled at each start, though the machine has the image.
           imagePullPolicy: IfNotPresent
           # --job begins the run or resumes it. --resume lets a changed run.conf change it.

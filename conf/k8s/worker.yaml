@@ -33,7 +33,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: estafette
-          image: estafette:latest
+          image: localhost/estafette:latest
           # Otherwise :latest is pulled at each start, though the machine has the image.
           imagePullPolicy: IfNotPresent
           # --key: a replaced pod takes its predecessor's place. --stay: a coordinator that is

@@ -1,6 +1,7 @@
 """All that differs between CPUs and the GPUs of each make."""
 
 import contextlib
+import os
 import platform
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
@@ -34,6 +35,7 @@ PCI_DEVICES = Path("/sys/bus/pci/devices")
 DESKTOP_RESERVE, WSL_RESERVE = 1 << 30, 1 << 29
 
 _mps_peak = 0
+_mps_limit = 0
 
 
 class Overflow(Exception):
@@ -123,6 +125,8 @@ def _switch(option: str, on: bool) -> None:
     if option == environment.FUSED_ATTENTION:
         torch.backends.cuda.enable_flash_sdp(on)
         torch.backends.cuda.enable_mem_efficient_sdp(on)
+    elif option == environment.GRAPHS:
+        os.environ[environment.GRAPHS_VARIABLE] = str(int(on))
     else:
         torch._C._accelerator_setAllocatorSettings(f"expandable_segments:{on}")
 
@@ -153,11 +157,16 @@ class Device:
     @property
     def has_fallback(self) -> bool:
         """Whether a result that is not finite is worth repeating with safer settings."""
-        return self.dtype == torch.float16 or bool(self.options)
+        return self.dtype == torch.float16 or bool(set(self.options) - {environment.GRAPHS})
 
     @property
     def is_cpu(self) -> bool:
         return self.place.type == "cpu"
+
+    @property
+    def records(self) -> bool:
+        """Whether it replays decoding steps as graphs."""
+        return self.place.type == "cuda" and os.environ.get(environment.GRAPHS_VARIABLE) == "1"
 
     def free_bytes(self) -> int:
         if self.place.type == "mps":
@@ -166,14 +175,16 @@ class Device:
 
     def limit(self, size: int) -> None:
         """Has a GPU fail beyond so many bytes, where the system would swap."""
+        global _mps_limit
         if self.place.type == "mps":
+            _mps_limit = size
             torch.mps.set_per_process_memory_fraction(size / torch.mps.recommended_max_memory())
         elif self.place.type in ("cuda", "xpu"):
             fraction = size / torch.accelerator.get_memory_info(self.place)[1]
             getattr(torch, self.place.type).set_per_process_memory_fraction(fraction, self.place)
 
     def peak_bytes(self) -> int:
-        """The most that PyTorch has held on a GPU. A Mac is asked at the end of each round."""
+        """The most that PyTorch has held on a GPU. A Mac is asked after each step."""
         if self.place.type == "mps":
             return max(_mps_peak, torch.mps.driver_allocated_memory())
         return 0 if self.is_cpu else torch.accelerator.max_memory_reserved(self.place)
@@ -185,10 +196,10 @@ class Device:
             return tensor.pin_memory().to(self.place, non_blocking=True)
         return tensor.to(self.place)
 
-    def autocast(self) -> contextlib.AbstractContextManager[Any]:
+    def autocast(self, keeps_casts: bool = True) -> contextlib.AbstractContextManager[Any]:
         if self.dtype == torch.float32:
             return contextlib.nullcontext()
-        return torch.autocast(self.place.type, self.dtype)
+        return torch.autocast(self.place.type, self.dtype, cache_enabled=keeps_casts)
 
     @property
     def padded(self) -> Callable[[int], int]:
@@ -202,11 +213,16 @@ class Device:
         elif self.place.type in ("cuda", "xpu"):
             torch.accelerator.empty_cache()
 
-    def end_round(self) -> None:
+    def trim(self) -> None:
+        """A Mac lets its cache grow, as its own mark for collecting may lie above our limit.
+        Emptying the cache may drop compiled graphs too, so it is done only near that limit."""
         global _mps_peak
         if self.place.type == "mps":
             _mps_peak = self.peak_bytes()
-            self.release_cache()  # A Mac lets the cache grow until the system swaps.
+            limit = _mps_limit or torch.mps.recommended_max_memory()
+            held = torch.mps.driver_allocated_memory()
+            if held > max(0.8 * limit, torch.mps.current_allocated_memory() + 0.1 * limit):
+                self.release_cache()
 
 
 def few_lengths(length: int) -> int:

@@ -9,6 +9,7 @@ from pathlib import Path
 # Optional settings, by the names that users read. They save time or memory, but some drivers get
 # them wrong, so the node may have a device do without them.
 FUSED_ATTENTION, EXPANDABLE_SEGMENTS = "fused attention", "expandable segments"
+GRAPHS, GRAPHS_VARIABLE = "CUDA graphs", "ESTAFETTE_CUDA_GRAPHS"
 
 options: list[str] = []
 """Those that `prepare` has set. What the user has set is not among them, and is never dropped."""
@@ -41,6 +42,10 @@ def prepare() -> None:
     if _is_build("cuda") and not has_windows_driver():
         if "PYTORCH_CUDA_ALLOC_CONF" not in os.environ:
             _opt_in(EXPANDABLE_SEGMENTS, "PYTORCH_ALLOC_CONF", "expandable_segments:True")
+    if _is_build("cuda"):
+        # On an H100 or B200, cuDNN's attention would take half a second to plan each new length.
+        os.environ.setdefault("TORCH_CUDNN_SDPA_DEPRIORITIZED", "1")
+        _opt_in(GRAPHS, GRAPHS_VARIABLE, "1")
     # Without this, many Radeons keep all scores of an attention, in float32.
     if _is_build("hip"):
         _opt_in(FUSED_ATTENTION, "TORCH_ROCM_AOTRITON_ENABLE_EXPERIMENTAL", "1")

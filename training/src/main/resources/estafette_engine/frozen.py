@@ -2,7 +2,7 @@
 
 import contextlib
 import inspect
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import Any
 
@@ -17,6 +17,7 @@ FLOATS = {"float32": torch.float32, "bfloat16": torch.bfloat16, "float16": torch
 # ggml's formats: each block has a scale in float16, and then its levels.
 BLOCK_BYTES = {"q8_0": 34, "q4_0": 18}
 BLOCKS_AT_ONCE = 1 << 15
+MODALITIES = ("image", "video", "audio")
 
 
 @dataclass(frozen=True)
@@ -114,17 +115,54 @@ class _Uploaded(_Expanded):
         super().__init__(stored, device.dtype)
         self._place = device.place
         self._selected = stored
+        self.fetched: Stored | None = None
+        """The rows of the next lookup, if they are on the device already."""
 
     def forward(self, _: Tensor) -> Tensor:
         return self._selected.map(lambda part: part.to(self._place)).expand(self.dtype)
 
     def select_rows(self, module: nn.Module, arguments: tuple[Tensor]) -> Tensor:
-        rows = arguments[0].flatten().cpu()
-        self._selected = self.stored.map(lambda part: part[rows].to(self._place))
+        if self.fetched is None:
+            rows = arguments[0].flatten().cpu()
+            self._selected = self.stored.map(lambda part: part[rows].to(self._place))
+        else:
+            self._selected = self.fetched
         return super().select_rows(module, arguments)
 
     def select_all(self, *_: Any) -> None:
         self._selected = self.stored
+
+
+class Lookups:
+    """Fetches the rows of tables in main memory before a decoding step, which must not wait."""
+
+    def __init__(self, model: Any, rows: int) -> None:
+        # Gemma looks up another row for these.
+        self._replaced = {getattr(model.config, f"{kind}_token_id", None) for kind in MODALITIES}
+        self.ready = True
+        """False if the next step has to look its rows up itself."""
+        self._buffers = {
+            table: table.stored.map(lambda part: part[[0] * rows].to(table._place))
+            for table in model.modules()
+            if isinstance(table, _Uploaded)
+        }
+
+    def fetch(self, tokens: Tensor) -> None:
+        self.ready = not self._buffers or self._replaced.isdisjoint(tokens.tolist())
+        for table, buffer in self._buffers.items():
+            buffer.values.copy_(table.stored.values[tokens])
+            if buffer.scales is not None and table.stored.scales is not None:
+                buffer.scales.copy_(table.stored.scales[tokens])
+
+    @contextlib.contextmanager
+    def used(self, rows: int) -> Iterator[None]:
+        for table, buffer in self._buffers.items():
+            table.fetched = buffer.map(lambda part: part[:rows]) if self.ready else None
+        try:
+            yield
+        finally:
+            for table in self._buffers:
+                table.fetched = None
 
 
 def looks_up_rows(module: nn.Module) -> bool:

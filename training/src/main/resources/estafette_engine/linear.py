@@ -26,6 +26,14 @@ class Scratch:
         self.device = device
         self._room = torch.empty(0, dtype=device.dtype, device=device.place)
         self._prepacked: Prepacked | None = None
+        self.spare = 0
+        """The bytes that are left for matrices to stay expanded, which sampling reads often."""
+        self._kept: dict[tuple[int, int], Tensor] = {}
+
+    def release(self) -> bool:
+        """Keeps no expanded matrix any more, and says whether it did."""
+        held, self._kept, self.spare = bool(self._kept), {}, 0
+        return held
 
     def prepack(self, room: int) -> None:
         """Lets a CPU that computes in float32 use so many bytes to speed up `product`."""
@@ -34,7 +42,18 @@ class Scratch:
     def product(self, rows: Tensor, weight: Stored, bias: Tensor | None) -> Tensor:
         """What a linear layer computes, without a gradient."""
         quick = None if self._prepacked is None else self._prepacked.product(rows, weight, bias)
-        return nn.functional.linear(rows, self.expand(weight), bias) if quick is None else quick
+        return nn.functional.linear(rows, self._keep(weight), bias) if quick is None else quick
+
+    def _keep(self, stored: Stored) -> Tensor:
+        if not self.spare and not self._kept:
+            return self.expand(stored)
+        key, dtype = (stored.values.data_ptr(), stored.values.numel()), self.device.dtype
+        # A matrix that is trained has float32, so it never has fewer bits than the products.
+        if key not in self._kept and stored.values.itemsize < dtype.itemsize:
+            if (size := stored.shape.numel() * dtype.itemsize) <= self.spare:
+                self._kept[key] = stored.expand(dtype)
+                self.spare -= size
+        return self._kept[key] if key in self._kept else self.expand(stored)
 
     def expand(self, stored: Stored) -> Tensor:
         """The matrix in the device's precision. The next call overwrites it."""

@@ -4,7 +4,7 @@ import contextlib
 import functools
 import inspect
 import math
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Any
 
 import numpy as np
@@ -17,6 +17,7 @@ from transformers.modeling_layers import GradientCheckpointingLayer
 from . import frozen, linear, passes
 from .devices import is_out_of_memory
 from .head import Head
+from .norms import ShortNorms
 from .passes import Example, Pass, Unit
 from .skeleton import Unsupported
 from .weights import Weights
@@ -28,6 +29,9 @@ setattr(masking_utils, "find_packed_sequence_indices", lambda _: None)
 # Keys of config.json that shorten what attention sees, in a way that a mask of ours would undo.
 WINDOWS = ("sliding_window", "attention_chunk_size")
 MASKED_LAYERS = {"full_attention", "sliding_attention", "chunked_attention"}
+
+# For the kinds of RoPE that change with a text's length, the key of the length where they begin to.
+ROPE_LIMITS = {"longrope": "original_max_position_embeddings", "dynamic": "max_position_embeddings"}
 
 # A recurrent layer pads each row to so many tokens, unless config.json has a chunk size.
 RECURRENT_CHUNK = 64
@@ -47,7 +51,11 @@ class LanguageModel:
         self.tokens = tokens
         """The most in a pass, unless a single unit has more."""
         self.recomputes = False
+        self.release_spare: Callable[[], bool] = lambda: False
+        """Frees memory that only saves time, and says whether there was any."""
         self._model = weights.skeleton.model
+        self.config: dict[str, Any] = self._model.config.get_text_config(decoder=True).to_dict()
+        self.takes_positions = "position_ids" in inspect.signature(self._model.forward).parameters
         self._output = self._model.get_output_embeddings()
         if self._output is None:
             raise Unsupported(f"{type(self._model).__name__} has no output layer for tokens")
@@ -117,9 +125,12 @@ class LanguageModel:
             arguments["position_ids"] = self.device.upload(step.positions)
         return {**arguments, "use_cache": False}
 
+    def new_cache(self) -> DynamicCache:
+        return DynamicCache(config=self._model.config)
+
     def _after_prefix(self, step: Pass) -> dict[str, Any]:
         """Reads the prefix, and gives each row a copy of its cache that passes gradients back."""
-        upload, cache = self.device.upload, DynamicCache(config=self._model.config)
+        upload, cache = self.device.upload, self.new_cache()
         cached = {"cache": cache, "use_cache": True}
         self._before_head({"input_ids": upload(step.inputs[:1, : step.prefix]), **cached})
         first_row: Any = upload(np.zeros(len(step.inputs), np.int64))
@@ -163,7 +174,7 @@ class LanguageModel:
     ) -> tuple[Tensor, Any]:
         """A row of logits for each of these places in the inputs, and the new cache."""
         earlier = {} if cache is None else {"cache": cache}
-        with torch.no_grad(), self.device.autocast(), self._only(places):
+        with torch.no_grad(), self.device.autocast(keeps_casts=False), self._only(places):
             with self._chunked_output():
                 result = self._model(**{**inputs, "use_cache": True, **earlier})
         return result.logits.flatten(0, -2).float(), getattr(result, "cache", None)
@@ -188,14 +199,26 @@ class LanguageModel:
         return Head.find(self._output, self.weights.scratch, logits)
 
     @functools.cached_property
+    def short_norms(self) -> ShortNorms:
+        return ShortNorms(self._model, self.device.dtype)
+
+    @property
+    def takes_masks(self) -> bool:
+        """GPT-Neo's window, for one, counts the tokens of the row and not those of the text."""
+        odd = any(key.endswith("window_size") and size for key, size in self.config.items())
+        return self.takes_positions and not odd
+
+    @property
+    def steady_length(self) -> float:
+        """Beyond it, the rotation of all texts of a batch would depend on the longest."""
+        rope = {**self.config, **(self.config.get("rope_parameters") or {})}
+        return float(rope.get(ROPE_LIMITS.get(rope.get("rope_type", ""), ""), math.inf))
+
+    @functools.cached_property
     def packable(self) -> int:
         """The longest example that may share a row with others; 0 if none may."""
-        config = self._model.config.get_text_config(decoder=True).to_dict()
-        # GPT-Neo's window, for one, counts the tokens of the row and not those of the example.
-        odd_windows = [key for key in config if key.endswith("window_size") and config[key]]
-        takes_positions = "position_ids" in inspect.signature(self._model.forward).parameters
-        other_layers = set(config.get("layer_types") or []) - MASKED_LAYERS
-        if odd_windows or other_layers or not takes_positions:
+        config = self.config
+        if not self.takes_masks or set(config.get("layer_types") or []) - MASKED_LAYERS:
             return 0
         longest = min([passes.LONGEST_PACK, *(config[key] for key in WINDOWS if config.get(key))])
         try:
@@ -219,7 +242,7 @@ class LanguageModel:
     @functools.cached_property
     def chunk_after_prefix(self) -> int:
         """The fewest tokens that a row after a prefix takes memory for; 0 if it may have none."""
-        config = self._model.config.get_text_config(decoder=True).to_dict()
+        config = self.config
         if "longrope" in str(config.get("rope_parameters")):
             return 0  # The prefix's keys depend on the length of the whole text.
         try:

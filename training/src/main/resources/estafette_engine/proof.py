@@ -1,15 +1,23 @@
 """The part of a device's proof that the node's model does not reach, against PyTorch's CPU."""
 
+import math
+
+import numpy as np
 import torch
 from torch import Tensor
 
 from .devices import Device
 from .frozen import BLOCK, Stored
+from .model import LanguageModel
 from .optimizer import Optimizer
+from .sampler import Choice, Draw, Sampler
 from .skeleton import Unsupported
 from .weights import Spec
 
 ADAMW = {"beta1": 0.9, "beta2": 0.99, "epsilon": 1e-8, "decay": 0.1, "decaysAll": False, "clip": 1}
+
+# That of Qwen3. Sums over so many take other kernels than those of the proof's model.
+VOCABULARY = 151_936
 
 
 def check(device: Device) -> None:
@@ -17,6 +25,33 @@ def check(device: Device) -> None:
     for name, compute in ("rounded weights", _expanded), ("the steps of AdamW", _stepped):
         if not torch.allclose(compute(device).float().cpu(), compute(cpu).float(), 1e-2, 1e-5):
             raise Unsupported(f"the device gets {name} wrong")
+    if not _chooses_well(device):
+        raise Unsupported("the device gets the choice of tokens wrong")
+
+
+def _chooses_well(device: Device) -> bool:
+    """Each number must lie in its token's interval. Rounding may shift these a little."""
+    logits = 3 * torch.randn(2, VOCABULARY, generator=torch.Generator().manual_seed(0))
+    uniforms = torch.linspace(0.01, 0.99, 16).view(2, -1)
+    there = (each.to(device.place, copy=True) for each in (logits, uniforms))
+    tokens, logs = Choice(0.7, 0, set(), VOCABULARY).choose(*there).cpu().unbind(-1)
+    expected = (logits.double() / 0.7).log_softmax(1)
+    index = tokens.long().clamp(0, VOCABULARY - 1)
+    own, upper = expected.gather(1, index), expected.exp().cumsum(1).gather(1, index)
+    within = (upper - own.exp() - 1e-3 < uniforms) & (uniforms < upper + 1e-3)
+    return bool((within & ((own - logs).abs() < 1e-2)).all())
+
+
+def check_sampling(model: LanguageModel, sampler: Sampler) -> None:
+    """Answers that end at different times must have the probabilities of a whole pass."""
+    draws = [Draw(np.arange(3, n), np.full(n, 0.1 * n, np.float32)) for n in (5, 7)]
+    for _ in sampler.sample(draws, Choice(1, 0, set(), model.config["vocab_size"])):
+        pass
+    for draw in draws:
+        logits = model.next_logits(draw.text[:-1], None)[0].cpu()
+        error = logits.log_softmax(0)[draw.tokens[-1]] - draw.log_probabilities[-1]
+        if not error.abs() <= math.sqrt(torch.finfo(model.device.dtype).eps) * logits.abs().max():
+            raise Unsupported("the device gets sampled answers wrong")
 
 
 def _expanded(device: Device) -> Tensor:

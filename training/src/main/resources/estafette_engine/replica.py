@@ -102,6 +102,8 @@ class Replica:
 
     def _save_memory(self, model: LanguageModel, loss: Loss, gradient: _Gradient | None) -> bool:
         """Whether there was something left to try on the pass that has failed."""
+        if model.release_spare():
+            return True
         failed = self._pass
         if failed is not None and len(failed.examples) > loss.fewest_examples:
             model.tokens = min(model.tokens, failed.inputs.size) // 2

@@ -11,10 +11,12 @@ import numpy as np
 import torch
 from torch import Tensor
 
-from .decoding import Batch, GroupBatch, MaskedBatch
+from .decoding import Batch, GroupBatch, MaskedBatch, PaddedBatch, few_widths
 from .devices import is_out_of_memory
 from .model import LanguageModel
 from .passes import Floats, Ints
+from .recording import Unrecordable
+from .rooms import RowSize
 
 # The keys and values of a batch take at most this, unless a single text needs more.
 CACHE_BYTES = 1 << 30
@@ -90,38 +92,101 @@ class Choice:
 
 
 class Sampler:
-    """Families and lengths that cannot share a masked batch are answered one prompt at a time."""
+    """Takes the quickest kind of batch that passes a trial."""
 
     def __init__(self, model: LanguageModel) -> None:
         self._model = model
         self.cache_bytes = CACHE_BYTES
-        self._tried: dict[type[Batch], int] = {}
+        self.slow_paths: list[str] = []
+        """A sentence for users about each that was taken."""
+        self._tried: dict[type[Batch], RowSize | None] = {}
+        self._records = model.device.records and model.weights.stay_in_place
+        self._recorded: MaskedBatch | None = None
+        """It is kept for the next answers, since a capture costs several steps."""
+        self._shortage: int | None = None
+        """The bytes that were tried after the last lack of memory."""
+        self._keeps = True
+        model.release_spare = self._give_way
+
+    def _give_way(self) -> bool:
+        """Training lacks memory, and would lack it again in each step."""
+        self._keeps = False
+        return self._release()
+
+    def rest(self) -> None:
+        if not self._keeps:
+            self._recorded = None
+
+    def _release(self) -> bool:
+        """Frees what only saves time, and says whether there was any."""
+        held, self._recorded = self._recorded is not None, None
+        held = self._model.weights.scratch.release() or held
+        if held:
+            self._note("memory is short, so sampling prepares its weights or graphs more often")
+        return held
 
     def sample(self, draws: list[Draw], choice: Choice) -> Iterator[None]:
         """Continues the answers, a pass at a time. Neighbours with the same text read it once."""
-        if len(draws) == 1:  # It needs neither a mask nor the passes of a trial.
-            yield from self._write(GroupBatch(self._model, 1, draws[0].reach), 1, draws, choice)
+        model = self._model
+        if len(draws) == 1 and model.device.is_cpu:  # It needs neither a mask nor a trial.
+            yield from self._write(GroupBatch(model, 1, draws[0].reach), 1, draws, choice)
             return
-        short = [draw for draw in draws if draw.reach <= self._model.packable]
-        if short and self.bytes_per_token(MaskedBatch):
-            yield from self._fitted(MaskedBatch, short, choice)
-        yield from self._fitted(GroupBatch, draws, choice)
+        if self._shortage is not None:
+            self._shortage += self._shortage // 8  # Another program may have had the memory.
+        steady = [draw for draw in draws if draw.reach <= model.steady_length]
+        if steady and MaskedBatch.suits(model) and self.row_size(MaskedBatch):
+            yield from self._fitted(MaskedBatch, steady, choice)
+        elif steady and self.row_size(PaddedBatch):
+            self._note("this model samples with its own cache, which is copied for each token")
+            yield from self._fitted(PaddedBatch, steady, choice)
+        if not all(map(choice.is_done, draws)):
+            unit = "prompt" if self.row_size(GroupBatch) else "answer"
+            self._note(f"this model cannot batch these texts, so it samples one {unit} at a time")
+            yield from self._fitted(GroupBatch, draws, choice)
+
+    def _note(self, slow_path: str) -> None:
+        if slow_path not in self.slow_paths:
+            self.slow_paths.append(slow_path)
 
     def _fitted(self, kind: type[Batch], draws: list[Draw], choice: Choice) -> Iterator[None]:
-        """Short of memory, it reads the unfinished answers again with half as many rows."""
+        """After a failure, it reads the unfinished answers again: eagerly, or in fewer rows."""
         while draws := [draw for draw in draws if not choice.is_done(draw)]:
-            width = self._model.device.padded(max(draw.reach for draw in draws))
-            of_row = width * self.bytes_per_token(kind)
-            rows = max(1, min(len(draws), MOST_ROWS, self.cache_bytes // of_row)) if of_row else 1
+            room = min(self.cache_bytes, self._shortage or self.cache_bytes)
+            size = self.row_size(kind) or RowSize([], room)
+            if self._records:  # Proving a replay takes a copy of the states.
+                size = RowSize(size.per_token, 2 * size.states)
+            reach = max(draw.reach for draw in draws)
+            rows = max(1, min(len(draws), MOST_ROWS, room // size.at(reach)))
+            width = few_widths(reach) if rows * size.at(few_widths(reach)) <= room else reach
+            shape = rows, width
+            if self._recorded is not None:  # Or two shapes would keep replacing each other.
+                both = max(rows, self._recorded.most_prompts), max(width, self._recorded.width)
+                shape = both if both[0] * size.at(both[1]) <= room else shape
             try:
-                yield from self._write(kind(self._model, rows, width), rows, draws, choice)
+                yield from self._write(self._batch(kind, *shape), rows, draws, choice)
                 return
+            except Unrecordable as why:
+                self._note(f"sampling goes on without CUDA graphs, which is slower: {why}")
+                self._records, self._recorded = False, None
             except Exception as error:
-                if rows == 1 or not is_out_of_memory(error):
+                if not is_out_of_memory(error):
                     raise
-            self.cache_bytes = rows // 2 * of_row
+                self._recorded = None
+                if not self._release():
+                    if rows == 1:
+                        raise
+                    self._shortage = rows // 2 * size.at(reach)
             gc.collect()
             self._model.device.release_cache()
+
+    def _batch(self, kind: type[Batch], rows: int, width: int) -> Batch:
+        if kind is not MaskedBatch or not self._records:
+            return kind(self._model, rows, width)
+        kept = self._recorded
+        if kept is None or kept.most_prompts < rows or kept.width < width:
+            kept = self._recorded = MaskedBatch(self._model, rows, width)
+        kept.select([])
+        return kept
 
     def _write(
         self, batch: Batch, capacity: int, draws: list[Draw], choice: Choice
@@ -138,6 +203,8 @@ class Sampler:
             if new := _take(waiting, free, prompts):
                 logits.append(batch.add([row[0].text for row in new]))
                 rows += new
+                if self._recorded is batch:
+                    self._recorded.record()
             self._extend(rows, logits[0] if len(logits) == 1 else torch.cat(logits), choice)
             yield
             parents, rows = _branches(rows, choice)
@@ -156,29 +223,32 @@ class Sampler:
                 draw.tokens.append(int(token))
                 draw.log_probabilities.append(log_probability)
 
-    def bytes_per_token(self, kind: type[Batch]) -> int:
-        """What a token takes in the cache; 0 if a trial shows that such batches are wrong."""
+    def row_size(self, kind: type[Batch]) -> RowSize | None:
+        """None if a trial shows that such batches are wrong."""
         if kind not in self._tried:
-            self._tried[kind] = self._try(kind(self._model, 3, 5))
+            scratch = self._model.weights.scratch
+            spare, scratch.spare = scratch.spare, 0  # Nothing would handle a lack of memory here.
+            self._tried[kind] = self._try(kind)
+            scratch.spare = spare
         return self._tried[kind]
 
-    def _try(self, batch: Batch) -> int:
-        prompts = [np.array([3, 5, 7, 11]), np.array([3, 13])][: batch.most_prompts]
-        alone = self._model.next_logits(np.append(prompts[-1], 19), None)[0]
+    def _try(self, kind: type[Batch]) -> RowSize | None:
+        prompts = [np.array([3, 5, 7, 11]), np.array([3, 13])]
+        alone = self._model.next_logits(np.append(prompts[-1], [19, 23]), None)[0]
         try:
+            batch = kind(self._model, 3, 6)
+            prompts = prompts[-batch.most_prompts :]
             batch.add(prompts)
-            batch.select([0, 0, len(prompts) - 1])
-            together = batch.step([17, 18, 19])[2]
+            batch.select([0, len(prompts) - 1, len(prompts) - 1])
+            batch.step([17, 18, 19])
+            together = batch.step([21, 22, 23])[2]
+            size = RowSize.of(batch.cache)
         except Exception as error:
             if is_out_of_memory(error):
                 raise
-            return 0  # It has a cache of its own kind.
+            return None  # It has a cache of its own kind.
         tolerance = math.sqrt(torch.finfo(self._model.device.dtype).eps)
-        if not (together - alone).norm() / alone.norm() < tolerance:
-            return 0
-        layers = getattr(batch.cache, "layers", [])
-        kept = [getattr(layer, name, None) for layer in layers for name in ("keys", "values")]
-        return max(1, sum(t[0, :, :1].nbytes for t in kept if t is not None and t.dim() == 4))
+        return size if (together - alone).norm() / alone.norm() < tolerance else None
 
 
 class Sampling:
@@ -197,6 +267,8 @@ class Sampling:
         done = [index for index, draw in self.open.items() if self._choice.is_done(draw)]
         if len(done) < len(self.open):
             self._passes = passes
+        else:
+            sampler.rest()
         return {index: self.open.pop(index) for index in done}
 
     def release(self) -> None:

@@ -167,6 +167,8 @@ class Server:
 
     def do_check(self, request: Message) -> None:
         proof.check(self.device)
+        self.weights.bind_for_sampling(self._replica(request).values)
+        proof.check_sampling(self.model, self.sampler)
 
     def do_trace(self, request: Message) -> Answer:
         return trace(request, self.device), None
@@ -199,6 +201,7 @@ class Server:
     def do_limit(self, request: Message) -> None:
         """Holds the model that was just completed to the node's memory plan."""
         self.sampler.cache_bytes = request["cache"]
+        self.weights.scratch.spare = request.get("expanded", 0)
         if request.get("prepacked"):
             self.weights.scratch.prepack(request["prepacked"])
         if request["share"]:
@@ -272,13 +275,14 @@ class Server:
         return self._progress(replica), None
 
     def _progress(self, replica: Replica) -> Message:
+        self.device.trim()
         # Only a CPU has its loss by now.
         known = _number(replica.latest_loss()) if self.device.is_cpu else None
         return {"loss": known, **self._savings()}
 
     def do_end(self, request: Message) -> Answer:
         losses, norm = self._replica(request).end_round(self.model, self._loss)
-        self.device.end_round()
+        self.device.trim()
         return {"losses": [_number(loss) for loss in losses], "norm": _number(norm)}, None
 
     # Measuring and writing.
@@ -317,18 +321,20 @@ class Server:
             dict(index=i, tokens=d.tokens, log_probabilities=[*map(_number, d.log_probabilities)])
             for i, d in done.items()
         ]
-        return {"finished": finished}, None
+        self.device.trim()
+        return {"finished": finished, "slow_paths": self.sampler.slow_paths}, None
 
     def do_stream(self, request: Message) -> Answer:
         """Continues a single text by one token."""
         sampling = self._resumed(request)
         [draw] = sampling.open.values()
         done = sampling.advance(self.sampler)
-        return {"token": draw.tokens[-1], "last": bool(done)}, None
+        slow = {"slow_paths": self.sampler.slow_paths}
+        return {"token": draw.tokens[-1], "last": bool(done), **slow}, None
 
     def _resumed(self, request: Message) -> Sampling:
         assert self._sampling is not None
-        self.weights.bind(self._replica(request).values)
+        self.weights.bind_for_sampling(self._replica(request).values)
         return self._sampling
 
 

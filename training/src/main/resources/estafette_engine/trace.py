@@ -61,7 +61,7 @@ def trace(request: Message, device: Device) -> Message:
     """The node's `MemoryTrace`, for a recipe with its `stored` tensors and its largest pass."""
     skeleton = Skeleton(request, device)
     found: Message = {"slow_paths": skeleton.kernels.slow_paths}
-    with FakeMode() as mode, _attention_of(device):
+    with FakeMode() as mode, _attention_of(device), _norms_of(device):
         # Until loading has shown which of them are used.
         found["weights"] = sum(Stored.empty(**each).nbytes for each in request["stored"].values())
         try:
@@ -102,7 +102,7 @@ def _compute(weights: Weights, request: Message, mode: FakeMode) -> Message:
             torch.autograd.backward(CrossEntropy().sums(model, each)[0])
             weights.collect(gradient)
 
-    found = {"activations": mode.growth(step), "answers_together": model.packable > 0}
+    found = {"activations": mode.growth(step)}
     if request["answers"]:
         two, three = _cache(model, 2, mode), _cache(model, 3, mode)
         found |= {"cache_per_token": three - two, "cache_per_text": max(0, 3 * two - 2 * three)}
@@ -126,6 +126,22 @@ def _cache(model: LanguageModel, tokens: int, mode: FakeMode) -> int:
     with_it = mode.held
     del cache
     return with_it - mode.held
+
+
+@contextlib.contextmanager
+def _norms_of(device: Device) -> Iterator[None]:
+    """A GPU's autocast computes layer norms in float32, which the CPU's does not."""
+    usual = nn.functional.layer_norm
+
+    def widened(*arguments: Any, **named: Any) -> Tensor:
+        wide: list[Any] = [x.float() if isinstance(x, Tensor) else x for x in arguments]
+        return usual(*(arguments if named else wide), **named)
+
+    setattr(nn.functional, "layer_norm", usual if device.is_cpu else widened)
+    try:
+        yield
+    finally:
+        setattr(nn.functional, "layer_norm", usual)
 
 
 @contextlib.contextmanager

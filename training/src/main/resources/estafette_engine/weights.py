@@ -53,6 +53,8 @@ class Weights:
         self._gathered: list[tuple[Tensor, Tensor]] = []
         self._filled: dict[str, Tensor | Stored] = {}
         self._bound: tuple[Tensor, Tensor | None] | None = None
+        self._casts = bool(adapters) and device.dtype != torch.float32
+        self._cast: Tensor | None = None
         if adapters:
             self._add_adapters(adapters, specs)
         for rows in recipe.get("rows", []):
@@ -173,6 +175,23 @@ class Weights:
         for variable, index in self._gathered:
             variable.data = values[index]
             variable.grad = None
+
+    def bind_for_sampling(self, values: Tensor) -> None:
+        """Casts adapters once, and not for each token."""
+        if self._casts:
+            if self._cast is None:
+                self._cast = torch.empty_like(values, dtype=self.device.dtype)
+            values = self._cast.copy_(values)
+        self.bind(values)
+
+    @property
+    def stay_in_place(self) -> bool:
+        """Whether all that is trained is found again at the same `address`."""
+        return not self._gathered
+
+    @property
+    def address(self) -> int:
+        return 0 if self._bound is None else self._bound[0].data_ptr()
 
     def check_range(self, result: Tensor) -> None:
         """If the device has a fallback, waits for a result, and raises `Overflow` if need be."""

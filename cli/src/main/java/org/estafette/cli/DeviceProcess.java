@@ -123,6 +123,8 @@ final class DeviceProcess {
       }
       found += "; ";
       found += String.format(Locale.ROOT, "%,.0f tokens/s", trial.speed().getAsDouble());
+      String sampling = trial.sampling().get();
+      found += sampling.isEmpty() ? "" : "; samples " + sampling;
       return new Finding(Verdict.OK, trial.name(), found);
     } catch (RuntimeException e) {
       return new Finding(

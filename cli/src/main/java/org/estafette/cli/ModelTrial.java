@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
+import org.estafette.algorithm.model.TextGenerator;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.Scorer;
 import org.estafette.algorithm.train.TrainOrder;
@@ -17,6 +19,7 @@ import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Topic;
 import org.estafette.training.engine.Engine;
+import org.estafette.training.machine.SamplingSpeed;
 import org.estafette.training.memory.MemoryNeed;
 import org.estafette.training.process.ProcessFailure;
 import org.estafette.training.run.RunParts;
@@ -81,6 +84,13 @@ final class ModelTrial {
           "validation",
           loss,
           String.format(Locale.ROOT, "the base has a loss of %.3f on one batch", loss));
+      TextGenerator writer = scorer.generator();
+      if (writer != null) {
+        ok(
+            "sampling",
+            SamplingSpeed.of(
+                parts.config().model().context(), prompts -> writer.complete(prompts, Set.of())));
+      }
     }
   }
 

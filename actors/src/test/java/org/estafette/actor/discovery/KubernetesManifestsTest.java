@@ -281,6 +281,8 @@ final class KubernetesManifestsTest {
       assertThat(c.getEnv())
           .anyMatch(e -> e.getName().equals("XDG_CACHE_HOME") && mounted.contains(e.getValue()));
       assertThat(c.getImagePullPolicy()).isEqualTo("IfNotPresent");
+      assertThat(c.getImage()).startsWith("localhost/"); // As podman names it.
+      assertThat(Path.of("../conf/k8s/README.md")).content().contains("-t " + c.getImage() + " ");
     }
   }
 

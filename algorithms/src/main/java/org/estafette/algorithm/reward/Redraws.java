@@ -43,7 +43,7 @@ public record Redraws(double full) {
    */
   public List<Branch> of(Group group, List<Group> step, double uniform) {
     double best = group.best();
-    boolean mayImprove = best < full || step.stream().anyMatch(other -> other.best() > best);
+    boolean mayImprove = best != full || step.stream().anyMatch(other -> other.best() > best);
     List<Branch> habits = mayImprove ? habits(group) : List.of();
     double total = habits.stream().mapToDouble(Branch::weight).sum();
     int count = group.answers().size();

@@ -41,6 +41,7 @@ class RedrawsTest {
   void aFullRewardShouldBeDoubtedOnlyBesideAHigherOne() {
     Group full = group(1, "a", "a");
     assertThat(avoided(full, full)).isEmpty();
+    assertThat(avoided(group(3, "a", "a"))).as("a scale with an unknown top").isEqualTo("aa");
     assertThat(avoided(full, group(2, "b", "b"))).isEqualTo("aa");
     assertThat(avoided(group(Double.NaN, "a", "a"), full)).isEmpty();
   }

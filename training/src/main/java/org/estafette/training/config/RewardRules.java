@@ -91,7 +91,11 @@ final class RewardRules {
 
   /** Several CPUs make a larger batch together. */
   private static int batchOfMachine(Draft run) {
-    if (!redraws(run) || !run.hasData() || !run.hasDefault("model.accumulate")) {
+    if (!redraws(run)
+        || !run.hasData()
+        || !run.hasDefault("model.accumulate")
+        || run.source("tokens").isUser()
+        || !run.hasDefault("rewards.group")) {
       return SMALL_BATCH;
     }
     boolean gpu = run.hasMachine() && run.machine().samplesOnGpu();

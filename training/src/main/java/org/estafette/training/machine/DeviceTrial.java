@@ -3,6 +3,7 @@ package org.estafette.training.machine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
 import org.estafette.device.ComputePrecision;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceProvider.Card;
@@ -16,8 +17,14 @@ import org.estafette.kernel.ComputeThreads;
  * @param name such as {@code cuda:0}
  * @param title the engine and the precision, for users
  * @param speed measures the {@link ProofModel#tokensPerSecond} of {@link ProofModel#forSpeed}
+ * @param sampling measures that speed too, and names its slow paths; empty if it is not tried
  */
-public record DeviceTrial(String name, String title, DeviceProof proof, DoubleSupplier speed) {
+public record DeviceTrial(
+    String name, String title, DeviceProof proof, DoubleSupplier speed, Supplier<String> sampling) {
+  public DeviceTrial(String name, String title, DeviceProof proof, DoubleSupplier speed) {
+    this(name, title, proof, speed, () -> "");
+  }
+
   /** Those of the built-in engine, without GPUs that it is known to refuse. */
   public static List<DeviceTrial> builtIn() {
     List<DeviceTrial> trials = new ArrayList<>();

@@ -40,6 +40,11 @@ interface Judge {
   /** Prepares a user's function, so that a mistake in its file shows early. */
   default void load(Consumer<String> output) {}
 
+  /**
+   * Says that {@link #mark} will get these answers, so that judges that wait can do so together.
+   */
+  default void expect(List<Answer> answers, Consumer<String> output) {}
+
   /** A judge for which each answer is either right or wrong. */
   interface Check extends Judge {
     /** For an answer that has ended. */

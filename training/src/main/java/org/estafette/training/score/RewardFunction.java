@@ -67,6 +67,15 @@ final class RewardFunction implements Judge {
   }
 
   @Override
+  public void expect(List<Answer> answers, Consumer<String> output) {
+    process.begin(
+        target,
+        () -> answers.stream().map(this::row).toList(),
+        timeout.apply(answers.size()),
+        output);
+  }
+
+  @Override
   public Marked mark(List<Answer> answers, Consumer<String> output) {
     RewardProcess.Reply reply =
         process.call(

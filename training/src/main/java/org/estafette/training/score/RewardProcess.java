@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +26,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.estafette.platform.Platform;
 import org.estafette.training.python.EnginePython;
@@ -64,13 +65,16 @@ public final class RewardProcess implements AutoCloseable {
   record Reply(
       @Nullable String error,
       boolean raised,
+      boolean asynchronous,
       @Nullable String refusal,
       @Nullable String fingerprint,
       double[] marks,
       Map<String, Double> metrics,
       Map<String, List<Object>> extras) {}
 
-  private final Set<Target> loaded = new HashSet<>();
+  /** For each function that is loaded, whether it is asynchronous. */
+  private final Map<Target, Boolean> loaded = new HashMap<>();
+
   private final Map<Target, String> fingerprints = new ConcurrentHashMap<>();
   private final Set<Target> negative = ConcurrentHashMap.newKeySet();
   private String python = "";
@@ -100,16 +104,27 @@ public final class RewardProcess implements AutoCloseable {
 
   /** Imports a function, so that the time for that is no part of a call's. */
   synchronized void load(Target function, Consumer<String> output) {
-    if (!loaded.contains(function)) {
-      request(function, List.of(), LOADING, output);
-      loaded.add(function);
+    if (!loaded.containsKey(function)) {
+      loaded.put(function, request("load", function, List.of(), LOADING, output).asynchronous());
+    }
+  }
+
+  /** Has an asynchronous function run while others are awaited. A {@link #call} must follow. */
+  synchronized void begin(
+      Target function, Supplier<List<?>> rows, Duration timeout, Consumer<String> output) {
+    try {
+      if (loaded.getOrDefault(function, false)) {
+        var _ = request("begin", function, rows.get(), timeout, output);
+      }
+    } catch (JudgeFailure e) {
+      // The call tries again, and reports it.
     }
   }
 
   synchronized Reply call(
       Target function, List<?> rows, Duration timeout, Consumer<String> output) {
     load(function, output);
-    Reply reply = request(function, rows, timeout, output);
+    Reply reply = request("call", function, rows, timeout, output);
     if (Arrays.stream(reply.marks()).anyMatch(mark -> mark < 0)) {
       negative.add(function);
     }
@@ -133,11 +148,14 @@ public final class RewardProcess implements AutoCloseable {
     return negative.contains(function);
   }
 
-  private Reply request(Target function, List<?> rows, Duration timeout, Consumer<String> output) {
+  private Reply request(
+      String op, Target function, List<?> rows, Duration timeout, Consumer<String> output) {
     double seconds = Math.max(1, timeout.toMillis()) / 1e3;
     String request =
         Json.line(
             Map.of(
+                "op",
+                op,
                 "file",
                 function.file().toString(),
                 "name",

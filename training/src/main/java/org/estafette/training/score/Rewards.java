@@ -214,6 +214,7 @@ public final class Rewards implements Judge {
       double[] total = Marked.notYet(answers).marks();
       Map<String, double[]> byName = new LinkedHashMap<>();
       BitSet anyFailed = new BitSet();
+      parts.stream().skip(1).forEach(part -> part.judge().expect(answers, output));
       for (Part part : parts) {
         failed.clear();
         double[] marks = marks(part, true);

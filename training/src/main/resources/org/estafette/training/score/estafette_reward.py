@@ -48,6 +48,8 @@ sources: dict[Path, estafette_sources.Source] = {}
 failed: set[Path] = set()
 # One for all calls, since a function's clients are bound to the loop of their first use.
 loop = asyncio.new_event_loop()
+# The results and logs of calls that were begun early, by their function and rows.
+begun: dict[str, tuple[Any, "Logs"]] = {}
 
 
 class Logs:
@@ -119,14 +121,19 @@ def arguments(rows: list[dict[str, Any]], state: dict[str, Any], logs: Logs) -> 
     }
 
 
-def judge(function: Any, rows: list[dict[str, Any]], state: dict[str, Any]) -> dict[str, Any]:
+def begin(function: Any, rows: list[dict[str, Any]], state: dict[str, Any]) -> tuple[Any, Logs]:
+    """An asynchronous function becomes a task, which runs whenever any task is awaited."""
     logs = Logs()
     given = arguments(rows, state, logs)
     taken = inspect.signature(function).parameters
     if not any(each.kind is each.VAR_KEYWORD for each in taken.values()):
         given = {key: value for key, value in given.items() if key in taken}
     result = function(**given)
-    if inspect.iscoroutine(result):
+    return loop.create_task(result) if inspect.iscoroutine(result) else result, logs
+
+
+def judge(result: Any, logs: Logs, rows: list[dict[str, Any]]) -> dict[str, Any]:
+    if isinstance(result, asyncio.Task):
         result = loop.run_until_complete(result)
     try:
         rewards = [math.nan if each is None else float(each) for each in result]
@@ -148,15 +155,20 @@ def as_json(reply: dict[str, Any]) -> str:
 
 
 def reply_to(request: dict[str, Any]) -> str:
-    """A request without rows only loads its function."""
     file, rows = Path(request["file"]).resolve(), request["rows"]
     try:
         function = load(file, request["name"])
-        if rows:
-            reply = judge(function, rows, request["state"])
+        key = repr((file, request["name"], rows))
+        reply: dict[str, Any] = {}
+        if request["op"] == "begin":
+            begun[key] = begin(function, rows, request["state"])
+        elif rows:
+            reply = judge(*(begun.pop(key, None) or begin(function, rows, request["state"])), rows)
         else:
             offered = [*arguments([], {}, Logs()), *request["columns"]]
             reply = {"refusal": estafette_signature.refusal(function, request["name"], offered)}
+            calls = function, function.__call__
+            reply["asynchronous"] = any(map(inspect.iscoroutinefunction, calls))
         return as_json({**reply, "fingerprint": sources[file].fingerprint})
     except SystemExit as end:
         failed.add(file)

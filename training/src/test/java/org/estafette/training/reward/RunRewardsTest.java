@@ -48,13 +48,19 @@ final class RunRewardsTest {
   private static final String BARE = "{\"prompt\": \"Tom has\", \"id\": %d, \"label\": false}";
   private static final String FUNCTIONS =
       """
-      import os, time
+      import asyncio, os, time
       seen = []
       async def ids(prompts, id, trainer_state, **kwargs):
           assert prompts[0] == "Tom has" and trainer_state.global_step == len(seen)
           seen.append(id)
           print("call", len(seen), end="")
           return id
+      async def meet(completions, **kwargs):
+          seen.append(1)
+          while len(seen) % 2:
+              await asyncio.sleep(0.01)
+          return [len(seen)] * len(completions)
+      other = meet
       def number(completions, **kwargs):
           return [None if c == "none" else float(c) for c in completions]
       def share(completions, **kwargs):
@@ -245,6 +251,13 @@ final class RunRewardsTest {
             Map.of("reward", 0.875, "reward/exact", 0.25, "reward_failed", 0.25, "cut_off", 0.25));
     assertThat(told).contains("ValueError", "1 of 4 answers");
     assertThat(run.rewards.latest().getFirst().answer()).isEqualTo("7");
+  }
+
+  @Test
+  void asynchronousFunctionsShouldWaitTogetherAndBeCalledOnce() throws IOException {
+    Run run = new Run(BARE, "my.py:meet,my.py:other");
+    assertThat(run.marks("a")).containsOnly(2 + 2);
+    assertThat(run.marks("a")).containsOnly(4 + 4);
   }
 
   @Test

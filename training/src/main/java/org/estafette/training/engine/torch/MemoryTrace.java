@@ -13,7 +13,6 @@ import java.util.List;
  * @param cachePerToken of the keys and values of a text that is continued; 0 unless it was asked
  *     for
  * @param cachePerText what such a text keeps whatever its length, as recurrent layers do
- * @param answersTogether whether texts with different prompts are continued at once
  * @param slowPaths a sentence for users about each fused kernel that the model lacks
  * @param failure why the model needs real values for a pass; empty if it does not
  */
@@ -24,7 +23,6 @@ record MemoryTrace(
     long activations,
     long cachePerToken,
     long cachePerText,
-    boolean answersTogether,
     List<String> slowPaths,
     String failure) {
   static MemoryTrace of(JsonNode answer) {
@@ -35,7 +33,6 @@ record MemoryTrace(
         answer.path("activations").asLong(),
         answer.path("cache_per_token").asLong(),
         answer.path("cache_per_text").asLong(),
-        answer.path("answers_together").asBoolean(),
         TorchProcess.texts(answer.path("slow_paths")),
         answer.path("failure").asText());
   }

@@ -225,9 +225,13 @@ public final class TorchEngine implements Engine {
     TorchMemory memory = new TorchMemory(setup, devices, recipe, objective);
     memory.notices().forEach(setup.notices());
     boolean limited = devices.shareMemory() && spareBytes < devices.freeBytes() - gpuBytes;
+    long free = limited ? spareBytes : devices.freeBytes() - gpuBytes;
+    // The rest is for what the plan has missed, and for other programs.
+    long spare = devices.gpus() == 0 ? 0 : Math.max(0, free) / 3 * 2;
+    long expanded = memory.expandedBytes(spare);
+    long cache = Math.max(memory.cacheLimit(), spare - expanded);
     sessions.forEach(each ->
-        each.limit(
-            limited ? gpuBytes + spareBytes : 0, memory.cacheLimit(), memory.prepackedBytes()));
+        each.limit(limited ? gpuBytes + spareBytes : 0, cache, memory.prepackedBytes(), expanded));
   }
 
   @Override

@@ -137,6 +137,10 @@ final class TorchMemory {
     // Loading, steps and answers take turns, so in the same memory only the largest counts.
     long sampling = rollouts().map(this::samplingBytes).orElse(0L);
     long answers = Math.max(0, answerBytes() - activations - sampling);
+    boolean casts =
+        rollouts().isPresent()
+            && !frozen(setup.model()).isEmpty()
+            && !devices.of(0).precision().equals(TorchDevice.FLOAT32);
     boolean onePool = devices.gpus() == 0 || devices.shareMemory();
     long loading = Math.max(0, trace.loading() - (onePool ? activations + sampling + answers : 0));
     Footprint shared =
@@ -149,6 +153,7 @@ final class TorchMemory {
             .plus(Footprint.of("base", "more while it loads", Place.HOST, loading))
             .plus(Footprint.of(ENGINE, "activations", Place.DEVICE, activations))
             .plus(Footprint.of(ENGINE, "KV cache of sampled answers", Place.DEVICE, sampling))
+            .plus(Footprint.of(ENGINE, "adapters in 16 bits", Place.DEVICE, casts ? vector / 2 : 0))
             .plus(Footprint.of("loss", "the engine's reference model", Place.DEVICE, reference));
     return new Engine.Memory(
         shared,
@@ -167,9 +172,23 @@ final class TorchMemory {
    * tries all answers of a step at once.
    */
   long cacheLimit() {
-    long step =
-        rollouts().map(size -> trace.cachePerToken() * size.tokens() * rows(size)).orElse(0L);
+    long step = rollouts().map(size -> cacheOfText(size.tokens()) * rows(size)).orElse(0L);
     return devices.gpus() == 0 ? plannedCache() : Math.max(CACHE, step);
+  }
+
+  /** A sliding window keeps less. */
+  private long cacheOfText(long tokens) {
+    return trace.cachePerToken() * tokens + trace.cachePerText();
+  }
+
+  /** The part of a GPU's spare bytes in which a run with rewards keeps its base expanded. */
+  long expandedBytes(long spare) {
+    int bytes = devices.of(0).precision().equals(TorchDevice.FLOAT32) ? Float.BYTES : Short.BYTES;
+    long all = bytes * frozen(setup.model()).stream().mapToLong(TensorSpec::size).sum();
+    boolean compact = trace.weights() + trace.tables() < 0.75 * all;
+    return rollouts().isPresent() && compact
+        ? Math.clamp(spare - Math.max(0, cacheLimit() - CACHE), 0, all)
+        : 0;
   }
 
   private long plannedCache() {
@@ -180,17 +199,16 @@ final class TorchMemory {
   private long answerBytes() {
     long tokens =
         (long) setup.feed().longestExample(setup.size().context()) + evaluation().answerTokens();
-    long one = trace.cachePerToken() * tokens;
-    int texts = devices.gpus() == 0 && trace.answersTogether() ? evaluation().questions() : 1;
+    long one = cacheOfText(tokens);
+    int texts = devices.gpus() == 0 ? evaluation().questions() : 1;
     return Math.max(one, Math.min(cacheLimit(), texts * one));
   }
 
   /** Counts beside the activations, since new prompts are read while other answers are written. */
   private long samplingBytes(RewardTask.Size size) {
-    long cache = Math.max(1, trace.cachePerToken() * size.tokens());
+    long cache = Math.max(1, cacheOfText(size.tokens()));
     long logits = (long) LOGIT_COPIES * Float.BYTES * setup.model().spec().vocabulary();
-    return Math.clamp(plannedCache() / cache, 1, rows(size))
-        * (cache + trace.cachePerText() + logits);
+    return Math.clamp(plannedCache() / cache, 1, rows(size)) * (cache + logits);
   }
 
   /** Sampling on a CPU would otherwise expand all weights of 16 bits for each token. */
@@ -217,7 +235,7 @@ final class TorchMemory {
   }
 
   private int rows(RewardTask.Size size) {
-    return Math.min(MOST_ROWS, size.group() * (trace.answersTogether() ? size.problems() : 1));
+    return Math.min(MOST_ROWS, size.group() * size.problems());
   }
 
   private Optional<RewardTask.Size> rollouts() {

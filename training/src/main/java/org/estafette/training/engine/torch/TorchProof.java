@@ -1,11 +1,18 @@
 package org.estafette.training.engine.torch;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
+import java.util.Set;
+import org.estafette.algorithm.model.Sampler;
 import org.estafette.memory.Float32Vector;
+import org.estafette.training.machine.ConfiguredThreads;
 import org.estafette.training.machine.DeviceProof;
 import org.estafette.training.machine.ProofModel;
+import org.estafette.training.machine.SamplingSpeed;
 import org.estafette.training.python.Gpus;
 
 /** Has a device of PyTorch compute the {@link ProofModel}. */
@@ -32,7 +39,7 @@ final class TorchProof {
         device.precision(),
         (model, gradient) -> {
           Replica replica = load(process, device, 1, model);
-          process.ask(Map.of("op", "check"));
+          process.ask(Map.of("op", "check", "replica", 0));
           return replica.gradient(new StepInput.Examples(model.batch()), gradient);
         });
   }
@@ -44,6 +51,23 @@ final class TorchProof {
     Float32Vector gradient = Float32Vector.allocate(model.parameters().length());
     return model.tokensPerSecond(
         () -> replica.gradient(new StepInput.Examples(model.batch()), gradient));
+  }
+
+  /** How fast that device samples, and by which slow paths. */
+  static String sampling(TorchProcess process, TorchDevice device) {
+    ProofModel model = ProofModel.forSpeed(false);
+    var _ = load(process, device, ConfiguredThreads.processors(), model);
+    SequencedSet<String> found = new LinkedHashSet<>();
+    Replica.Requests watched =
+        (request, data, into) -> {
+          JsonNode answer = process.ask(request, data, into);
+          found.addAll(TorchProcess.texts(answer.path("slow_paths")));
+          return answer;
+        };
+    Sampler sampler = new Replica(0, watched, () -> {}).sampler(model.architecture().vocabulary());
+    found.addFirst(
+        SamplingSpeed.of(model.batch().length(), prompts -> sampler.likeliest(prompts, Set.of())));
+    return String.join("; ", found);
   }
 
   /** Gives the process that model on that device, with its parameters. */

@@ -3,11 +3,13 @@ package org.estafette.training.engine.torch;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.lang.foreign.MemorySegment;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -65,6 +67,7 @@ final class TorchSession implements AutoCloseable {
   private volatile @Nullable TorchProcess process;
   private volatile boolean closed;
   private volatile @Nullable Map<String, ?> limits;
+  private final Set<String> slowPaths = new HashSet<>();
   private TorchDevice device;
   private Passes passes;
   private int roundings;
@@ -128,9 +131,21 @@ final class TorchSession implements AutoCloseable {
    * @param share the bytes that the GPU may take; 0 for all that it has
    * @param cache the bytes for the keys and values of answers that are written together
    * @param prepacked the bytes for second copies of frozen matrices
+   * @param expanded the bytes for frozen matrices that stay in the precision of the products
    */
-  void limit(long share, long cache, long prepacked) {
-    limits = Map.of("op", "limit", "share", share, "cache", cache, "prepacked", prepacked);
+  void limit(long share, long cache, long prepacked, long expanded) {
+    limits =
+        Map.of(
+            "op",
+            "limit",
+            "share",
+            share,
+            "cache",
+            cache,
+            "prepacked",
+            prepacked,
+            "expanded",
+            expanded);
   }
 
   /** Does work of many short requests, such as a text, without waiting for a step before each. */
@@ -181,7 +196,7 @@ final class TorchSession implements AutoCloseable {
       try { // Half a model would be of no use to the other replicas.
         TorchProcess.Built built =
             Cancellation.call(() -> false, () -> in.build(task.recipe(), base, passes));
-        built.slowPaths().forEach(path -> notices.accept(Notice.note(path).about(Topic.SLOW_PATH)));
+        built.slowPaths().forEach(this::noteSlowPath);
         Map<String, ?> planned = limits;
         if (planned != null) {
           var _ = Cancellation.call(() -> false, () -> in.ask(planned));
@@ -250,6 +265,7 @@ final class TorchSession implements AutoCloseable {
       }
       if (!answer.has("overflow")) {
         notePasses(answer);
+        TorchProcess.texts(answer.path("slow_paths")).forEach(this::noteSlowPath);
         return answer;
       }
       fallBack(own);
@@ -283,6 +299,12 @@ final class TorchSession implements AutoCloseable {
     // The other replicas need a model, even if this request is cancelled.
     var _ = Cancellation.call(() -> false, () -> own.fallBack(device));
     build(own);
+  }
+
+  private void noteSlowPath(String path) {
+    if (slowPaths.add(path)) {
+      notices.accept(Notice.note(path).about(Topic.SLOW_PATH));
+    }
   }
 
   /** The engine saves memory by itself, as long as that leaves the step the same. */

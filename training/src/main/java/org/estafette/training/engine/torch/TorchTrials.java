@@ -67,7 +67,11 @@ public final class TorchTrials implements AutoCloseable {
       all &=
           passes.test(
               new DeviceTrial(
-                  each.name(), title, TorchProof.of(process(), each), () -> speed(each)));
+                  each.name(),
+                  title,
+                  TorchProof.of(process(), each),
+                  () -> speed(each),
+                  () -> TorchProof.sampling(process(), each)));
     }
     return all;
   }
