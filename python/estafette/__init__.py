@@ -1,6 +1,10 @@
-"""Makes any training loop a worker of an Estafette run.
+"""Trains a model on one machine or on several unequal ones.
 
     import estafette
+    run = estafette.train(model="org/name", lora=True, data=problems, reward=check)
+
+It also makes any training loop a worker of a run:
+
     worker = estafette.join(model)                 # a torch module, or a dict of arrays
     for batch in worker.share(loader):             # this worker's batches
         loss = train_step(batch)                   # your own step, optimizer and schedule
@@ -15,11 +19,16 @@ from typing import TYPE_CHECKING, Any
 
 from ._version import __version__ as __version__  # noqa: F401
 
-__all__ = ["Measure", "RunOver", "Share", "Worker", "attach", "join", "load", "load_into"]
+__all__ = [
+    "Error", "Measure", "Run", "RunOver", "Share", "Worker", "attach", "join", "load", "load_into",
+    "train",
+]
 
 if TYPE_CHECKING:
     from ._attach import attach
     from ._checkpoint import load, load_into
+    from ._command import Error
+    from ._run import Run, train
     from ._worker import Measure, RunOver, Share, Worker, join
 else:
     # Imported on first use, because the command `estafette` is in this package and needs no NumPy.
@@ -27,6 +36,7 @@ else:
         if name not in __all__:
             raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
         homes = {"attach": "._attach", "load": "._checkpoint", "load_into": "._checkpoint"}
+        homes.update(Error="._command", Run="._run", train="._run")
         value = getattr(importlib.import_module(homes.get(name, "._worker"), __name__), name)
         globals()[name] = value
         return value

@@ -19,6 +19,18 @@ def script_in(folder: Path) -> Path:
     return folder / ("estafette.cmd" if sys.platform == "win32" else "estafette")
 
 
+def program() -> Path:
+    """The wheel's launcher, that of the release or checkout around this package, or any other."""
+    wheel, around = script_in(APP), script_in(Path(__file__).resolve().parents[2])
+    if wheel.is_file():
+        make_executable(wheel)
+        return wheel
+    found = str(around) if around.is_file() else shutil.which("estafette")
+    if found is None:
+        raise RuntimeError(f"the command estafette is neither on PATH nor at {around}")
+    return Path(found)
+
+
 def main() -> NoReturn:
     script = script_in(APP)
     if not script.is_file():
@@ -27,8 +39,7 @@ def main() -> NoReturn:
             " the wheel for this platform). Install that wheel, or unpack a release and use its"
             " estafette"
         )
-    own = {"ESTAFETTE_COMMAND": _own_name(), "ESTAFETTE_LAUNCHER_PYTHON": sys.executable}
-    start(script, sys.argv[1:], {**_environment(), **own})
+    start(script, sys.argv[1:], {**environment(), "ESTAFETTE_COMMAND": _own_name()})
 
 
 def start(script: Path, arguments: Sequence[str], environment: Mapping[str, str]) -> NoReturn:
@@ -53,13 +64,14 @@ def _own_name() -> str:
     return "estafette" if same else sys.argv[0]
 
 
-def _environment() -> dict[str, str]:
+def environment() -> dict[str, str]:
     """After --, python3 is this interpreter, even if its environment was not activated."""
     own = os.path.dirname(sys.executable)
     found = shutil.which(os.path.basename(sys.executable))
+    variables = {**os.environ, "ESTAFETTE_LAUNCHER_PYTHON": sys.executable}
     if found is not None and os.path.dirname(found) == own:
-        return dict(os.environ)
-    return {**os.environ, "PATH": own + os.pathsep + os.environ.get("PATH", os.defpath)}
+        return variables
+    return {**variables, "PATH": own + os.pathsep + os.environ.get("PATH", os.defpath)}
 
 
 def make_executable(script: Path) -> None:

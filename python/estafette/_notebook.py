@@ -22,7 +22,7 @@ def launch(command: str) -> Tuple[str, Callable[[], None]]:
 
     Returns the worker's address, and a function that ends the placeholder.
     """
-    program, words = _program(), _words(command)
+    program, words = _launcher.program(), _words(command)
     folder = Path(tempfile.mkdtemp(prefix="estafette-"))
 
     def end() -> None:
@@ -39,18 +39,6 @@ def launch(command: str) -> Tuple[str, Callable[[], None]]:
     except BaseException:
         end()
         raise
-
-
-def _program() -> Path:
-    """The wheel's launcher, that of the release or checkout around this package, or any other."""
-    wheel, around = _launcher.script_in(_launcher.APP), _launcher.script_in(_HERE.parents[1])
-    if wheel.is_file():
-        _launcher.make_executable(wheel)
-        return wheel
-    found = str(around) if around.is_file() else shutil.which("estafette")
-    if found is None:
-        raise RuntimeError(f"the command estafette is neither on PATH nor at {around}")
-    return Path(found)
 
 
 def _words(command: str) -> list[str]:

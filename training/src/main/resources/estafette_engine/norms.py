@@ -19,7 +19,8 @@ class ShortNorms:
         if dtype == torch.float16:
             return  # It would overflow before the division.
         for norm in model.modules():
-            weight, kind = norm._parameters.get("weight"), type(norm)
+            kind: Any = type(norm)
+            weight = norm._parameters.get("weight")
             if kind.__name__.endswith("RMSNorm") and weight is not None:
                 is_frozen = not weight.requires_grad and weight.dtype == dtype and weight.dim() == 1
                 if is_frozen and (offset := _offset(kind, _settings(norm))) is not None:

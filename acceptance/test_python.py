@@ -1,0 +1,129 @@
+"""estafette.train with real runs, and from the installed wheel in a real kernel."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import signal
+import subprocess
+import sys
+from pathlib import Path
+from typing import Any
+
+import psutil
+import pytest
+
+from launcher import ROOT
+
+sys.path.insert(0, str(ROOT / "python"))
+import estafette  # noqa: E402
+
+nightly = pytest.mark.nightly
+
+TINY = dict(
+    model=str(ROOT / "docs/data/stories260K"), lora=True, answer_tokens=8, workers=1,
+    set={"management.port": 0})
+PROBLEMS = [{"prompt": f"Tom saw {n} cats.", "word": "Tom"} for n in range(40)]
+CLIENTS = """nbclient==0.11.0 ipykernel==7.4.0 wandb==0.32.0 mlflow-skinny==3.19.0
+    sqlalchemy==2.1.10 alembic==1.20.1""".split()
+
+
+@pytest.fixture(autouse=True)
+def in_empty_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+
+
+def stays(completions: list[str], word: list[str]) -> list[bool]:
+    return [wanted in text for text, wanted in zip(completions, word)]
+
+
+def test_a_list_and_a_closure_train_a_model() -> None:
+    rows: list[Any] = []
+    words = ["Tom"] * 1000
+    run = estafette.train(
+        **TINY, data=PROBLEMS, reward=lambda completions: stays(completions, words),
+        callback=rows.append)
+    assert run.summary["fine_tune"]["score"]["after"]["value"] == 1
+    assert rows == estafette.Run(run.folder).metrics
+    assert "Tom" in run.generate("Tom saw 3 cats.", temperature=0, tokens=8).split("cats.")[-1]
+    with pytest.raises(estafette.Error, match="^Unknown option: '--epoch=1'") as refused:
+        estafette.train(epoch=1)
+    assert refused.value.status == 2
+
+
+@nightly
+def test_a_run_is_steered_interrupted_and_resumed_with_its_function() -> None:
+    import datasets
+    import pandas
+
+    run = estafette.train(
+        **TINY, data=datasets.Dataset.from_list(PROBLEMS[4:]), reward=stays, epochs=10_000,
+        validation=pandas.DataFrame(PROBLEMS[:4]), out="my run", wait=False)
+    while not any(row["type"] == "push" for row in run.metrics):
+        run.status()
+    run.pause()
+    assert run.status()["state"] == "paused"
+    run.resume()
+    run.stop()
+    saved = max((run.folder / "checkpoints").glob("version-*"))
+    with pytest.raises(estafette.Error, match="reward=stays"):
+        estafette.train(resume=True, out=run.folder)
+
+    interrupts = [signal.SIGINT]
+
+    def interrupt(row: dict[str, Any]) -> None:
+        if row["type"] == "push" and interrupts:
+            signal.default_int_handler(interrupts.pop(), None)
+
+    with pytest.raises(KeyboardInterrupt):
+        estafette.train(resume=True, out=run.folder, reward=stays, callback=interrupt)
+    assert max((run.folder / "checkpoints").glob("version-*")) > saved
+
+
+@nightly
+def test_a_python_that_is_killed_leaves_a_checkpoint_and_no_process() -> None:
+    script = (
+        f"import estafette; estafette.train(**{TINY}, data={PROBLEMS}, epochs=10_000, out='run',"
+        " reward=lambda completions: map(len, completions),"
+        " callback=lambda row: row['type'] == 'push' and print(flush=True))")
+    environment = {**os.environ, "PYTHONPATH": str(ROOT / "python")}
+    with psutil.Popen([sys.executable, "-c", script], env=environment, stdout=subprocess.PIPE) as p:
+        assert p.stdout.readline()
+        children = p.children(recursive=True)
+        p.kill()
+    assert len(children) >= 3 and not psutil.wait_procs(children, 100)[1]
+    assert list(Path("run/checkpoints").glob("version-*"))
+
+
+@nightly
+def test_the_notebook_and_the_trackers_work_from_the_wheel(tmp_path: Path) -> None:
+    programs = tmp_path / "venv/bin"
+    environment = os.environ | dict(
+        PATH=f"{programs}:{os.defpath}", WANDB_MODE="offline", WANDB_ERROR_REPORTING="false",
+        MLFLOW_TRACKING_URI="sqlite:///mlflow.db", MLFLOW_DISABLE_TELEMETRY="true")
+    release = ["--platform", "this", "--quick", "--untried", "--to", tmp_path / "release"]
+    subprocess.check_call([ROOT / "dev/release", *release])
+    subprocess.check_call([sys.executable, "-m", "venv", "--without-pip", "venv"])
+    subprocess.check_call([
+        "uv", "pip", "install", "--system-certs", "--python", programs / "python",
+        *tmp_path.glob("release/*.whl"), *CLIENTS])
+
+    notebook = Path("rewards.ipynb")
+    notebook.write_bytes((ROOT / "python/examples" / notebook).read_bytes())
+    subprocess.check_call(["jupyter", "execute", "--inplace", notebook], env=environment)
+    cells = json.loads(notebook.read_text())["cells"]
+    shown = str([cell.get("outputs") for cell in cells])
+    assert "<polyline" in shown and "Recommended model" in shown
+    assert '{"name": "Rose", "age": 26}' in shown
+    assert Path("my-model.gguf").read_bytes()[:4] == b"GGUF"
+
+    manual = (ROOT / "docs/python.md").read_text()
+    *_, wandb, mlflow = re.findall(r"```python\n(.*?)```", manual, re.DOTALL)
+    script = f"""import estafette
+options = dict({TINY}, data={PROBLEMS}, reward="regex:.*Tom.*")
+{wandb}
+{mlflow}
+assert mlflow.get_run(tracked.info.run_id).data.metrics["reward"] > 0"""
+    subprocess.check_call(["python", "-c", script], env=environment)
+    assert b"equal_groups" in next(tmp_path.glob("wandb/offline-*/*.wandb")).read_bytes()

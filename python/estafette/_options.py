@@ -1,0 +1,111 @@
+"""The options of the commands as keywords. A test keeps them in step with the commands' help."""
+
+from __future__ import annotations
+
+import json
+import os
+from typing import Any, Callable, Iterator, Mapping, Sequence, TypedDict, Union
+
+File = Union[str, "os.PathLike[str]"]
+Words = Union[str, Sequence[str]]
+Score = Union[str, Callable[..., Any]]
+
+
+class TrainOptions(TypedDict, total=False):
+    model: File
+    data: Any
+    """A path, a name on the Hub, a list of records or of paths, a Dataset or a data frame."""
+    lora: bool
+    rank: int
+    lr: float
+    batch: int
+    context: int
+    epochs: float
+    reward: Score | Sequence[Score]
+    reward_weights: Sequence[float]
+    group: int
+    temperature: float
+    out: File
+    resume: bool
+    tokens: int
+    seed: int
+    set: Mapping[str, object]
+    dry_run: bool
+    explain: Words
+    validation: Any
+    """As `data`, or a share of it."""
+    fields: str | Mapping[str, str]
+    chat_template: File
+    skip_bad_records: bool
+    tokenizer: File
+    loss: str
+    score: Score
+    answer_tokens: int
+    job: bool
+    machines: bool
+    invite: bool
+    host: str
+    port: int
+    nodes_only: bool
+    keys: File
+    join: str
+    regions: str
+    engine: str
+    device: str
+    workers: int
+    threads: int
+    processes: bool
+    standby: int
+    faults: File
+    base_format: str
+    stages: int | str
+    paths: str
+    base: File
+    init: File
+    label: str
+    ignore: Words
+    categorical: Words
+    modality: Words
+    site: File | Sequence[File]
+    verbose: bool
+
+
+class GenerateOptions(TypedDict, total=False):
+    base: File
+    base_format: str
+    chat: bool
+    core: bool
+    device: str
+    engine: str
+    path: int
+    seed: int
+    speed: bool
+    system: str
+    temperature: float
+    threads: int
+    tokens: int
+    top_k: int
+
+
+class ExportOptions(TypedDict, total=False):
+    base: File
+    core: bool
+    dtype: str
+    long_context: bool
+    path: int
+
+
+def words(options: Mapping[str, object]) -> Iterator[str]:
+    """The command checks them, so that each mistake has one message."""
+    for name, value in options.items():
+        option = "--" + name.replace("_", "-")
+        if isinstance(value, Mapping):
+            pairs = [f"{key}={_text(each)}" for key, each in value.items()]
+            value = ",".join(pairs) if name == "fields" else pairs
+        for each in value if isinstance(value, (list, tuple)) else [value]:
+            if each is not None:
+                yield option if each is True else f"{option}={_text(each)}"
+
+
+def _text(value: object) -> str:
+    return json.dumps(value) if isinstance(value, (bool, list, tuple, dict)) else str(value)

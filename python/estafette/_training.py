@@ -1,0 +1,100 @@
+"""Follows the command `train`: its lines go to a display, and its metrics to a callback too."""
+
+from __future__ import annotations
+
+import collections
+import json
+import sys
+import threading
+from pathlib import Path
+from typing import Any, Callable, Iterator, Optional
+
+from . import _command, _display
+from ._functions import Functions
+
+Row = dict[str, Any]
+Callback = Optional[Callable[[Row], object]]
+FOLDER_LINE = "  run       "
+INTERRUPTED = 130
+
+
+def summary_in(folder: Path | None) -> Row | None:
+    if folder is None or not (folder / "summary.json").exists():
+        return None
+    return dict(json.loads((folder / "summary.json").read_bytes()))
+
+
+def lines_of_metrics(folder: Path | None, offset: int = 0) -> Iterator[bytes]:
+    """Without one that is still being written."""
+    if folder is not None and (folder / "metrics.jsonl").exists():
+        with (folder / "metrics.jsonl").open("rb") as file:
+            file.seek(offset)
+            while (line := file.readline()).endswith(b"\n"):
+                yield line
+
+
+class Training:
+    def __init__(
+        self, arguments: list[str], out: Path | None, functions: Functions, callback: Callback
+    ) -> None:
+        self.folder = out
+        self.begun, self.ended = threading.Event(), threading.Event()
+        self.failure: Exception | None = None
+        self._functions, self._callback = functions, callback
+        self._offset = sum(map(len, lines_of_metrics(out)))
+        self._display = _display.for_this_python()
+        self._unread: collections.deque[str] = collections.deque()
+        self._latest: collections.deque[str] = collections.deque(maxlen=200)
+        self._closed = threading.Event()
+        self._here = Path.cwd()
+        functions.start()
+        self.process = _command.start(arguments, functions.environment)
+        threading.Thread(target=self._read, daemon=True).start()
+
+    def _read(self) -> None:
+        with self.process:
+            for line in self.process.stdout or ():
+                self._unread.append(line.rstrip("\n"))
+            self.process.wait()
+        self._functions.close()
+        self._closed.set()
+
+    def follow(self, until: threading.Event) -> None:
+        """In one thread at a time. After an interrupt, it can be called again."""
+        while not until.is_set() and not self.ended.is_set():
+            closed = self._closed.wait(0.2)
+            while self._unread:
+                self._show(self._unread.popleft())
+            for line in lines_of_metrics(self.folder, self._offset):
+                self._offset += len(line)
+                self._report(json.loads(line))
+            succeeded = closed and self.process.returncode in (0, INTERRUPTED)
+            self._display.refresh(summary_in(self.folder) if succeeded else None, closed)
+            if closed:
+                if not succeeded and self.failure is None:
+                    self.failure = _command.Error("\n".join(self._latest), self.process.returncode)
+                self.ended.set()
+
+    def _show(self, line: str) -> None:
+        self._latest.append(line)
+        self._display.line(line)
+        if self.folder is None and line.startswith(FOLDER_LINE):
+            self.folder = self._here / line[len(FOLDER_LINE) :]
+        if line.startswith("  dashboard ") or _display.PROGRESS.match(line):
+            self.begun.set()
+
+    def _report(self, row: Row) -> None:
+        self._display.row(row)
+        if self._callback is not None and self.failure is None:
+            try:
+                self._callback(row)
+            except Exception as error:
+                self.failure = error
+                self.stop()
+
+    def stop(self) -> None:
+        # Windows has no signal that would let the run save a checkpoint.
+        if sys.platform == "win32" and self.begun.is_set() and not self._closed.is_set():
+            _command.call("stop", f"--run={self.folder}")
+        else:
+            _command.interrupt(self.process)

@@ -1,0 +1,83 @@
+"""The parts of estafette.train that need no run."""
+
+from __future__ import annotations
+
+import asyncio
+import functools
+import inspect
+import re
+import runpy
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+import pytest
+
+from estafette import _display, _inputs, _options
+from estafette._functions import Functions
+
+HELP = Path(__file__).parents[2] / "conf/help.txt"
+
+
+@pytest.mark.parametrize("command, keywords, others", [
+    ("train", _options.TrainOptions, {"plain", "json"}),
+    ("generate", _options.GenerateOptions, {"prompt"}),
+    ("checkpoint export", _options.ExportOptions, set()),
+])
+def test_the_keywords_are_the_options(command: str, keywords: Any, others: set[str]) -> None:
+    text = HELP.read_text(encoding="utf-8").split(f"# estafette {command}\n")[1].split("\n# ")[0]
+    options = re.findall(r"^ {6}--([\w-]+)(\[?=)?", text, re.MULTILINE)
+    flags = {name.replace("-", "_"): not value for name, value in options if name not in others}
+    assert {k: t.__forward_arg__ == "bool" for k, t in keywords.__annotations__.items()} == flags
+
+
+def test_values_become_words() -> None:
+    given = dict(
+        lora=True, nodes_only=False, seed=0, out=None, reward=["a", "b"], prompt="--x y",
+        fields={"a": "b", "c": "d"}, set={"a.b": [1, 2], "c": True})
+    assert list(_options.words(given)) == [
+        "--lora", "--nodes-only=false", "--seed=0", "--reward=a", "--reward=b", "--prompt=--x y",
+        "--fields=a=b,c=d", "--set=a.b=[1, 2]", "--set=c=true"]
+
+
+def test_the_same_records_get_the_same_file(tmp_path: Path) -> None:
+    file: Any = _inputs.as_option("data", ["é", {"n": np.int64(3)}], tmp_path)
+    assert file.read_text() == '{"text": "\\u00e9"}\n{"n": 3}\n'
+    assert _inputs.as_option("data", iter(["é", {"n": 3}]), tmp_path) == file
+    assert _inputs.as_option("data", [file], tmp_path) == [file]
+    with pytest.raises(TypeError, match="one split"):
+        _inputs.as_option("data", {"train": []}, tmp_path)
+
+
+def test_any_callable_is_reached_through_its_file(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def slow(completions: list[int], factor: int, log_metric: Any) -> Any:
+        log_metric("factor", value=factor)
+        return factor * np.array(completions)
+
+    functions, logged = Functions(), {}
+    given = [functools.partial(slow, factor=2), lambda **_: 1 / 0, lambda x: x]
+    names = [each.rsplit(":", 1) for each in functions.as_option(given, tmp_path)]
+    with pytest.raises(SystemExit, match="reward=slow"):
+        runpy.run_path(names[0][0])
+    functions.start()
+    monkeypatch.setenv(*functions.environment.popitem())
+    first, second, third = (runpy.run_path(file)[name] for file, name in names)
+    call = first(completions=[1, 2], log_metric=lambda name, value: logged.update({name: value}))
+    assert asyncio.run(call) == [2, 4] and logged == {"factor": 2}
+    with pytest.raises(RuntimeError, match="ZeroDivisionError"):
+        second()
+    assert third(x=[None]) == [None] and str(inspect.signature(third)) == "(x)"
+    functions.close()
+
+
+def test_a_notebook_keeps_text_as_text_and_no_invitation() -> None:
+    shown: dict[str, Any] = {}
+    page = _display.Page(shown)
+    for line in "  join  node --join est1secret", "<script>", "1 min 05 s   17.9 %  steps 5  ":
+        page.line(line)
+    page.refresh(None, False)
+    assert all(part in shown["text/html"] for part in ("est1secret", "&lt;script", 'value="18"'))
+    page.refresh(None, True)
+    assert "secret" not in shown["text/html"]
