@@ -22,6 +22,7 @@ linux = pytest.mark.skipif(sys.platform != "linux", reason="starts from Linux's 
 
 # The libraries are imported first, because they would look for the real platform's modules.
 SCRIPT = """
+import asyncio, multiprocessing.connection
 import faulthandler, os, pathlib, shutil, signal, socket, subprocess, sys, tempfile
 import numpy as np
 sys.platform = sys.argv[1]

@@ -55,16 +55,16 @@ final class RunRewardsTest {
           seen.append(id)
           print("call", len(seen), end="")
           return id
+      def number(completions, **kwargs):
+          return [None if c == "none" else float(c) for c in completions]
+      def share(completions, **kwargs):
+          return [float(c) / len(completions) for c in completions]
       async def meet(completions, **kwargs):
           seen.append(1)
           while len(seen) % 2:
               await asyncio.sleep(0.01)
           return [len(seen)] * len(completions)
       other = meet
-      def number(completions, **kwargs):
-          return [None if c == "none" else float(c) for c in completions]
-      def share(completions, **kwargs):
-          return [float(c) / len(completions) for c in completions]
       def moody(completions, **kwargs):
           if completions[0] == "hang":
               time.sleep(600)
