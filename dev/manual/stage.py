@@ -2,7 +2,7 @@
 
 The pages are written for the repository, so they link to files outside docs/, to source code and
 to folders. Each such target becomes a page, and the site needs no address of a repository.
-docs/README.md gives the navigation, and docs/moved.md the redirects.
+docs/README.md gives the navigation, and dev/manual/moved.md the redirects.
 """
 
 import json
@@ -19,6 +19,7 @@ CONTENTS = DOCS / "README.md"
 
 #: Code is matched first, so that what looks like a link inside it stays as it is.
 LINK = re.compile(r"(?s:```.*?```)|`[^`\n]+`|\]\((?!\w+:)(?P<file>[^)#\s]+)")
+MOVE = re.compile(r"^\| docs/(\S+) \| \[.+?\]\(\.\./\.\./docs/(.+?)\)", re.MULTILINE)
 REMOTE_RESOURCE = re.compile(r"""(!\[[^\]]*\]\(|\bsrc=["']?)(https?:)?//""")
 COPIED_SUFFIXES = {".csv", ".html", ".json", ".jsonl", ".png", ".safetensors", ".svg"}
 BUILD_FOLDERS = {"__pycache__", "target"}
@@ -57,7 +58,7 @@ def settings() -> str:
     navigation: list[object] = [{"Contents": CONTENTS.name}]
     for section, pages in contents().items():
         navigation.append({section: [{t: location(p).as_posix()} for t, p in pages.items()]})
-    moves = re.findall(r"^\| docs/(\S+) \| \[.+?\]\((.+?)\)", read(DOCS / "moved.md"), re.MULTILINE)
+    moves = MOVE.findall(read(HERE / "moved.md"))
     plugins = ["search", {"redirects": {"redirect_maps": dict(moves)}}]
     return (f"{read(HERE / 'mkdocs.yml')}\n"
             f"nav: {json.dumps(navigation)}\nplugins: {json.dumps(plugins)}\n")
