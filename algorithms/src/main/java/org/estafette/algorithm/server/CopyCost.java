@@ -14,7 +14,7 @@ record CopyCost(long parameters) {
   /** The share of a round that an exchange usually may take. */
   private static final double USUAL_SHARE = 0.3;
 
-  /** Longer rounds would keep devices busier, but learn less from each step (docs/results.md). */
+  /** Longer rounds keep devices busier, but learn less per step (docs/results-research.md). */
   private static final double SHARE_AMONG_SEVERAL = 0.15;
 
   /** A lone worker has nobody to merge with, so short rounds gain nothing. */
