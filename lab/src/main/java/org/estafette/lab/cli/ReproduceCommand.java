@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
     name = "reproduce",
     description =
         "Repeats a published experiment and checks its claims against measurements: tables,"
-            + " curves and a verdict. Exits with status 0 only if every claim holds.",
+            + " curves and a verdict. Exits with status 1 if a published claim fails.",
     mixinStandardHelpOptions = true,
     footer = {
       "",
@@ -124,7 +124,7 @@ public final class ReproduceCommand implements Callable<Integer>, CommandProvide
             seed == 0 ? "" : " --seed " + seed);
     ResultFolder.write(folder, experiment, findings, how);
     for (ExperimentResult.Claim claim : findings.claims()) {
-      to.println((claim.holds() ? "  holds  " : "  FAILS  ") + claim.text());
+      to.printf(Locale.ROOT, "  %-6s %s%n", claim.verdict(), claim.text());
       to.println("         " + claim.measured());
     }
     if (findings.claims().isEmpty()) {
@@ -132,6 +132,6 @@ public final class ReproduceCommand implements Callable<Integer>, CommandProvide
     }
     to.println("  written   " + folder);
     // As for doctor: the command itself worked, but a check failed.
-    return findings.hold() ? ExitStatus.OK.code() : ExitStatus.UNEXPECTED.code();
+    return findings.refutes() ? ExitStatus.UNEXPECTED.code() : ExitStatus.OK.code();
   }
 }

@@ -23,14 +23,35 @@ public record ExperimentResult(List<Claim> claims, List<Table> tables, List<Figu
     return claims.stream().allMatch(Claim::holds);
   }
 
+  /** Whether a published claim fails. A missed goal of ours is only a measurement. */
+  public boolean refutes() {
+    return claims.stream().anyMatch(claim -> claim.published() && !claim.holds());
+  }
+
   /**
    * A claim and its measurement.
    *
    * @param text what is claimed, with its margin
    * @param measured what was seen
    * @param holds whether it is within the margin
+   * @param published false for a goal of our own
    */
-  public record Claim(String text, String measured, boolean holds) {
+  public record Claim(String text, String measured, boolean holds, boolean published) {
+    /** A published claim. */
+    public Claim(String text, String measured, boolean holds) {
+      this(text, measured, holds, true);
+    }
+
+    /** As {@link #of}, for a goal of our own. */
+    public static Claim ofGoal(String text, boolean met, String measured, Object... values) {
+      return new Claim(text, String.format(Locale.ROOT, measured, values), met, false);
+    }
+
+    /** In one word, for users. */
+    public String verdict() {
+      return holds ? "holds" : published ? "FAILS" : "missed";
+    }
+
     /**
      * A claim whose measurement is formatted as by {@link String#format}, in English.
      *

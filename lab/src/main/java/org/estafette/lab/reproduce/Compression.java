@@ -101,11 +101,11 @@ final class Compression implements Experiment {
     double above = percentAbove(compressed, baseline);
     double speedup = speedup(longest, baseline);
     return List.of(
-        Claim.of("at most 0.01 of float32's bytes, both ways", bytes <= 0.01, "%.4f", bytes),
-        Claim.of(
+        Claim.ofGoal("at most 0.01 of float32's bytes, both ways", bytes <= 0.01, "%.4f", bytes),
+        Claim.ofGoal(
             "a validation loss at most 1 % higher after the same tokens",
             above <= 1, "%.3f against %.3f: %+.1f %%", compressed.loss(), baseline.loss(), above),
-        Claim.of(
+        Claim.ofGoal(
             "float32's final loss reached at least 20 times faster",
             speedup >= 20,
             Double.isNaN(speedup) ? "not reached" : "%.1f times",

@@ -195,7 +195,7 @@ final class CrowdSpeedup implements Experiment {
             .min(Comparator.comparingDouble(row -> mean(speedups, row)))
             .orElseThrow();
     double least = mean(speedups, worst);
-    return Claim.of(
+    return Claim.ofGoal(
         "with free links, every crowd and strategy has a speedup of at least " + LEAST_SPEEDUP,
         least >= LEAST_SPEEDUP,
         "at worst %.2f (%s)",

@@ -23,8 +23,7 @@ final class FiguresPage {
           findings.hold() ? "All claims hold." : "Not all claims hold.",
           List.of("", "claim", "measured"),
           findings.claims().stream()
-              .map(claim ->
-                  List.of(claim.holds() ? "holds" : "FAILS", claim.text(), claim.measured()))
+              .map(claim -> List.of(claim.verdict(), claim.text(), claim.measured()))
               .toList(),
           ChartPage.Width.FULL);
     }

@@ -88,7 +88,7 @@ final class MachineTable {
             .mapToDouble(trial -> trial.gain().run().seconds() / trial.usual().seconds())
             .max()
             .orElseThrow();
-    return Claim.of(
+    return Claim.ofGoal(
         String.format(
             Locale.ROOT,
             "%s, %,d steps: in no seed more than 1/%s of the time of one machine",
@@ -129,7 +129,7 @@ final class MachineTable {
     double speedup = speedups(line.gains()).getAverage();
     boolean boundKnown = !line.bounds().isEmpty() && !has(line.bounds(), Limit.AT_LEAST);
     boolean nearBound = boundKnown && speedup >= ofBound * speedups(line.bounds()).getAverage();
-    return Claim.of(
+    return Claim.ofGoal(
         String.format(
             Locale.ROOT,
             "%s, %,d steps: a mean speedup of at least %s",

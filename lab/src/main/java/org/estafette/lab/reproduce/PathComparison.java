@@ -104,7 +104,7 @@ final class PathComparison implements Experiment {
   }
 
   private static Claim beats(VirtualRun paths, VirtualRun dense, VirtualRun denseOfAll) {
-    return Claim.of(
+    return Claim.ofGoal(
         paths.curve().name()
             + ", a worker each: a validation loss at least "
             + MARGIN

@@ -93,7 +93,7 @@ public final class ResultFolder {
     text.append("| | claim | measured |\n|---|---|---|\n");
     for (ExperimentResult.Claim claim : findings.claims()) {
       text.append("| ")
-          .append(claim.holds() ? "holds" : "**FAILS**")
+          .append(claim.holds() ? claim.verdict() : "**" + claim.verdict() + "**")
           .append(" | ")
           .append(claim.text())
           .append(" | ")

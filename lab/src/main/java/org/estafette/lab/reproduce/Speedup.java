@@ -266,7 +266,7 @@ final class Speedup implements Experiment {
     List<Claim> claims = new ArrayList<>();
     double muon = over(trials, t -> t.speedup(t.adam())).getAverage();
     claims.add(
-        Claim.of(
+        Claim.ofGoal(
             "Muon reaches the loss of AdamW at its best rate in at most 0.75 of its steps",
             muon <= 0.75,
             "%.2f",
@@ -278,7 +278,7 @@ final class Speedup implements Experiment {
       if (goal != null) {
         double speedup = speedups.applyAsDouble(c);
         claims.add(
-            Claim.of(c + ": a speedup of at least " + goal, speedup >= goal, "%.2f", speedup));
+            Claim.ofGoal(c + ": a speedup of at least " + goal, speedup >= goal, "%.2f", speedup));
       }
     }
     SpeedupCase worst =
@@ -288,7 +288,7 @@ final class Speedup implements Experiment {
             .orElseThrow();
     double minSpeedup = speedups.applyAsDouble(worst);
     claims.add(
-        Claim.of(
+        Claim.ofGoal(
             "no strategy is slower with several workers than with the fastest alone",
             minSpeedup >= 1,
             "at worst %.2f (%s)",

@@ -145,7 +145,7 @@ final class Stages implements Experiment {
             .mapToDouble(i -> Math.abs(chain.get(i) - alone.get(i)))
             .max()
             .orElseThrow();
-    return Claim.of(
+    return Claim.ofGoal(
         "a flushed chain in float32 has the losses of one machine within 1e-5, for "
             + EXACT_STEPS
             + " steps",
@@ -200,7 +200,7 @@ final class Stages implements Experiment {
 
   private static Claim claim(Variant v, Map<String, List<VirtualRun>> runs) {
     double above = percentAbove(v, runs);
-    return Claim.of(
+    return Claim.ofGoal(
         v.name()
             + ": a validation loss at most "
             + v.limit()

@@ -1,0 +1,20 @@
+package org.estafette.lab.experiment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class ExperimentResultTest {
+  private static ExperimentResult with(ExperimentResult.Claim claim) {
+    return new ExperimentResult(List.of(claim), List.of(), List.of());
+  }
+
+  @Test
+  void onlyAPublishedClaimCanBeRefuted() {
+    ExperimentResult missed = with(ExperimentResult.Claim.ofGoal("twice as fast", false, "1.9"));
+    assertThat(missed.hold()).isFalse();
+    assertThat(missed.refutes()).isFalse();
+    assertThat(with(ExperimentResult.Claim.of("twice as fast", false, "1.9")).refutes()).isTrue();
+  }
+}
