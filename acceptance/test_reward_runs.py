@@ -164,8 +164,8 @@ def test_four_simulated_machines_reach_a_score_sooner(tmp_path: Path) -> None:
     data = ROOT / "docs/data"
     Estafette(tmp_path, with_python(tmp_path)).start(
         "reproduce", "rewards", "--model", data / "stories260K", "--data", data / "subjects",
-        "--reward", data / "subjects.py:short", "--answer-tokens", 16, "--target", 0.9,
-        "--rows", "four", "--seeds", 3, "--no-bounds", "--out", "out").wait(None)
+        "--reward", data / "subjects.py:short", "--answer-tokens", 16, "--target", 0.96,
+        "--rows", "four", "--seeds", 12, "--no-bounds", "--out", "out").wait(None)
     *_, four = csv.DictReader((tmp_path / "out/machines.csv").read_text().splitlines())
     assert float(four["speedup"]) > 2
     assert four["runs below the score"] == "0"

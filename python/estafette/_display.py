@@ -51,10 +51,12 @@ class Page(Display):
         self._lines = [*self._lines[-MOST_LINES:], INVITATION.sub("est1…", text)]
 
     def row(self, row: dict[str, Any]) -> None:
+        figures = row.get("telemetry", {}).get("figures", {})
         values = {
             "loss": row.get("train_loss"),
             "validation loss": row.get("validation_loss"),
-            "reward": row.get("telemetry", {}).get("figures", {}).get("reward"),
+            "reward": figures.get("reward"),
+            "entropy": figures.get("entropy"),
             "held-out score": row.get("rewards", {}).get("held_out", {}).get("value"),
         }
         for name, value in values.items():

@@ -31,6 +31,8 @@ public final class OpposingPushes {
   /** A worker's weight falls once the bets against it have gained more than this factor. */
   private static final double TOLERATED = 2;
 
+  private static final double MEMORY = 0.99;
+
   private final IntPredicate ofCoordinator;
   private final DirectionHistory directions;
   private final CoordinateSample sample;
@@ -44,6 +46,10 @@ public final class OpposingPushes {
 
     /** Of its recent cosines. */
     double meanSquare;
+
+    // Of about its last hundred cosines: their sum, and the variance that chance would give it.
+    double sum;
+    double variance;
 
     double capital = 1;
 
@@ -67,6 +73,17 @@ public final class OpposingPushes {
       if (capital == 1) {
         restart();
       }
+    }
+
+    void note(double cosine) {
+      meanSquare += (cosine * cosine - meanSquare) / DirectionHistory.MIN_PUSHES;
+      sum = MEMORY * sum + cosine;
+      variance = MEMORY * MEMORY * variance + cosine * cosine;
+    }
+
+    /** Falls quickly once the sum is more than a standard deviation below 0. */
+    double trustByRecord() {
+      return sum < 0 ? Math.min(1, Math.exp(1 - sum * sum / variance)) : 1;
     }
 
     void restart() {
@@ -117,7 +134,7 @@ public final class OpposingPushes {
         double unit =
             Math.max(Outliers.STANDARD_ERRORS * directions.error(), Math.sqrt(worker.meanSquare));
         worker.bet(Math.clamp(cosine / unit, -1, 1));
-        worker.meanSquare += (cosine * cosine - worker.meanSquare) / DirectionHistory.MIN_PUSHES;
+        worker.note(cosine);
       }
     }
     return worker.outvoted ? worker.evidence() : null;
@@ -171,9 +188,15 @@ public final class OpposingPushes {
    */
   public double trust(int slot) {
     Worker worker = workers.get(slot);
-    return worker == null || worker.capital <= TOLERATED || isBelieved(slot)
-        ? 1
-        : TOLERATED / worker.capital;
+    if (worker == null || isBelieved(slot)) {
+      return 1;
+    }
+    double byBets = Math.min(1, TOLERATED / worker.capital);
+    // The bets forgive after two lucky pushes, and a single partner can cancel all that is learned.
+    boolean single =
+        opposesCoordinator(slot)
+            && !anyPresent(other -> other != slot && !ofCoordinator.test(other));
+    return single ? Math.min(byBets, worker.trustByRecord()) : byBets;
   }
 
   /** Stops comparing the others with a worker that has left or is in quarantine. */
@@ -202,6 +225,7 @@ public final class OpposingPushes {
     Worker worker = workers.get(slot);
     if (worker != null) {
       worker.restart();
+      worker.sum = 0;
     }
   }
 
