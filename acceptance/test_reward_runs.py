@@ -160,12 +160,15 @@ def test_a_node_whose_answers_cannot_be_judged_is_quarantined(network: Network) 
 
 
 @nightly
-def test_four_simulated_machines_reach_a_score_sooner(tmp_path: Path) -> None:
+@pytest.mark.parametrize("target, seeds", [(0.9, 3), (0.96, 12)])
+def test_four_simulated_machines_reach_a_score_sooner(
+    tmp_path: Path, target: float, seeds: int
+) -> None:
     data = ROOT / "docs/data"
     Estafette(tmp_path, with_python(tmp_path)).start(
         "reproduce", "rewards", "--model", data / "stories260K", "--data", data / "subjects",
-        "--reward", data / "subjects.py:short", "--answer-tokens", 16, "--target", 0.96,
-        "--rows", "four", "--seeds", 12, "--no-bounds", "--out", "out").wait(None)
+        "--reward", data / "subjects.py:short", "--answer-tokens", 16, "--target", target,
+        "--rows", "four", "--seeds", seeds, "--no-bounds", "--out", "out").wait(None)
     *_, four = csv.DictReader((tmp_path / "out/machines.csv").read_text().splitlines())
     assert float(four["speedup"]) > 2
     assert four["runs below the score"] == "0"

@@ -114,6 +114,7 @@ class Sampler:
         return self._release()
 
     def rest(self) -> None:
+        """Follows the last answer. Once training has lacked memory, no graph is kept."""
         if not self._keeps:
             self._recorded = None
 
@@ -131,7 +132,7 @@ class Sampler:
         if len(draws) == 1 and model.device.is_cpu:  # It needs neither a mask nor a trial.
             yield from self._write(GroupBatch(model, 1, draws[0].reach), 1, draws, choice)
             return
-        if self._shortage is not None:
+        if self._shortage is not None and self._shortage < self.cache_bytes:
             self._shortage += self._shortage // 8  # Another program may have had the memory.
         steady = [draw for draw in draws if draw.reach <= model.steady_length]
         if steady and MaskedBatch.suits(model) and self.row_size(MaskedBatch):

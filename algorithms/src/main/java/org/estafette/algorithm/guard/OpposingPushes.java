@@ -31,6 +31,7 @@ public final class OpposingPushes {
   /** A worker's weight falls once the bets against it have gained more than this factor. */
   private static final double TOLERATED = 2;
 
+  /** The factor by which earlier cosines fade with each push. */
   private static final double MEMORY = 0.99;
 
   private final IntPredicate ofCoordinator;
@@ -129,7 +130,6 @@ public final class OpposingPushes {
       double rest = Math.sqrt(dot(push, push));
       double cosine = dot(push, others) / (rest * Math.sqrt(dot(others, others)));
       if (rest > ROUNDING * norm && Double.isFinite(cosine)) {
-
         // A cosine counts only in part if it is within the sample's error, or smaller than usual.
         double unit =
             Math.max(Outliers.STANDARD_ERRORS * directions.error(), Math.sqrt(worker.meanSquare));

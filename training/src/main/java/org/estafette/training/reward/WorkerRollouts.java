@@ -96,7 +96,7 @@ final class WorkerRollouts implements Rollouts {
     List<Integer> stuck = new ArrayList<>();
     List<Begun> begun = new ArrayList<>();
     for (int i = 0; i < sent.size(); i++) {
-      double uniform = (CounterRandom.bits(seed, i) >>> 11) * 0x1p-53;
+      double uniform = CounterRandom.uniform(seed, i);
       List<Redraws.Branch> branches = redraws.of(first.groups().get(i), first.groups(), uniform);
       if (!branches.isEmpty()) {
         stuck.add(i);
