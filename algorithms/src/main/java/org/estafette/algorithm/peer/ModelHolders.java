@@ -32,6 +32,12 @@ final class ModelHolders {
 
     /** Its newest message that a worker who stays has averaged. */
     long passedOn;
+
+    /** Who has averaged that message. */
+    @Nullable Holder heir;
+
+    /** Whether it may have averaged a leaver's last round after it sent its own last model. */
+    boolean hasInherited;
   }
 
   private final Map<PeerId, Holder> holders = new TreeMap<>();
@@ -62,7 +68,7 @@ final class ModelHolders {
   /** Whether a worker who stays has received all rounds of this one that are counted. */
   boolean passedOn(PeerId worker) {
     Holder holder = holders.get(worker);
-    return holder == null || holder.passedOn > holder.counted;
+    return holder == null || (holder.passedOn > holder.counted && !holder.hasInherited);
   }
 
   /** Whether there are holders, and all of them are leaving. */
@@ -78,6 +84,7 @@ final class ModelHolders {
     add(round.worker());
     Holder reporter = Objects.requireNonNull(holders.get(round.worker()));
     reporter.counted = Math.max(reporter.counted, receipt == null ? 0 : receipt.sequence());
+    reporter.hasInherited = false;
     if (reporter.stay != Stay.STAYS) {
       return;
     }
@@ -88,8 +95,9 @@ final class ModelHolders {
       }
       PeerId id = new PeerId(slot);
       Holder sender = holders.containsKey(id) ? holders.get(id) : departed.get(id);
-      if (sender != null) {
-        sender.passedOn = Math.max(sender.passedOn, sequence);
+      if (sender != null && sequence > sender.passedOn) {
+        sender.passedOn = sequence;
+        sender.heir = reporter;
       }
     });
     if (averaged.isEmpty() && round.fresh() > 0) {
@@ -131,6 +139,11 @@ final class ModelHolders {
       return;
     }
     leaving -= holder.stay == Stay.STAYS ? 0 : 1;
+    // Otherwise two slow neighbours could each be left out because the other has its last round.
+    holders.values().stream().filter(h -> h.heir == holder).forEach(h -> h.passedOn = 0);
+    if (holder.heir != null) {
+      holder.heir.hasInherited = true;
+    }
     if (orderly && holder.passedOn <= holder.counted) {
       departed.put(worker, holder);
     } else if (!orderly && holder.counted != NOTHING) {

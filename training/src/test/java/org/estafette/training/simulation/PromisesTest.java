@@ -45,6 +45,7 @@ import org.estafette.training.text.Json;
 import org.estafette.training.validation.RunJudge;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -124,6 +125,16 @@ final class PromisesTest {
   @MethodSource("strategies")
   void aRunShouldDoWhatItSaysWithManySeeds(String strategy) throws IOException {
     check(strategy, 1, 25);
+  }
+
+  @Test
+  void twoSlowNeighboursShouldNotBothLeaveWithTheirLastRounds() throws IOException {
+    String gossip =
+        strategies()
+            .filter(s -> s.contains("gossip topology.kind=elastic"))
+            .findAny()
+            .orElseThrow();
+    check(gossip, 16, 17);
   }
 
   private void check(String strategy, int from, int to) throws IOException {
