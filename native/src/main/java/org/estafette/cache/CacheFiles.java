@@ -14,10 +14,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,15 @@ import org.jspecify.annotations.Nullable;
 public final class CacheFiles {
   /** Stands between the name of an entry and a random number while the entry is written. */
   static final String PART = ".part-";
+
+  /** Begins that number, since the locks of a shared folder may hold only on one host. */
+  private static final String HOST =
+      UserCache.key(Platform.current().machine().name().stream().toList()) + "-";
+
+  private static final Pattern WITH_HOST = Pattern.compile(".*\\.part-\\p{XDigit}{32}-.*");
+
+  /** No entry takes longer to write. */
+  private static final Duration ABANDONED = Duration.ofDays(1);
 
   /** Writes a file or fills a folder. */
   @FunctionalInterface
@@ -71,7 +82,7 @@ public final class CacheFiles {
   /** Writes a file, and makes its folder if need be. */
   public static void write(Path file, Writer writer) throws IOException {
     Files.createDirectories(file.toAbsolutePath().resolveSibling(""));
-    Path part = file.resolveSibling(name(file) + PART + UUID.randomUUID());
+    Path part = file.resolveSibling(name(file) + PART + HOST + UUID.randomUUID());
     if (part.getFileSystem().equals(FileSystems.getDefault())) {
       part.toFile().deleteOnExit(); // Ctrl+C skips the end of this method.
     }
@@ -97,12 +108,15 @@ public final class CacheFiles {
   }
 
   /** Writes a folder that only its owner can read, in place of a damaged one. */
-  public static void writeFolder(Path folder, Writer writer) throws IOException {
-    Path part = Files.createTempDirectory(folder.resolveSibling(""), name(folder) + PART);
+  public static void writeFolder(Path folder, Check check, Writer writer) throws IOException {
+    Path part = Files.createTempDirectory(folder.resolveSibling(""), name(folder) + PART + HOST);
     try {
       writer.write(part);
-      Platform.current().files().deleteTreeUnlessInUse(folder);
-      Platform.current().files().replace(part, folder);
+      // Another host may have finished first, and be reading its files.
+      if (!check.isComplete(folder)) {
+        Platform.current().files().deleteTreeUnlessInUse(folder);
+        Platform.current().files().replace(part, folder);
+      }
     } catch (DirectoryNotEmptyException | FileAlreadyExistsException e) {
       // Where files cannot be locked, another process may have been faster.
     } finally {
@@ -110,10 +124,23 @@ public final class CacheFiles {
     }
   }
 
-  /** What is being written for an entry, or was left by a process that died meanwhile. */
+  /**
+   * What is being written for an entry under its lock, or was left by a process that died. What
+   * another host may still be writing is not listed.
+   */
   static List<Path> parts(Path entry) {
     String begin = name(entry) + PART;
-    return list(entry.resolveSibling("")).stream().filter(p -> name(p).startsWith(begin)).toList();
+    return list(entry.resolveSibling("")).stream()
+        .filter(p -> name(p).startsWith(begin))
+        .filter(p -> name(p).startsWith(begin + HOST) || !isRecentOfAHost(p))
+        .toList();
+  }
+
+  private static boolean isRecentOfAHost(Path part) {
+    BasicFileAttributes seen = attributes(part);
+    return WITH_HOST.matcher(name(part)).matches()
+        && seen != null
+        && seen.lastModifiedTime().toInstant().isAfter(Instant.now().minus(ABANDONED));
   }
 
   /** Marks a file or folder as used now, if it can be changed. */

@@ -77,7 +77,7 @@ final class TokenCache {
               notices.accept(
                   Notice.plain("waiting for another process to finish tokenizing the same text")),
           _ -> {
-            CacheFiles.writeFolder(ready, maker);
+            CacheFiles.writeFolder(ready, TokenFolder::isComplete, maker);
             trim();
           });
       return TokenFolder.read(ready, Cache.arenaUntil(release));

@@ -8,6 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -55,6 +56,32 @@ class TokenCacheTest {
     Files.createDirectories(folder.resolve("b.part-1"));
     cache().get("a", "", this::make);
     assertThat(names()).isEqualTo("a b.part-1");
+  }
+
+  @Test
+  void shouldKeepWhatAnotherHostIsWritingUntilItIsOld() throws IOException {
+    String ofOtherHost = "a.part-" + "0".repeat(32) + "-";
+    Files.createDirectories(folder.resolve(ofOtherHost + 1));
+    Files.setLastModifiedTime(
+        Files.createDirectories(folder.resolve(ofOtherHost + 2)), FileTime.fromMillis(0));
+    cache().get("a", "", this::make);
+    assertThat(names()).isEqualTo("a " + ofOtherHost + 1);
+  }
+
+  @Test
+  void shouldKeepAnEntryThatAnotherHostHasFinishedFirst() throws IOException {
+    Path theirs = folder.resolve("a/theirs");
+    cache()
+        .get(
+            "a",
+            "",
+            into -> {
+              make(into);
+              make(Files.createDirectory(theirs.getParent()));
+              Files.createFile(theirs);
+            });
+    assertThat(theirs).exists();
+    assertThat(names()).isEqualTo("a");
   }
 
   @Test
