@@ -107,6 +107,7 @@ final class JoinedParts {
         .parts(
             run,
             source,
+            plan.notices(),
             () -> load(run, withoutOutdatedCopies(run, plan, source), source, ownDriver));
   }
 

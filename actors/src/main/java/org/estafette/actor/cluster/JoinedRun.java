@@ -4,14 +4,17 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.worker.ErrorFeedbackFile;
+import org.estafette.notice.Notice;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.Settings;
 import org.estafette.training.files.FileSource;
+import org.estafette.training.files.NodeFiles;
 import org.estafette.training.run.RunParts;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +34,7 @@ public final class JoinedRun implements AutoCloseable {
   private @Nullable RunParts kept;
 
   /** Of the coordinator's files, which may have been changed before a resume; null if unknown. */
-  private @Nullable String stamps;
+  private @Nullable String version;
 
   private JoinedRun(boolean keeps, boolean anyRun) {
     this.keeps = keeps;
@@ -60,14 +63,17 @@ public final class JoinedRun implements AutoCloseable {
    * @throws JoinException if it is not this node's run
    */
   synchronized RunParts parts(
-      RunDescription found, @Nullable FileSource files, Supplier<RunParts> open) {
+      RunDescription found,
+      @Nullable FileSource files,
+      Consumer<Notice> notices,
+      Supplier<RunParts> open) {
     RunDescription before = run;
     boolean same = isSame(found);
     boolean reusable = before != null && same && values(before).equals(values(found));
     if (keeps && (before == null || before.run() != found.run())) {
-      String former = stamps;
-      stamps = stamps(files);
-      reusable &= former != null && former.equals(stamps);
+      String former = version;
+      version = version(files, notices);
+      reusable &= former != null && former.equals(version);
     }
     if (before != null && before.run() != found.run()) {
       ErrorFeedbackFile.delete(before.run()); // Its coordinator may have been killed.
@@ -125,9 +131,9 @@ public final class JoinedRun implements AutoCloseable {
     return same;
   }
 
-  private static @Nullable String stamps(@Nullable FileSource files) {
+  private static @Nullable String version(@Nullable FileSource files, Consumer<Notice> notices) {
     try {
-      return files == null ? "" : files.stamps();
+      return files == null ? "" : NodeFiles.version(files, notices);
     } catch (IOException e) {
       return null; // Loading tries harder, and explains a failure.
     }

@@ -6,6 +6,7 @@ import java.nio.file.InvalidPathException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
@@ -13,6 +14,7 @@ import org.estafette.format.chat.VisibleText;
 import org.estafette.format.download.Retries;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.platform.Sha256;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.feed.RunData;
 import org.estafette.training.files.FilePlan.Action;
@@ -113,6 +115,16 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, Runnable releas
       release.run();
       throw e;
     }
+  }
+
+  /** Changes whenever the run's files do. A guest gets no stamps, and waits for the digests. */
+  public static String version(FileSource source, Consumer<Notice> notices) throws IOException {
+    String stamps = source.stamps();
+    if (!stamps.isEmpty()) {
+      return stamps;
+    }
+    byte[] manifest = Manifests.await(source, Retries.none(), notices).json();
+    return HexFormat.of().formatHex(Sha256.of(manifest));
   }
 
   /** For a coordinator of a release that serves no files: the node uses what it finds. */

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.estafette.algorithm.method.MethodProvider;
 import org.estafette.format.download.Retries;
@@ -80,6 +81,19 @@ final class InvitedFilesTest {
     assertThatThrownBy(() -> join(node, new Claims(List.of(unknown), "")))
         .hasMessageContaining("this node lacks the run's data")
         .hasMessageContaining("with --data PATH");
+  }
+
+  @Test
+  void aGuestShouldSeeWhetherTheDataHasChangedBeforeAResume() throws IOException {
+    String before = versionForGuest();
+    assertThat(versionForGuest()).isEqualTo(before);
+    Files.writeString(disks.a.resolve("tiny.txt"), "Another text.");
+    assertThat(versionForGuest()).isNotEqualTo(before);
+  }
+
+  private String versionForGuest() throws IOException {
+    ListedPart data = disks.run("data.path", "@/tiny.txt").listed().get(Part.DATA);
+    return NodeFiles.version(new Claims(List.of(Objects.requireNonNull(data)), ""), _ -> {});
   }
 
   @Test
