@@ -71,13 +71,17 @@ def test_a_run_is_steered_interrupted_and_resumed_with_its_function() -> None:
         estafette.train(resume=True, out=run.folder)
 
     interrupts = [signal.SIGINT]
+    earlier = len(run.metrics)
+    rows: list[dict[str, Any]] = []
 
     def interrupt(row: dict[str, Any]) -> None:
+        rows.append(row)
         if row["type"] == "push" and interrupts:
             signal.default_int_handler(interrupts.pop(), None)
 
     with pytest.raises(KeyboardInterrupt):
-        estafette.train(resume=True, out=run.folder, reward=stays, callback=interrupt)
+        estafette.train(run.folder, resume=True, reward=stays, callback=interrupt)
+    assert rows == run.metrics[earlier:]
     assert max((run.folder / "checkpoints").glob("version-*")) > saved
 
 

@@ -37,7 +37,7 @@ def train(
     if not wait or sys.platform == "win32":
         given["set"] = {"management.writes": True, **(given.get("set") or {})}
     arguments = ["train", "--plain", *([] if conf is None else [str(conf)]), *words(given)]
-    training = Training(arguments, out, functions, callback)
+    training = Training(arguments, Path(conf) if conf else None, out, functions, callback)
     try:
         training.follow(training.ended if wait else training.begun)
     except KeyboardInterrupt:

@@ -33,15 +33,26 @@ def lines_of_metrics(folder: Path | None, offset: int = 0) -> Iterator[bytes]:
                 yield line
 
 
+def bytes_of_metrics(folder: Path) -> int:
+    try:
+        return (folder / "metrics.jsonl").stat().st_size
+    except OSError:
+        return 0
+
+
 class Training:
     def __init__(
-        self, arguments: list[str], out: Path | None, functions: Functions, callback: Callback
+        self, arguments: list[str], conf: Path | None, out: Path | None, functions: Functions,
+        callback: Callback,
     ) -> None:
         self.folder = out
         self.begun, self.ended = threading.Event(), threading.Event()
         self.failure: Exception | None = None
         self._functions, self._callback = functions, callback
-        self._offset = sum(map(len, lines_of_metrics(out)))
+        self._offset = 0
+        # A resumed run has earlier rows, and only the command knows which run that is.
+        folders = filter(None, [out] if out else [conf, *Path("runs").glob("*")])
+        self._earlier = {each.resolve(): bytes_of_metrics(each) for each in folders}
         self._display = _display.for_this_python()
         self._unread: collections.deque[str] = collections.deque()
         self._latest: collections.deque[str] = collections.deque(maxlen=200)
@@ -65,9 +76,11 @@ class Training:
             closed = self._closed.wait(0.2)
             while self._unread:
                 self._show(self._unread.popleft())
+            earlier = self._earlier.get(self.folder.resolve(), 0) if self.folder else 0
             for line in lines_of_metrics(self.folder, self._offset):
                 self._offset += len(line)
-                self._report(json.loads(line))
+                if self._offset > earlier:
+                    self._report(json.loads(line))
             succeeded = closed and self.process.returncode in (0, INTERRUPTED)
             self._display.refresh(summary_in(self.folder) if succeeded else None, closed)
             if closed:
