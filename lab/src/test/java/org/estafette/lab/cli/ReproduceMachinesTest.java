@@ -113,7 +113,11 @@ class ReproduceMachinesTest {
     assertThat(row().get("speedup"))
         .isEqualTo(32 / Math.pow(2, 0.25) * stepAlone / together, within(0.01));
     assertThat(row().get("bound")).isEqualTo(32 * stepAlone / together, within(0.01));
-    assertThat(status).as("1.64 is less than the goal").isEqualTo(ExitStatus.UNEXPECTED.code());
+    assertThat(dir.resolve("out/verdict.md"))
+        .content()
+        .as("1.64 is less than the goal")
+        .contains("missed");
+    assertThat(status).as("no published claim has failed").isZero();
     assertThat(kept("alone")).isEqualTo(alone);
     assertThat(dir.resolve("out/figure.svg")).content().contains(">bound, 32 steps<");
 
