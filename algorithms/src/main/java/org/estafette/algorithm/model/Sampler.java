@@ -59,6 +59,20 @@ public interface Sampler {
     return List.of(answers);
   }
 
+  /** Draws at most so many answers at once, which bounds the KV cache. */
+  default Sampler inBatchesOf(int most) {
+    return (draws, temperature, stops, listener) -> {
+      for (int next = 0; next < draws.size(); next += most) {
+        int first = next;
+        sample(
+            draws.subList(first, Math.min(draws.size(), first + most)),
+            temperature,
+            stops,
+            (index, answer) -> listener.finished(first + index, answer));
+      }
+    };
+  }
+
   /** What {@link TextGenerator#complete} returns, drawn at a temperature of 0. */
   default List<int[]> likeliest(List<TextGenerator.Prompt> prompts, Set<Integer> stops) {
     List<Draw> draws = prompts.stream().map(p -> new Draw(p.tokens(), p.most(), 0)).toList();

@@ -75,8 +75,9 @@ public final class JavaModels implements AutoCloseable {
   void learnFrom(RewardTask task, DeviceTrainer trainer, Device on, int worker) {
     Decoder decoder = FrozenModels.decoder(trainer.model()).orElseThrow();
     DecoderPolicy policy = new DecoderPolicy(on, decoder, task.method(), loss::reference);
-    trainer.trainOn(
-        task.steps(worker, new Generator(decoder, trainer.parameters())).map(policy::lossOf));
+    int atOnce = setup.size().answersAtOnce(task.size().group());
+    Generator generator = new Generator(decoder, trainer.parameters());
+    trainer.trainOn(task.steps(worker, generator.inBatchesOf(atOnce)).map(policy::lossOf));
   }
 
   /** A new model for gradients on the data's own targets. */
@@ -157,7 +158,8 @@ public final class JavaModels implements AutoCloseable {
     }
     RewardTask.Size size = setup.rewards().get().size();
     try (Model probe = inspect()) {
-      return Generator.cacheElements(probe, size.problems() * size.group(), size.tokens());
+      return Generator.cacheElements(
+          probe, setup.size().answersAtOnce(size.group()), size.tokens());
     }
   }
 

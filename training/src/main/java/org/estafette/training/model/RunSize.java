@@ -40,6 +40,11 @@ public record RunSize(
         model.lora().isPresent());
   }
 
+  /** With rewards, a whole step is sampled together, unless even the smallest pass is tight. */
+  public int answersAtOnce(int group) {
+    return group * (recompute && batch == 1 ? Math.min(2, step) : step);
+  }
+
   public RunSize withWorkers(int other) {
     return new RunSize(other, batch, step, recompute, base, context, adapters);
   }

@@ -141,6 +141,7 @@ public final class TorchEngine implements Engine {
     Layout layout = setup.model().layout();
     Device cpu = setup.devices().cpu();
     int step = config.model().stepBatch();
+    int atOnce = setup.size().answersAtOnce(config.rewards().group());
     Replica replica = session.newReplica(true);
     int vocabulary = setup.model().spec().vocabulary();
     Optional<AdamW> adam = ownOptimizer(options);
@@ -150,7 +151,9 @@ public final class TorchEngine implements Engine {
       trainer.trainOn(feed.batches(index), feed.transform(), config.seed());
       setup
           .rewards()
-          .map(task -> task.steps(index, model.sampler(trainer.parameters(), vocabulary)))
+          .map(task ->
+              task.steps(
+                  index, model.sampler(trainer.parameters(), vocabulary).inBatchesOf(atOnce)))
           .ifPresent(steps -> trainer.trainOn(steps.map(model::lossOf)));
       return trainer;
     }
@@ -159,7 +162,7 @@ public final class TorchEngine implements Engine {
         setup
             .rewards()
             .map(task ->
-                task.steps(index, replica.sampler(vocabulary))
+                task.steps(index, replica.sampler(vocabulary).inBatchesOf(atOnce))
                     .<StepInput>map(StepInput.Answers::new))
             .orElseGet(() -> stepsOnBatches(index));
     TorchTrainer trainer = new TorchTrainer(replica, layout.length(), steps, options, cpu);

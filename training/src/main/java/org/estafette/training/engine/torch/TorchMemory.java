@@ -235,7 +235,7 @@ final class TorchMemory {
   }
 
   private int rows(RewardTask.Size size) {
-    return Math.min(MOST_ROWS, size.group() * size.problems());
+    return Math.min(MOST_ROWS, setup.size().answersAtOnce(size.group()));
   }
 
   private Optional<RewardTask.Size> rollouts() {
