@@ -1,4 +1,9 @@
-"""Features in pairs: each row of the table in crossed.py trains a model that has learned."""
+"""Features in pairs: each row of the table in crossed.py trains a model that has learned.
+
+Every value meets every value of the other factors in at least one run, unless the planner refuses
+the pair. By PyTorch's measure, a pretrained model must then beat its base on new text, and a new
+one the frequencies of the letters. test_refused_pairs.py tries the refused pairs.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,11 @@
-"""The PyTorch engine's memory plan at real sizes. With -rP, it prints the manual's tables."""
+"""The PyTorch engine's memory plan at real sizes. With -rP, it prints the manual's tables.
+
+The allowances for CPUs were fitted to two LoRA steps in float32 on two cores of a Zen 3, with the
+resident memory of Java and Python added up. Plan and peak were 2.86 and 2.58 GB for SmolLM2-135M at
+a context of 512. With random weights and a context of 256, they were 3.01 and 2.72 GB for two
+layers of Qwen3-4B, 4.74 and 4.29 for four of Qwen3.5-4B, and 3.78 and 3.47 for four of Gemma 4 E2B.
+The output layer stays frozen, since training it fragments a CPU's heap.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""GGUF files in llama.cpp and in Ollama. LlamaCppTest has the families of the built-in engine."""
+"""GGUF files in llama.cpp and in Ollama. LlamaCppTest has the families of the built-in engine.
+
+Tokens must be the same, and log-probabilities in f16 within 0.02. Merged adapters are held to 0.01
+in f32; in f16, a merged Qwen3.5 differed by up to 0.08. Ollama's prompts are compared with those of
+Transformers, but for Qwen3.5, Qwen3-Coder and Gemma 4 only in chats without tools.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Batches of texts that grow by a token in each pass."""
+"""Batches of texts that grow by a token in each pass.
+
+A step has fixed buffers and few shapes, also with sliding windows and recurrent layers. Families
+with another kind of cache are padded on the left. If that fails its trial, or a text outgrows
+LongRoPE's first length, prompts are answered one at a time.
+"""
 
 from typing import Any, Protocol
 

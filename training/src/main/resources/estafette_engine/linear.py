@@ -1,4 +1,8 @@
-"""Products with frozen matrices and their adapters, where a step spends most of its time."""
+"""Products with frozen matrices and their adapters, where a step spends most of its time.
+
+Linear adapters are PEFT's layers with a shorter forward pass. PEFT copies each input to float32,
+and scales the wide output instead of the narrow one. The tests compare both.
+"""
 
 import functools
 from collections.abc import Callable

@@ -1,4 +1,12 @@
-"""Divides a batch into forward passes. It all happens on the host, so that no device is asked."""
+"""Divides a batch into forward passes. It all happens on the host, so that no device is asked.
+
+A group's answers share their prompt within a pass; sharing it across passes would take more memory.
+Models that cannot pack share it through copies of its KV cache, except with gradient checkpointing,
+LongRoPE, or a cache that loses gradients.
+
+Packs bring their own attention mask. Transformers ignores the boundaries of examples if it gets a
+mask of ones or has a cache.
+"""
 
 from bisect import bisect_left
 from collections.abc import Callable, Iterator

@@ -1,4 +1,9 @@
-"""Draws many answers at once, and waits for the device once for each token of a batch."""
+"""Draws many answers at once, and waits for the device once for each token of a batch.
+
+The batch is refilled when a quarter is free. A GPU may use two thirds of the memory that the plan
+leaves: with rewards first to keep a quantized base expanded, and then for the cache. If memory runs
+out, these are given up before a batch is halved.
+"""
 
 import gc
 import itertools

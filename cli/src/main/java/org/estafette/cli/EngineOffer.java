@@ -19,7 +19,12 @@ import org.estafette.training.python.EnginePython;
 import org.estafette.training.record.PlainText;
 import org.jspecify.annotations.Nullable;
 
-/** Asks the user of a terminal whether to install the PyTorch engine: once, whoever wants it. */
+/**
+ * Asks the user of a terminal whether to install the PyTorch engine: once, whoever wants it.
+ *
+ * <p>After a no, it does not ask again. Once it has gone unanswered, it asks only for a run that
+ * cannot do without PyTorch.
+ */
 final class EngineOffer implements BiPredicate<String, Boolean> {
   /** Nobody may be watching, as when a node in a detached terminal finds its run hours later. */
   private static final Duration PATIENCE = Duration.ofMinutes(2);

@@ -27,6 +27,11 @@ import org.estafette.training.run.RunParts;
 /**
  * Plans a run as {@code train} does, and takes some steps of its first worker. Each finding is
  * reported at once, because a driver or the system may end the process.
+ *
+ * <p>Sampling is timed on 16 answers at once. The peak memory is that of Java and Python, sampled
+ * ten times a second, without the server's part of the plan. The peak on a GPU is what PyTorch has
+ * reserved, without the driver's own memory. The cost of q4_0 is the number of tokens in a pass at
+ * which it doubles the time of a product with a matrix of 2,048 × 2,048.
  */
 final class ModelTrial {
   /** Rounds double until one takes so long or has so many steps. The last one gives the speed. */

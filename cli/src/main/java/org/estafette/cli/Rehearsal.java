@@ -12,6 +12,11 @@ import org.estafette.kernel.VectorModule;
 /**
  * Runs the usual commands on a tiny model, in the current folder. The build lists the classes that
  * this JVM loads, and the launcher makes its class archive from that list.
+ *
+ * <p>An ahead-of-time cache with method profiles (JEP 514, 515) is no alternative. JDK 25 cannot
+ * write one for a program that loads the Vector API's module at run time, and with {@code
+ * --add-modules} it gives up linking classes ahead of time (JEP 483), which saves more. The archive
+ * is written at the first start, because it fits only one JDK.
  */
 final class Rehearsal {
   private static final int TIMEOUT_MINUTES = 3;

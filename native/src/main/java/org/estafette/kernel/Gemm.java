@@ -8,6 +8,10 @@ package org.estafette.kernel;
  * <p>Thread-safe. Each call runs on the calling thread only, except in Accelerate before macOS 15,
  * and does not allocate on the heap. If beta = 0, C is not read. Results are deterministic on a
  * given machine. Addresses and sizes are not checked.
+ *
+ * <p>Large float32 products use a library's sgemm. A Java kernel with 6 by 16 sums needs 15 of
+ * AVX2's 16 registers, and falls below half the speed whenever the JIT spills one. oneDNN's matmul
+ * primitive is no faster, and is compiled anew for each shape.
  */
 public interface Gemm {
   /**

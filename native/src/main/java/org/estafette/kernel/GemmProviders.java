@@ -9,6 +9,9 @@ import org.estafette.platform.Platform;
  * The providers of matrix products in order of preference: the {@linkplain Libraries#blas
  * platform's libraries}, then pure Java. The first available one is used, unless the system
  * property {@value #PROPERTY} names another.
+ *
+ * <p>OpenBLAS comes first on Arm because the bundled oneDNN has only a portable matrix product
+ * there; their speeds have not been compared.
  */
 public final class GemmProviders {
   /** System property with the name of the provider to use. */

@@ -10,6 +10,8 @@ import org.estafette.platform.VirtualMemory;
  * Gives the memory of a large vector back to the operating system while nobody needs its values.
  * The vector stays valid, so a late reader cannot crash the process, and it takes memory again when
  * it is written.
+ *
+ * <p>For a gradient, the page faults take 4 % of the time with rounds of three steps.
  */
 public final class Pages {
   /** Smaller vectors save little, and their rounds are too short to pay for the page faults. */

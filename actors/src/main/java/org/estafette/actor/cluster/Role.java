@@ -10,6 +10,12 @@ import org.estafette.actor.protocol.RunEnd;
 /**
  * Something that a {@link Node} does. The node calls these methods in the order in which they stand
  * here. It is a class so that they stay within this package when a role is public.
+ *
+ * <p>{@code train} has a {@code ServerRole}, which can hold the run actor, and a {@code
+ * GatewayRole}, which opens the ports for invited and paired machines. A standby adds a {@code
+ * StandbyRole}, which starts that actor once its node is the oldest that can. {@code node} has a
+ * {@code WorkerRole}. The process of {@code train --standby} has only a {@code LauncherRole}, which
+ * keeps the cluster alive and reports processes that have died.
  */
 abstract class Role {
   /** The Akka roles by which other nodes know this one. Released nodes rely on their names. */

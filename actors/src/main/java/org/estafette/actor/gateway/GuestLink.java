@@ -35,6 +35,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps a guest linked to its run: dials the gateway, and dials again after sleep, a new address or
  * a failover, for as long as the gateway has the same run. Thread-safe.
+ *
+ * <p>The coordinator drops a guest when a socket closes, or after 20 s of silence. The guest tries
+ * a new connection after 3 s of silence, and then after random pauses of up to 30 s.
  */
 public final class GuestLink implements Tunnel, AutoCloseable {
   /** After this many silent ticks it tries whether a new connection does better. */

@@ -31,7 +31,13 @@ import org.estafette.training.invitation.MachineAddresses;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** Dials the gateway of an invitation, at whichever of its addresses answers. It needs no Akka. */
+/**
+ * Dials the gateway of an invitation, at whichever of its addresses answers. It needs no Akka.
+ *
+ * <p>A connection may take 3 to 6 s, an answer 45 s, and a stalled download 20 s. A node gives up
+ * at once only if its invitation is refused, or if it has never been admitted and all addresses
+ * show another certificate.
+ */
 public final class HttpsDialer implements Dialer {
   /** No answer to a call is longer than a manifest. */
   private static final int MAX_ANSWER_BYTES = FileManifest.MAX_BYTES;

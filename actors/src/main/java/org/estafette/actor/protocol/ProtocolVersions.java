@@ -15,6 +15,18 @@ import java.nio.charset.StandardCharsets;
  * {@code oldest} with the first release that requires such a message. A new field needs no new
  * version: unknown fields are ignored, and missing ones are null or 0.
  *
+ * <p>Nodes of releases that lack a feature still take part. Without validation on a node they only
+ * train, without cores they train the full model, and without {@code schedule.scaling} their steps
+ * count for less. Without {@code model.base} they train on the weights as stored. Without the short
+ * messages of {@code powergossip} and {@code lessbit} they get whole vectors. Without pairing they
+ * follow no new address, and keep their memory between runs.
+ *
+ * <p>Under a coordinator that serves no files, nodes read their own copies unchecked. One without a
+ * gateway sends packets of its own {@code channel.mtu}, and a node that needs smaller ones names
+ * the size to set. A server of 0.1.0 reads only the codecs {@code 8-bit} and {@code 4-bit}, and
+ * tensors to nodes of 0.1.0 are not paced. In a private run, an older server does not record the
+ * rounds whose models it hands out, and an older worker's masked push can exceed the clip.
+ *
  * @param release name of the release
  * @param newest version that it supports
  * @param oldest version that it still supports; 0 for releases that did not report it

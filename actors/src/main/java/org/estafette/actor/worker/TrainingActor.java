@@ -39,6 +39,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Calls go one way. The actor calls its {@link WorkerExchange}, which calls the participant,
  * whose effects end in messages or in {@link LocalEffects}. Whatever comes back is a message to the
  * actor.
+ *
+ * <p>Workers queue deferred messages themselves. If an actor stops while it takes messages out of
+ * Akka's stash, Akka sends the rest to dead letters, and their vectors would never return to the
+ * pool. Workers have their own timers too, because Akka's cannot pause.
  */
 final class TrainingActor extends AbstractBehavior<WorkerMessage> {
   /** Minimum seconds between telemetry reports; rounds of small models take milliseconds. */

@@ -27,6 +27,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A push that had no effect goes back into e. So the parameters x and the weighted errors of all
  * workers always add up to what they would be without the codec.
+ *
+ * <p>A worker steps ahead by {@code exchange.step-ahead} times its error. Tuning takes 1/√K for K
+ * workers, but at least 0.5, because part of the error is noise that the other workers cancel. The
+ * error is discarded, since it may be the cause, if training diverges or a push is refused as
+ * damaged, expired or in quarantine.
  */
 final class ErrorFeedback implements PushCodec {
   /** Name of the error buffer among the codec's vectors. */

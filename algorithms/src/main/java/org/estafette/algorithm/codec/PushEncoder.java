@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * A codec with preallocated memory for the bytes, for the pushes of one worker or the answers to
  * it. The worker's training thread and the sending thread share it, so calls are synchronized. The
  * receiver has a {@link PushDecoder}.
+ *
+ * <p>A worker falls back to float32 if the server cannot read its codec, and for a vector with NaN,
+ * which the server must see to refuse it.
  */
 public final class PushEncoder implements PushPreparation {
   private static final long KEY = CounterRandom.key("encoded pushes");

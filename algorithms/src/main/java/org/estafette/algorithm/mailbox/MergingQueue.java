@@ -20,6 +20,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The next push has position {@code counter mod N} in the period, where {@code counter} is the
  * last value given to {@link #advancedTo}; a push that the consumer refuses does not advance it.
+ *
+ * <p>Pushes are not summed on arrival. A sum would round differently under load, would need each
+ * push's weight before its staleness is known, and could not give a refused push back. The price is
+ * one vector for each waiting push.
  */
 @API(status = API.Status.STABLE)
 public sealed class MergingQueue implements UpdateQueue permits DelayedNesterovQueue {

@@ -5,7 +5,12 @@ import java.util.List;
 import java.util.Set;
 import org.estafette.algorithm.random.CounterRandom;
 
-/** Draws continuations of many texts at once. */
+/**
+ * Draws continuations of many texts at once.
+ *
+ * <p>Each answer's seed decides its tokens, in both engines alike. Another processor or batch
+ * rounds differently, which now and then changes a token and the rest of that answer.
+ */
 @FunctionalInterface
 public interface Sampler {
   /**

@@ -46,6 +46,8 @@ import org.estafette.memory.Lease;
  * that was asked leaves without answering, the sum is lost. The round then counts with a mean of
  * zero instead of being repeated. The answer may still arrive, and the same pushes without that
  * worker's would then uncover it. Workers trust the server about who dropped out.
+ *
+ * <p>Secret shares would take two more exchanges between all workers in every round.
  */
 public final class MaskingServer extends ForwardingServer {
   private final Masks masks;

@@ -9,6 +9,10 @@ package org.estafette.algorithm.reward;
  *
  * <p>A step's loss is the mean of this over the tokens of all its answers.
  *
+ * <p>The model trains on the very tokens that were sampled, with the stop token. The ratio r
+ * corrects for a sampler that rounds differently, and for answers that a node has sampled one step
+ * ahead. Otherwise it is 1.
+ *
  * @param epsilon how far r may fall below 1 before a token of a bad answer is left alone
  * @param epsilonHigh how far it may rise above 1, for a good answer
  * @param beta the weight of the KL term

@@ -14,6 +14,11 @@ import org.estafette.algorithm.model.Completion;
  * each answer forced to leave a token that most of them share. This is biased on purpose: a better
  * answer is learned in full, however unlikely it had become.
  *
+ * <p>A group is stuck if most of its answers have its best reward and begin or end with the same
+ * tokens, and a better reward seems possible. A reward is taken for the best possible only if it
+ * equals the sum of the weights, and none in its step is higher. The token to leave is chosen in
+ * proportion to √(1 − p).
+ *
  * @param full the reward that is taken for the best possible, unless a step has a higher one
  */
 public record Redraws(double full) {

@@ -3,7 +3,13 @@ package org.estafette.algorithm.reward;
 import org.estafette.algorithm.model.Sampler;
 import org.estafette.algorithm.train.StepSource;
 
-/** Steps on a model's own answers, for either engine. */
+/**
+ * Steps on a model's own answers, for either engine.
+ *
+ * <p>An engine gets only tokens with their advantages, so it knows no groups, and a new method is
+ * written once. Without a KL term, a step in which all groups have equal rewards takes no optimizer
+ * step, but counts as done.
+ */
 public record RewardSteps(Rollouts rollouts, Sampler model, Advantages advantages, Grpo loss)
     implements StepSource<Turns> {
   @Override

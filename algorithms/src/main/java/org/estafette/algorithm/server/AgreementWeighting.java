@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The policy of {@link ServerPlan#BY_AGREEMENT}: each {@link Claim} is weighed by the {@link
  * Agreement}.
+ *
+ * <p>Speeds decide only how the allowance is shared. A push is weighed against all rounds that were
+ * really out at the same time, so wrong or jumping speeds and newcomers cannot break the bound.
+ * Even if ρ is measured wrongly, Σw² stays at or below 1.
  */
 final class AgreementWeighting extends PushWeighting.BySpeed {
   /** Many newcomers must not throttle the others while they turn out to be slow. */

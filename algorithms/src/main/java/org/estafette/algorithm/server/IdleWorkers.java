@@ -13,6 +13,10 @@ import org.estafette.algorithm.Effects;
  * Finds work for the waiting workers of an asynchronous server: steps that have come back, or the
  * rounds that hold up the end of a run, like the backup tasks of MapReduce. The {@link
  * AsyncSharing} says when.
+ *
+ * <p>A round is repeated after twice the time that the idle worker would need plus five seconds, or
+ * at once if that worker is clearly quicker. Giving the last steps to any idle worker would waste a
+ * round in every run, and change the results of simulations in which nothing is wrong.
  */
 final class IdleWorkers {
   static final String TIMER = "late";

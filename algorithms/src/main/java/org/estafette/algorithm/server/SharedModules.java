@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * A server's model whose shards are paths (DiPaCo). A worker gets the path of its round, and its
  * push changes the modules of that path. Each module weighs a push as if the workers that train it
  * were the whole run; in a synchronous round, one without pushes takes no step.
+ *
+ * <p>A path counts by the size of its shard. In a synchronous round, the weights are normalised
+ * over the paths that arrived. Staleness counts the pushes of all paths.
  */
 public final class SharedModules implements SharedModel {
   private final PathModel model;

@@ -6,7 +6,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.estafette.algorithm.train.TrainOrder;
 
-/** A budget on one shard that all workers share, each step of which must enter the model once. */
+/**
+ * A budget on one shard that all workers share, each step of which must enter the model once.
+ *
+ * <p>A checkpoint records which steps its model lacks. Each new server numbers its rounds from the
+ * next million on, so that no worker confuses them with the former server's. A lone worker's long
+ * round takes at most half of the remaining steps, so that a joining node finds work.
+ */
 final class SharedSteps extends StepBudget {
   private final StepQueue queue = new StepQueue();
 

@@ -11,6 +11,9 @@ import org.estafette.algorithm.method.OptionValues;
  * forward passes with its current weights. With queues of q, stage j of K makes 2q(K − 1 − j)
  * forward passes between the two passes of a micro-batch.
  *
+ * <p>The repeated passes cost about a third more, or half more with adapters. Longer queues help
+ * only if the stages take turns at being slow.
+ *
  * @param queue micro-batches that can wait at a boundary, in each direction; 0 for plain 1F1B
  */
 public record Dsp(int queue) implements Schedule {

@@ -13,6 +13,11 @@ package org.estafette.algorithm.train;
  * the highest rate, curvature is the limit, which more workers do not lift. So they gain little at
  * the schedule's peak, and much while it falls.
  *
+ * <p>That rate is n·r / (1 + (n − 1)·r / R), where r is a lone worker's and R is {@code
+ * schedule.scaling} times its peak. The schedule runs n − 1 steps behind, so that every last step
+ * still counts. The rule was chosen on a small model; on SmolLM2-135M, it was no better than one
+ * factor for the whole run.
+ *
  * @param alone the schedule of a worker that is alone
  * @param highest the rate that no number of workers reaches
  */

@@ -15,7 +15,12 @@ import org.estafette.bench.finetune.Row;
 import org.estafette.bench.finetune.RunRecord;
 import org.estafette.bench.finetune.Workspace;
 
-/** Pairs of runs that differ only in an engine, and so should have the same losses. */
+/**
+ * Pairs of runs that differ only in an engine, and so should have the same losses.
+ *
+ * <p>Two workers have synchronous rounds, because the order of asynchronous pushes would hide the
+ * engines' difference.
+ */
 final class LossRows {
   /** The training loss of each step. */
   static final String LOSSES = "losses";

@@ -15,7 +15,13 @@ import org.estafette.bench.finetune.Row;
 import org.estafette.bench.finetune.RunRecord;
 import org.estafette.bench.finetune.Workspace;
 
-/** Runs whose engine only sleeps, to see whether all else keeps up with a GPU. */
+/**
+ * Runs whose engine only sleeps, to see whether all else keeps up with a GPU.
+ *
+ * <p>The stand-in trains alone, on an invited node, in a pair whose link a proxy limits to 100
+ * Mbit/s, or beside a real Java worker. Like a GPU, it reuses freed vectors. Every delay counts
+ * against it, and so does each copy of a vector.
+ */
 final class StandInRows {
   /** From the first step to the last. */
   static final String TRAINING = "training_seconds";

@@ -10,7 +10,12 @@ import org.estafette.bench.finetune.ChatRows;
 import org.estafette.bench.finetune.Row;
 import org.estafette.bench.finetune.Workspace;
 
-/** One epoch of LoRA on chats, by TRL and by the PyTorch engine, from start to exit. */
+/**
+ * One epoch of LoRA on chats, by TRL and by the PyTorch engine, from start to exit.
+ *
+ * <p>The row {@code chats-bare} writes no samples and validates only one batch, since TRL does
+ * neither.
+ */
 final class TimedRows {
   private final Workspace workspace;
   private final ChatRows chats;

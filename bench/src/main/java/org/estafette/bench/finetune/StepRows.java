@@ -10,7 +10,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Steps of AdamW on one sequence of 512 tokens: their speed, and the whole process's memory. */
+/**
+ * Steps of AdamW on one sequence of 512 tokens: their speed, and the whole process's memory.
+ *
+ * <p>The peer is timed for a quarter of {@code --steps}. The rows {@code all-validated} and {@code
+ * qwen3-0.6b} take a sixth of them, and {@code qwen3-4b} a twelfth. That one runs in q4_0, and in a
+ * cgroup of 6 GB if {@code systemd-run} can make one. Its speed is also given as a share of that of
+ * a 2048³ product in float32, counting four operations for each parameter and token. The first run
+ * on a quantized base includes its conversion.
+ */
 final class StepRows {
   /** The peer's modes that compute in float32. */
   static final List<String> FLOAT32_MODES = List.of("float32", "onednn", "compiled");

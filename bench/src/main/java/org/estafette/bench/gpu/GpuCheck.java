@@ -27,6 +27,9 @@ import org.estafette.device.cuda.KernelReport;
  * </pre>
  *
  * <p>Exits with 0 if all results agree, 1 if not, and 3 if there is no GPU.
+ *
+ * <p>Results must repeat bit for bit, with a relative error of at most 1e-4 in float32 and 2e-2 in
+ * bfloat16 (1e-1 with ReLU or max pooling). With a server, overlap should keep 0.98 of the speed.
  */
 public final class GpuCheck {
   static final int DISAGREES = 1;

@@ -17,7 +17,12 @@ import org.estafette.cli.client.ManagementClient;
 import org.estafette.training.monitor.RunStatus;
 import org.estafette.training.monitor.WorkerStatus;
 
-/** What many nodes with adapters of 20 MB cost their coordinator. */
+/**
+ * What many nodes with adapters of 20 MB cost their coordinator.
+ *
+ * <p>The coordinator is watched for 100 s, and its processor time includes checkpoints and three
+ * HTTP requests a second.
+ */
 final class CoordinatorLoad {
   private static final int RANK = 864;
   private static final int SECONDS = 100;

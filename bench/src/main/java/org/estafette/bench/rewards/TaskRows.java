@@ -17,7 +17,12 @@ import org.estafette.bench.finetune.RunRecord;
 import org.estafette.bench.finetune.Workspace;
 import org.estafette.training.config.ConfigReader;
 
-/** GRPO with LoRA and the reward "exact", timed from start to exit. */
+/**
+ * GRPO with LoRA and the reward "exact", timed from start to exit.
+ *
+ * <p>The time until TRL's share is that of the shortest run that reaches it. Shares and times count
+ * as not measured unless TRL has beaten the untrained model by 5 points.
+ */
 final class TaskRows implements Rows.Judge {
   /** Of the greedy answers to the test file, those that are right. */
   static final String SHARE = "share";

@@ -22,6 +22,9 @@ import org.estafette.bench.finetune.Workspace;
  * dev/bench sample [--model NAME] [--formats bfloat16,q8_0] [--answers N]
  *     [--llama-batched-bench PROGRAM] [--out FILE]
  * </pre>
+ *
+ * <p>Our figure follows a short call that gets the kernels compiled. Its temperature is so high
+ * that the answers share only their prompt.
  */
 public final class SampleBench {
   static final int PROMPT = 32;

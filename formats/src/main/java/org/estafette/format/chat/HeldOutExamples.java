@@ -11,7 +11,13 @@ import java.util.stream.IntStream;
 import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.random.CounterRandom;
 
-/** Chooses the examples for validation where the data has no files for that. */
+/**
+ * Chooses the examples for validation where the data has no files for that.
+ *
+ * <p>In a chat, the prompt is everything up to the user's last question. Records are split one by
+ * one only if all have the same prompt or, without rewards, if each prompt makes up more than a
+ * quarter of them.
+ */
 public final class HeldOutExamples {
   /**
    * The examples of one record, which are held out together.

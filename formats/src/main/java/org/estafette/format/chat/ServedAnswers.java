@@ -11,6 +11,10 @@ import org.estafette.format.tokenizer.jinja.Rendering.Span;
  * <p>A finished chat shows that only if its template leaves the past alone. Qwen3 drops the
  * reasoning of earlier answers, DeepSeek-R1 that of all, and Mistral Nemo writes the system text
  * only before an open question.
+ *
+ * <p>A chat makes one example for each answer that is rewritten later, and these are held out
+ * together. Reasoning that the template removes is put back. Without any, the model learns to close
+ * a block that the prompt opens.
  */
 final class ServedAnswers {
   /** Characters in which two prompts must end alike to have the same header. */

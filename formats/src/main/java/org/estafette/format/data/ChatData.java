@@ -42,7 +42,14 @@ import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
 import org.estafette.notice.Topic;
 
-/** The data of a run if it consists of chats, completions or preferences; held in memory. */
+/**
+ * The data of a run if it consists of chats, completions or preferences; held in memory.
+ *
+ * <p>Version 1 of {@code data.chat-rules} takes each chat as the template writes it, and knows
+ * neither the APIs' forms nor most marks. Version 3 holds out whole prompts, follows dots in names,
+ * and gives columns their types. Nodes of 0.5.0 refuse it, so a run takes it only if its data needs
+ * it, or is larger than 128 MiB.
+ */
 public final class ChatData implements AutoCloseable {
   static final Option<String> FIELDS =
       Option.text(

@@ -15,6 +15,9 @@ import org.estafette.format.chat.FieldNames;
 /**
  * How a CSV file of texts is laid out, as its beginning shows.
  *
+ * <p>Unquoted spaces count as padding if they follow the header's separators or, except with {@code
+ * --chat-template none}, most separators of the first lines.
+ *
  * @param above the number of lines before the header
  * @param title the first of those lines that has a title or a comment; empty if none has
  * @param padded whether spaces around a cell are only layout

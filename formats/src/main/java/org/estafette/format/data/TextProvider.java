@@ -43,6 +43,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * {@code data.kind = "text"}: text in files, or {@link ChatData chats}. A small corpus with byte
  * tokens stays in memory; everything else goes through {@link TokenCache}.
+ *
+ * <p>New runs take {@code data.rules} 3 where they can, so that earlier releases can join. Rules 4
+ * follow Transformers where it takes another tokenizer class than the files name, and rules 5 are
+ * for CSV with a title or padding.
  */
 @AutoService(DatasetProvider.class)
 public final class TextProvider implements DatasetProvider {

@@ -23,7 +23,12 @@ import org.estafette.memory.StoredMatrix;
 import org.estafette.memory.TensorSpec;
 import org.jspecify.annotations.Nullable;
 
-/** Gathers a model's metadata and tensors for a GGUF file, and chooses the type of each tensor. */
+/**
+ * Gathers a model's metadata and tensors for a GGUF file, and chooses the type of each tensor.
+ *
+ * <p>In GGUF, norms, biases, routers, convolutions and position tables stay in {@code f32}. A
+ * matrix whose rows are no multiple of 32 long gets {@code f16} instead of a quantized type.
+ */
 final class Contents {
   static final String TABLE = "token_embd.weight";
   static final String OUTPUT = "output.weight";

@@ -17,7 +17,14 @@ import org.estafette.format.gguf.Vocabulary.Kind;
 import org.estafette.format.tokenizer.ChatTokenizer;
 import org.estafette.format.tokenizer.TokenizerDefinition;
 
-/** A tokenizer in the metadata of a GGUF file, with its chat template and stop tokens. */
+/**
+ * A tokenizer in the metadata of a GGUF file, with its chat template and stop tokens.
+ *
+ * <p>llama.cpp may tokenize differently at SentencePiece's leading spaces, at accents that NFC
+ * would join, and beside tokens with {@code lstrip}, {@code rstrip} or {@code single_word}. It
+ * follows {@code rstrip} only in a file that is named Phi-3 inside. It puts the tokenizer's BOS
+ * token before chats even if the template does not, and a file holds at most three stop tokens.
+ */
 final class GgufTokenizer {
   /** The keys of the tokens at which llama.cpp stops. */
   private static final List<String> STOP_KEYS = List.of("eos", "eot", "eom");

@@ -11,7 +11,14 @@ import org.estafette.format.gguf.SampleChat.Mode;
 import org.estafette.format.model.ModelTerms;
 import org.estafette.format.tokenizer.ChatTokenizer;
 
-/** The file from which {@code ollama create} makes a model. */
+/**
+ * The file from which {@code ollama create} makes a model.
+ *
+ * <p>Ollama does not trim white space around a message. It keeps only the usual keys of a tool's
+ * schema, and may reorder properties and arguments. If it shortens a chat so that it begins with an
+ * answer, and the template rejects that, the answer is left out. Its sliding windows in Gemma 4
+ * hold one token more than those of Transformers.
+ */
 final class Modelfile {
   /** What a Modelfile has no escape for. */
   private static final Pattern UNQUOTABLE = Pattern.compile("[\"\\p{Cc}]");

@@ -16,6 +16,9 @@ import java.util.regex.Pattern;
 /**
  * The YAML front matter of a model's or a data set's card. Each top-level key is parsed on its own,
  * so that neither an error nor megabytes under another key get in its way.
+ *
+ * <p>If the {@code configs} are invalid YAML or exceed three million characters, they may have only
+ * maps, lists and one-line texts.
  */
 public final class CardMetadata {
   private static final String FENCE = "---";

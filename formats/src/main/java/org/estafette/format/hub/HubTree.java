@@ -16,7 +16,12 @@ import java.util.regex.Pattern;
 import org.estafette.format.download.Retries;
 import org.estafette.format.hub.HubHttp.Answer;
 
-/** Lists all files of a commit, page by page. */
+/**
+ * Lists all files of a commit, page by page.
+ *
+ * <p>The Hub may cut a commit's own list at 1,000 files. If a mirror has no full list, the user is
+ * told, and the files that were named are used.
+ */
 final class HubTree {
   /** The Hub puts 1,000 entries on a page. */
   private static final int MAX_PAGES = 1000;

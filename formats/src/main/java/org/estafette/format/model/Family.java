@@ -6,6 +6,15 @@ import org.estafette.algorithm.model.llama.LlamaConfig;
 /**
  * A family of models like Llama, described by how it differs from Llama. An implementation is found
  * by its {@code @AutoService(Family.class)}, so it needs no entry in any list.
+ *
+ * <p>{@code Olmo2Family} is a short example, and {@code LlamaDescription} lists the possible
+ * differences. To test a new family against Transformers, add it to {@code
+ * formats/src/test/resources/models/families/record.py} and run that script; {@code FamiliesTest}
+ * reads its output.
+ *
+ * <p>As in Transformers, an {@code lm_head} with values of its own is used even if {@code
+ * config.json} calls it tied, and LongRoPE takes its long factors for the whole of a long text.
+ * Each packed example counts as one text.
  */
 interface Family {
   /** The {@code model_type} of its config.json. */

@@ -13,6 +13,8 @@ import org.estafette.memory.StoredWeights;
  * Finds tokens that a model has never learned. All tokens that its training never saw got the same
  * updates, so their rows end up nearly equal. Adapters in the blocks cannot make a model tell such
  * tokens apart, or prefer one of them.
+ *
+ * <p>A run asks about the tokens of its answers, and about added tokens anywhere in its chats.
  */
 public final class UntrainedTokens {
   /**

@@ -18,6 +18,10 @@ import org.estafette.training.config.RunConfig;
 
 /**
  * The runs of {@link RewardSpeedup}: of one machine with several batches and rates, and of a row.
+ *
+ * <p>A step's costs are fitted to single timings of SmolLM2-135M, sampling and training on two
+ * cores of a Zen 3 beside jobs of lower priority: 2.1, 2.8, 5.2 and 9.5 s for 1, 2, 4 and 8 groups
+ * of 8 answers with 16 tokens, and 12 and 21 s for 2 and 4 groups with 64.
  */
 final class RewardTrials {
   /** The problems in a step, as multiples of the default, and the factors on the rate for each. */

@@ -9,6 +9,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * What each machine has contributed to a run with rewards, since its start or its last resume.
  *
+ * <p>Workers with the same host name are one machine, and in a simulation each worker is one. A
+ * machine {@code trains}, {@code waits} because it is too slow, is {@code quarantined}, has {@code
+ * left}, or has {@code failed} to start a worker. Answers are dropped by the reason for their
+ * refusal. A round is {@code lost} if its worker went away, and then counts in full; it is {@code
+ * abandoned} if the worker gave it up.
+ *
  * @param machines the one with the most answers first
  * @param relativeRate the run's applied answers per second, divided by those of the first machine
  *     while it computed; null unless there are several machines and some answers

@@ -42,6 +42,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Only one process should write to a store at a time, which {@link ServerGenerations} ensures.
  * If two do, each checkpoint comes entirely from one of them. Thread-safe.
+ *
+ * <p>Checkpoints record their generation and checksums, because the old and the new server may both
+ * save one version. The older checkpoint is renamed to {@code superseded-version-…}. A server
+ * starts only if its restored state matches the checksums, which it logs in {@code metrics.jsonl}.
  */
 public final class CheckpointStore {
   private static final Pattern FOLDER = Pattern.compile("version-(\\d{8,18})");

@@ -10,6 +10,16 @@ import org.estafette.algorithm.pace.CommonRounds;
 /**
  * Tuning's choices for any number of unequal workers: weights by agreement, and what goes with
  * them. A run whose user has a say in the merging keeps the other {@link TuningRules}.
+ *
+ * <p>The rest is decided while the run goes on. {@code Agreement} gives the weights, and lowers
+ * them if the rate is too high for the crowd's batch. {@code SlowWorkers}, {@code CommonRounds} and
+ * {@code CrowdLimit} say who waits, and {@code LongRoundMomentum} adds outer momentum, which begins
+ * anew after a resume. {@code BatchSize} cuts a slow worker's batch, but not by epochs, which must
+ * leave no sample out. An asynchronous worker whose exchanges cost more than 0.6 steps overlaps
+ * them with rounds of four steps or more.
+ *
+ * <p>If more than eight workers, and more than two for each core, share one computer, their
+ * measured times mean nothing. They then count as equal, and exchange after every step.
  */
 final class CrowdRules {
   static final String WEIGHT = "outer.weight";

@@ -10,6 +10,9 @@ import java.util.stream.Stream;
 /**
  * The defaults of {@code --model} and {@code --lora}. Their learning rates are in {@link
  * RateRules}.
+ *
+ * <p>A step's tokens double with each fourfold length of the run. Momentum is short because it is
+ * out of date once other workers have moved, and a lone worker learns at least as well with it.
  */
 final class FineTuneRules {
   private static final int CONTEXT = 512;

@@ -21,6 +21,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Computes the steps of a node's workers, and the scores of its validations. Servers, workers and
  * the cluster know no more of an engine than this.
+ *
+ * <p>To add one, implement this in a new package below {@code training.engine}, with a {@code
+ * LocalTrainer} for the rounds and a {@code Scorer} for validation, as {@code JavaEngine} does.
+ * Declare the key that asks for it, add a constant with what it offers to {@code EngineKind}, and
+ * choose that in {@code EngineKind.asked}. Add its case to {@code RunBuilder.engine}, give it an
+ * entry in the tests' {@code ChoiceExample}, and run {@code dev/docs}. An engine with devices of
+ * its own also needs a place in {@code EngineChoice} and {@code ChosenEngine}.
  */
 public interface Engine extends AutoCloseable {
   /**

@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A stored model to generate and evaluate with. Its weights stay in their files, and an adapter
  * stays beside its base.
+ *
+ * <p>{@code evaluate} needs the weights in float32 only for {@code --gradients}, averaged
+ * parameters, another loss than cross-entropy, or a user's model class.
  */
 public final class MappedModel implements AutoCloseable {
   private final ModelArchitecture form;

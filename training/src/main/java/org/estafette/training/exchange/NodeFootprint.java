@@ -9,7 +9,15 @@ import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.plan.Privacy;
 import org.estafette.training.plan.RunPlan;
 
-/** Counts what the server and the port of a node hold at their peak, as long as no link is slow. */
+/**
+ * Counts what the server and the port of a node hold at their peak, as long as no link is slow.
+ *
+ * <p>A server holds four vectors of a large model: the parameters, an incoming push, a version that
+ * is being sent, and one that is being validated or saved. To keep it so, pushes come in one at a
+ * time, and validations and checkpoints begin together or take turns. A single worker in the
+ * server's JVM exchanges without copies, so two suffice. Only a coordinator without workers counts
+ * the streams of remote members.
+ */
 public final class NodeFootprint {
   private final RunPlan plan;
   private final RunConfig config;

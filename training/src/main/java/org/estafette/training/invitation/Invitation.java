@@ -17,6 +17,9 @@ import org.estafette.platform.Sha256;
 /**
  * All that a node needs to join a run: where its gateway is, how to recognise it, and a secret.
  * Only {@link #text} and {@link #secret} reveal the secret. Immutable.
+ *
+ * <p>Its text is one word that holds up to six addresses, the SHA-256 of the gateway's certificate,
+ * a secret of 128 bits and a checksum.
  */
 public final class Invitation {
   /** The most addresses that an invitation holds. */

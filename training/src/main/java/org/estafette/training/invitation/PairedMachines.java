@@ -31,6 +31,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Both are {@link Invitations}. The user hands out a <i>line</i>, with which a machine registers
  * a secret of its own when it first finds a run. So one line serves several machines, and each can
  * be removed alone.
+ *
+ * <p>A line is an ordinary invitation whose last address marks it, so earlier releases can read it.
+ *
+ * <p>A paired machine's old secret outlives a new pairing. Nothing on a disk tells a clone from its
+ * original, so revoking the secret could lock out a machine that is switched off. The secret is
+ * hidden instead, listed again if it is used, and revoked when its successor is removed.
  */
 public final class PairedMachines {
   /** One above that of a single run's gateway, so that both can be open. */

@@ -24,6 +24,10 @@ import org.estafette.memory.TensorSpec;
 /**
  * Compares a device's loss and gradient of the {@link ProofModel} with those of the built-in engine
  * on the CPU in float32. This guards the devices and drivers that we cannot test.
+ *
+ * <p>Each gradient's relative error may be 0.001 in float32, 0.03 in float16 and 0.1 in bfloat16,
+ * and that of the loss a tenth of this. For comparison, rounding to bfloat16 causes up to 0.016,
+ * and packed examples that see each other cause 0.46.
  */
 public final class DeviceProof {
   public static final String AGREES = "agrees with the reference";

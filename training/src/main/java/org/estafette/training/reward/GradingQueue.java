@@ -17,6 +17,12 @@ import org.jspecify.annotations.Nullable;
  * Checks and rewards the answers of one worker in another process. Each such worker has a short
  * queue and a virtual thread at the coordinator, so no actor waits, and they take turns at the
  * rewards.
+ *
+ * <p>A worker is quarantined for impossible answers, for claiming another reward than the
+ * coordinator finds, or if a reward keeps failing for all its answers. One push may be applied
+ * before a false reward is noticed. Runs without a quarantine at the coordinator dismiss the worker
+ * instead. One whose groups repeatedly take much longer to judge than the others' has to pause
+ * after each.
  */
 public final class GradingQueue implements AutoCloseable {
   /** A worker waits for two steps at most, and may have abandoned as many. */

@@ -20,7 +20,18 @@ import org.estafette.training.feed.Feed;
 import org.estafette.training.score.Problems;
 import org.jspecify.annotations.Nullable;
 
-/** Samples the steps of one worker, and one step ahead while rewards are on their way. */
+/**
+ * Samples the steps of one worker, and one step ahead while rewards are on their way.
+ *
+ * <p>A node sends each group to the coordinator, as the number of its problem and the IDs of its
+ * tokens. If all rewards are built in, it judges the group itself without waiting, and the
+ * coordinator checks its rewards.
+ *
+ * <p>If a function's rewards are still missing and the round has a further step, the node samples
+ * that one first. So a round waits for the link at most in its last step. That wait counts as a
+ * cost of the exchange, up to the time of sampling a step, and rounds grow with it as on a slow
+ * link.
+ */
 final class WorkerRollouts implements Rollouts {
   private static final long ANSWERS_KEY = CounterRandom.key("sampled answers");
 

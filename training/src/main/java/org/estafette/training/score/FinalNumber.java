@@ -10,6 +10,9 @@ import java.util.stream.IntStream;
  * Finds the number that a text gives as its answer: that of the last box, or else the one that it
  * announces, or else its last. It has none if that number is part of something else, such as a
  * formula, a time of day or a choice of several.
+ *
+ * <p>math-verify 0.9 agreed with it on all of 200 answers of SmolLM2-135M-Instruct to GSM8K (5 were
+ * right), and on 397 of 400 of GSM8K's solutions without their {@code ####} line.
  */
 final class FinalNumber {
   /** Characters on each side of a number that decide whether it stands alone. */

@@ -34,7 +34,13 @@ import org.estafette.training.feature.stages.StageParts;
 import org.estafette.training.record.NumberFormats;
 import org.jspecify.annotations.Nullable;
 
-/** One incarnation of a simulated worker that is a chain: its stages, and how long they take. */
+/**
+ * One incarnation of a simulated worker that is a chain: its stages, and how long they take.
+ *
+ * <p>Each stage takes its share of {@code workers.step-seconds}, a third of it for the forward
+ * passes. A link is as slow as the worse of its two machines' lines, and the coordinator's line has
+ * no limit.
+ */
 final class SimulatedChain implements AutoCloseable {
   /** A step of a whole model is a forward pass and a backward pass of twice its length. */
   private static final int PASSES = 3;

@@ -23,6 +23,11 @@ import org.jspecify.annotations.Nullable;
  * The part of a node's {@link TensorPort} that carries packets between hosts. Each host at the node
  * has a {@link PacketEnd} here. At the coordinator it also forwards the frames of hosts that cannot
  * reach each other. Thread-safe.
+ *
+ * <p>Two members send directly, or through the coordinator after 3 s without an answer. After 90 s
+ * without one either way, the sender counts as lost. Packets of up to 256 MiB travel in
+ * acknowledged frames of 128 KiB. A sender waits while the receiver holds 512 MiB of its packets,
+ * or the receiver's node 2 GiB in all.
  */
 public final class PacketPort {
   /** The payload of a frame that has none. */

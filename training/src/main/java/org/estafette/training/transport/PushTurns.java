@@ -21,6 +21,9 @@ import org.estafette.training.exchange.PortPlan;
  * <p>Little time is lost, because transfers share the server's link anyway. A slow link is
  * different: a transfer that makes little progress while a push waits is no longer waited for, and
  * keeps its vector beside the others. Thread-safe.
+ *
+ * <p>A push needs a whole buffer, because the server may apply it only once its checksum and norm
+ * are known.
  */
 final class PushTurns {
   /** Transfers below this rate are slow: about a third of a gigabit a second. */

@@ -27,6 +27,10 @@ import org.slf4j.LoggerFactory;
  * Validates a fine-tune, and compares three models: the untrained, the best and the current one.
  * Their scores are kept batch by batch, so that any two can be compared on the same batches, and no
  * model is measured twice on one.
+ *
+ * <p>If a model on the curve is more than 2 % ahead of the final one, the loss on all batches
+ * decides which is the best. Samples in between are skipped while they have taken more than 2 % of
+ * the time.
  */
 final class FineTuneValidator implements Validator {
   private static final Logger LOG = LoggerFactory.getLogger(FineTuneValidator.class);

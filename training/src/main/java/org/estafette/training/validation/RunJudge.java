@@ -30,7 +30,13 @@ import org.estafette.training.plan.Refinement;
 import org.estafette.training.record.NumberFormats;
 import org.estafette.training.run.RunParts;
 
-/** Gives the verdict at the end of every run, for its last lines, summary, report and dashboard. */
+/**
+ * Gives the verdict at the end of every run, for its last lines, summary, report and dashboard.
+ *
+ * <p>Chance is judged by McNemar's exact test for right and wrong, and by Student's for other marks
+ * and for batches whose losses disagree. A run that was stopped is judged by its latest validation,
+ * with a wider margin above its lowest loss.
+ */
 public final class RunJudge {
   private static final int NAMED_HOSTS = 8;
   private static final Set<String> HARM =

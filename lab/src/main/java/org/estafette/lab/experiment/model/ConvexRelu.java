@@ -26,6 +26,9 @@ import org.estafette.lab.quadratic.Cholesky;
  * <p>With F for the predictions at the corners and G for the constraints, ADMM splits the problem
  * by v = u, s = G·u and r = F·u − y. The paper keeps the loss in the step for u instead, which only
  * works for the plain squared loss. The cost grows exponentially with the number of columns.
+ *
+ * <p>{@code estafette reproduce models} checks on eight points that the optimum agrees with its
+ * dual bound to 10⁻¹², and that gradient descent never gets below it.
  */
 public final class ConvexRelu {
   /** ADMM's penalty ρ. */

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>When the live workers change, every edge restarts at 0 on both ends; mass in flight is lost
  * from both x and w, which leaves z = x/w unchanged.
+ *
+ * <p>After k rounds in float32, the workers stay apart by about k·6·10⁻⁸ of what they send in one
+ * round.
  */
 public final class AsyncPushSum extends AbstractPushSum {
   private static final long NONE = Long.MIN_VALUE;

@@ -30,6 +30,14 @@ import org.estafette.methods.flow.Scaling;
  *   <li>coupling: {@code layers.N.mask} as [D], and linear layers {@code layers.N.scale.K} and
  *       {@code layers.N.shift.K}, in the order of their numbers K.
  * </ul>
+ *
+ * <p>An affine layer computes W·x + b, for D up to 1,024, or w ⊙ x + b. A coupling keeps x where
+ * its mask m is 1, and computes x ⊙ exp s(m ⊙ x) + t(m ⊙ x) elsewhere. The networks s and t lead
+ * from D features to D, with tanh between their layers. A network or a bias that is left out is
+ * zero, and any other tensor is refused.
+ *
+ * <p>The flow gets the values that the model gets, so an image is normalized, and comes row by row
+ * with the channels of a pixel together.
  */
 final class FlowFile {
   /** The most numbers of a flow. They are held in float64, on the heap. */

@@ -22,6 +22,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One set of parameters in the engine's process, and what can be computed with it. Not thread-safe.
+ *
+ * <p>Vectors pass through a socket, unless a run may overlap. They must be copied to a GPU anyway,
+ * and longer rounds hide one more copy in each direction. A run that may overlap uses shared memory
+ * if that has room, so a container's small {@code /dev/shm} cannot end the run.
  */
 final class Replica implements AutoCloseable {
   /** Passes a request on, as {@link TorchProcess#ask}. */

@@ -19,7 +19,13 @@ import org.estafette.training.config.EvaluationSection;
 import org.estafette.training.engine.Engine;
 import org.estafette.training.model.ConfiguredModel;
 
-/** What the engine holds at one size of a run, according to a trace of its largest pass. */
+/**
+ * What the engine holds at one size of a run, according to a trace of its largest pass.
+ *
+ * <p>Frozen matrices are expanded only while they are used. Logits are computed in chunks, unless
+ * the head has an adapter or does more than scale and cap. Frozen, untied embeddings of 134 million
+ * weights or more, such as Gemma 4's per-layer table, stay in main memory.
+ */
 final class TorchMemory {
   private static final String ENGINE = "PyTorch";
 

@@ -15,7 +15,12 @@ import org.estafette.training.machine.ProofModel;
 import org.estafette.training.machine.SamplingSpeed;
 import org.estafette.training.python.Gpus;
 
-/** Has a device of PyTorch compute the {@link ProofModel}. */
+/**
+ * Has a device of PyTorch compute the {@link ProofModel}.
+ *
+ * <p>It also checks dequantization, two steps of AdamW, two sampled answers, and the choice among
+ * 151,936 tokens.
+ */
 final class TorchProof {
   private TorchProof() {}
 
