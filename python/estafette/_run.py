@@ -37,7 +37,11 @@ def train(
     if not wait or sys.platform == "win32":
         given["set"] = {"management.writes": True, **(given.get("set") or {})}
     arguments = ["train", "--plain", *([] if conf is None else [str(conf)]), *words(given)]
-    training = Training(arguments, Path(conf) if conf else None, out, functions, callback)
+    resumable = [out] if out else []
+    if given.get("resume") and not out:
+        runs = Path((given.get("set") or {}).get("run.folder", "runs"))
+        resumable = [Path(conf or "."), *runs.glob("*")]
+    training = Training(arguments, out, resumable, functions, callback)
     try:
         training.follow(training.ended if wait else training.begun)
     except KeyboardInterrupt:

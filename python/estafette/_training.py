@@ -33,16 +33,9 @@ def lines_of_metrics(folder: Path | None, offset: int = 0) -> Iterator[bytes]:
                 yield line
 
 
-def bytes_of_metrics(folder: Path) -> int:
-    try:
-        return (folder / "metrics.jsonl").stat().st_size
-    except OSError:
-        return 0
-
-
 class Training:
     def __init__(
-        self, arguments: list[str], conf: Path | None, out: Path | None, functions: Functions,
+        self, arguments: list[str], out: Path | None, resumable: list[Path], functions: Functions,
         callback: Callback,
     ) -> None:
         self.folder = out
@@ -51,8 +44,7 @@ class Training:
         self._functions, self._callback = functions, callback
         self._offset = 0
         # A resumed run has earlier rows, and only the command knows which run that is.
-        folders = filter(None, [out] if out else [conf, *Path("runs").glob("*")])
-        self._earlier = {each.resolve(): bytes_of_metrics(each) for each in folders}
+        self._earlier = {run.resolve(): sum(map(len, lines_of_metrics(run))) for run in resumable}
         self._display = _display.for_this_python()
         self._unread: collections.deque[str] = collections.deque()
         self._latest: collections.deque[str] = collections.deque(maxlen=200)

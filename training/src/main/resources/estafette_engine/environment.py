@@ -1,8 +1,4 @@
-"""The variables that PyTorch reads while it is imported.
-
-PyTorch's threads spin only briefly. Each operation waits for all its threads, and on a busy machine
-a spinning thread takes the core from the awaited one.
-"""
+"""The variables that PyTorch reads while it is imported."""
 
 import importlib.util
 import os

@@ -81,6 +81,11 @@ public final class CacheFiles {
 
   /** Writes a file, and makes its folder if need be. */
   public static void write(Path file, Writer writer) throws IOException {
+    write(file, _ -> false, writer);
+  }
+
+  /** The same, unless another host has finished the file meanwhile, and may be reading it. */
+  public static void write(Path file, Check check, Writer writer) throws IOException {
     Files.createDirectories(file.toAbsolutePath().resolveSibling(""));
     Path part = file.resolveSibling(name(file) + PART + HOST + UUID.randomUUID());
     if (part.getFileSystem().equals(FileSystems.getDefault())) {
@@ -88,7 +93,9 @@ public final class CacheFiles {
     }
     try {
       writer.write(part);
-      install(part, file);
+      if (!check.isComplete(file)) {
+        install(part, file);
+      }
     } finally {
       Files.deleteIfExists(part);
     }

@@ -4,9 +4,6 @@ package org.estafette.kernel;
  * The division of a product's result into tiles of nearly equal size. It depends on the shape
  * alone, so that results do not depend on the number of threads. Mutable, so that products allocate
  * nothing.
- *
- * <p>Tiles stay small. Larger ones gain at most 6 % on two cores, and leave too few pieces for
- * more. Adapters multiply in float32, because bfloat16 gains at most 4 % even with AMX.
  */
 final class Tiles {
   static final int MAX_ROWS = 512;

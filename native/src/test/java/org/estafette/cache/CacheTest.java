@@ -246,6 +246,19 @@ final class CacheTest {
   }
 
   @Test
+  void aFileThatAnotherHostHasFinishedFirstShouldStay() throws IOException {
+    Path file = dir.resolve(base(1));
+    CacheFiles.write(
+        file,
+        Files::exists,
+        part -> {
+          Files.writeString(part, "ours");
+          Files.writeString(file, "theirs");
+        });
+    assertThat(file).hasContent("theirs");
+  }
+
+  @Test
   void aPartShouldStayWhileItsLockIsTakenAndGoAfterwards() throws IOException {
     Path part = file(base(1) + ".part-1", 1);
     try (CacheLock _ = CacheLock.take(dir.resolve(base(1)), () -> {})) {

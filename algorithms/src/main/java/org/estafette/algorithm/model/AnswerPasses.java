@@ -18,10 +18,6 @@ import org.estafette.device.DeviceVector;
  * <p>The texts are sorted, so a {@link Pack} holds them as a prefix tree: a prompt, and whatever
  * its answers begin with alike, takes its rows once, in the output layer too. Only answers that
  * exceed a pass together need their prompt again, in the next.
- *
- * <p>If the answers to a problem exceed a pass together, each further pass reads their prompt
- * again. Reading it once would mean keeping its activations, and a gradient for its keys and values
- * in every layer, until the last of these passes.
  */
 public final class AnswerPasses {
   /** A prompt and its continuation, with at least one token each. */

@@ -98,6 +98,7 @@ final class ModelHolders {
       if (sender != null && sequence > sender.passedOn) {
         sender.passedOn = sequence;
         sender.heir = reporter;
+        reporter.hasInherited |= departed.containsKey(id);
       }
     });
     if (averaged.isEmpty() && round.fresh() > 0) {

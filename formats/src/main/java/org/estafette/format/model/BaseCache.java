@@ -91,7 +91,7 @@ final class BaseCache {
           () ->
               notices.accept(
                   Notice.of(Label.BASE, "waiting for another process to convert the base model")),
-          _ -> convert(file, conversion));
+          _ -> convert(file, check, conversion));
       try (FileChannel in = FileChannel.open(file)) {
         return in.map(
             FileChannel.MapMode.READ_ONLY, 0, conversion.bytes(), Cache.arenaUntil(release));
@@ -129,7 +129,8 @@ final class BaseCache {
     return hub.find() ? hub.group(1).replace("--", "/") : path.toString();
   }
 
-  private void convert(Path file, BaseConversion conversion) throws IOException {
+  private void convert(Path file, CacheFiles.Check check, BaseConversion conversion)
+      throws IOException {
     if (Files.exists(file)) {
       notices.accept(Notice.caution(file + " is incomplete, and is written again"));
     }
@@ -139,6 +140,7 @@ final class BaseCache {
             "converting the base model to " + conversion.format() + ", once, into " + file));
     CacheFiles.write(
         file,
+        check,
         part -> {
           try (FileChannel out =
               FileChannel.open(part, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {

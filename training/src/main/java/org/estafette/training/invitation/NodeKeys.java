@@ -20,9 +20,6 @@ import org.estafette.training.security.SecretFiles;
  * The keys with which an invited node becomes a member: a certificate of its own, which names its
  * invitation, and the channel key. The management password and the authority's key are never among
  * them.
- *
- * <p>A new member gets the channel key and a certificate from the gateway, and keeps them only in
- * memory. A member never gets the authority's key or a password.
  */
 public final class NodeKeys implements AutoCloseable {
   private static final JsonMapper JSON = new JsonMapper();

@@ -4,14 +4,7 @@ import org.estafette.algorithm.model.Decoder;
 import org.estafette.algorithm.model.FrozenBase;
 import org.estafette.memory.Float32Vector;
 
-/**
- * A built-in decoder that computes on weights as they are stored, with adapters beside them.
- *
- * <p>The backward pass ends at the lowest adapter, so the blocks below keep no activations. On a
- * quantized base, or with products in bfloat16, the families other than GPT-2 keep their
- * activations in bfloat16. That halves their memory, and gives the gradient the rounding errors of
- * mixed precision.
- */
+/** A built-in decoder that computes on weights as they are stored, with adapters beside them. */
 final class AdaptedDecoder extends Decoder {
   private final LoraLayout adapters;
   private final FrozenBase base;

@@ -9,12 +9,7 @@ import java.util.function.DoubleSupplier;
 import java.util.function.ToDoubleBiFunction;
 import org.estafette.training.machine.DeviceProof;
 
-/**
- * Ranks the precisions of a GPU by the time that each takes on it.
- *
- * <p>Some cards only emulate what they claim to support. To replace bfloat16, float16 must be
- * clearly faster since it can overflow, and float32 since it needs more memory.
- */
+/** Ranks the precisions of a GPU by the time that each takes on it. */
 final class PrecisionRanking {
   /**
    * The factor by which a precision must be faster than bfloat16 to be preferred: float16 can
