@@ -1,4 +1,4 @@
-"""The PyTorch engine's memory plan at real sizes. With -rP, it prints the manual's tables.
+"""The PyTorch engine's memory plan at real sizes. With -rP, it prints its figures.
 
 The allowances for CPUs were fitted to two LoRA steps in float32 on two cores of a Zen 3, with the
 resident memory of Java and Python added up. Plan and peak were 2.86 and 2.58 GB for SmolLM2-135M at

@@ -2,7 +2,7 @@
 
 The batch is refilled when a quarter is free. A GPU may use two thirds of the memory that the plan
 leaves: with rewards first to keep a quantized base expanded, and then for the cache. If memory runs
-out, these are given up before a batch is halved.
+out, the expanded base and the larger cache are given up before a batch is halved.
 """
 
 import gc

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Asks the user of a terminal whether to install the PyTorch engine: once, whoever wants it.
  *
- * <p>After a no, it does not ask again. Once it has gone unanswered, it asks only for a run that
- * cannot do without PyTorch.
+ * <p>After a no, it does not ask again. Once a question has gone unanswered, it asks only for a run
+ * that cannot do without PyTorch.
  */
 final class EngineOffer implements BiPredicate<String, Boolean> {
   /** Nobody may be watching, as when a node in a detached terminal finds its run hours later. */

@@ -4,6 +4,8 @@ package org.estafette.kernel;
  * The division of a product's result into tiles of nearly equal size. It depends on the shape
  * alone, so that results do not depend on the number of threads. Mutable, so that products allocate
  * nothing.
+ *
+ * <p>Larger tiles gain at most 6 % on two cores, and leave too few pieces for more.
  */
 final class Tiles {
   static final int MAX_ROWS = 512;

@@ -18,6 +18,9 @@ import org.estafette.device.DeviceVector;
  * <p>The texts are sorted, so a {@link Pack} holds them as a prefix tree: a prompt, and whatever
  * its answers begin with alike, takes its rows once, in the output layer too. Only answers that
  * exceed a pass together need their prompt again, in the next.
+ *
+ * <p>Reading a prompt only once would mean keeping its activations, and a gradient for its keys and
+ * values in every layer, until its last pass.
  */
 public final class AnswerPasses {
   /** A prompt and its continuation, with at least one token each. */

@@ -3,6 +3,9 @@ package org.estafette.algorithm.server;
 /**
  * What overlap cannot hide, and a server cannot measure: the steps stop while a worker copies its
  * parameters from and to its device.
+ *
+ * <p>With more than 8 million parameters, a lone worker's rounds therefore grow, to at least 9 s
+ * for 132 MB. Among several workers, frequent merging comes first.
  */
 record CopyCost(long parameters) {
   /** Fewer parameters are copied too quickly to matter. */

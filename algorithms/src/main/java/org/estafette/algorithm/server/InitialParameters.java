@@ -11,9 +11,9 @@ import org.estafette.memory.Float32Vector;
  *
  * <p>The offer stands among the pull's codecs, where earlier releases ignore it.
  *
- * <p>A worker with a codec offers them if whole adapters would take more than a second, and gets
- * the difference in 4 bits. A node that has not measured its link does so from 4 MB on, and asks
- * for exact parameters if the link proves fast.
+ * <p>A worker with a codec offers the initial parameters if whole adapters would take more than a
+ * second, and gets the difference in 4 bits. A node that has not measured its link does so from 4
+ * MB on, and asks for exact parameters if the link proves fast.
  *
  * @param values computes a new vector
  * @param digest of that vector, which proves that both sides compute the same

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides which hosts form a chain, in which order, and which layers each of them has. A pipeline
  * is as fast as its slowest stage or link, so that one is made as fast as the hosts' memory allows.
+ *
+ * <p>The output layer counts too, and can cost as much as several blocks.
  */
 public final class LayerPlacement {
   /** Up to this many orders of hosts are all tried. */

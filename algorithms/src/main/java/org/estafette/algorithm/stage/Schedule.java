@@ -13,9 +13,10 @@ import org.apiguardian.api.API;
  * must be back.
  *
  * <p>All schedules take equally many steps at the same learning rate, and empty the pipeline at the
- * end of a round. Stages that step together clip by the norm of the whole gradient, and each of P
- * others at {@code inner.clip}/√P. The optimizer {@code coordinate-clipping} takes a threshold for
- * each stage, and so differs from one machine even with {@code flush}.
+ * end of a round. Stages that step together clip by the norm of the whole gradient, and P stages
+ * that step on their own clip each at {@code inner.clip}/√P. The optimizer {@code
+ * coordinate-clipping} takes a threshold for each stage, and so differs from one machine even with
+ * {@code flush}.
  */
 @API(status = API.Status.STABLE)
 public interface Schedule {

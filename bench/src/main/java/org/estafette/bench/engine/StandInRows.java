@@ -19,8 +19,8 @@ import org.estafette.bench.finetune.Workspace;
  * Runs whose engine only sleeps, to see whether all else keeps up with a GPU.
  *
  * <p>The stand-in trains alone, on an invited node, in a pair whose link a proxy limits to 100
- * Mbit/s, or beside a real Java worker. Like a GPU, it reuses freed vectors. Every delay counts
- * against it, and so does each copy of a vector.
+ * Mbit/s, or beside a real Java worker. Like a GPU, it reuses freed vectors. Every delay but that
+ * in the column {@code hidden} counts against it, and so does each copy of a vector.
  */
 final class StandInRows {
   /** From the first step to the last. */

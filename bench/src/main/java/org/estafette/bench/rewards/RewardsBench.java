@@ -9,8 +9,8 @@ import org.estafette.bench.finetune.Rows;
 import org.estafette.bench.finetune.Workspace;
 
 /**
- * Learning one task from rewards, by TRL and by both engines. docs/benchmarks.md describes the
- * rows.
+ * Learning one task from rewards, by TRL and by both engines. docs/benchmarks.md says what is
+ * measured.
  *
  * <pre>
  * dev/bench rewards --data FOLDER [--steps N] [--answer-tokens N] [--rows 'trl-*,java*'] [--out FILE]

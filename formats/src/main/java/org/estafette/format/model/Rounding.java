@@ -15,10 +15,10 @@ import org.estafette.memory.TensorSpec;
  * stored. So does a matrix whose rows are no multiple of 32 long or, in families that need PyTorch,
  * that has a side below 32.
  *
- * <p>{@code q4_0} keeps llama.cpp's rounding. In a fine-tune of SmolLM2-135M, where it costs 20 %
- * more loss, GPTQ did not help, {@code iq4_nl} still cost 14 %, and {@code q5_0} 5 %. Scales with
- * the least squared error took at most 14 % off the KL divergence from the stored model. Four bits
- * in {@code v_proj} and the token table would add 0.05 and 0.12 to that model's loss on WikiText.
+ * <p>{@code q4_0} keeps llama.cpp's rounding. In a fine-tune of SmolLM2-135M, it cost 20 % more
+ * loss. GPTQ did not help, {@code iq4_nl} still cost 14 %, and {@code q5_0} 5 %. Scales with the
+ * least squared error took at most 14 % off the KL divergence from the stored model. Four bits in
+ * {@code v_proj} and the token table would add 0.05 and 0.12 to that model's loss on WikiText.
  */
 enum Rounding {
   /** It stays as it is stored. */

@@ -15,6 +15,8 @@ import java.util.Optional;
  * types as it loads them, and peft knows only the new names. {@code acceptance/every_family.py}
  * writes the list.
  *
+ * <p>A type that is not listed is assumed to keep its names.
+ *
  * @param architecture its class
  * @param blocks the module that holds the blocks of its text model; empty if that is not known
  * @param renamed for a linear layer in a stored block, the name of its module in the block; empty

@@ -20,6 +20,8 @@ import org.estafette.training.security.SecretFiles;
  * The keys with which an invited node becomes a member: a certificate of its own, which names its
  * invitation, and the channel key. The management password and the authority's key are never among
  * them.
+ *
+ * <p>A member gets them from the gateway, and keeps them only in memory.
  */
 public final class NodeKeys implements AutoCloseable {
   private static final JsonMapper JSON = new JsonMapper();

@@ -9,7 +9,11 @@ import java.util.function.DoubleSupplier;
 import java.util.function.ToDoubleBiFunction;
 import org.estafette.training.machine.DeviceProof;
 
-/** Ranks the precisions of a GPU by the time that each takes on it. */
+/**
+ * Ranks the precisions of a GPU by the time that each takes on it.
+ *
+ * <p>Some cards only emulate what they claim to support.
+ */
 final class PrecisionRanking {
   /**
    * The factor by which a precision must be faster than bfloat16 to be preferred: float16 can
