@@ -345,6 +345,10 @@ final class MeanModel implements ModelSource {
   private void onLeaving(ServerMessage.WantsToLeave m) {
     PeerId worker = PeerId.worker(m.slot());
     if (!workers.holds(worker, m.incarnation())) {
+      // A script that is out of data has handed in its work already.
+      workers.waiting().all().stream()
+          .filter(w -> w.id().equals(worker) && w.incarnation() == m.incarnation())
+          .forEach(w -> w.actor().tell(new WorkerMessage.MayLeave()));
       return;
     }
     if (ending == null) {
