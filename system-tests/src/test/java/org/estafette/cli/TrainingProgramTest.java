@@ -204,6 +204,22 @@ final class TrainingProgramTest {
 
   @Test
   @Tag("acceptance")
+  void aRunWithoutAServerShouldEndWithItsScriptsData() throws Exception {
+    List<String> program =
+        numpyScript(
+            """
+            for batch in worker.share(range(20)):
+                model["slope"] += 0.01
+                worker.step()
+            """);
+    InProcessCli.Result train =
+        call(program, "train", "--plain", "--out", run().toString(), "--set", "strategy=relay");
+    assertThat(train.status()).as(train.err()).isZero();
+    assertScriptsEndedWithTheCheckpointsModel();
+  }
+
+  @Test
+  @Tag("acceptance")
   void shouldWarnOfIdenticalLossesAndGiveScriptsTheFinalModel() throws Exception {
     List<String> program =
         numpyScript(
