@@ -197,7 +197,12 @@ final class JoinStormTest {
     try (RunParts one = parts(first, seeds);
         Coordinator coordinator = Coordinator.start(plan(run, one, saved))) {
       // Each of them has one node at a time: when all are members here, there is no other cluster.
-      await().atMost(LONG).until(() -> TinyCluster.upMembers(coordinator).size() == NODES + 1);
+      await()
+          .atMost(LONG)
+          .untilAsserted(() ->
+              assertThat(TinyCluster.upMembers(coordinator))
+                  .as("after %s", notices)
+                  .hasSize(NODES + 1));
       await().atMost(LONG).until(() -> coordinator.now().workers() == NODES);
       await().atMost(LONG).until(() -> pushed().size() == NODES);
       assertThat(TinyCluster.upMembers(coordinator)).hasSize(NODES + 1);
