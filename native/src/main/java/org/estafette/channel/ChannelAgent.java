@@ -39,9 +39,15 @@ final class ChannelAgent implements Runnable, ErrorHandler {
   final ChannelCounters counters = new ChannelCounters();
   private final SuspendAwareClock clock;
   private final AdaptiveIdleStrategy idle;
-  private final Queue<OutgoingFrame> incoming = new ManyToOneConcurrentLinkedQueue<>();
+
+  /**
+   * Frames, and the endpoints of peers to forget. They share a queue, so that forgetting a peer
+   * drops no frame that was sent afterwards.
+   */
+  private final Queue<Object> incoming = new ManyToOneConcurrentLinkedQueue<>();
+
   private final Queue<Endpoint> expected = new ManyToOneConcurrentLinkedQueue<>();
-  private final Queue<Endpoint> forgotten = new ManyToOneConcurrentLinkedQueue<>();
+
   private final BooleanSupplier hasPendingWork = this::hasPendingWork;
 
   /** Number of unfinished frames per peer, to bound the queues. */
@@ -228,7 +234,7 @@ final class ChannelAgent implements Runnable, ErrorHandler {
   }
 
   void forget(Endpoint peer) {
-    forgotten.add(peer);
+    incoming.add(peer);
     idle.wake();
   }
 
@@ -358,18 +364,18 @@ final class ChannelAgent implements Runnable, ErrorHandler {
 
   private int drainQueues(Aeron client, long now) {
     int work = 0;
-    for (OutgoingFrame frame = incoming.poll(); frame != null; frame = incoming.poll()) {
-      streamTo(client, frame.to, now).add(frame);
-      work++;
-    }
     for (Endpoint peer = expected.poll(); peer != null; peer = expected.poll()) {
       streamTo(client, peer, now);
       work++;
     }
-    for (Endpoint peer = forgotten.poll(); peer != null; peer = forgotten.poll()) {
-      for (PeerStream stream : streams) {
-        if (stream.to().equals(peer)) {
-          stream.fail(SendOutcome.FORGOTTEN, "");
+    for (Object next = incoming.poll(); next != null; next = incoming.poll()) {
+      if (next instanceof OutgoingFrame frame) {
+        streamTo(client, frame.to, now).add(frame);
+      } else {
+        for (PeerStream stream : streams) {
+          if (stream.to().equals(next)) {
+            stream.fail(SendOutcome.FORGOTTEN, "");
+          }
         }
       }
       work++;
@@ -469,7 +475,7 @@ final class ChannelAgent implements Runnable, ErrorHandler {
   }
 
   private boolean hasPendingWork() {
-    return closing || !incoming.isEmpty() || !expected.isEmpty() || !forgotten.isEmpty();
+    return closing || !incoming.isEmpty() || !expected.isEmpty();
   }
 
   @Override
@@ -501,8 +507,10 @@ final class ChannelAgent implements Runnable, ErrorHandler {
   }
 
   private synchronized void failIncoming() {
-    for (OutgoingFrame frame = incoming.poll(); frame != null; frame = incoming.poll()) {
-      finish(frame, SendOutcome.CHANNEL_CLOSED, "channel " + config.name() + " is closed");
+    for (Object next = incoming.poll(); next != null; next = incoming.poll()) {
+      if (next instanceof OutgoingFrame frame) {
+        finish(frame, SendOutcome.CHANNEL_CLOSED, "channel " + config.name() + " is closed");
+      }
     }
   }
 

@@ -171,6 +171,19 @@ class BackPressureTest {
   }
 
   @Test
+  void shouldSendAFrameRightAfterItsPeerWasForgotten() {
+    try (TestNode host = TestNode.open(TestNode.config());
+        TestNode guest = TestNode.sharingDriver(host)) {
+      for (int i = 0; i < 10; i++) {
+        guest.channel.forget(host.channel.endpoint());
+        guest.send(host, TestNode.header(1, i), NO_META, new byte[100]);
+        guest.awaitSent(i + 1);
+        assertThat(guest.sent.getLast().outcome()).isEqualTo(SendOutcome.SENT);
+      }
+    }
+  }
+
+  @Test
   void shouldNotifyTheSenderWhenAPeerCloses() {
     try (TestNode host = TestNode.open(TestNode.config());
         TestNode sender = TestNode.sharingDriver(host)) {
