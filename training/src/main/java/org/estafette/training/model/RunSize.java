@@ -40,7 +40,7 @@ public record RunSize(
         model.lora().isPresent());
   }
 
-  /** With rewards, a whole step is sampled together, unless even the smallest pass is tight. */
+  /** Samples a whole step together, but only two problems with checkpointing and a batch of 1. */
   public int answersAtOnce(int group) {
     return group * (recompute && batch == 1 ? Math.min(2, step) : step);
   }
