@@ -157,8 +157,7 @@ final class ClusterSearch {
         new AddressProbe(
             plan.access().host(), !config.network().security().keys().isEmpty(), PROBE_MILLIS);
     Cluster cluster = Cluster.get(context.getSystem());
-    boolean up = cluster.selfMember().status() == MemberStatus.up();
-    if (owner.rejoins() && orphaned(up)) {
+    if (owner.rejoins() && orphaned(cluster)) {
       return JoinException.temporary(
           "the cluster that was found has no server, and none of its nodes can start one");
     }
@@ -175,10 +174,11 @@ final class ClusterSearch {
 
   /**
    * Whether two consecutive checks found this node in a cluster without a coordinator. A restarted
-   * coordinator forms a new cluster, which this node would not notice.
+   * coordinator forms a new cluster, which this node would not notice. A node that is still joining
+   * counts too: it cannot be taken in until all members that have gone are found unreachable.
    */
-  private boolean orphaned(boolean up) {
-    boolean now = up && !FailoverNotice.possible(context.getSystem());
+  private boolean orphaned(Cluster cluster) {
+    boolean now = heard(cluster) && !FailoverNotice.possible(context.getSystem());
     boolean still = orphan && now;
     orphan = now;
     return still;

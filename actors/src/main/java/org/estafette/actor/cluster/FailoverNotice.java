@@ -104,9 +104,11 @@ final class FailoverNotice {
     return candidates(system).anyMatch(m -> !m.address().equals(gone));
   }
 
-  /** Whether any node can take over or restart the server. */
+  /** Whether any node can take over or restart the server, now or once it has joined. */
   static boolean possible(ActorSystem<?> system) {
-    return candidates(system).findAny().isPresent();
+    Set<MemberStatus> staying =
+        Set.of(MemberStatus.joining(), MemberStatus.weaklyUp(), MemberStatus.up());
+    return serverNodes(system).anyMatch(m -> staying.contains(m.status()));
   }
 
   /**
@@ -114,8 +116,7 @@ final class FailoverNotice {
    * the server; null if the cluster has neither.
    */
   static @Nullable Member anchor(ActorSystem<?> system) {
-    return NodeActorSystem.members(system)
-        .filter(m -> m.hasRole(SERVER) || m.hasRole(LAUNCHER))
+    return serverNodes(system)
         .filter(m -> Set.of(MemberStatus.up(), MemberStatus.leaving()).contains(m.status()))
         .min(Member.ageOrdering()) // A launcher has formed its cluster.
         .orElse(null);
@@ -123,7 +124,10 @@ final class FailoverNotice {
 
   /** The nodes that have the server, or can take it over or restart it. */
   static Stream<Member> candidates(ActorSystem<?> system) {
-    return NodeActorSystem.members(system)
-        .filter(m -> (m.hasRole(SERVER) || m.hasRole(LAUNCHER)) && m.status() == MemberStatus.up());
+    return serverNodes(system).filter(m -> m.status() == MemberStatus.up());
+  }
+
+  private static Stream<Member> serverNodes(ActorSystem<?> system) {
+    return NodeActorSystem.members(system).filter(m -> m.hasRole(SERVER) || m.hasRole(LAUNCHER));
   }
 }

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import akka.actor.Address;
 import akka.actor.ExtendedActorSystem;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Behaviors;
 import akka.remote.RemoteActorRefProvider;
 import akka.remote.testkit.Blackhole;
 import akka.remote.testkit.Direction;
@@ -45,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("system")
 final class RejoinTest {
   private static final Duration LONG = Duration.ofSeconds(60);
+  private static final String MIN_MEMBERS = "akka.cluster.min-nr-of-members";
 
   /** Above the nodes' addresses, so that a majority would not be on its side in a tie. */
   private static final String HOST = "127.0.0.9";
@@ -99,15 +102,20 @@ final class RejoinTest {
   }
 
   private Joiner join(Coordinator coordinator, String key, String rejoinWithin) {
-    Map<String, String> own = new HashMap<>();
+    return join(coordinator.address(), key, Map.of("cluster.rejoin-within", rejoinWithin));
+  }
+
+  private Joiner join(String address, String key, Map<String, String> settings) {
+    Map<String, String> own = new HashMap<>(settings);
+
     own.put("cluster.failure-detection", "quick");
-    own.put("cluster.rejoin-within", rejoinWithin);
+
     own.put("management.enabled", "false");
     Queue<String> notices = new ConcurrentLinkedQueue<>();
     RejoinLoop loop =
         RejoinLoop.forOneRun(
             new WorkerRole.Plan(
-                coordinator.address(),
+                address,
                 "127.0.0.1",
                 0,
                 key,
@@ -228,6 +236,35 @@ final class RejoinTest {
     assertThatThrownBy(() -> patient.ended().get(60, TimeUnit.SECONDS))
         .hasCauseInstanceOf(JoinException.class)
         .hasMessageContaining("could not rejoin within 2 s (cluster.rejoin-within)");
+  }
+
+  /** The cluster takes nobody in, like one whose members have left while the node was joining. */
+  @Test
+  @Tag("nightly")
+  void aNodeThatIsStillJoiningShouldLeaveOnlyAClusterWithoutAServer() throws Exception {
+    try (RunParts parts = parts(MIN_MEMBERS, "9")) {
+      ActorSystem<Void> starting = cluster(parts, FailoverNotice.SERVER);
+      ActorSystem<Void> orphaned = cluster(parts, WorkerRole.CLUSTER_ROLE);
+      try {
+        Map<String, String> own = Map.of(MIN_MEMBERS, "9", "cluster.timeout", "40s");
+        Joiner waiting = join(NodeActorSystem.address(starting), "one", own);
+        Joiner leaving = join(NodeActorSystem.address(orphaned), "two", own);
+        assertThatThrownBy(() -> leaving.ended().get(90, TimeUnit.SECONDS))
+            .hasMessageContaining("none of its nodes can start one");
+        assertThatThrownBy(() -> waiting.ended().get(90, TimeUnit.SECONDS))
+            .hasMessageContaining("within 40 s: the cluster has answered");
+      } finally {
+        List.of(starting, orphaned).forEach(NodeActorSystem::abandon);
+        List.of(starting, orphaned).forEach(NodeActorSystem::end);
+      }
+    }
+  }
+
+  private static ActorSystem<Void> cluster(RunParts parts, String role) {
+    ActorSystem<Void> system =
+        NodeActorSystem.start(Behaviors.empty(), parts.config(), HOST, 0, List.of(role));
+    NodeActorSystem.formCluster(system);
+    return system;
   }
 
   @Test
