@@ -45,6 +45,7 @@ def test_a_list_and_a_closure_train_a_model() -> None:
         **TINY, data=PROBLEMS, reward=lambda completions: stays(completions, words),
         callback=rows.append)
     assert run.summary["fine_tune"]["score"]["after"]["value"] == 1
+    assert run.summary["fine_tune"]["rewards"]["figures"]["reward"] > 0.5
     assert rows == estafette.Run(run.folder).metrics
     assert "Tom" in run.generate("Tom saw 3 cats.", temperature=0, tokens=8).split("cats.")[-1]
     with pytest.raises(estafette.Error, match="^Unknown option: '--epoch=1'") as refused:

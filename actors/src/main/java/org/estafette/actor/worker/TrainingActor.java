@@ -55,6 +55,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
   private final String key;
   private final boolean inRegion;
   private final ProcessUsage usage;
+  private final double telemetryEvery;
   private final PausableClock clock = new PausableClock(0);
   private final PausableTimers<WorkerMessage> pausable;
   private final WorkerInbox inbox;
@@ -97,6 +98,8 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
     this.key = setup.key();
     this.inRegion = !setup.region().isEmpty();
     this.usage = setup.parts().usage();
+    // A push carries its loss, but a reward reaches the curve only with the telemetry.
+    this.telemetryEvery = setup.parts().rewards().isPresent() ? 0 : TELEMETRY_EVERY;
     this.pausable = new PausableTimers<>(timers, clock);
     this.inbox = new WorkerInbox(context.getSelf());
     this.faults = new WorkerFaults(port.activeFaults(), port::killDriver);
@@ -298,7 +301,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
   private void tellTelemetry(TrainedRound round, ServerMessage.@Nullable OpenRound open) {
     PeerId self = slot.id();
     if (server.understandsTelemetry() && self != null && round.steps() > 0) {
-      telemetryDue = now() + TELEMETRY_EVERY;
+      telemetryDue = now() + telemetryEvery;
       ProcessUsage.Reading used = usage.now();
       server.tell(
           new ServerMessage.Telemetry(
