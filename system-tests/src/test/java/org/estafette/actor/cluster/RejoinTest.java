@@ -107,9 +107,7 @@ final class RejoinTest {
 
   private Joiner join(String address, String key, Map<String, String> settings) {
     Map<String, String> own = new HashMap<>(settings);
-
     own.put("cluster.failure-detection", "quick");
-
     own.put("management.enabled", "false");
     Queue<String> notices = new ConcurrentLinkedQueue<>();
     RejoinLoop loop =
