@@ -331,6 +331,8 @@ class BackPressureTest {
             .extracting(TestNode.Refused::reason)
             .containsExactly(
                 DropReason.LISTENER_FAILED, DropReason.LEASE_TOO_SMALL, DropReason.LISTENER_FAILED);
+        // A frame is counted once its listener has returned.
+        Await.until(() -> channel.stats().framesReceived() > 0, host::toString);
         assertThat(channel.stats().framesReceived()).isEqualTo(1);
       }
       assertThat(host.pool.open()).isZero();

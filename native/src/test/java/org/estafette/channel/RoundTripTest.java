@@ -70,6 +70,7 @@ class RoundTripTest {
       }
     }
     to.awaitArrivals(expected.size());
+    from.awaitSent(expected.size());
     assertThat(to.arrivals).hasSize(expected.size());
     for (int i = 0; i < expected.size(); i++) {
       TestNode.Arrival want = expected.get(i);
@@ -84,6 +85,12 @@ class RoundTripTest {
     assertThat(from.sent).hasSize(expected.size()).allMatch(s -> s.outcome() == SendOutcome.SENT);
     assertThat(from.outgoing.open()).isZero();
     assertThat(to.pool.open()).isZero();
+    // A frame and its bytes are counted once its listener has returned.
+    Await.until(
+        () ->
+            to.channel.stats().framesReceived() >= expected.size()
+                && to.channel.stats().bytesReceived() >= from.channel.stats().bytesSent(),
+        to::toString);
     assertThat(to.channel.stats().framesReceived()).isEqualTo(expected.size());
     assertThat(from.channel.stats().bytesSent()).isEqualTo(to.channel.stats().bytesReceived());
   }
