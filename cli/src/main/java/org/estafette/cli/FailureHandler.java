@@ -15,6 +15,7 @@ import org.estafette.channel.ChannelException;
 import org.estafette.cli.client.RefusedException;
 import org.estafette.cli.client.UnreachableException;
 import org.estafette.device.DeviceLostException;
+import org.estafette.device.DeviceMemoryException;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.data.UnreadableDataException;
 import org.estafette.training.checkpoint.ServerGenerations;
@@ -76,6 +77,7 @@ final class FailureHandler implements CommandLine.IExecutionExceptionHandler {
       case RunFailedException e -> ExitStatus.RUN;
       case ProcessFailure e -> ExitStatus.RUN;
       case DeviceLostException e -> ExitStatus.RUN;
+      case DeviceMemoryException e -> ExitStatus.RUN;
       case ServerGenerations.SupersededException e -> ExitStatus.RUN;
       case UnreachableException e -> ExitStatus.UNREACHABLE;
       case RefusedException e -> ExitStatus.REFUSED;

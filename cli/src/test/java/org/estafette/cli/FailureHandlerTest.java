@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.ExecutionException;
 import org.estafette.device.DeviceLostException;
+import org.estafette.device.DeviceMemoryException;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -32,6 +33,11 @@ final class FailureHandlerTest {
   void shouldReportALostGpuAsTheCauseOfAWorkerFailure() {
     DeviceLostException lost = new DeviceLostException(new IllegalStateException("error 700"));
     assertThat(status(new IllegalStateException("worker cannot train", lost))).isEqualTo(7);
+  }
+
+  @Test
+  void aShortageOfMemoryShouldNotBeTakenForABug() {
+    assertThat(status(new DeviceMemoryException("cpu: a stage needs more"))).isEqualTo(7);
   }
 
   private static String adviceOnAFullDisk(Object command) {

@@ -33,7 +33,9 @@ final class LinuxMemory implements MainMemory {
     if (limit >= value(machine, "MemTotal:").orElse(0)) {
       return free;
     }
-    long used = Math.max(heldByContainer(), held().orElse(0));
+    // The figure of a process counts Aeron's buffers twice, since driver and client each map them.
+    long byContainer = heldByContainer();
+    long used = byContainer > 0 ? byContainer : held().orElse(0);
     return Math.min(free, Math.max(0, limit - used));
   }
 

@@ -53,6 +53,14 @@ class LinuxMemoryTest {
   }
 
   @Test
+  void sharedMemoryThatIsMappedTwiceCountsOnce() throws IOException {
+    write("proc/self/status", "RssAnon:\t 30 kB\nRssShmem:\t 40 kB\n");
+    write("proc/self/cgroup", "0::/job\n");
+    write("sys/fs/cgroup/job/memory.stat", "anon 30720\nshmem 20480\n");
+    assertThat(new LinuxMemory(root).available(100 * 1024)).isEqualTo(50 * 1024);
+  }
+
+  @Test
   void aContainerOfTheFirstVersionSeesItsGroupAsTheRoot() throws IOException {
     write("proc/self/cgroup", "0::/\n5:cpu:/\n4:memory:/docker/abc\n");
     write(
