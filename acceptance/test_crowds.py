@@ -27,7 +27,7 @@ def start(estafette: Estafette, strategy: str, *options: object) -> tuple[Comman
 
 
 def with_slow_node(
-    estafette: Estafette, strategy: str, batch: int, factor: int
+    estafette: Estafette, strategy: str, *options: object, batch: int, factor: int
 ) -> tuple[Command, list[Command], RunFolder]:
     """An endless run, one of whose two nodes is slow for a while once both are warm."""
     plan = estafette.folder / "faults.conf"
@@ -37,7 +37,7 @@ def with_slow_node(
     train, run = start(
         estafette, strategy, "--workers", 2, "--batch", batch, "--tokens", 10**10,
         *settings({"faults.enabled": "true", "faults.plan": plan, "workers.await-nodes": 2}),
-        *TINY, "--invite", "--nodes-only",
+        *TINY, "--invite", "--nodes-only", *options,
     )
     line = [*join_line(train), "--plain", "--workers", 1, "--threads", 1]
     return train, [estafette.start(*line) for _ in range(2)], run
@@ -52,7 +52,10 @@ def stop(train: Command, run: RunFolder) -> None:
 
 @pytest.mark.parametrize("strategy", ["sync", "gossip"])
 def test_a_slow_node_waits_is_told_why_and_returns(estafette: Estafette, strategy: str) -> None:
-    train, nodes, run = with_slow_node(estafette, strategy, batch=1, factor=500)
+    # A peer counts as slow after several rounds. On a busy machine the default makes them so long
+    # that the fault ends first.
+    short_rounds = settings({"local-steps.share": 1})
+    train, nodes, run = with_slow_node(estafette, strategy, *short_rounds, batch=1, factor=500)
 
     train.until(lambda: any("times as long as the fastest" in n.screen for n in nodes), "a reason")
     since = len(run.metrics())
