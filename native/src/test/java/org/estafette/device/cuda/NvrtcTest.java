@@ -11,6 +11,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compiles the kernels with NVRTC, if it is installed. Needs no GPU. */
 @Tag("acceptance")
@@ -21,27 +23,18 @@ class NvrtcTest {
     assumeTrue(missing.isEmpty(), "skipped: " + missing);
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(ints = {80, 86, 89, 90, 100, 120})
   @Tag("nightly")
-  void everyKernelShouldCompileForTheOldestArchitectureWithoutSpilling() {
-    assertNoSpills(List.of(80));
-  }
-
-  @Test
-  @Tag("nightly")
-  void everyKernelShouldCompileForLaterArchitecturesWithoutSpilling() {
-    assertNoSpills(List.of(86, 89, 90, 100, 120));
-  }
-
-  private static void assertNoSpills(List<Integer> architectures) {
-    KernelReport report = KernelReport.of(architectures);
+  void everyKernelShouldCompileWithoutSpilling(int architecture) {
+    KernelReport report = KernelReport.of(List.of(architecture));
     for (String file : KernelSources.FILES) {
       assertThat(report.rows().keySet()).containsAll(KernelSources.kernels(file));
     }
     report
         .rows()
         .forEach((kernel, row) -> {
-          assertThat(row.keySet()).as(kernel).containsExactlyElementsOf(architectures);
+          assertThat(row.keySet()).as(kernel).containsExactly(architecture);
           row.forEach((a, r) -> assertThat(r.spilled()).as(kernel + " on sm_" + a).isZero());
         });
   }
