@@ -160,15 +160,20 @@ def test_a_node_whose_answers_cannot_be_judged_is_quarantined(network: Network) 
 
 
 @nightly
-@pytest.mark.parametrize("target, seeds", [(0.9, 3), (0.96, 12)])
+@pytest.mark.parametrize("target, seeds", [(0.9, 48), (0.96, 24)])
 def test_four_simulated_machines_reach_a_score_sooner(
     tmp_path: Path, target: float, seeds: int
 ) -> None:
+    """Another processor samples other answers, and the mean of three seeds ranges from 1.3 to 3.3.
+
+    With these numbers of seeds, the bound is one or two standard errors below the mean.
+    """
     data = ROOT / "docs/data"
     Estafette(tmp_path, with_python(tmp_path)).start(
         "reproduce", "rewards", "--model", data / "stories260K", "--data", data / "subjects",
         "--reward", data / "subjects.py:short", "--answer-tokens", 16, "--target", target,
-        "--rows", "four", "--seeds", seeds, "--no-bounds", "--out", "out").wait(None)
+        "--rows", "four", "--seeds", seeds, "--no-bounds", "--out", "out",
+    ).wait(None, timeout=30 * seeds)
     *_, four = csv.DictReader((tmp_path / "out/machines.csv").read_text().splitlines())
     assert float(four["speedup"]) > 2
     assert four["runs below the score"] == "0"
