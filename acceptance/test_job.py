@@ -27,10 +27,10 @@ HERE = ["--host", "127.0.0.1"]
 COORDINATES = "coordinates the run"
 
 
-def fine_tune(folder: Path, strategy: str = "async") -> list[object]:
+def fine_tune(folder: Path, strategy: str = "async", stories: int = 400) -> list[object]:
     return [
         "--model", samples.STORIES, "--lora", "--context", 32, "--batch", 1, "--epochs", 1,
-        "--data", samples.write_text(folder / "text.txt", 400), "--threads", 1,
+        "--data", samples.write_text(folder / "text.txt", stories), "--threads", 1,
         *settings({"strategy": strategy, "evaluation.every": 1, "local-steps.use-all": "true"}),
         *(settings({"history.record": "true"}) if strategy.endswith("sync") else []),
     ]
@@ -69,7 +69,8 @@ class Job:
 
 
 def test_the_same_line_begins_joins_takes_over_and_resumes(estafette: Estafette) -> None:
-    job = Job(estafette.folder, fine_tune(estafette.folder))
+    # About 140 steps. The slow tasks take a tenth of them, and the test waits for the rest.
+    job = Job(estafette.folder, fine_tune(estafette.folder, stories=100))
     first, second = job.until_all_train(*(job.start(estafette, *HERE, *SLOW) for _ in range(2)))
     assert "workers    2" in estafette.run("status", job.run.path).screen
 
