@@ -12,6 +12,8 @@ import java.util.List;
  * @param sources names of the sources
  * @param validation text that is kept for validation
  * @param validationBytes its size as text in UTF-8
+ * @param pieces the files that the tokens come from; empty if they are not known
+ * @param digest see {@link TracedData#contentDigest}
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared; there may be millions of blocks
 public record TokenCorpus(
@@ -21,9 +23,24 @@ public record TokenCorpus(
     int[] sourceOf,
     List<String> sources,
     TokenArray validation,
-    long validationBytes) {
+    long validationBytes,
+    List<CorpusPiece> pieces,
+    String digest) {
   /** Copies the names. */
   public TokenCorpus {
     sources = List.copyOf(sources);
+    pieces = List.copyOf(pieces);
+  }
+
+  /** A corpus of which it is not known where its tokens come from. */
+  public TokenCorpus(
+      TokenArray training,
+      long[] blocks,
+      long[] keys,
+      int[] sourceOf,
+      List<String> sources,
+      TokenArray validation,
+      long validationBytes) {
+    this(training, blocks, keys, sourceOf, sources, validation, validationBytes, List.of(), "");
   }
 }

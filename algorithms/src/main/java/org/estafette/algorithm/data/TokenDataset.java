@@ -15,7 +15,7 @@ import org.estafette.algorithm.tokenizer.Tokenizer;
  *
  * <p>Filling a batch allocates nothing.
  */
-public final class TokenDataset extends WindowDataset {
+public final class TokenDataset extends WindowDataset implements TracedData {
   private final TokenCorpus corpus;
   private final Tokenizer tokenizer;
   private final Shard[] shards;
@@ -163,6 +163,16 @@ public final class TokenDataset extends WindowDataset {
   @Override
   public long shardTokens(int shard) {
     return shards[shard].length();
+  }
+
+  @Override
+  public List<CorpusPiece> pieces() {
+    return corpus.pieces();
+  }
+
+  @Override
+  public String contentDigest() {
+    return corpus.digest();
   }
 
   @Override

@@ -57,14 +57,14 @@ public final class TextProvider implements DatasetProvider {
    * The rules of new runs. Increase the number when the same data yields different tokens: a run
    * keeps the rules that it began with, and they are part of the key of its cached tokens.
    */
-  private static final int USUAL_RULES = 3;
+  private static final int USUAL_RULES = 6;
 
   /**
    * Rules 4 add the tokenizer classes of the families that are not built in, and rules 5 the {@link
    * CsvForm layout of CSV files}. Only runs that need them take them, so the others stay open to
    * nodes that lack them.
    */
-  private static final int NEWEST_RULES = 5;
+  private static final int NEWEST_RULES = 6;
 
   static final Option<Double> SHARE =
       Option.number(
