@@ -510,7 +510,7 @@ final class EvaluateCommand implements Callable<Integer> {
   /** Reads data as for any other model: by today's rules, and without the limit of a run. */
   private RunConfig forOtherData(RunConfig config, @Nullable StoredCheckpoint trained)
       throws IOException {
-    Settings settings = DataSettings.rules(config, true);
+    Settings settings = DataSettings.rulesForMeasuring(config);
     if (!given.has("data.max-bytes") && !config.hasDefault("data.max-bytes")) {
       settings = settings.withDerived("data.max-bytes", "all", OTHER_DATA);
     }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.estafette.algorithm.random.CounterRandom;
+import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 
 /**
@@ -19,6 +20,7 @@ public final class TokenDataset extends WindowDataset implements TracedData {
   private final TokenCorpus corpus;
   private final Tokenizer tokenizer;
   private final Shard[] shards;
+  private final boolean inPasses;
 
   private TokenDataset(
       TokenCorpus corpus, Tokenizer tokenizer, int length, long seed, Shard[] shards) {
@@ -26,6 +28,16 @@ public final class TokenDataset extends WindowDataset implements TracedData {
     this.corpus = corpus;
     this.tokenizer = tokenizer;
     this.shards = shards;
+    this.inPasses = false;
+  }
+
+  /** The same text, whose steps go through it in passes. */
+  private TokenDataset(TokenDataset drawn) {
+    super(drawn);
+    this.corpus = drawn.corpus;
+    this.tokenizer = drawn.tokenizer;
+    this.shards = drawn.shards;
+    this.inPasses = true;
   }
 
   /**
@@ -55,6 +67,12 @@ public final class TokenDataset extends WindowDataset implements TracedData {
   public static TokenDataset balanced(
       TokenCorpus corpus, Tokenizer tokenizer, TextOptions options) {
     return partition(corpus, tokenizer, options, true);
+  }
+
+  /** As {@link #balanced}, but steps take each window of a shard once before any is repeated. */
+  public static TokenDataset inPasses(
+      TokenCorpus corpus, Tokenizer tokenizer, TextOptions options) {
+    return new TokenDataset(balanced(corpus, tokenizer, options));
   }
 
   private static TokenDataset partition(
@@ -155,6 +173,20 @@ public final class TokenDataset extends WindowDataset implements TracedData {
     return new Shard(new long[] {from}, new long[] {0, to - from});
   }
 
+  /** Whether its steps go through each shard in passes, and do not draw windows at random. */
+  public boolean goesInPasses() {
+    return inPasses;
+  }
+
+  @Override
+  public void fill(Batch batch, int shard, long step) {
+    if (inPasses) {
+      fillInPasses(batch, shard, step);
+    } else {
+      super.fill(batch, shard, step);
+    }
+  }
+
   @Override
   public int shards() {
     return shards.length;
@@ -221,12 +253,14 @@ public final class TokenDataset extends WindowDataset implements TracedData {
   public String toString() {
     return String.format(
         Locale.ROOT,
-        "%,d training tokens in %d %s, %,d validation tokens, %.2f bytes per token (%s)",
+        "%,d training tokens in %d %s, %,d validation tokens%s (%s)",
         Arrays.stream(shards).mapToLong(Shard::length).sum(),
         shards.length,
         shards.length == 1 ? "shard" : "shards",
         corpus.validation().length(),
-        bytesPerToken(),
+        tokenizer instanceof ByteTokenizer
+            ? ""
+            : String.format(Locale.ROOT, ", %.2f bytes per token", bytesPerToken()),
         tokenizer);
   }
 

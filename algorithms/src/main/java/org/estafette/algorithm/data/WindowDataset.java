@@ -57,13 +57,46 @@ abstract class WindowDataset implements CountedValidation, IndexedDataset {
   }
 
   @Override
-  public final void fill(Batch batch, int shard, long step) {
+  public void fill(Batch batch, int shard, long step) {
     Batch.Tokens tokens = check(batch);
     long positions = shardTokens(shard) - length;
     long key = CounterRandom.key(seed, shard, step);
     for (int row = 0; row < tokens.size(); row++) {
       copyTraining(shard, CounterRandom.below(key, row, positions), tokens, row);
     }
+  }
+
+  /**
+   * Fills a batch with the next windows of passes over a shard, each in a new random order, so that
+   * a pass has each token once. After the first pass the windows begin at a random offset and wrap
+   * around, since a model learns more from a text that is not always cut at the same places.
+   *
+   * @param step see {@link StepNumbers}
+   */
+  final void fillInPasses(Batch batch, int shard, long step) {
+    Batch.Tokens into = check(batch);
+    long windows = samples(shard);
+    long targets = shardTokens(shard) - 1;
+    long first = StepNumbers.firstSample(step, into.size());
+    for (int row = 0; row < into.size(); row++) {
+      long pass = (first + row) / windows;
+      long key = CounterRandom.key(CounterRandom.key(seed, shard), pass);
+      long window = Permutations.at(key, windows, (first + row) % windows);
+      long start = Math.min(window * length, targets - length);
+      if (pass > 0) {
+        start = (start + CounterRandom.below(key, -1, length)) % targets;
+      }
+      int before = (int) Math.min(length, targets - start);
+      readWindow(shard, start, before, into, row * length);
+      if (before < length) {
+        readWindow(shard, 0, length - before, into, row * length + before);
+      }
+    }
+  }
+
+  private void readWindow(int shard, long start, int count, Batch.Tokens into, int at) {
+    readTraining(shard, start, count, into.inputs(), at);
+    readTraining(shard, start + 1, count, into.targets(), at);
   }
 
   @Override

@@ -35,6 +35,17 @@ public interface ShardChoice {
     }
   }
 
+  /**
+   * As {@link Shared}, for a run by tokens: a slow worker may take a part of a batch, and the last
+   * steps go to whoever asks first.
+   */
+  record Streamed() implements ShardChoice {
+    @Override
+    public int choose(int slot, long[] sizes, long[] progress, double uniform) {
+      return 0;
+    }
+  }
+
   /** The shard with the least progress; ties are broken at random. */
   record LeastVisited() implements ShardChoice {
     @Override

@@ -9,7 +9,7 @@ import org.estafette.algorithm.Effects;
  */
 final class FirstComeFirstServed extends AsyncSharing {
   FirstComeFirstServed(
-      ServerPlan plan, KnownWorkers workers, OwnSteps budget, SlowWorkers slowWorkers) {
+      ServerPlan plan, KnownWorkers workers, StepBudget budget, SlowWorkers slowWorkers) {
     super(plan, workers, budget, slowWorkers);
   }
 

@@ -39,12 +39,12 @@ final class OwnSteps extends StepBudget {
   }
 
   @Override
-  int take(long start, int wanted) {
+  int take(long start, int wanted, double share) {
     return wanted;
   }
 
   @Override
-  void putBack(long start, int steps, boolean spoiled) {}
+  void putBack(long start, int steps, double share, boolean spoiled) {}
 
   @Override
   List<OpenSteps> openSteps() {

@@ -47,11 +47,11 @@ record Policies<S extends StepSharing>(
     StepBudget budget = budgetOf(plan, workers);
     AsyncSharing sharing =
         switch (budget) {
-          case OwnSteps own ->
+          case OwnSteps _, StreamedSteps _ ->
               new FirstComeFirstServed(
                   plan,
                   workers,
-                  own,
+                  budget,
                   new SlowWorkers(
                       plan, workers, plan.favoursTheFast() ? Criterion.STALE : Criterion.NOBODY));
           case SharedSteps shared ->
@@ -99,9 +99,11 @@ record Policies<S extends StepSharing>(
   }
 
   private static StepBudget budgetOf(ServerPlan plan, KnownWorkers workers) {
-    return plan.shards() instanceof ShardChoice.Shared
-        ? new SharedSteps(plan, workers)
-        : new OwnSteps(plan, workers);
+    return switch (plan.shards()) {
+      case ShardChoice.Shared _ -> new SharedSteps(plan, workers);
+      case ShardChoice.Streamed _ -> new StreamedSteps(plan, workers);
+      default -> new OwnSteps(plan, workers);
+    };
   }
 
   private static boolean byAgreement(ServerPlan plan) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.estafette.algorithm.data.StepNumbers;
 import org.estafette.algorithm.train.TrainOrder;
 
 /**
@@ -13,7 +14,11 @@ import org.estafette.algorithm.train.TrainOrder;
  * next million on, so that no worker confuses them with the former server's. A lone worker's long
  * round takes at most half of the remaining steps, so that a joining node finds work.
  */
-final class SharedSteps extends StepBudget {
+sealed class SharedSteps extends StepBudget permits StreamedSteps {
+  /** The queue counts the samples of a round in an int. */
+  private static final int MOST_SAMPLES = Integer.MAX_VALUE;
+
+  /** It counts the parts into which a batch can be cut, and so steps if it cannot. */
   private final StepQueue queue = new StepQueue();
 
   SharedSteps(ServerPlan plan, KnownWorkers workers) {
@@ -22,7 +27,7 @@ final class SharedSteps extends StepBudget {
 
   @Override
   long startOfNext(int shard, boolean standsBack) {
-    return standsBack ? queue.nextFresh() : queue.next();
+    return stepAt(standsBack ? queue.nextFresh() : queue.next());
   }
 
   @Override
@@ -50,19 +55,45 @@ final class SharedSteps extends StepBudget {
     return Math.max(1, Math.round(remaining() / workers.active.stepsPerStepOf(worker)));
   }
 
+  /** If less than a step's samples have come back, the step repeats some that follow them. */
   @Override
-  int take(long start, int wanted) {
-    return queue.take(start, wanted);
+  int take(long start, int wanted, double share) {
+    long first = firstSample(start);
+    int perStep = samples(1, share);
+    int taken = queue.take(first, samples(Math.min(wanted, MOST_SAMPLES / perStep), share));
+    if (taken > perStep) {
+      queue.giveBack(first + taken - taken % perStep, taken % perStep, false);
+    }
+    return Math.max(1, taken / perStep);
   }
 
   @Override
-  void putBack(long start, int steps, boolean spoiled) {
-    queue.giveBack(start, steps, spoiled);
+  void putBack(long start, int steps, double share, boolean spoiled) {
+    queue.giveBack(firstSample(start), samples(steps, share), spoiled);
   }
 
+  private int samples(int steps, double share) {
+    return steps * (int) (batch.samples() - batch.lacking(share));
+  }
+
+  private long stepAt(long sample) {
+    return StepNumbers.beginningAt(sample, batch.samples());
+  }
+
+  private long firstSample(long step) {
+    return StepNumbers.firstSample(step, batch.samples());
+  }
+
+  /** A checkpoint counts whole steps, so a run that cuts batches may repeat a few samples. */
   @Override
   List<OpenSteps> openSteps() {
-    List<OpenSteps> open = new ArrayList<>(queue.returned());
+    List<OpenSteps> open = new ArrayList<>();
+    for (OpenSteps returned : queue.returned()) {
+      int steps = returned.steps() / batch.samples();
+      if (steps > 0) {
+        open.add(new OpenSteps(stepAt(returned.start()), steps, OpenSteps.NOBODY));
+      }
+    }
     for (KnownWorker w : workers.all()) {
       if (w.training() && !w.isBackup()) {
         open.add(new OpenSteps(w.round().start(), w.round().steps(), w.id().slot()));
@@ -83,10 +114,11 @@ final class SharedSteps extends StepBudget {
             .filter(w -> w.busySteps() > 0)
             .map(WorkerRecord::slot)
             .collect(Collectors.toSet());
-    queue.restore(done() + saved.open().stream().mapToLong(OpenSteps::steps).sum());
+    long openSteps = saved.open().stream().mapToLong(OpenSteps::steps).sum();
+    queue.restore(samplesDone() + openSteps * batch.samples());
     for (OpenSteps open : saved.open()) {
       if (!holders.contains(open.slot())) {
-        queue.giveBack(open.start(), open.steps(), false);
+        putBack(open.start(), open.steps(), 1, false);
       }
     }
   }

@@ -20,7 +20,7 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
   private long done;
   private long outstanding;
   private boolean cutShort;
-  private final BatchSize batch;
+  final BatchSize batch;
 
   /** The samples that cut batches lack, which further steps make up for. */
   private long lackingInDone;
@@ -53,15 +53,19 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
   /** The most steps that the worker's next round may have. */
   abstract long limitFor(KnownWorker worker);
 
-  /** Takes up to {@code wanted} consecutive steps from the data, and says how many. */
-  abstract int take(long start, int wanted);
+  /**
+   * Takes up to {@code wanted} consecutive steps from the data, and says how many.
+   *
+   * @param share of a batch that each step takes
+   */
+  abstract int take(long start, int wanted, double share);
 
   /**
    * Returns steps to the data.
    *
    * @param spoiled whether their push was unusable
    */
-  abstract void putBack(long start, int steps, boolean spoiled);
+  abstract void putBack(long start, int steps, double share, boolean spoiled);
 
   /** See {@link ServerState#open}. */
   abstract List<OpenSteps> openSteps();
@@ -69,6 +73,11 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
   /** The steps that are in the model. */
   final long done() {
     return done;
+  }
+
+  /** The same in samples, if batches can be cut. */
+  final long samplesDone() {
+    return done * batch.samples() - lackingInDone;
   }
 
   /** The same in whole batches, which is the position in the budget and the schedule. */
@@ -140,7 +149,7 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
     boolean isLast = last > 0 && unassigned() == 1;
     double share = isLast ? Math.min(last, first.share()) : first.share();
     int steps =
-        take(first.shardStep(), last > 0 ? Math.clamp(unassigned() - 1, 1, wanted) : wanted);
+        take(first.shardStep(), last > 0 ? Math.clamp(unassigned() - 1, 1, wanted) : wanted, share);
     hold(first.shard(), steps);
     lackingInHeld += batch.lacking(share);
     return new TrainOrder(
@@ -166,7 +175,7 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
     lackingInDone += batch.lacking(batch.shareOf(report));
     int assigned = worker.assignedSteps();
     hold(worker.shard(), -assigned);
-    putBack(worker.round().start() + steps, assigned - steps, false);
+    putBack(worker.round().start() + steps, assigned - steps, worker.round().share(), false);
     shardProgress[worker.shard()] += steps;
     done += steps;
     worker.completeRound();
@@ -198,13 +207,13 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
     hold(worker.shard(), -worker.assignedSteps());
     lackingInHeld -= lacking(worker);
     if (worker.rival() == null) {
-      putBack(worker.round().start(), worker.assignedSteps(), spoiled);
+      putBack(worker.round().start(), worker.assignedSteps(), worker.round().share(), spoiled);
     }
     TrainOrder overlapped = worker.overlapped();
     if (overlapped != null) {
       hold(overlapped.shard(), -overlapped.steps());
       lackingInHeld -= batch.lacking(overlapped.share());
-      putBack(overlapped.shardStep(), overlapped.steps(), spoiled);
+      putBack(overlapped.shardStep(), overlapped.steps(), overlapped.share(), spoiled);
     }
   }
 

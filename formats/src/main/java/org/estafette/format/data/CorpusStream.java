@@ -9,16 +9,20 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.data.TextSplit;
 import org.estafette.algorithm.data.UnicodeText;
 import org.estafette.notice.Notice;
+import org.estafette.platform.FileVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +32,15 @@ import org.jspecify.annotations.Nullable;
 final class CorpusStream implements AutoCloseable {
   /** Texts up to this size are read once; longer ones need a first pass for size and checksum. */
   private static final int SINGLE_PASS_BYTES = 1 << 26;
+
+  /** The same from data.rules 6 on, where the first pass only finds the encoding. */
+  private static final int STREAMED_BYTES = 1 << 21;
+
+  /** A sample of files is drawn only if no file is more than this part of it. */
+  private static final int SAMPLE_PARTS = 16;
+
+  /** The least number of files of the mean size in such a sample. */
+  private static final int SAMPLE_FILES = 500;
 
   /** Shards tend to be alike, so a few notices stand for all. */
   private static final int MAX_CSV_NOTICES = 4;
@@ -63,6 +76,12 @@ final class CorpusStream implements AutoCloseable {
   private long maxBytes = Long.MAX_VALUE;
   private boolean rewritten;
   private long read;
+  private long reported;
+
+  /** The files that are read, if {@link #sample} has been called. */
+  private @Nullable List<DocumentCandidate> sampled;
+
+  private @Nullable DocumentCandidate current;
   private long recordsWithoutText;
   private int binaryFiles;
 
@@ -143,6 +162,61 @@ final class CorpusStream implements AutoCloseable {
     }
   }
 
+  /**
+   * Prepares for {@link SampledText}, which applies the limit itself and takes neither the key nor
+   * the size of a long text from here. Of very many small texts, enough are chosen by a hash of
+   * their names, so that the others need not be opened.
+   */
+  void sample(long limit) {
+    long largest = files.stream().mapToLong(DocumentCandidate::size).max().orElse(0);
+    long mean = size() / Math.max(1, files.size());
+    long wanted = Math.max(limit, Math.max(SAMPLE_PARTS * largest, SAMPLE_FILES * mean));
+    if (wanted >= size() || !isPlain()) {
+      sampled = files;
+      return;
+    }
+    List<DocumentCandidate> byHash = new ArrayList<>(files);
+    byHash.sort(Comparator.comparing(DocumentCandidate::composed, DocumentSelector.ORDER));
+    Set<String> chosen = new HashSet<>();
+    long sum = 0;
+    for (DocumentCandidate file : byHash) {
+      sum += file.size();
+      if (sum > wanted) {
+        break;
+      }
+      chosen.add(file.name());
+    }
+    sampled = files.stream().filter(file -> chosen.contains(file.name())).toList();
+  }
+
+  /** The size of the files that are read. */
+  long sampledSize() {
+    return toRead().stream().mapToLong(DocumentCandidate::size).sum();
+  }
+
+  private List<DocumentCandidate> toRead() {
+    return sampled == null ? files : sampled;
+  }
+
+  /** The file of the document that is being read. */
+  DocumentCandidate currentFile() {
+    return Objects.requireNonNull(current);
+  }
+
+  /** Where a file is on the disk; for an entry of a zip, that is the zip. */
+  Path location(DocumentCandidate file) {
+    return (single || zip != null ? path : path.resolve(file.name())).toAbsolutePath().normalize();
+  }
+
+  /** Says now and then how far the reading has come. */
+  void report(ReadProgress progress, int documents) {
+    if (Math.abs(read - reported) >= DocumentChunk.BYTES) {
+      reported = read;
+      long all = size();
+      progress.on(Math.min(read, all), all + 1, documents);
+    }
+  }
+
   /** Reads as before rules 3: all text in NFC, and the text of records with line feeds. */
   void rewrite() {
     rewritten = true;
@@ -190,6 +264,15 @@ final class CorpusStream implements AutoCloseable {
     return all.toString();
   }
 
+  /** What the file system says of all files. Unlike their times, it changes with every write. */
+  String versions() throws IOException {
+    StringBuilder all = new StringBuilder();
+    for (Path file : files.stream().map(this::location).distinct().toList()) {
+      all.append(FileVersion.of(file)).append('\n');
+    }
+    return all.toString();
+  }
+
   /** Whether there are enough documents to hold out whole ones for validation. */
   boolean hasManyDocuments() throws UnreadableDataException {
     if (single && format(files.getFirst()) == DataFile.TEXT) {
@@ -213,7 +296,8 @@ final class CorpusStream implements AutoCloseable {
           left[0] -= part.size();
           return sink.accept(part) && left[0] > 0;
         };
-    for (DocumentCandidate file : files) {
+    for (DocumentCandidate file : toRead()) {
+      current = file;
       long before = read;
       if (file.size() > 0 && !read(file, limited)) {
         return;
@@ -402,7 +486,8 @@ final class CorpusStream implements AutoCloseable {
       return known;
     }
     try (InputStream in = stream(file)) {
-      byte[] content = in.readNBytes(SINGLE_PASS_BYTES);
+      int whole = sampled == null ? SINGLE_PASS_BYTES : STREAMED_BYTES;
+      byte[] content = in.readNBytes(whole);
       int binaryAt = TextDecoder.binaryAt(content);
       if (binaryAt >= 0) {
         if (single) {
@@ -411,12 +496,19 @@ final class CorpusStream implements AutoCloseable {
         binaryFiles++;
         return null;
       }
-      Charset charset = encoding(content);
-      if (content.length < SINGLE_PASS_BYTES) {
-        byte[] text = composedIfWanted(UnicodeText.utf8(content, charset));
+      if (content.length < whole) {
+        byte[] text = composedIfWanted(UnicodeText.utf8(content, encoding(content)));
         return text.length == 0 ? null : StreamedDocument.of(source, text);
       }
-      StreamedDocument text = scanLarge(file, source, charset);
+      StreamedDocument text;
+      if (sampled == null) {
+        text = scanLarge(file, source, encoding(content));
+      } else {
+        long before = read;
+        Charset charset = encoding(TextDecoder.evidence(content, in));
+        read = before;
+        text = new StreamedDocument(source, 0, file.size(), sink -> pieces(file, charset, sink));
+      }
       largeDocuments.put(file.name(), text);
       return text;
     } catch (IOException e) {

@@ -76,9 +76,19 @@ public final class DataFiles {
     return TextProvider.SHARE.read(validation) != null;
   }
 
-  /** The {@code data.rules} of a new run on text: those of the request, unless it needs newer. */
-  public static int rulesFor(DatasetRequest request) throws IOException {
-    return TextProvider.rulesFor(request);
+  /**
+   * The {@code data.rules} of a new run: those of the request, or for chats the oldest that read
+   * them alike.
+   *
+   * @param builtIn whether the model's family is built in, whose tokenizers all rules know
+   */
+  public static int rulesFor(DatasetRequest request, boolean builtIn) throws IOException {
+    return TextProvider.rulesFor(request, builtIn);
+  }
+
+  /** Whether text that is read by these rules is trained on in passes, also by tokens. */
+  public static boolean goesInPasses(int rules) {
+    return rules >= TextProvider.SAMPLING_RULES;
   }
 
   /** Whether each path of text has validation or test files, which a run does not train on. */

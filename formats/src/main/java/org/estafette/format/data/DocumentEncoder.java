@@ -15,7 +15,7 @@ import org.estafette.algorithm.tokenizer.Tokenizer;
  * texts, whatever the tokenizer's own EOS token is. The byte tokenizer leaves such lines unchanged.
  */
 final class DocumentEncoder {
-  private static final String SEPARATOR = "<|endoftext|>";
+  static final String SEPARATOR = "<|endoftext|>";
 
   private final Tokenizer tokenizer;
   private final boolean addsAlways;

@@ -1,5 +1,8 @@
 package org.estafette.format.data;
 
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -26,6 +29,12 @@ final class TextDecoder {
 
   /** Bytes that suffice to recognise an encoding. */
   private static final int SAMPLE = 1 << 20;
+
+  /** So many times that are searched for characters that are not ASCII. */
+  private static final int MOST_BLOCKS = 64;
+
+  /** The first byte of UTF-8's byte-order mark. */
+  private static final byte MARK = (byte) 0xEF;
 
   private final @Nullable Charset configured;
   private final boolean composes;
@@ -63,6 +72,35 @@ final class TextDecoder {
     }
     byte[] beginning = Arrays.copyOf(content, Math.min(content.length, TextDetector.SAMPLE));
     return TextDetector.binaryAt(UnicodeText.utf8(beginning, unicode)) < 0 ? -1 : at;
+  }
+
+  /**
+   * The bytes by which the encoding of a long text is recognised: its beginning if that is UTF-16,
+   * UTF-32 or marked, and else its first lines that are not ASCII, which may come late.
+   *
+   * @param rest the text after its beginning
+   */
+  static byte[] evidence(byte[] beginning, InputStream rest) throws IOException {
+    Charset unicode = UnicodeText.encoding(beginning);
+    if (unicode != null && (!unicode.equals(StandardCharsets.UTF_8) || beginning[0] == MARK)) {
+      return beginning;
+    }
+    ByteArrayOutputStream lines = new ByteArrayOutputStream();
+    byte[] block = beginning;
+    for (int i = 0; i < MOST_BLOCKS && block.length > 0 && lines.size() < SAMPLE; i++) {
+      int start = 0;
+      boolean ascii = true;
+      for (int at = 0; at < block.length; at++) {
+        ascii &= block[at] >= 0;
+        if (block[at] == '\n' || at == block.length - 1) {
+          lines.write(block, start, ascii ? 0 : at + 1 - start);
+          start = at + 1;
+          ascii = true;
+        }
+      }
+      block = rest.readNBytes(SAMPLE);
+    }
+    return lines.toByteArray();
   }
 
   /** Converts the documents and orders them by content hash. */

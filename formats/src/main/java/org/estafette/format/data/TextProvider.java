@@ -44,9 +44,9 @@ import org.jspecify.annotations.Nullable;
  * {@code data.kind = "text"}: text in files, or {@link ChatData chats}. A small corpus with byte
  * tokens stays in memory; everything else goes through {@link TokenCache}.
  *
- * <p>New runs take {@code data.rules} 3 where they can, so that earlier releases can join. Rules 4
- * follow Transformers where it takes another tokenizer class than the files name, and rules 5 are
- * for CSV with a title or padding.
+ * <p>New runs on plain text take {@code data.rules} 6. Those on chats take the oldest rules that
+ * read them alike, so that earlier releases can join: usually 3, but 4 to follow Transformers where
+ * it takes another tokenizer class than the files name, and 5 for CSV with a title or padding.
  */
 @AutoService(DatasetProvider.class)
 public final class TextProvider implements DatasetProvider {
@@ -57,14 +57,19 @@ public final class TextProvider implements DatasetProvider {
    * The rules of new runs. Increase the number when the same data yields different tokens: a run
    * keeps the rules that it began with, and they are part of the key of its cached tokens.
    */
-  private static final int USUAL_RULES = 6;
-
-  /**
-   * Rules 4 add the tokenizer classes of the families that are not built in, and rules 5 the {@link
-   * CsvForm layout of CSV files}. Only runs that need them take them, so the others stay open to
-   * nodes that lack them.
-   */
   private static final int NEWEST_RULES = 6;
+
+  /** From these rules on, {@link SampledText} divides a text, and a pass takes each token once. */
+  static final int SAMPLING_RULES = 6;
+
+  /** The oldest rules that a new run on chats can take. */
+  private static final int CHAT_RULES = 3;
+
+  /** These add the tokenizer classes of the families that are not built in. */
+  private static final int FAMILY_RULES = 4;
+
+  /** These add the {@link CsvForm layout of CSV files}. */
+  private static final int CSV_RULES = 5;
 
   static final Option<Double> SHARE =
       Option.number(
@@ -78,7 +83,7 @@ public final class TextProvider implements DatasetProvider {
       Option.bytes(
               "max-bytes",
               "64MiB",
-              "Limit on text read, chosen by hash; without data.path 32MiB. [bytes]")
+              "Limit on the text, chosen by hash from all of it; without data.path 32MiB. [bytes]")
           .or("all");
   static final Option<String> ENCODING =
       Option.text(
@@ -106,10 +111,10 @@ public final class TextProvider implements DatasetProvider {
   private static final Option<Integer> RULES =
       Option.integer(
           "rules",
-          USUAL_RULES,
+          NEWEST_RULES,
           Range.within(1, NEWEST_RULES),
-          "Version of the rules for reading, splitting and tokenizing; a run keeps its own. A model"
-              + " that is not built in takes 4, and CSV with a title or padded cells 5.");
+          "Version of the rules for reading, splitting, tokenizing and ordering; a run keeps its"
+              + " own. Chats take the oldest that read them alike, from 3 on.");
 
   @Override
   public MethodInfo methodInfo() {
@@ -171,17 +176,19 @@ public final class TextProvider implements DatasetProvider {
       }
       try (TextSources texts = texts(request, paths, heldOut)) {
         long byteLimit = byteLimit(request);
-        if (folder.isEmpty()
-            && texts.isPlain()
-            && Math.min(byteLimit, texts.main().textSize()) <= IN_MEMORY) {
+        boolean small =
+            folder.isEmpty()
+                && texts.isPlain()
+                && Math.min(byteLimit, texts.main().textSize()) <= IN_MEMORY;
+        if (small && !samples(request)) {
           return inMemory(request, path, Math.min(byteLimit, IN_MEMORY));
         }
         texts.notices().forEach(notices(request));
-        texts.limit(byteLimit);
-        if (request.get(RULES) < 3) {
-          texts.parts(1).forEach(part -> part.corpus().rewrite());
-        }
-        return dataset(request, tokenizer, tokenized(request, texts, heldOut, tokenizer));
+        limit(request, texts);
+        return dataset(
+            request,
+            tokenizer,
+            small ? bytes(request, texts) : tokenized(request, texts, heldOut, tokenizer));
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -311,27 +318,35 @@ public final class TextProvider implements DatasetProvider {
   }
 
   /** See {@link DataFiles#rulesFor}. */
-  static int rulesFor(DatasetRequest request) throws IOException {
-    if (!byNames(request)) {
-      return request.get(RULES);
+  static int rulesFor(DatasetRequest request, boolean builtIn) throws IOException {
+    int rules = request.get(RULES);
+    if (!byNames(request) || (samples(request) && request.get(MAX_BYTES).isPresent())) {
+      return rules;
     }
     List<Path> paths = locations(request, _ -> {});
     Path heldOut = validationLocation(request, paths, _ -> {});
+    for (Path path : paths) {
+      if (areRead(tokenFiles(request, path, heldOut, use(request, heldOut)), request, path)) {
+        return rules;
+      }
+    }
     Set<String> wanted =
         new FieldNames(
                 request.get(ChatData.FIELDS), ChatData.NEWEST_RULES, request.get(ChatData.PROBLEMS))
             .wanted();
     wanted.add(request.get(FIELD));
     try (TextSources texts =
-        TextSources.open(
-            paths, heldOut, fileOptions(request, NEWEST_RULES), use(request, heldOut))) {
+        TextSources.open(paths, heldOut, fileOptions(request, CSV_RULES), use(request, heldOut))) {
+      if (samples(request) && !holdChats(texts, request)) {
+        return rules;
+      }
       for (TextSources.Part part : texts.parts(0)) {
         if (part.corpus().hasCsvLayout(wanted)) {
-          return NEWEST_RULES;
+          return CSV_RULES;
         }
       }
     }
-    return request.get(RULES);
+    return !samples(request) ? rules : builtIn ? CHAT_RULES : FAMILY_RULES;
   }
 
   /** See {@link DataFiles#hasHeldOutFiles}. */
@@ -385,6 +400,10 @@ public final class TextProvider implements DatasetProvider {
   /** Whether files are recognised as {@code datasets} does it; earlier runs keep their data. */
   private static boolean byNames(DatasetRequest request) {
     return request.get(RULES) >= 3;
+  }
+
+  private static boolean samples(DatasetRequest request) {
+    return request.get(RULES) >= SAMPLING_RULES;
   }
 
   /** The path in data.validation; null if it is a share, or if all data is for validation. */
@@ -465,7 +484,7 @@ public final class TextProvider implements DatasetProvider {
         request.get(ENCODING),
         outputFolders(request),
         byNames(request),
-        rules < 5 ? CsvForm.Rules.LITERAL : newest);
+        rules < CSV_RULES ? CsvForm.Rules.LITERAL : newest);
   }
 
   private static Path absolute(Path path) {
@@ -504,10 +523,47 @@ public final class TextProvider implements DatasetProvider {
     return Objects.requireNonNullElse(SHARE.read(request.get(VALIDATION)), SHARE.defaultValue());
   }
 
+  private static void limit(DatasetRequest request, TextSources texts) {
+    if (samples(request)) {
+      texts.sample(byteLimit(request));
+    } else {
+      texts.limit(byteLimit(request));
+    }
+    if (request.get(RULES) < 3) {
+      texts.parts(1).forEach(part -> part.corpus().rewrite());
+    }
+  }
+
+  /** A fingerprint of the files, by which their cached tokens are found. */
+  private static String identity(DatasetRequest request, TextSources texts) throws IOException {
+    return samples(request)
+        ? texts.identity() + "\n" + byteLimit(request) + "\n" + texts.versions()
+        : texts.identity();
+  }
+
+  private static TokenCorpus bytes(DatasetRequest request, TextSources texts) throws IOException {
+    ByteTokens tokens = new ByteTokens();
+    return tokens.corpus(sample(request, texts, new ByteTokenizer(), tokens));
+  }
+
+  private static TokenTrace sample(
+      DatasetRequest request, TextSources texts, Tokenizer tokenizer, TokenSink into)
+      throws IOException {
+    return SampledText.tokenize(
+        texts,
+        validation(request),
+        byteLimit(request),
+        tokenizer,
+        request.progress(),
+        isDemonstration(request) ? _ -> {} : notices(request),
+        into);
+  }
+
   private static TokenCorpus tokenized(
       DatasetRequest request, TextSources texts, @Nullable Path heldOut, Tokenizer tokenizer)
       throws IOException {
     List<byte[]> content = new ArrayList<>();
+    String identity = identity(request, texts);
     String settings =
         String.join(
             "\n",
@@ -515,7 +571,7 @@ public final class TextProvider implements DatasetProvider {
             request.get(FIELD),
             request.get(ENCODING),
             String.valueOf(validation(request)),
-            texts.identity());
+            identity);
     content.add(settings.getBytes(StandardCharsets.UTF_8));
     for (Map.Entry<String, byte[]> file : new TreeMap<>(tokenizer.files()).entrySet()) {
       content.add(file.getKey().getBytes(StandardCharsets.UTF_8));
@@ -529,31 +585,32 @@ public final class TextProvider implements DatasetProvider {
             TokenCache.key(content),
             data.isEmpty() ? "the JDK's sources" : absolute(texts.main().path()).toString(),
             into -> {
-              try (TokenFolder tokens = new TokenFolder(into, tokenizer.vocabulary())) {
-                DocumentEncoder encoder = new DocumentEncoder(tokenizer, request.get(RULES) < 3);
-                for (TextSources.Part part : texts.parts(validation(request))) {
-                  CorpusStream corpus = part.corpus();
-                  long before = tokens.documents();
-                  CorpusTokenizer.run(
-                      corpus, encoder, part.validation(), request.progress(), tokens);
-                  corpus.notices().forEach(notices(request));
-                  if (tokens.documents() == before) {
-                    throw corpus.withoutText();
-                  }
-                }
-                checkUnchanged(request, texts, heldOut);
-                tokens.finish();
+              TokenBlocks blocks = samples(request) ? TokenBlocks.growing() : TokenBlocks.former();
+              try (TokenFolder tokens = new TokenFolder(into, tokenizer.vocabulary(), blocks)) {
+                TokenTrace trace =
+                    samples(request)
+                        ? sample(request, texts, tokenizer, tokens)
+                        : FormerTextSplit.tokenize(
+                            texts,
+                            validation(request),
+                            new DocumentEncoder(tokenizer, request.get(RULES) < 3),
+                            request.progress(),
+                            notices(request),
+                            tokens);
+                checkUnchanged(request, texts, heldOut, identity);
+                tokens.finish(trace);
               }
             });
   }
 
   /** Fails if the data changed while it was read: the cache entry would not match its key. */
   private static void checkUnchanged(
-      DatasetRequest request, TextSources read, @Nullable Path heldOut) throws IOException {
+      DatasetRequest request, TextSources read, @Nullable Path heldOut, String identity)
+      throws IOException {
     List<Path> paths = read.mains().stream().map(CorpusStream::path).toList();
     try (TextSources now = texts(request, paths, heldOut)) {
-      now.limit(byteLimit(request));
-      if (!now.identity().equals(read.identity())) {
+      limit(request, now);
+      if (!identity(request, now).equals(identity)) {
         throw new UnreadableDataException(
             paths.stream().map(Path::toString).collect(Collectors.joining(" or ")),
             "it changed while being read; try again when it is complete");
@@ -564,9 +621,11 @@ public final class TextProvider implements DatasetProvider {
   private static Dataset dataset(DatasetRequest request, Tokenizer tokenizer, TokenCorpus corpus) {
     return request.measuring()
         ? TokenDataset.forValidation(corpus, tokenizer, request.sequenceLength())
-        : byNames(request)
-            ? TokenDataset.balanced(corpus, tokenizer, options(request))
-            : TokenDataset.of(corpus, tokenizer, options(request));
+        : samples(request)
+            ? TokenDataset.inPasses(corpus, tokenizer, options(request))
+            : byNames(request)
+                ? TokenDataset.balanced(corpus, tokenizer, options(request))
+                : TokenDataset.of(corpus, tokenizer, options(request));
   }
 
   private static Dataset inMemory(DatasetRequest request, Path path, long maxBytes)

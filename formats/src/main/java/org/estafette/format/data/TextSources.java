@@ -1,5 +1,6 @@
 package org.estafette.format.data;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -99,6 +100,20 @@ final class TextSources implements AutoCloseable {
   /** Limits the bytes of text to read at each path for training, and those for validation. */
   void limit(long bytes) {
     parts(0).forEach(part -> part.corpus().limit(bytes));
+  }
+
+  /** See {@link CorpusStream#sample}. */
+  void sample(long bytes) {
+    parts(0).forEach(part -> part.corpus().sample(bytes));
+  }
+
+  /** See {@link CorpusStream#versions}. */
+  String versions() throws IOException {
+    StringBuilder all = new StringBuilder();
+    for (Part part : parts(0)) {
+      all.append(part.corpus().versions());
+    }
+    return all.toString();
   }
 
   /** A fingerprint of the files and their uses. */

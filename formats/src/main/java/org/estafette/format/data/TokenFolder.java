@@ -5,31 +5,26 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.estafette.algorithm.data.TokenArray;
 import org.estafette.algorithm.data.TokenCorpus;
-import org.estafette.algorithm.random.CounterRandom;
 
 /**
  * A folder with tokenized text: {@code training.bin} and {@code validation.bin} with the tokens,
  * {@code blocks.bin} with three numbers for each block of the training text, and {@code info.json}.
+ * From {@code data.rules} 6 on, {@code trace.json} says which files the tokens have come from.
  */
-final class TokenFolder implements AutoCloseable {
-  /** Minimum tokens per block, the smallest unit that is assigned to a shard. */
-  private static final int BLOCK = 4096;
-
+final class TokenFolder implements TokenSink, AutoCloseable {
   private static final String TRAINING = "training.bin";
   private static final String VALIDATION = "validation.bin";
   private static final String BLOCKS = "blocks.bin";
   private static final String INFO = "info.json";
+  private static final String TRACE = "trace.json";
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final ValueLayout.OfLong LONG =
       ValueLayout.JAVA_LONG.withOrder(ByteOrder.LITTLE_ENDIAN);
@@ -56,63 +51,39 @@ final class TokenFolder implements AutoCloseable {
   private final int width;
   private final TokenWriter training;
   private final TokenWriter validation;
-  private final TokenWriter blocks;
-  private final Map<String, Integer> sources = new LinkedHashMap<>();
+  private final TokenBlocks blocks;
   private long validationBytes;
   private long documents;
-  private long blockStart;
-  private int blockSource = -1;
 
   /** Creates the files in a folder that is empty. */
-  TokenFolder(Path folder, int vocabulary) throws IOException {
+  TokenFolder(Path folder, int vocabulary, TokenBlocks blocks) throws IOException {
     this.folder = folder;
     this.width = TokenArray.width(vocabulary);
     this.training = new TokenWriter(folder.resolve(TRAINING), width);
     this.validation = new TokenWriter(folder.resolve(VALIDATION), width);
-    this.blocks = new TokenWriter(folder.resolve(BLOCKS), Long.BYTES);
+    this.blocks = blocks;
   }
 
-  void countDocument() {
-    documents++;
-  }
-
-  long documents() {
-    return documents;
-  }
-
-  /**
-   * Adds to the training text.
-   *
-   * @param document key of the document that the tokens belong to
-   * @param offset of the tokens in this document
-   */
-  void addTraining(int[] tokens, String source, long document, long offset) throws IOException {
-    int from = sources.computeIfAbsent(source, s -> sources.size());
-    for (int i = 0; i < tokens.length; i++) {
-      boolean full = training.count() - blockStart >= BLOCK;
-      // Blocks end at text boundaries, unless they would get too long.
-      boolean ends = i == 0 || training.count() - blockStart >= 2 * BLOCK;
-      if (blockSource != from || (full && ends)) {
-        blockSource = from;
-        blockStart = training.count();
-        blocks.write(blockStart);
-        blocks.write(CounterRandom.key(document, offset, i));
-        blocks.write(from);
-      }
-      training.write(tokens[i]);
+  @Override
+  public void add(int[] tokens, TextPart part) throws IOException {
+    documents += part.last() ? 1 : 0;
+    if (part.training()) {
+      blocks.add(tokens.length, part.origin().source(), part.origin().key(), part.offset());
+      training.write(tokens);
+    } else {
+      validation.write(tokens);
+      validationBytes += part.text().length;
     }
   }
 
-  void addValidation(int[] tokens, int bytes) throws IOException {
-    validation.write(tokens);
-    validationBytes += bytes;
-  }
-
   /** Completes the folder. */
-  void finish() throws IOException {
+  void finish(TokenTrace trace) throws IOException {
     training.finish();
     validation.finish();
-    blocks.finish();
+    writeBlocks();
+    if (!trace.equals(TokenTrace.UNKNOWN)) {
+      write(TRACE, trace);
+    }
     Info info =
         new Info(
             width,
@@ -120,20 +91,36 @@ final class TokenFolder implements AutoCloseable {
             validation.count(),
             validationBytes,
             documents,
-            List.copyOf(sources.keySet()));
-    try (FileChannel file =
-        FileChannel.open(
-            folder.resolve(INFO), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-      file.write(ByteBuffer.wrap(JSON.writeValueAsBytes(info)));
-      file.force(true);
+            blocks.sources());
+    write(INFO, info);
+  }
+
+  private void writeBlocks() throws IOException {
+    long[] starts = blocks.starts();
+    long[] keys = blocks.keys();
+    int[] sources = blocks.sourceOf();
+    try (TokenWriter file = new TokenWriter(folder.resolve(BLOCKS), Long.BYTES)) {
+      for (int i = 0; i < starts.length; i++) {
+        file.write(starts[i]);
+        file.write(keys[i]);
+        file.write(sources[i]);
+      }
+      file.finish();
     }
+  }
+
+  private void write(String name, Object content) throws IOException {
+    Files.write(
+        folder.resolve(name),
+        JSON.writeValueAsBytes(content),
+        StandardOpenOption.CREATE_NEW,
+        StandardOpenOption.SYNC);
   }
 
   @Override
   public void close() throws IOException {
     training.close();
     validation.close();
-    blocks.close();
   }
 
   /** Whether all files of a folder exist and have the recorded sizes. */
@@ -164,6 +151,10 @@ final class TokenFolder implements AutoCloseable {
       keys[i] = blocks.getAtIndex(LONG, 3L * i + 1);
       sources[i] = (int) blocks.getAtIndex(LONG, 3L * i + 2);
     }
+    TokenTrace trace =
+        Files.exists(folder.resolve(TRACE))
+            ? JSON.readValue(folder.resolve(TRACE).toFile(), TokenTrace.class)
+            : TokenTrace.UNKNOWN;
     return new TokenCorpus(
         new TokenArray(List.of(map(folder.resolve(TRAINING), arena)), info.width()),
         starts,
@@ -171,7 +162,9 @@ final class TokenFolder implements AutoCloseable {
         sources,
         info.sources(),
         new TokenArray(List.of(map(folder.resolve(VALIDATION), arena)), info.width()),
-        info.validationBytes());
+        info.validationBytes(),
+        trace.pieces(),
+        trace.digest());
   }
 
   /** Maps a file for as long as the segment is reachable. */

@@ -89,11 +89,11 @@ final class CsvFormTest extends ChatFolder {
 
   @Test
   void aRunWithEarlierRulesShouldKeepItsTokensAndSayWhatIsWrong() throws IOException {
-    assertThat(marked(data.write("a.csv", "prompt, completion\nQ, A\n")).getFirst())
+    assertThat(marked(data.write("a.csv", "prompt, completion\nQ, A\n"), "rules", "3").getFirst())
         .contains("[ A");
     assertThat(data.notices)
         .anyMatch(line -> line.contains("data.rules = 5 leaves out the spaces"));
-    assertThatThrownBy(() -> marked(data.write("a.csv", "Orders\n" + CLEAN)))
+    assertThatThrownBy(() -> marked(data.write("a.csv", "Orders\n" + CLEAN), "rules", "3"))
         .hasMessageContaining("1 line above the header");
   }
 }

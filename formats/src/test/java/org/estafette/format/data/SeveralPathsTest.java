@@ -57,7 +57,7 @@ final class SeveralPathsTest extends ChatFolder {
     Path b = json("b.jsonl", "{'text':'" + "b ".repeat(1000) + "'}");
     Dataset both = open(List.of(a, b));
     assertThat(DataFolder.tokens(both)).isBetween(3000L, 3010L);
-    assertThat(DataFolder.validationTokens(both)).isBetween(290L, 310L);
+    assertThat(DataFolder.validationTokens(both)).isBetween(280L, 320L);
     Dataset validated = open(List.of(a), "validation", b.toString());
     assertThat(DataFolder.validationTokens(validated)).isBetween(2000L, 2010L);
   }

@@ -16,6 +16,7 @@ import java.nio.file.attribute.FileTime;
 import java.text.Normalizer;
 import java.text.Normalizer.Form;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,7 +26,6 @@ import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.Partition;
-import org.estafette.algorithm.data.TextDataset;
 import org.estafette.algorithm.data.TokenDataset;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.algorithm.tokenizer.Tokenizer;
@@ -95,9 +95,11 @@ class TextProviderTest {
       Path one = write("one.txt", text.getBytes(UTF_8));
       Path other = write("other.txt", Normalizer.normalize(text, Form.NFD).getBytes(UTF_8));
       assertThat(Files.size(other)).isGreaterThan(Files.size(one));
-      assertThat(all(open(other, "rules", "2"))).isEqualTo(all(open(one))).contains("bridge");
+      assertThat(all(open(other, "rules", "2")))
+          .isEqualTo(all(open(one, "rules", "3")))
+          .contains("bridge");
       assertThat(all(open(other, "tokenizer", GPT2, "rules", "2")))
-          .isEqualTo(all(open(one, "tokenizer", GPT2)))
+          .isEqualTo(all(open(one, "tokenizer", GPT2, "rules", "3")))
           .contains("bridge");
     }
   }
@@ -171,8 +173,12 @@ class TextProviderTest {
                       IntStream.of(tokenizer.encode(text.toString()))),
                   tokenizer.end().stream())
               .toArray();
-      TokenDataset dataset = (TokenDataset) open(file, "tokenizer", name);
-      assertThat(stored(dataset)).isEqualTo(expected);
+      TokenDataset former = (TokenDataset) open(file, "tokenizer", name, "rules", "3");
+      assertThat(stored(former)).isEqualTo(expected);
+      String heldOut = write("other.txt", "Another text.".getBytes(UTF_8)).toString();
+      TokenDataset whole = (TokenDataset) open(file, "tokenizer", name, "validation", heldOut);
+      assertThat(whole.shardTokens(0)).isEqualTo(expected.length);
+      assertThat(Arrays.copyOf(stored(whole), expected.length)).isEqualTo(expected);
     }
   }
 
@@ -197,7 +203,7 @@ class TextProviderTest {
   void shouldKeepTheSameTextForValidationWhateverTheTokenizer() throws IOException {
     byte[] text = "A story has some lines.\nNobody knows how many.\n".repeat(400).getBytes(UTF_8);
     Path file = write("a.txt", text);
-    TextDataset bytes = (TextDataset) open(file);
+    TokenDataset bytes = (TokenDataset) open(file);
     TokenDataset tokens = (TokenDataset) open(file, "tokenizer", LLAMA);
     assertThat(tokens.bytesPerToken() * (tokens.validationBatches(1) * T))
         .isBetween(bytes.validationTokens() * 0.98, bytes.validationTokens() * 1.0);
@@ -234,9 +240,10 @@ class TextProviderTest {
   }
 
   @Test
-  void shouldRespectTheByteLimit() throws IOException {
+  void formerRulesShouldReadTheBeginningUpToTheByteLimit() throws IOException {
     Path file = write("a.txt", "A line of text.\n".repeat(1000).getBytes(UTF_8));
-    TokenDataset some = (TokenDataset) open(file, "tokenizer", GPT2, "max-bytes", "3200");
+    TokenDataset some =
+        (TokenDataset) open(file, "tokenizer", GPT2, "max-bytes", "3200", "rules", "3");
     assertThat(notices)
         .containsExactly("read only 3,200 of 16,000 bytes, limited by data.max-bytes");
     int line = TokenizerFolder.open(Path.of(GPT2)).encode("A line of text.\n").length;

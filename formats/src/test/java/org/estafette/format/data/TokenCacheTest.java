@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -116,12 +117,18 @@ class TokenCacheTest {
 
   private void make(Path into) throws IOException {
     made.incrementAndGet();
-    try (TokenFolder tokens = new TokenFolder(into, 70_000)) {
-      tokens.addTraining(IntStream.range(0, 6000).toArray(), "one", 1, 0);
-      tokens.addTraining(IntStream.range(6000, 10_000).toArray(), "two", 2, 0);
-      tokens.addValidation(new int[] {1, 2, 69_999}, 7);
-      tokens.finish();
+    try (TokenFolder tokens = new TokenFolder(into, 70_000, TokenBlocks.former())) {
+      tokens.add(IntStream.range(0, 6000).toArray(), part("one", true));
+      tokens.add(IntStream.range(6000, 10_000).toArray(), part("two", true));
+      tokens.add(new int[] {1, 2, 69_999}, part("two", false));
+      tokens.finish(TokenTrace.UNKNOWN);
     }
+  }
+
+  private static TextPart part(String source, boolean training) {
+    DocumentCandidate file =
+        new DocumentCandidate(source, 7, 0, () -> new byte[7], InputStream::nullInputStream);
+    return new TextPart(new byte[7], training, new TextPart.Origin(file, source, 1), 0, true);
   }
 
   private String names() throws IOException {

@@ -81,7 +81,7 @@ final class CrowdRules {
                           && run.workers() > 1
                           && run.hasDefault("epochs")
                           && !(run.hasData() && run.data().examples())
-                          && hasLikeShards(run),
+                          && hasUsualData(run),
                   "a fast worker would repeat its own part of the data, and never see the rest")
               .detail(),
           choose(
@@ -209,8 +209,11 @@ final class CrowdRules {
   }
 
   private static boolean hasLikeShards(Draft run) {
-    return !takesTurns(run)
-        && Stream.of("data.kind", "data.partition", "data.order").allMatch(run::hasDefault)
+    return !takesTurns(run) && hasUsualData(run);
+  }
+
+  private static boolean hasUsualData(Draft run) {
+    return Stream.of("data.kind", "data.partition", "data.order").allMatch(run::hasDefault)
         && (run.isOpen("shards.choice") || !run.is("shards.choice", "own"));
   }
 }

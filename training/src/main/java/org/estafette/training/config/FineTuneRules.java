@@ -35,11 +35,6 @@ final class FineTuneRules {
               run -> Math.min(CONTEXT, run.model().positions()),
               "a fine-tune rarely needs a longer context, which takes much memory"),
           choose("compute.precision", "auto", _ -> true, TuningRules.FASTEST_PRECISION),
-          choose(
-              "data.rules",
-              4,
-              run -> !run.model().builtIn(),
-              "earlier versions of data.rules may not support this model's tokenizer"),
           // Without a file it is on anyway, and by name it would change what a count means.
           choose(
               "tuning",

@@ -1,6 +1,5 @@
 package org.estafette.training.exchange;
 
-import java.util.Arrays;
 import java.util.Locale;
 import java.util.Map;
 import org.estafette.algorithm.codec.PushEncoder;
@@ -18,7 +17,6 @@ import org.estafette.memory.Precision;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.engine.Engine;
 import org.estafette.training.feature.privacy.ConfiguredPrivacy;
-import org.estafette.training.feed.Feed;
 import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.plan.ExchangeKind;
 import org.estafette.training.plan.RunPlan;
@@ -68,10 +66,7 @@ public non-sealed class CentralExchange extends Exchange {
 
   /** The plan of the server of run {@code run}. */
   protected final ServerPlan serverPlan(long run) {
-    Feed feed = setup().feed();
-    long[] sizes = new long[feed.dataset().shards()];
-    Arrays.setAll(sizes, feed.dataset()::shardTokens);
-    return ServerPlans.of(setup().plan(), run, feed.budget().steps(), sizes, feed.budget().batch());
+    return ServerPlans.of(setup().plan(), run, setup().feed());
   }
 
   /** A new outer optimizer for the whole model. */

@@ -81,7 +81,7 @@ public final class DecentralizedExchange extends Exchange {
     Feed feed = setup().feed();
     long shard = order.shard();
     long first = feed.firstStepOfPeer(order.shard());
-    if (!byEpochs() && feed.shards() > 1 && !ownShards()) {
+    if (!byEpochs() && !feed.streams() && feed.shards() > 1 && !ownShards()) {
       // It goes through all shards, on steps that no other worker takes.
       shard += CounterRandom.bits(0, order.shardStep()) >>> 2;
       first = order.shard() * feed.budget().steps();

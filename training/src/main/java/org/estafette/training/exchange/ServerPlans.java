@@ -1,5 +1,6 @@
 package org.estafette.training.exchange;
 
+import java.util.Arrays;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.outer.StalenessPolicy;
 import org.estafette.algorithm.pace.BatchSize;
@@ -10,6 +11,7 @@ import org.estafette.algorithm.train.StepScale;
 import org.estafette.training.config.RewardsSection;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.StalenessSection;
+import org.estafette.training.feed.Feed;
 import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.plan.ExchangeKind;
 import org.estafette.training.plan.FeedKind;
@@ -31,10 +33,25 @@ public final class ServerPlans {
    * @param budget local steps of the whole run
    */
   public static ServerPlan of(RunPlan plan, long run, long budget, long[] shardSizes) {
-    return of(plan, run, budget, shardSizes, BatchSize.INDIVISIBLE);
+    return of(plan, run, budget, shardSizes, BatchSize.INDIVISIBLE, shardChoice(plan));
   }
 
-  static ServerPlan of(RunPlan plan, long run, long budget, long[] shardSizes, BatchSize batch) {
+  /** The plan of a server whose workers train on that feed. */
+  static ServerPlan of(RunPlan plan, long run, Feed feed) {
+    long[] sizes = new long[feed.dataset().shards()];
+    Arrays.setAll(sizes, feed.dataset()::shardTokens);
+    ShardChoice choice = feed.streams() ? new ShardChoice.Streamed() : shardChoice(plan);
+    return of(plan, run, feed.budget().steps(), sizes, feed.budget().batch(), choice);
+  }
+
+  private static ShardChoice shardChoice(RunPlan plan) {
+    return plan.feed() == FeedKind.EPOCHS
+        ? new ShardChoice.Shared()
+        : ConfiguredMethods.shardChoice(plan.config());
+  }
+
+  private static ServerPlan of(
+      RunPlan plan, long run, long budget, long[] shardSizes, BatchSize batch, ShardChoice choice) {
     RunConfig config = plan.config();
     StalenessSection s = config.server().staleness();
     StalenessPolicy policy = ConfiguredMethods.staleness(config);
@@ -42,10 +59,6 @@ public final class ServerPlans {
       policy = new StalenessPolicy.Threshold(s.max().getAsLong(), policy);
     }
     LocalSteps steps = localSteps(config);
-    ShardChoice choice =
-        plan.feed() == FeedKind.EPOCHS
-            ? new ShardChoice.Shared()
-            : ConfiguredMethods.shardChoice(config);
     return new ServerPlan(
         run,
         config.server().outer().weight(),

@@ -10,6 +10,7 @@ import org.estafette.algorithm.data.DatasetProvider;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.format.data.DataFiles;
 import org.estafette.format.data.UnreadableDataException;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
@@ -49,12 +50,27 @@ public record Datasets(Facts facts, ReadProgress progress, Consumer<Notice> noti
   }
 
   /**
+   * Whether the workers of a run by tokens share one shard too. With {@code least-visited} they are
+   * to see all of a text evenly, and shards that are alike would only make them repeat samples.
+   */
+  private static boolean sharesText(RunConfig config) {
+    return config.data().isText()
+        && DataFiles.goesInPasses(config.source().getInt("estafette.data.rules"))
+        && config.shards().choice().name().equals("least-visited")
+        && config.hasDefault("data.partition")
+        && config.hasDefault("data.order")
+        && !config.features().regions().servers()
+        && !config.schedule().perShard();
+  }
+
+  /**
    * @param read if not null, its examples are packed anew, which saves reading them again
    * @param validationOnly whether all data is for validation
    */
   Dataset open(RunConfig config, @Nullable ExampleDataset read, boolean validationOnly)
       throws UnreadableDataException {
-    return open(config, byEpochs(config) ? 1 : config.shards().count(), read, validationOnly);
+    boolean shared = byEpochs(config) || sharesText(config);
+    return open(config, shared ? 1 : config.shards().count(), read, validationOnly);
   }
 
   Dataset open(RunConfig config, int shards, @Nullable ExampleDataset read, boolean validationOnly)

@@ -14,6 +14,7 @@ import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.data.IndexedDataset;
 import org.estafette.algorithm.data.OrderedBatches;
 import org.estafette.algorithm.data.ShuffledOrder;
+import org.estafette.algorithm.data.TokenDataset;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.ProcessModel;
 import org.estafette.algorithm.train.CurriculumBatches;
@@ -37,6 +38,10 @@ public final class Feed {
   private final Dataset dataset;
   private final boolean ownData;
   private final boolean own;
+
+  /** Whether workers without a server take the steps of the only shard in turn. */
+  private final boolean takesTurns;
+
   private final StepBudget budget;
   private final Supplier<DataTransform> transforms;
   private final @Nullable Curriculum curriculum;
@@ -54,6 +59,7 @@ public final class Feed {
     this.own = ownData && kind != FeedKind.ROUTED; // A round names its path, whoever has the data.
     this.config = plan.config();
     this.dataset = dataset;
+    this.takesTurns = config.withoutServer() && (shared() || streams());
     DataOrder order = ConfiguredMethods.order(config);
     this.curriculum = order instanceof Curriculum chosen ? chosen : null;
 
@@ -159,9 +165,25 @@ public final class Feed {
     return kind == FeedKind.EPOCHS;
   }
 
-  /** The shards that rounds can name. Without a server to share one, each worker has its own. */
+  /**
+   * Whether a run by tokens goes through one shard of text in passes, so that its workers can take
+   * each sample once.
+   */
+  public boolean streams() {
+    return kind == FeedKind.SHARDS && !own && streams(config, dataset);
+  }
+
+  static boolean streams(RunConfig config, Dataset dataset) {
+    return dataset instanceof TokenDataset text
+        && text.goesInPasses()
+        && text.shards() == 1
+        && config.hasDefault("data.order")
+        && !config.schedule().perShard();
+  }
+
+  /** The shards that rounds can name. */
   public int shards() {
-    return shared() && config.withoutServer() ? config.workers().count() : dataset.shards();
+    return takesTurns ? config.workers().count() : dataset.shards();
   }
 
   private BatchSource source(int index) {
@@ -171,12 +193,12 @@ public final class Feed {
   }
 
   private int shardOfData(int index, int shard) {
-    return own ? index % dataset.shards() : shared() ? 0 : shard;
+    return own ? index % dataset.shards() : shared() || takesTurns ? 0 : shard;
   }
 
   /** The steps of a shared shard are dealt in turn. */
   private long stepOfData(int shard, long step) {
-    return !own && shared() ? step * shards() + shard : step;
+    return !own && takesTurns ? step * shards() + shard : step;
   }
 
   /** The numbers of the examples in a step of that worker, for data that consists of examples. */

@@ -57,13 +57,18 @@ public final class DataSettings {
     return all;
   }
 
-  /** Newer rules, if the data of a new run or of a measurement needs them. */
-  public static Settings rules(RunConfig config, boolean measuring) throws IOException {
+  /** The rules that the data of a measurement needs. */
+  public static Settings rulesForMeasuring(RunConfig config) throws IOException {
+    return rules(config, true, false);
+  }
+
+  /** See {@link DataFiles#rulesFor}. */
+  static Settings rules(RunConfig config, boolean measuring, boolean builtIn) throws IOException {
     if (!namesText(config) || config.settings().givenBy(RULES).isUser()) {
       return Settings.NONE;
     }
     try {
-      int rules = DataFiles.rulesFor(request(config, measuring));
+      int rules = DataFiles.rulesFor(request(config, measuring), builtIn);
       return rules == config.source().getInt("estafette." + RULES)
           ? Settings.NONE
           : Settings.NONE.withDerived(RULES, rules, "the rules that this data needs");

@@ -1,6 +1,7 @@
 package org.estafette.training.model;
 
 import java.io.IOException;
+import org.estafette.training.config.Known;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.Settings;
@@ -22,7 +23,9 @@ public final class FoundSettings {
 
   /** Only the rules for reading a new run's data, and what follows from its chats. */
   public static Request ofData(Request request) throws IOException {
-    Request read = request.withFound(DataSettings.rules(request.resolve(), false));
+    Known.Model model = request.known().model();
+    boolean builtIn = model == null || model.builtIn();
+    Request read = request.withFound(DataSettings.rules(request.resolve(), false, builtIn));
     read = read.withFound(TrainedTemplate.forNewRun(read.resolve()));
     return read.withFound(ChatSettings.of(read.resolve(), false));
   }

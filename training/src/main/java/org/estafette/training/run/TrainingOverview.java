@@ -12,6 +12,7 @@ import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.data.ExampleDataset;
+import org.estafette.algorithm.data.TokenDataset;
 import org.estafette.algorithm.model.lora.LoraConfig;
 import org.estafette.algorithm.reward.RewardTask;
 import org.estafette.training.config.RewardsSection;
@@ -239,7 +240,23 @@ public final class TrainingOverview {
         count.equals("1") ? "pass" : "passes",
         amount,
         budget.steps(),
-        wholeRounds());
+        wholeRounds() + repeats(passes.doubleValue()));
+  }
+
+  /** A run that is about a pass long says so if that does not mean each token once. */
+  private String repeats(double passes) {
+    if (!(dataset instanceof TokenDataset text)
+        || budget.byEpochs()
+        || passes < 0.5
+        || passes > 2) {
+      return "";
+    }
+    if (!text.goesInPasses()) {
+      return ", in windows that are drawn at random";
+    }
+    return parts.feed().streams() && !config.withoutServer() || config.workers().count() == 1
+        ? ""
+        : "; a fast worker may repeat its shard before a slow one has seen all of its own";
   }
 
   /** By tokens, workers without a server cannot cut their last round short. */
