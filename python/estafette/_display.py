@@ -75,8 +75,12 @@ class Page(Display):
         if summary and "verdict" in summary:
             percent = 100 * summary["tokens"] / max(1, summary.get("planned_tokens", 0))
             verdict = summary["verdict"]
+            findings = verdict.get("findings", [])
             texts = [f"Recommended model: {verdict['recommended']}"]
-            texts += [finding["text"] for finding in verdict.get("findings", [])]
+            unchecked = any(finding["kind"] == "not-validated" for finding in findings)
+            if unchecked and verdict["recommended"] == "last":
+                texts[0] += " (not validated)"
+            texts += [finding["text"] for finding in findings]
         wrap = "white-space:pre-wrap;overflow-wrap:anywhere"
         lines = html.escape("\n".join(self._lines))
         return (

@@ -136,10 +136,13 @@ public final class Training implements AutoCloseable {
       RunResult ended;
       try (coordinator) {
         ended = coordinator.result().get();
+      } catch (ExecutionException e) {
+        record.failed(e.getCause());
+        throw e;
       } finally {
         listeners.shutdown();
       }
-      Summary summary = record.finish(ended.checkpoint(), ended.finished());
+      Summary summary = record.finish(ended.checkpoint(), ended.end());
       while (!listeners.awaitTermination(1, TimeUnit.MINUTES)) {
         config.report("waiting for a listener that has not returned from its last call");
       }

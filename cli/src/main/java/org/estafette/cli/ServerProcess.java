@@ -105,7 +105,7 @@ record ServerProcess(
         } finally {
           output.withdraw();
         }
-        summary = takeover.record().finish(ended.checkpoint(), ended.finished());
+        summary = takeover.record().finish(ended.checkpoint(), ended.end());
       }
       return output.end(
           ended, summary, resumeWith != null ? resumeWith : asRecorded(folder, config));

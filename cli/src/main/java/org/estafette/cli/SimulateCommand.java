@@ -8,6 +8,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.session.OpenedRun;
 import org.estafette.actor.session.RecordedRun;
@@ -16,6 +17,7 @@ import org.estafette.cli.progress.ProgressDisplay;
 import org.estafette.device.Devices;
 import org.estafette.device.ProcessMemory;
 import org.estafette.history.HistoryListener;
+import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
 import org.estafette.simulation.SimulationState;
@@ -170,6 +172,7 @@ final class SimulateCommand implements Callable<Integer> {
         if (monitor.now().version() > 0 && config.rewards().enabled()) {
           // A reward fails within a round, where only the model can be saved.
           Path model = checkpoints.write(run.model(), monitor.counters());
+          record.failed(e).forEach(text -> display.show(Notice.of(Label.WARNING, text).aligned()));
           display.message("  model     " + model + " (`estafette train --resume` continues it)");
         }
         throw e;
@@ -187,13 +190,14 @@ final class SimulateCommand implements Callable<Integer> {
         checkpoint = save(checkpoints, run);
       }
       display.close();
-      Summary summary = record.finish(checkpoint, run.finished());
+      RunEnd end = end(run, interrupted.get(), monitor);
+      Summary summary = record.finish(checkpoint, end);
       SummaryPrinter.print(out, folder, config, summary, checkpoint);
       if (options.json) {
         System.out.println(summary.toJson());
       }
-      if (!interrupted.get() && !run.finished()) {
-        throw endedEarly(summary, config, monitor.divergenceReason());
+      if (end instanceof RunEnd.Other(String why)) {
+        throw RunFailedException.endedEarly(summary.tokens(), config.tokens(), why);
       }
     }
     return interrupted.get() ? ExitStatus.INTERRUPTED.code() : ExitStatus.OK.code();
@@ -214,11 +218,12 @@ final class SimulateCommand implements Callable<Integer> {
     return new SimulatedHistory(parts, folder.path());
   }
 
-  private static RunFailedException endedEarly(Summary summary, RunConfig config, String why) {
-    return RunFailedException.endedEarly(
-        summary.tokens(),
-        config.tokens(),
-        why.isEmpty() ? "no events are left (have all workers died?)" : why);
+  private static RunEnd end(SimulatedRun run, boolean interrupted, RunMonitor monitor) {
+    if (run.finished() || interrupted) {
+      return run.finished() ? RunEnd.FINISHED : RunEnd.INTERRUPTED;
+    }
+    String why = monitor.divergenceReason();
+    return new RunEnd.Other(why.isEmpty() ? "no events are left (have all workers died?)" : why);
   }
 
   private static Path save(StateCheckpoints checkpoints, SimulatedRun run) {

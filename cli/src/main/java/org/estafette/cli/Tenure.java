@@ -86,6 +86,6 @@ sealed class Tenure permits JobTenure {
 
   /** Writes the summary and the report. */
   Summary finish(RecordedRun run, RunResult ended) throws IOException {
-    return run.finish(ended.checkpoint(), ended.finished());
+    return run.finish(ended.checkpoint(), ended.end());
   }
 }

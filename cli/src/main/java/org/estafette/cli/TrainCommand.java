@@ -622,6 +622,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
         // A run that could not even start would fail again.
         if (run.monitor().now().version() > (resumed == null ? 0 : resumed.from().version())) {
           display.close();
+          FineTunePrinter.warnings(out, run.failed(e.getCause()));
           output.failed(checkpoints, resumeWith);
         }
         throw e;

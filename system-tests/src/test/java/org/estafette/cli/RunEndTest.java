@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.record.Verdict;
 import org.estafette.actor.session.RecordedRun;
@@ -125,7 +126,7 @@ final class RunEndTest {
       Resumption from = Resumption.read(folder(), checkpoints, parts.budget(), _ -> {});
       try (RecordedRun run =
           RecordedRun.open(folder(), parts, checkpoints, from, _ -> {}, _ -> {})) {
-        assertThat(run.finish(null, false).finalLoss()).isEqualTo(before);
+        assertThat(run.finish(null, RunEnd.INTERRUPTED).finalLoss()).isEqualTo(before);
       }
     }
   }
@@ -195,7 +196,7 @@ final class RunEndTest {
         run.monitor().resume(96, 3, 1);
         push(run.monitor(), 0, "mini", false, 15);
         push(run.monitor(), 1, "laptop", true, 2);
-        run.finish(null, false);
+        run.finish(null, RunEnd.INTERRUPTED);
       }
       Summary summary = Summary.read(folder.summary());
       ByteArrayOutputStream said = new ByteArrayOutputStream();

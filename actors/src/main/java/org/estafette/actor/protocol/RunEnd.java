@@ -14,6 +14,16 @@ public sealed interface RunEnd {
   /** The end in words. */
   String reason();
 
+  /** Why a run has ended before its budget was used up, for its verdict; empty if it has not. */
+  default String whyStopped() {
+    return switch (this) {
+      case Finished _ -> "";
+      case Interrupted _ -> "it got a signal, as from Ctrl+C, a preemption or a time limit";
+      case Stopped(String by) -> "the command to stop came from " + by;
+      case Other(String why) -> why;
+    };
+  }
+
   /** The end that has this reason. */
   static RunEnd parse(String reason) {
     if (reason.equals(FINISHED.reason())) {

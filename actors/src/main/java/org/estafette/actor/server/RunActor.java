@@ -808,7 +808,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       log.live()
           .judged(
               RunJudge.judge(
-                  setup.parts(), monitor, result.finished(), result.checkpoint() != null));
+                  setup.parts(), monitor, end.whyStopped(), result.checkpoint() != null));
       setup.log().live().ended(end.reason());
       setup.ending().result().complete(result);
     }

@@ -38,6 +38,9 @@ final class ValidationScheduler implements AutoCloseable {
   private boolean ofUntrained;
   private long next;
 
+  /** What the model that is being validated was trained on. */
+  private long modelTokens;
+
   ValidationScheduler(
       ActorContext<ServerMessage> context,
       ModelSource model,
@@ -114,6 +117,7 @@ final class ValidationScheduler implements AutoCloseable {
    */
   void start(ServerState state, boolean last) {
     due = false;
+    modelTokens = state.tokens();
     inProgress = true;
     monitor.forecast().validating(clock.getAsDouble(), false);
     if (last) {
@@ -155,7 +159,7 @@ final class ValidationScheduler implements AutoCloseable {
       ofUntrained = inProgress;
       monitor.untrained(clock.getAsDouble(), result);
     } else if (result != null) {
-      monitor.validated(clock.getAsDouble(), result);
+      monitor.validated(clock.getAsDouble(), result, modelTokens);
     }
     if (result != null) {
       context.getLog().debug("validation {} at version {}", result.score(), m.version());

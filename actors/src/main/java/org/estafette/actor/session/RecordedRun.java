@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.estafette.actor.cluster.Coordinator;
 import org.estafette.actor.control.Origin;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.MachineInfo;
 import org.estafette.actor.record.PrivacySpent;
@@ -18,6 +20,7 @@ import org.estafette.algorithm.model.Score;
 import org.estafette.device.ProcessMemory;
 import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
+import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.feature.privacy.PrivateRun;
 import org.estafette.training.memory.MemoryEstimate;
@@ -31,6 +34,8 @@ import org.estafette.training.record.tensorboard.TensorBoard;
 import org.estafette.training.reward.RunRewards;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.run.StateCheckpoints;
+import org.estafette.training.score.Rewards;
+import org.estafette.training.validation.Guessing;
 import org.estafette.training.validation.RunJudge;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +48,7 @@ public final class RecordedRun implements AutoCloseable {
   private final MetricsLog metrics;
   private final TensorBoard board;
   private final RunMonitor monitor;
+  private final boolean fenced;
 
   private RecordedRun(
       RunFolder folder,
@@ -57,6 +63,7 @@ public final class RecordedRun implements AutoCloseable {
     this.parts = parts;
     this.checkpoints = checkpoints;
     this.resumed = resumed;
+    this.fenced = fenced;
     this.metrics = MetricsLog.open(folder.metrics());
     try {
       this.board =
@@ -78,6 +85,8 @@ public final class RecordedRun implements AutoCloseable {
                       folder.checkpoints(), checkpoints::claimedGeneration, System::nanoTime, sink)
                   : sink);
       monitor.activity().showWaitsOn(notices);
+      monitor.findings().keepIn(folder);
+      monitor.compareWithGuessing(loss -> Guessing.judge(parts, loss));
       parts.rewards().ifPresent(this::report);
       checkpoints.spare(monitor.doubts()::goodVersions);
       if (parts.budget().estimated()) {
@@ -197,9 +206,9 @@ public final class RecordedRun implements AutoCloseable {
    * Writes summary.json and report.html at the end of the run.
    *
    * @param checkpoint the last one; null if there is none
-   * @param finished whether the run has ended by itself
+   * @param why why the run has ended
    */
-  public Summary finish(@Nullable Path checkpoint, boolean finished) throws IOException {
+  public Summary finish(@Nullable Path checkpoint, RunEnd why) throws IOException {
     metrics.sync();
     RunConfig config = parts.config();
     RunMonitor.Snapshot end = monitor.now();
@@ -253,10 +262,30 @@ public final class RecordedRun implements AutoCloseable {
             doubts,
             monitor.workerSteps(),
             monitor.otherDataSteps(),
-            RunJudge.judge(parts, monitor, finished, checkpoint != null));
+            RunJudge.judge(parts, monitor, why.whyStopped(), checkpoint != null));
     folder.writeSummary(summary);
     Report.write(folder);
     return summary;
+  }
+
+  /**
+   * Writes the same for a run that a reward has ended, and returns its findings. After any other
+   * exception it does nothing, because a summary would keep a standby server from taking over.
+   */
+  public List<String> failed(@Nullable Throwable cause) {
+    try {
+      if (!Rewards.isFatal(cause) || (fenced && !checkpoints.isNewestServer())) {
+        return List.of();
+      }
+      StoredCheckpoint newest = checkpoints.latest().checkpoint();
+      Path last =
+          newest != null && newest.version() >= monitor.now().version() ? newest.folder() : null;
+      Summary summary = finish(last, new RunEnd.Other("a reward has failed"));
+      return Objects.requireNonNull(summary.verdict()).warnings();
+    } catch (IOException e) {
+      // The failure itself is reported next, and must not be hidden.
+      return List.of("The summary could not be written: " + e.getMessage());
+    }
   }
 
   /** A fine-tune's best checkpoint has been validated, so it is good whatever went into it. */

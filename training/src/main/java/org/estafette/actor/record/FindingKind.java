@@ -14,11 +14,18 @@ public enum FindingKind {
   STEPS_MISSING,
   DATA_LEFT_OUT,
   OTHER_LENGTH,
-  IDLE_MACHINE;
+  IDLE_MACHINE,
+  WORSE_THAN_GUESSING,
+  STOPPED;
 
   /** A finding of this kind. */
   public Verdict.Finding of(String text) {
     return new Verdict.Finding(key(), text);
+  }
+
+  /** Whether a finding is of this kind. */
+  public boolean is(Verdict.Finding finding) {
+    return key().equals(finding.kind());
   }
 
   /** Its name in JSON. */

@@ -382,6 +382,10 @@ public final class LiveRun implements RunView, Consumer<Metric> {
   private List<String> warnings(RunState state) {
     List<String> warnings = new ArrayList<>(verdict);
     if (state != RunState.ENDED) {
+      monitor.findings().all().stream()
+          .map(Verdict.Finding::text)
+          .filter(text -> !verdict.contains(text))
+          .forEach(warnings::add);
       monitor.lossWatch().warning().ifPresent(warnings::add);
     }
     if (!checkpointFailed.isEmpty()) {

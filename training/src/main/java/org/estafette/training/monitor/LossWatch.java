@@ -23,6 +23,7 @@ public final class LossWatch {
   private boolean warned;
   private volatile String training = "";
   private volatile @Nullable Trend trend;
+  private volatile long validatedTokens;
   private volatile boolean lastFailed;
   private volatile @Nullable Verdict former;
 
@@ -41,8 +42,11 @@ public final class LossWatch {
             : String.format(Locale.ROOT, "training loss has risen from %.3f to %.3f", first, loss);
   }
 
-  void validated(@Nullable Trend newest) {
-    trend = newest == null ? trend : newest;
+  void validated(@Nullable Trend newest, long tokens) {
+    if (newest != null) {
+      validatedTokens = tokens;
+      trend = newest;
+    }
     lastFailed = false;
     warned &= warning().isPresent();
   }
@@ -70,6 +74,11 @@ public final class LossWatch {
   /** That of the latest validation that has one. */
   public Optional<Trend> trend() {
     return Optional.ofNullable(trend);
+  }
+
+  /** The tokens that the latest model of the {@link #trend} was trained on. */
+  public long validatedTokens() {
+    return validatedTokens;
   }
 
   /** Says if the training loss is far above its first value. */

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.DoubleFunction;
 import java.util.function.DoubleSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -18,11 +19,13 @@ import org.estafette.actor.record.AnswerShares;
 import org.estafette.actor.record.BytesPerToken;
 import org.estafette.actor.record.DiscardedWork;
 import org.estafette.actor.record.Exchanges;
+import org.estafette.actor.record.FindingKind;
 import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.Pushes;
 import org.estafette.actor.record.Staleness;
 import org.estafette.actor.record.TaskScore;
 import org.estafette.actor.record.TaskScores;
+import org.estafette.actor.record.Verdict;
 import org.estafette.actor.record.WorkerLosses;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
@@ -69,6 +72,7 @@ public final class RunMonitor {
   private final OtherDataSteps otherData = new OtherDataSteps();
   private final WorkGaps gaps = new WorkGaps();
   private final LossWatch lossWatch = new LossWatch();
+  private final LastingFindings findings = new LastingFindings();
   private final WorkerDoubts doubts = new WorkerDoubts(machines);
   private final Forecast forecast = new Forecast(this::isLocal);
   private final Newest<PeerId> departed = new Newest<>(Newest.DEPARTED, this::forget);
@@ -105,6 +109,8 @@ public final class RunMonitor {
   private double beganAt = Double.NaN;
   private long tokensBefore;
   private boolean awaitsUntrained;
+  private DoubleFunction<Optional<Verdict.Finding>> guessing = _ -> Optional.empty();
+  private boolean warnedOfGuessing;
   private boolean leftOutFigures;
   private @Nullable RewardTracker rewards;
   private Optional<ShareTracker> shares = Optional.empty();
@@ -744,15 +750,20 @@ public final class RunMonitor {
     telemetry.used(node, memoryBytes, processors, gpus);
   }
 
-  /** The parameters have been validated. */
+  /** The current parameters have been validated. */
   public void validated(double at, Validation result) {
+    validated(at, result, tokens);
+  }
+
+  /** The same for the model as it was after that many tokens. */
+  public void validated(double at, Validation result, long modelTokens) {
     validation = result.score();
     ofCore = result.core();
     if (rewards != null) {
       rewards.validated(result);
     }
     fineTune = result.fineTune();
-    lossWatch.validated(result.trend());
+    lossWatch.validated(result.trend(), modelTokens);
     point(at, result);
     warnIfDiverging(at);
     snapshot = takeSnapshot(at);
@@ -762,6 +773,21 @@ public final class RunMonitor {
     lossWatch
         .news()
         .ifPresent(text -> event(at, Metric.RunKind.NOTE, EventTopic.WARNING.text(text)));
+  }
+
+  /** Has this function judge the validation loss of the model that a fine-tune begins with. */
+  public void compareWithGuessing(DoubleFunction<Optional<Verdict.Finding>> judge) {
+    guessing = judge;
+  }
+
+  /** A first figure on few batches is enough for a warning, and the figure on all replaces it. */
+  private void judgeStart(double at, double loss) {
+    Verdict.Finding finding = guessing.apply(loss).orElse(null);
+    findings.replace(FindingKind.WORSE_THAN_GUESSING, finding);
+    if (finding != null && !warnedOfGuessing) {
+      warnedOfGuessing = true;
+      event(at, Metric.RunKind.NOTE, EventTopic.WARNING.text(finding.text()));
+    }
   }
 
   /**
@@ -789,21 +815,27 @@ public final class RunMonitor {
 
   private void untrained(double at, Validation result, boolean first) {
     fineTune = result.fineTune();
+    if (fineTune != null && fineTune.before() != null) {
+      judgeStart(at, fineTune.before());
+    }
     TaskScores scores = fineTune == null ? null : fineTune.score();
     if (scores != null && scores.failure() != null) {
       // The user can still mend the function before the final model is scored.
       String cause = scores.failure().lines().toList().getLast().strip();
       event(at, Metric.RunKind.NOTE, EventTopic.VALIDATING.text("gave no score: " + cause));
     }
+    if (rewards != null && fineTune != null && result.heldOut() != null) {
+      // A resumed run says this too, since its rewards may have changed.
+      event(
+          at,
+          Metric.RunKind.NOTE,
+          EventTopic.START.text(
+              "the untrained model scores " + result.heldOut() + " on " + fineTune.measuredOn()));
+    }
     if (first) {
       validation = result.score();
-      if (rewards != null && fineTune != null && result.heldOut() != null) {
+      if (rewards != null && result.heldOut() != null) {
         rewards.validated(result);
-        event(
-            at,
-            Metric.RunKind.NOTE,
-            EventTopic.START.text(
-                "the untrained model scores " + result.heldOut() + " on " + fineTune.measuredOn()));
       }
       snapshot = takeSnapshot(at);
       write(
@@ -848,6 +880,11 @@ public final class RunMonitor {
   /** What the model lacks. */
   public WorkGaps gaps() {
     return gaps;
+  }
+
+  /** The findings that are known before the end. */
+  public LastingFindings findings() {
+    return findings;
   }
 
   /** How the model has fared. */

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.estafette.actor.record.FindingKind;
 import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.MachineInfo;
 import org.estafette.actor.record.Pushes;
@@ -123,7 +124,7 @@ public final class Report {
     Html page = new Html();
     page.raw("<header><div class=brand>").raw(resource("logo.svg")).raw("Estafette</div><h1>");
     page.text(title());
-    boolean ended = runs.stream().allMatch(run -> run.summary() != null);
+    boolean ended = runs.stream().allMatch(Report::isFinished);
     page.raw(ended ? "" : " <span class='badge open'>unfinished</span>").raw("</h1>");
     FolderContents first = runs.getFirst();
     if (runs.size() == 1) {
@@ -152,6 +153,13 @@ public final class Report {
     page.raw("</div></main><footer>Written by Estafette. Charts by uPlot (MIT). ");
     page.raw("Losses are in nats per token. Drag on a chart to zoom, double-click to go back.");
     return page.raw("</footer>").toString();
+  }
+
+  private static boolean isFinished(FolderContents run) {
+    Summary summary = run.summary();
+    Verdict verdict = summary == null ? null : summary.verdict();
+    return summary != null
+        && (verdict == null || verdict.findings().stream().noneMatch(FindingKind.STOPPED::is));
   }
 
   private static String subtitle(@Nullable Summary summary) {

@@ -61,15 +61,27 @@ public final class RunJudge {
   }
 
   /**
-   * @param finished whether the run has ended by itself; nobody expects all the work of another
+   * @param whyStopped why the run has ended before its budget was used up; empty if it has not
    * @param saved whether its last checkpoint is written
    */
-  public static Verdict judge(RunParts parts, RunMonitor monitor, boolean finished, boolean saved) {
+  public static Verdict judge(
+      RunParts parts, RunMonitor monitor, String whyStopped, boolean saved) {
     RunJudge judge = new RunJudge(parts, monitor);
-    Verdict.Recommended recommended = judge.model(finished);
+    boolean finished = whyStopped.isEmpty();
+    if (!finished) {
+      judge.stopped(whyStopped);
+    }
+    judge.findings.addAll(monitor.findings().all());
+    Verdict.Recommended recommended = judge.model();
+    if (finished) {
+      judge.finalValidation();
+    } else if (saved && recommended == Verdict.Recommended.LAST) {
+      judge.validationAtStop();
+    }
+    judge.answers();
     judge.steps(saved);
     judge.data();
-    if (finished) {
+    if (finished) { // Nobody expects all the work of a run that was stopped.
       judge.length();
       judge.shards();
       judge.machines();
@@ -83,7 +95,27 @@ public final class RunJudge {
     findings.add(kind.of(String.format(Locale.ROOT, format, values)));
   }
 
-  private Verdict.Recommended model(boolean finished) {
+  private void stopped(String why) {
+    add(
+        FindingKind.STOPPED,
+        "The run was stopped %s: %s. Resume it to train to the end.",
+        after(end.tokens()),
+        why);
+  }
+
+  /** A run with rewards only estimates its tokens, and shows none to the user. */
+  private String after(long tokens) {
+    long planned = Math.max(1, monitor.plannedTokens());
+    // Rounding down keeps a run that has work left below 100 %.
+    double percent = Math.floor(1000.0 * tokens / planned) / 10;
+    String share =
+        tokens > 0 && percent == 0 ? "under 0.1 %" : String.format(Locale.ROOT, "%.1f %%", percent);
+    return config.rewards().enabled()
+        ? "after " + share + " of the training"
+        : String.format(Locale.ROOT, "after %,d of %,d tokens (%s)", tokens, planned, share);
+  }
+
+  private Verdict.Recommended model() {
     LossWatch watch = monitor.lossWatch();
     Optional<Trend> trend = watch.trend();
     String doubted =
@@ -112,21 +144,44 @@ public final class RunJudge {
           watch.trainingAlarm().get(),
           earlier ? "Use the best checkpoint instead of the last." : "Do not use its model.");
     }
-    // Other runs may have no held-out data.
-    boolean fineTunes =
-        !config.model().init().isEmpty() && EngineKind.of(config) != EngineKind.SCRIPT;
-    if (finished
-        && (watch.lastValidationFailed() || trend.map(t -> !t.complete()).orElse(fineTunes))) {
+    return recommended;
+  }
+
+  private void finalValidation() {
+    LossWatch watch = monitor.lossWatch();
+    if (watch.trend().filter(Trend::complete).isPresent() && !watch.lastValidationFailed()) {
+      return;
+    }
+    boolean scriptNeverDid =
+        EngineKind.of(config) == EngineKind.SCRIPT
+            && watch.trend().isEmpty()
+            && !watch.lastValidationFailed();
+    add(
+        FindingKind.NOT_VALIDATED,
+        scriptNeverDid
+            ? "The final model was not validated, because your program has reported no validation"
+                + " loss. Measure it before you use it."
+            : "The final model was not validated, so any held-out figure is that of an earlier one."
+                + " Measure it before you use it.");
+  }
+
+  /** A stop does not wait for a validation, so the last model has rarely had one. */
+  private void validationAtStop() {
+    LossWatch watch = monitor.lossWatch();
+    boolean earlier = watch.trend().isPresent();
+    if (!earlier || watch.validatedTokens() != end.tokens()) {
       add(
           FindingKind.NOT_VALIDATED,
-          "The final model was not validated, so any held-out figure is that of an earlier one."
-              + " Measure it before you use it.");
+          "The last model was not validated%s. Measure it before you use it.",
+          earlier ? "; the latest validation was " + after(watch.validatedTokens()) : "");
     }
+  }
+
+  private void answers() {
     FineTuneResult fineTune = monitor.fineTune();
     if (fineTune != null) {
       fineTune.answerWarnings().forEach(text -> findings.add(FindingKind.ANSWERS.of(text)));
     }
-    return recommended;
   }
 
   private void steps(boolean saved) {

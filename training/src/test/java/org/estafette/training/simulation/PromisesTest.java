@@ -304,7 +304,11 @@ final class PromisesTest {
         saved = run.model();
         counters = monitor.counters();
         forgetAllBut(monitor.now().localSteps());
-        check(parts, monitor, saved, RunJudge.judge(parts, monitor, run.finished(), true));
+        check(
+            parts,
+            monitor,
+            saved,
+            RunJudge.judge(parts, monitor, run.finished() ? "" : "no events are left", true));
       }
     }
 

@@ -53,7 +53,7 @@ final class RunJudgeTest {
     try (RunParts parts =
         RunBuilder.open(
             ConfigReader.read(null, settings), DataUse.NEW, ReadProgress.NONE, _ -> {})) {
-      return RunJudge.judge(parts, monitor, true, saved);
+      return RunJudge.judge(parts, monitor, "", saved);
     }
   }
 
