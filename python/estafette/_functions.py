@@ -5,7 +5,6 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import functools
-import hashlib
 import inspect
 import json
 import os
@@ -45,7 +44,7 @@ class Functions:
         ]
         awaits = any(map(inspect.iscoroutinefunction, [given, type(given).__call__]))
         code = (
-            f"{inspect.getsource(_stand_in)}\n\n# {_fingerprint(inner)}\n"
+            f"{inspect.getsource(_stand_in)}\n\n"
             f"globals()[{name!r}] = _stand_in({name!r}, {parameters!r}, {awaits})\n"
         )
         file = _inputs.stored(folder, "python.py", lambda to: to.write_bytes(code.encode()))
@@ -94,15 +93,6 @@ def _loop() -> asyncio.AbstractEventLoop:
     loop = asyncio.new_event_loop()
     threading.Thread(target=loop.run_forever, daemon=True).start()
     return loop
-
-
-def _fingerprint(function: Any) -> str:
-    """With it, a resumed run sees that a function was edited, and scores its models again."""
-    try:
-        source = inspect.getsource(function if inspect.isroutine(function) else function.__call__)
-    except (OSError, TypeError):
-        source = ""
-    return hashlib.sha256(source.encode()).hexdigest()
 
 
 def _plain(value: Any) -> object:

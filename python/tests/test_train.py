@@ -81,3 +81,10 @@ def test_a_notebook_keeps_text_as_text_and_no_invitation() -> None:
     assert all(part in shown["text/html"] for part in ("est1secret", "&lt;script", 'value="18"'))
     page.refresh(None, True)
     assert "secret" not in shown["text/html"]
+
+
+def test_a_notebook_says_that_the_recommended_model_was_not_validated() -> None:
+    findings = [{"kind": "stopped", "text": "Stopped."}, {"kind": "not-validated", "text": "No."}]
+    verdict = {"recommended": "last", "findings": findings}
+    page = _display.Page().html({"tokens": 1, "planned_tokens": 4, "verdict": verdict})
+    assert all(part in page for part in ("model: last (not validated)", "Stopped.", 'value="25"'))

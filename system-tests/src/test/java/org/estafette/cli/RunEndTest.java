@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.record.Verdict;
@@ -27,6 +28,7 @@ import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.server.Server;
 import org.estafette.cli.client.ManagementFile;
+import org.estafette.format.model.PretrainedModelsTest;
 import org.estafette.training.checkpoint.HeartbeatFile;
 import org.estafette.training.checkpoint.ServerGenerations;
 import org.estafette.training.config.ConfigReader;
@@ -113,6 +115,34 @@ final class RunEndTest {
     assertThat(simulate("tokens", "3200")).contains(" generate ").doesNotContain("warning");
     assertThat(Summary.read(folder().summary()).verdict())
         .isEqualTo(new Verdict(Verdict.Recommended.LAST, List.of()));
+  }
+
+  @Test
+  void aRunThatARewardEndsShouldSayThatItWasStopped() throws IOException {
+    Path reward =
+        Files.writeString(
+            dir.resolve("my.py"),
+            "def f(completions, trainer_state, **_):\n"
+                + "    return [len(c) / (trainer_state.global_step < 3) for c in completions]");
+    Path data =
+        Files.write(
+            dir.resolve("a.jsonl"),
+            IntStream.range(0, 40).mapToObj("{\"prompt\": \"On day %d\"}"::formatted).toList());
+    String model = PretrainedModelsTest.folder("stories260K").toString();
+    List<String> command = new ArrayList<>(List.of("simulate", "--plain", "--model", model));
+    command.addAll(List.of("--data", data.toString(), "--reward", reward + ":f"));
+    command.addAll(List.of("--out", folder().path().toString()));
+    command.addAll(List.of("--lora --workers 1 --batch 1 --group 2 --answer-tokens 3".split(" ")));
+    command.addAll(List.of("--set", "local-steps.count=1"));
+
+    InProcessCli.Result result = InProcessCli.call(command.toArray(String[]::new));
+
+    assertThat(result.status()).isNotZero();
+    assertThat(result.out()).contains("% of the training: a reward has failed. Resume it");
+    assertThat(Summary.read(folder().summary()).verdict().findings())
+        .extracting(Verdict.Finding::kind)
+        .contains("stopped", "not-validated");
+    assertThat(folder().report()).content().contains(">unfinished<", "The run was stopped after");
   }
 
   @Test

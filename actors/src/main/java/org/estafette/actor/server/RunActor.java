@@ -288,8 +288,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     }
     return parts.engine().scores()
         ? new Evaluator(Validator.of(parts, setup.checkpoints(), true, monitor.activity()::set), io)
-        : new WorkerEvaluator(
-            requests, workers, setup.checkpoints(), setup.model()::initialParameters, io);
+        : new WorkerEvaluator(requests, workers, setup.checkpoints(), parts, io);
   }
 
   @Override

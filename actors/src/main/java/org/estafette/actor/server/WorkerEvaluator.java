@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.ModelPurpose;
 import org.estafette.actor.protocol.ServerMessage;
@@ -22,6 +21,7 @@ import org.estafette.memory.Lease;
 import org.estafette.memory.VectorPool;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.monitor.Validation;
+import org.estafette.training.run.RunParts;
 import org.estafette.training.run.StateCheckpoints;
 import org.estafette.training.validation.LowestLoss;
 import org.estafette.training.validation.ModelAt;
@@ -37,7 +37,7 @@ final class WorkerEvaluator implements ModelEvaluator {
   private final WorkerRegistry workers;
   private final LowestLoss lowest;
   private final Executor io;
-  private final Supplier<FlatVector> initial;
+  private final RunParts parts;
   private final Set<RegisteredWorker> withoutData = new HashSet<>();
 
   /** The last request to each worker. */
@@ -54,13 +54,16 @@ final class WorkerEvaluator implements ModelEvaluator {
   /** Those of the pending request. */
   private @Nullable Lease pending;
 
+  /** Whether the best model of an earlier start, if there is one, has been measured in this one. */
+  private boolean bestIsCurrent;
+
   WorkerEvaluator(
       WorkerRequests requests,
       WorkerRegistry workers,
       StateCheckpoints checkpoints,
-      Supplier<FlatVector> initial,
+      RunParts parts,
       Executor io) {
-    this.initial = initial;
+    this.parts = parts;
     this.lowest = new LowestLoss(checkpoints, Trend.Start.SCRIPT);
     this.io = io;
     this.requests = requests;
@@ -102,6 +105,9 @@ final class WorkerEvaluator implements ModelEvaluator {
       return;
     }
     pending = parameters;
+    if (!bestIsCurrent && askForBest(worker, request)) {
+      return;
+    }
     if (request.last() && !untrained.containsKey(worker.id()) && askForUntrained(worker, request)) {
       return;
     }
@@ -111,13 +117,40 @@ final class WorkerEvaluator implements ModelEvaluator {
   }
 
   /**
+   * Only the programs know their validation data, which may have changed since the best model was
+   * measured. Returns false if the run has no such model.
+   */
+  private boolean askForBest(RegisteredWorker worker, Request request) {
+    FlatVector best = lowest.bestParameters(parts);
+    if (best == null) {
+      bestIsCurrent = true;
+      return false;
+    }
+    long id =
+        requests.await(
+            worker,
+            Duration.ZERO,
+            m -> {
+              if (m != null && m.measured()) {
+                lowest.bestHas(new Score(m.loss(), m.accuracy()));
+                bestIsCurrent = true;
+                ask(request);
+              } else {
+                answered(worker, m, request);
+              }
+            });
+    requests.send(worker, id, VectorPool.adopt("best model", best), ModelPurpose.EVALUATE);
+    return true;
+  }
+
+  /**
    * The final model is compared with the first on the same worker's data; false if that is gone.
    */
   private boolean askForUntrained(RegisteredWorker worker, Request request) {
     untrained.put(worker.id(), Double.NaN);
     Lease first;
     try {
-      first = VectorPool.adopt("initial model", initial.get());
+      first = VectorPool.adopt("initial model", parts.model().initialParameters());
     } catch (UncheckedIOException | IllegalStateException e) {
       return false; // A resumed run needs it for nothing else.
     }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
@@ -46,6 +47,8 @@ public final class Scoring {
 
   /** A hash of what is asked and expected, and of the room for the answers. */
   private final int task;
+
+  private final boolean callsFunctions;
 
   /** Each question with its expected answer, as if the model had written that. */
   private final List<Answer> expected = new ArrayList<>();
@@ -124,7 +127,8 @@ public final class Scoring {
               + ": no held-out answer can be scored (expected answers that suit this score)");
     }
     this.prompts = new AskedPrompts(expected, most);
-    this.task = hashOfTask(scores.stream().anyMatch(EvaluationSection::isReward));
+    this.callsFunctions = scores.stream().anyMatch(EvaluationSection::isReward);
+    this.task = hashOfTask(callsFunctions);
     describePrompts(most, notices);
   }
 
@@ -256,6 +260,32 @@ public final class Scoring {
    */
   public int checksum() {
     return Objects.hash(name, task, judge.fingerprint());
+  }
+
+  /**
+   * Whether a user's function gives marks. These can change although the {@link #checksum} does
+   * not, for example with a variable, a library or a service that the function uses.
+   */
+  public boolean callsFunctions() {
+    return callsFunctions;
+  }
+
+  /** Answers from {@link #answers} in a form that can be saved. */
+  public WrittenAnswers written(List<Answer> answers) {
+    return new WrittenAnswers(task, answers.stream().map(WrittenAnswers.Written::of).toList());
+  }
+
+  /** The answers that were saved; empty if they belong to other questions or limits. */
+  public Optional<List<Answer>> restored(WrittenAnswers saved) {
+    List<Answer> asked = prompts.longest();
+    if (saved.task() != task || saved.each().size() > asked.size()) {
+      return Optional.empty();
+    }
+    List<Answer> answers = new ArrayList<>();
+    for (WrittenAnswers.Written each : saved.each()) {
+      answers.add(asked.get(answers.size()).rewritten(each.array(), each.ended(), writer.parser()));
+    }
+    return Optional.of(answers);
   }
 
   /**

@@ -30,6 +30,7 @@ final class BatchScorer implements AutoCloseable {
   private final Supplier<Scorer> scorers;
   private final Dataset dataset;
   private final HeldOutBatches batches;
+  private final LossConditions conditions;
   private @Nullable Scorer own;
   private @Nullable Scorer ofCore;
   private @Nullable Float32Vector coreParameters;
@@ -48,12 +49,14 @@ final class BatchScorer implements AutoCloseable {
       Supplier<Scorer> scorers,
       Dataset dataset,
       HeldOutBatches batches,
+      LossConditions conditions,
       int samplePath) {
     this.samplePath = samplePath;
     this.engine = engine;
     this.scorers = scorers;
     this.dataset = dataset;
     this.batches = batches;
+    this.conditions = conditions;
   }
 
   /** Its model with these parameters, which must not change while it is used. */
@@ -100,8 +103,7 @@ final class BatchScorer implements AutoCloseable {
     for (int i = known.size(); i < count; i++) {
       checkCancelled();
       Measurement m = loaded.measureBatch(i);
-      scores.add(
-          new BatchScore(batches.checksum(i), m.score().loss(), m.score().accuracy(), m.terms()));
+      scores.add(conditions.score(i, m));
     }
     return scores;
   }
@@ -125,9 +127,7 @@ final class BatchScorer implements AutoCloseable {
             count);
     List<BatchScore> scores = new ArrayList<>(known);
     for (Measurement m : measured.ofBatches()) {
-      scores.add(
-          new BatchScore(
-              batches.checksum(scores.size()), m.score().loss(), m.score().accuracy(), m.terms()));
+      scores.add(conditions.score(scores.size(), m));
     }
     return scores;
   }
@@ -143,6 +143,11 @@ final class BatchScorer implements AutoCloseable {
   /** Long work with these parameters, which {@link #cancel} ends early. */
   <T> T with(FlatVector parameters, Function<Scorer, T> work) {
     return Cancellation.call(() -> cancelled, () -> work.apply(load(parameters)));
+  }
+
+  /** Those of its scores. */
+  LossConditions conditions() {
+    return conditions;
   }
 
   /** The number of validation batches. */

@@ -69,7 +69,7 @@ final class FineTuneValidator implements Validator {
     this.file = checkpoints.folder().resolveSibling(ValidationFile.NAME);
     ValidationFile saved = ValidationFile.read(file);
     this.task = new RunScores(parts, scorer, checkpoints, saved.task());
-    this.untrained = batches.stillValid(saved.scores());
+    this.untrained = scorer.conditions().stillValid(saved.scores());
     if (Objects.equals(saved.question(), samples.question(null))) {
       this.firstSample = saved.sample();
     }
@@ -219,7 +219,7 @@ final class FineTuneValidator implements Validator {
   private void readBest() {
     try {
       BestModel saved = BestModel.read(checkpoints);
-      best = saved == null ? null : saved.with(batches.stillValid(saved.scores()));
+      best = saved == null ? null : saved.with(scorer.conditions().stillValid(saved.scores()));
     } catch (IOException e) {
       LOG.warn("the best checkpoint cannot be read, and will be replaced: {}", e.getMessage());
     }

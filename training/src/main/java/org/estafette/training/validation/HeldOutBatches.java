@@ -77,14 +77,15 @@ public final class HeldOutBatches {
         all == 1 ? "" : "s");
   }
 
-  /** The leading scores that were measured on today's batches. */
-  List<BatchScore> stillValid(List<BatchScore> scores) {
-    int valid = 0;
-    while (valid < Math.min(scores.size(), count())
-        && scores.get(valid).checksum() == checksum(valid)) {
-      valid++;
-    }
-    return scores.subList(0, valid);
+  /** A hash of the shorter last window, if that is measured; the {@link #checksum} may lack it. */
+  int checksumOfTail() {
+    return data instanceof CountedValidation counted && counted.validationSamples() < batchSize
+        ? counted.validationTail().map(HeldOutBatches::checksum).orElse(0)
+        : 0;
+  }
+
+  private static int checksum(Batch.Tokens tokens) {
+    return 31 * Arrays.hashCode(tokens.inputs()) + Arrays.hashCode(tokens.targets());
   }
 
   /**
@@ -126,7 +127,7 @@ public final class HeldOutBatches {
           switch (read(known.size())) {
             case Batch.Tokens t ->
                 new Contents(
-                    31 * Arrays.hashCode(t.inputs()) + Arrays.hashCode(t.targets()),
+                    checksum(t),
                     t.unpadded(),
                     Arrays.stream(t.targets())
                         .filter(target -> target == Batch.Tokens.END)

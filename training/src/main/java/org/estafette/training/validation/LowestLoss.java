@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.function.Function;
 import org.estafette.actor.record.Trend;
 import org.estafette.algorithm.model.Score;
+import org.estafette.memory.FlatVector;
+import org.estafette.training.run.RunParts;
 import org.estafette.training.run.StateCheckpoints;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -18,6 +20,7 @@ public final class LowestLoss {
   private final StateCheckpoints checkpoints;
   private final Trend.Start start;
   private @Nullable BestModel best;
+  private boolean wasRead;
 
   public LowestLoss(StateCheckpoints checkpoints, Trend.Start start) {
     this.checkpoints = checkpoints;
@@ -32,15 +35,10 @@ public final class LowestLoss {
    */
   public synchronized Trend compare(
       ModelAt model, Score score, int data, @Nullable Double before, boolean last) {
-    best = best == null ? read() : best;
-    if (Double.isFinite(score.loss()) && (best == null || score.loss() <= loss(best))) {
+    readOnce();
+    if (Double.isFinite(score.loss()) && (best == null || !(score.loss() > loss(best)))) {
       try {
-        best =
-            BestModel.write(
-                checkpoints,
-                model,
-                List.of(new BatchScore(data, score.loss(), score.accuracy(), 1)),
-                null);
+        best = BestModel.write(checkpoints, model, scores(data, score), null);
       } catch (IOException | UncheckedIOException e) {
         LOG.error("the best checkpoint is not updated, training continues: {}", e.getMessage());
       }
@@ -61,24 +59,50 @@ public final class LowestLoss {
    * batch.
    */
   synchronized void measureAgain(int data, Function<BestModel, Score> measure) {
-    best = best == null ? read() : best;
+    readOnce();
     if (best != null && best.scores().getFirst().checksum() != data) {
-      Score score = measure.apply(best);
-      best = best.with(List.of(new BatchScore(data, score.loss(), score.accuracy(), 1)));
+      best = best.with(scores(data, measure.apply(best)));
     }
+  }
+
+  /**
+   * The parameters of the best model, for a caller that cannot tell whether its data has changed.
+   * Null if there is no such model, or if it cannot be read, in which case it will be replaced.
+   */
+  public synchronized @Nullable FlatVector bestParameters(RunParts parts) {
+    readOnce();
+    try {
+      return best == null ? null : best.read(parts).dense();
+    } catch (UncheckedIOException e) {
+      LOG.warn("the best checkpoint cannot be read, and will be replaced: {}", e.getMessage());
+      best = null;
+      return null;
+    }
+  }
+
+  /** Takes the score that the {@link #bestParameters} have on the present data. */
+  public synchronized void bestHas(Score score) {
+    best = best == null ? null : best.with(scores(0, score));
+  }
+
+  private static List<BatchScore> scores(int data, Score score) {
+    return List.of(new BatchScore(data, score.loss(), score.accuracy(), 1, null));
   }
 
   private static double loss(BestModel model) {
     return model.scores().getFirst().loss();
   }
 
-  private @Nullable BestModel read() {
+  private void readOnce() {
+    if (wasRead) {
+      return;
+    }
+    wasRead = true;
     try {
       BestModel saved = BestModel.read(checkpoints);
-      return saved == null || saved.scores().isEmpty() ? null : saved;
+      best = saved == null || saved.scores().isEmpty() ? null : saved;
     } catch (IOException e) {
       LOG.warn("the best checkpoint cannot be read, and will be replaced: {}", e.getMessage());
-      return null;
     }
   }
 }

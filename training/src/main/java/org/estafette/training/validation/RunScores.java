@@ -1,5 +1,7 @@
 package org.estafette.training.validation;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.estafette.actor.record.TaskScore;
 import org.estafette.actor.record.TaskScores;
@@ -25,11 +28,16 @@ import org.estafette.training.score.Answer;
 import org.estafette.training.score.AnswerFile;
 import org.estafette.training.score.Marked;
 import org.estafette.training.score.Scoring;
+import org.estafette.training.score.WrittenAnswers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Scores the answers of a fine-tune's models, if its keys ask for that. */
+/**
+ * Scores the answers of a fine-tune's models, if its keys ask for that. Scores that are compared
+ * have one judge. Nobody can tell whether a user's function is still the same after a resume, so it
+ * judges the earlier models again, by their saved answers if there are any.
+ */
 final class RunScores {
   private static final Logger LOG = LoggerFactory.getLogger(RunScores.class);
 
@@ -38,8 +46,15 @@ final class RunScores {
    *
    * @param checksum see {@link Scoring#checksum}
    * @param marks of the first questions, or of all; empty from earlier releases
+   * @param answers null if no text may be kept, and from earlier releases
+   * @param fresh whether this process has measured it, and not read it from a file
    */
-  record Saved(int checksum, TaskScore score, List<Double> marks) {
+  record Saved(
+      int checksum,
+      TaskScore score,
+      List<Double> marks,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable WrittenAnswers answers,
+      @JsonIgnore boolean fresh) {
     Saved {
       marks = Objects.requireNonNullElse(marks, List.of());
     }
@@ -99,27 +114,46 @@ final class RunScores {
     return !parts.config().output().evaluation().judge().isEmpty();
   }
 
-  /** Does nothing if an earlier start of the run has done it. */
+  /** Does nothing if the untrained model has a score that {@link #isCurrent}. */
   void measureUntrained() {
     attempt(questions -> {
       if (!isCurrent(before)) {
-        before = null;
-        FlatVector parameters = parts.model().initialParameters();
-        try {
-          before = measure(questions, ALL, parameters, "before.jsonl");
-        } finally {
-          Pages.release(parameters);
-        }
+        List<Answer> answers =
+            restored(questions, before)
+                .orElseGet(() -> answersOfStored(questions, ALL, parts.model()::initialParameters));
+        before = judge(questions, answers, "before.jsonl");
       }
       return before;
     });
   }
 
-  /** Whether a score was measured on the questions that are asked now. */
+  /**
+   * The present score of a saved model; empty if it has failed.
+   *
+   * @param former its score so far
+   * @param least the first questions, on which it is needed
+   * @param model reads the parameters, unless the saved answers suffice
+   */
+  Optional<Saved> measureAgain(@Nullable Saved former, int least, Supplier<FlatVector> model) {
+    return ofTrained(questions -> {
+      List<Answer> answers =
+          restored(questions, former)
+              .filter(saved -> saved.size() >= least)
+              .orElseGet(() -> answersOfStored(questions, least, model));
+      return judge(questions, answers, "between.jsonl");
+    });
+  }
+
+  private static Optional<List<Answer>> restored(Scoring questions, @Nullable Saved score) {
+    return Optional.ofNullable(score).map(Saved::answers).flatMap(questions::restored);
+  }
+
+  /** Whether a score comes from the questions that are asked now, and from the present judge. */
   boolean isCurrent(@Nullable Saved score) {
     return score != null
         && scoring != null
         && score.checksum() == scoring.checksum()
+        && (score.fresh() || !scoring.callsFunctions())
         && !score.marks().isEmpty();
   }
 
@@ -135,7 +169,11 @@ final class RunScores {
   }
 
   private Optional<Saved> measureTrained(FlatVector parameters, int first, String file) {
-    Optional<Saved> score = attempt(questions -> measure(questions, first, parameters, file));
+    return ofTrained(questions -> judge(questions, answers(questions, first, parameters), file));
+  }
+
+  private Optional<Saved> ofTrained(Function<Scoring, @Nullable Saved> work) {
+    Optional<Saved> score = attempt(work);
     if (score.isPresent() && !isCurrent(before)) {
       // The function's file was corrected after a failure, so this is another judge.
       List<RewardedAnswer> shown = samples;
@@ -152,12 +190,24 @@ final class RunScores {
 
   /** The same for any model, on the questions that it has answered. */
   boolean changeWithinChance(Saved later) {
-    return before != null && PairedTests.marksWithinChance(before.marks(), later.marks());
+    Saved first = untrained();
+    return first != null && PairedTests.marksWithinChance(first.marks(), later.marks());
   }
 
-  private Saved measure(Scoring questions, int first, FlatVector parameters, String file) {
-    List<Answer> answers =
-        scorer.with(parameters, loaded -> questions.answers(loaded.generator(), first, _ -> {}));
+  private List<Answer> answers(Scoring questions, int first, FlatVector parameters) {
+    return scorer.with(parameters, loaded -> questions.answers(loaded.generator(), first, _ -> {}));
+  }
+
+  private List<Answer> answersOfStored(Scoring questions, int first, Supplier<FlatVector> model) {
+    FlatVector parameters = model.get();
+    try {
+      return answers(questions, first, parameters);
+    } finally {
+      Pages.release(parameters);
+    }
+  }
+
+  private Saved judge(Scoring questions, List<Answer> answers, String file) {
     keep(Marked.notYet(answers), file);
     Marked marked = questions.mark(answers, line -> output.add(told(line)));
     keep(marked, file);
@@ -168,7 +218,9 @@ final class RunScores {
     return new Saved(
         questions.checksum(),
         marked.score(questions.leftOut()),
-        Arrays.stream(marked.marks()).boxed().toList());
+        Arrays.stream(marked.marks()).boxed().toList(),
+        keepsAnswers ? questions.written(answers) : null,
+        true);
   }
 
   private static RewardedAnswer shown(Scoring questions, Answer answer, double mark) {
@@ -227,8 +279,14 @@ final class RunScores {
     }
   }
 
+  /** What a resume needs of the untrained model, even if the present judge has failed on it. */
   @Nullable Saved saved() {
     return before;
+  }
+
+  /** The untrained model's score; null unless the present judge has given it. */
+  @Nullable Saved untrained() {
+    return isCurrent(before) ? before : null;
   }
 
   /** Null if no score is wanted, or none has been tried. */
@@ -236,9 +294,10 @@ final class RunScores {
     if (scoring == null) {
       return failure == null ? null : new TaskScores("--score", null, null, List.of(), failure);
     }
+    Saved first = untrained();
     return new TaskScores(
         scoring.name(),
-        before == null ? null : before.score(),
+        first == null ? null : first.score(),
         after == null ? null : after.score(),
         List.copyOf(output),
         failure);

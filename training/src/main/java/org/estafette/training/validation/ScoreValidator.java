@@ -14,8 +14,6 @@ import org.estafette.actor.record.TaskScores;
 import org.estafette.actor.record.Trend;
 import org.estafette.actor.record.ValidationTime;
 import org.estafette.algorithm.tokenizer.ChatTurns;
-import org.estafette.memory.FlatVector;
-import org.estafette.memory.Pages;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.monitor.Validation;
 import org.estafette.training.monitor.ValidationWork;
@@ -112,11 +110,13 @@ final class ScoreValidator implements Validator {
               readBest();
               return untrained;
             });
-    if (!answers.isEmpty()) {
+    if (task.untrained() == null) {
+      question = null; // The saved one may belong to other held-out problems.
+    } else if (!answers.isEmpty()) {
       RewardedAnswer first = answers.getFirst();
       question = new HeldOutQuestion(first.question(), first.expected(), first.answer());
     }
-    return result(task.saved(), answers, false);
+    return result(task.untrained(), answers, false);
   }
 
   @Override
@@ -158,12 +158,8 @@ final class ScoreValidator implements Validator {
   }
 
   private Optional<BestModel> measured(BestModel saved, int problems) {
-    FlatVector parameters = saved.read(parts).dense();
-    try {
-      return task.measure(parameters, problems).map(saved::with);
-    } finally {
-      Pages.release(parameters);
-    }
+    return task.measureAgain(saved.task(), problems, () -> saved.read(parts).dense())
+        .map(saved::with);
   }
 
   /** Of two models with the same score, the later one has learned more. */
@@ -172,8 +168,8 @@ final class ScoreValidator implements Validator {
   }
 
   private void keepIfBest(ModelAt now, RunScores.Saved score, boolean last) {
-    if (best != null && !task.isCurrent(best.task())) {
-      readBest();
+    if (best == null || !task.isCurrent(best.task())) {
+      readBest(); // The judge may have failed on it, and have been corrected since.
     }
     try {
       BestModel rival = best;

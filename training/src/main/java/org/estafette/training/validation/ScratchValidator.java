@@ -23,7 +23,6 @@ final class ScratchValidator implements Validator {
   private final BatchScorer scorer;
   private final SampleWriter samples;
   private final TimeAccount time;
-  private final HeldOutBatches heldOut;
 
   /** Null if nothing is kept on disk. */
   private final @Nullable LowestLoss lowest;
@@ -34,11 +33,9 @@ final class ScratchValidator implements Validator {
   ScratchValidator(
       RunParts parts,
       @Nullable StateCheckpoints checkpoints,
-      HeldOutBatches heldOut,
       BatchScorer scorer,
       SampleWriter samples,
       TimeAccount time) {
-    this.heldOut = heldOut;
     this.lowest = checkpoints == null ? null : new LowestLoss(checkpoints, Trend.Start.RANDOM);
     this.parts = parts;
     this.time = time;
@@ -77,7 +74,7 @@ final class ScratchValidator implements Validator {
     if (Double.isNaN(before)) {
       return result; // Nothing is held out.
     }
-    int data = Objects.hash(count, heldOut.checksum(0));
+    int data = scorer.conditions().checksum(count);
     lowest.measureAgain(
         data, best -> Objects.requireNonNull(measure(best.read(parts), config, false).score()));
     return result.with(

@@ -48,12 +48,18 @@ public interface Validator extends AutoCloseable {
     SampleWriter samples = new SampleWriter(config, parts.dataset(), secret, time);
     int samplePath = parts.paths().map(paths -> paths.router().route(samples.prompt())).orElse(0);
     BatchScorer scorer =
-        new BatchScorer(parts.engine(), scorers, parts.dataset(), batches, samplePath);
+        new BatchScorer(
+            parts.engine(),
+            scorers,
+            parts.dataset(),
+            batches,
+            new LossConditions(parts, batches),
+            samplePath);
     if (checkpoints != null && Objective.measure(config) == Measure.SCORE) {
       return new ScoreValidator(parts, checkpoints, scorer, time, timed);
     }
     return checkpoints == null || config.model().init().isEmpty()
-        ? new ScratchValidator(parts, checkpoints, batches, scorer, samples, time)
+        ? new ScratchValidator(parts, checkpoints, scorer, samples, time)
         : new FineTuneValidator(parts, checkpoints, batches, scorer, samples, time, timed);
   }
 

@@ -14,8 +14,6 @@ from importlib.machinery import ModuleSpec
 from pathlib import Path
 
 ALIAS = "user_rewards_"
-# A larger file, such as a model, is known by its size and its first bytes.
-HASHED_BYTES = 1 << 24
 
 
 class AliasFinder:
@@ -101,7 +99,7 @@ def own_folders() -> list[Path]:
 
 
 def mentioned(file: Path, folders: list[Path]) -> Iterator[Path]:
-    """The paths that a file may mean by its imports, and by texts such as "weights.json"."""
+    """The paths that a file may mean by its imports, and by texts such as "helper.py"."""
     for dots, parts in imports(file):
         for folder in list(file.parents)[dots - 1 : dots] if dots else folders:
             if dots:
@@ -118,19 +116,17 @@ def mentioned(file: Path, folders: list[Path]) -> Iterator[Path]:
 
 def digest(file: Path) -> bytes:
     try:
-        size = file.stat().st_size
-        with file.open("rb") as content:
-            return hashlib.sha256(b"%d " % size + content.read(min(size, HASHED_BYTES))).digest()
+        return hashlib.sha256(file.read_bytes()).digest()
     except OSError:
         return b""
 
 
 def digests(first: Path) -> dict[Path, bytes]:
-    """Of a file, and of the user's files that it leads to."""
+    """Of a file, and of the user's Python files that it leads to."""
     files, folders = [first], own_folders()
     for file in files:
-        for other in mentioned(file, folders) if file.suffix == ".py" else ():
-            if os.path.isfile(other) and other.resolve() not in files:
+        for other in mentioned(file, folders):
+            if other.suffix == ".py" and os.path.isfile(other) and other.resolve() not in files:
                 files.append(other.resolve())
     return {file: digest(file) for file in files}
 
@@ -141,9 +137,8 @@ class Source:
     def __init__(self, file: Path) -> None:
         importlib.invalidate_caches()
         self.module = importlib.import_module(prepare(file))
-        found = digests(file)  # Only now, since the module may have extended sys.path.
-        self.fingerprint = hashlib.sha256(b"".join(found.values())).hexdigest()
-        self._code = {path: known for path, known in found.items() if path.suffix == ".py"}
+        self._code = digests(file)  # Only now, since the module may have extended sys.path.
+        self.fingerprint = hashlib.sha256(b"".join(self._code.values())).hexdigest()
 
     def has_changed(self) -> bool:
         return any(digest(file) != known for file, known in self._code.items())

@@ -202,10 +202,9 @@ final class ScoringTest {
   }
 
   @Test
-  void theChecksumShouldChangeWithAllThatJudges() throws IOException {
+  void theChecksumShouldChangeWithTheCodeAndTheSettings() throws IOException {
     write("my.py", "def f(completions):\n    import helper\n    return helper.marks");
-    write("helper.py", "marks = open('points.txt')");
-    write("points.txt", "1");
+    write("helper.py", "marks = [1]");
     Path file = records(4, SUM);
     Run run = new Run(file, "my.py:f");
     List<Integer> sums = new ArrayList<>(List.of(run.checksumAfterRestart()));
@@ -213,7 +212,7 @@ final class ScoringTest {
     assertThat(sums).contains(run.checksumAfterRestart());
     sums.add(new Run(file, "my.py:f", "rewards.weights", "[2]").scoring(9).checksum());
     sums.add(new Run(file, "my.py:f", "evaluation.answer-tokens", "9").scoring(9).checksum());
-    for (String name : List.of("my.py", "helper.py", "points.txt")) {
+    for (String name : List.of("my.py", "helper.py")) {
       write(name, Files.readString(dir.resolve(name)) + " * 2");
       sums.add(run.checksumAfterRestart());
     }

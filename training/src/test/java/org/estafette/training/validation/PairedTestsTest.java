@@ -39,7 +39,7 @@ final class PairedTestsTest {
   }
 
   private static List<BatchScore> losses(double... each) {
-    return Arrays.stream(each).mapToObj(loss -> new BatchScore(0, loss, 0, 10)).toList();
+    return Arrays.stream(each).mapToObj(loss -> new BatchScore(0, loss, 0, 10, null)).toList();
   }
 
   @Test

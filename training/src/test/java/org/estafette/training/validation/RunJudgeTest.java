@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.estafette.actor.record.FindingKind;
+import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.Trend;
 import org.estafette.actor.record.Verdict;
 import org.estafette.algorithm.Decision;
@@ -20,8 +21,11 @@ import org.estafette.algorithm.model.Score;
 import org.estafette.memory.FlatVector;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.feed.DataUse;
+import org.estafette.training.monitor.LastingFindings;
 import org.estafette.training.monitor.RunMonitor;
+import org.estafette.training.monitor.Validation;
 import org.estafette.training.record.Metric;
+import org.estafette.training.record.RunFolder;
 import org.estafette.training.record.WorkerMachine;
 import org.estafette.training.run.RunBuilder;
 import org.estafette.training.run.RunParts;
@@ -46,14 +50,27 @@ final class RunJudgeTest {
     return new Header(1, PeerId.worker(slot), 1, 1, 1, 0, 1);
   }
 
+  private void validate(long tokens, double after, boolean complete) {
+    FineTuneResult.Best best = new FineTuneResult.Best(2, 32, "best");
+    Trend trend =
+        new Trend(Trend.Start.RANDOM, 5.0, after, best, null, complete, "", Trend.Chance.UNTESTED);
+    monitor.validated(2, new Validation(Score.of(after), null).with(trend), tokens);
+  }
+
+  /** The verdict on a run that has finished with a good validation. */
   private Verdict judge(boolean saved, String... keys) throws IOException {
+    validate(monitor.now().tokens(), 2, true);
+    return judge("", saved, keys);
+  }
+
+  private Verdict judge(String whyStopped, boolean saved, String... keys) throws IOException {
     Map<String, String> settings = TinyRuns.settings(TinyRuns.text(dir), keys);
     settings.remove("tokens");
     settings.put("workers.count", "2");
     try (RunParts parts =
         RunBuilder.open(
             ConfigReader.read(null, settings), DataUse.NEW, ReadProgress.NONE, _ -> {})) {
-      return RunJudge.judge(parts, monitor, "", saved);
+      return RunJudge.judge(parts, monitor, whyStopped, saved);
     }
   }
 
@@ -112,8 +129,10 @@ final class RunJudgeTest {
     assertThat(metrics)
         .filteredOn(m -> m instanceof Metric.RunEvent e && e.text().contains("is diverging"))
         .hasSize(1);
-    Verdict verdict = judge(true);
-    assertThat(verdict.findings()).extracting(Verdict.Finding::kind).containsExactly("diverged");
+    Verdict verdict = judge("", true);
+    assertThat(verdict.findings())
+        .extracting(Verdict.Finding::kind)
+        .containsExactly("diverged", "not-validated");
     assertThat(verdict.recommended()).isEqualTo(Verdict.Recommended.NONE);
   }
 
@@ -127,8 +146,64 @@ final class RunJudgeTest {
     monitor.lossWatch().resumeAfter(former);
     push(0, 10, 152);
 
-    assertThat(judge(true).recommended()).isEqualTo(Verdict.Recommended.NONE);
-    assertThat(judge(true).warnings()).containsExactly("Worse.");
+    assertThat(judge("", true).recommended()).isEqualTo(Verdict.Recommended.NONE);
+    assertThat(judge("", true).warnings()).contains("Worse.").doesNotContain("Idle.");
+  }
+
+  @Test
+  void aStoppedRunShouldSayHowFarItGotAndWhatWasValidated() throws IOException {
+    push(0, 2, 2);
+    String stopped =
+        "The run was stopped after 64 of 320 tokens (20.0 %): why. Resume it to train to the end.";
+    assertThat(judge("why", true).warnings())
+        .containsExactly(
+            stopped, "The last model was not validated. Measure it before you use it.");
+
+    validate(32, 2, false);
+    assertThat(judge("why", true).warnings().getLast())
+        .contains("not validated; the latest validation was after 32 of 320 tokens");
+
+    validate(64, 2, false);
+    assertThat(judge("why", true).warnings()).containsExactly(stopped);
+  }
+
+  @Test
+  void theBestModelOfAStoppedRunShouldCountAsValidated() throws IOException {
+    push(0, 3, 2);
+    validate(64, 4, false);
+
+    Verdict verdict = judge("why", true);
+    assertThat(verdict.recommended()).isEqualTo(Verdict.Recommended.BEST);
+    assertThat(verdict.findings())
+        .extracting(Verdict.Finding::kind)
+        .containsExactly("stopped", "worse-than-best");
+  }
+
+  @Test
+  void aResumeThatFinishesShouldNoLongerSayThatTheRunWasStopped() throws IOException {
+    push(0, 2, 2);
+    monitor.lossWatch().resumeAfter(judge("why", true));
+    push(0, 8, 2);
+
+    assertThat(judge("", true).findings())
+        .as("it was never validated")
+        .extracting(Verdict.Finding::kind)
+        .containsExactly("not-validated");
+    assertThat(judge(true).findings()).isEmpty();
+  }
+
+  @Test
+  void aLastingFindingShouldBeInTheVerdictOfALaterStart() throws IOException {
+    LastingFindings earlier = new RunMonitor(320, _ -> {}).findings();
+    earlier.keepIn(new RunFolder(dir));
+    earlier.add(FindingKind.DATA_LEFT_OUT.of("Once."));
+    monitor.findings().keepIn(new RunFolder(dir));
+    monitor.findings().add(FindingKind.DATA_LEFT_OUT.of("Once."));
+    monitor.findings().add(FindingKind.DATA_LEFT_OUT.of("Twice."));
+    earlier.keepIn(new RunFolder(dir));
+    push(0, 10, 2);
+
+    assertThat(earlier.all()).isEqualTo(judge(true).findings()).hasSize(2);
   }
 
   @Test
