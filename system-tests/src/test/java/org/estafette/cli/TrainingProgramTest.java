@@ -116,10 +116,17 @@ final class TrainingProgramTest {
     assertThat(InProcessCli.call(dir, "train", "--resume", "--out", out).status())
         .isEqualTo(ExitStatus.USAGE.code());
 
+    // This copy stands for a program with other validation data, on which all losses are higher.
+    String code = Files.readString(Path.of(program.getLast()));
+    Path harder =
+        Files.writeString(dir.resolve("harder.py"), code.replace("{\"loss\": ", "{\"loss\": 3 + "));
+    List<String> changed = Python.command("", harder);
     InProcessCli.Result second =
-        call(program, "train", "--plain", "--out", out, "--resume", "--tokens", "6000");
+        call(changed, "train", "--plain", "--out", out, "--resume", "--tokens", "6000");
     assertThat(second.status()).as(second.err()).isZero();
-    assertThat(second.out()).contains("resumed from");
+    assertThat(second.out())
+        .contains("resumed from", "validation 3.0")
+        .doesNotContain("has become worse");
     assertThat(Summary.read(run().resolve("summary.json")).tokens()).isBetween(6000L, 6100L);
   }
 

@@ -19,7 +19,7 @@ public sealed interface RunEnd {
     return switch (this) {
       case Finished _ -> "";
       case Interrupted _ -> "it got a signal, as from Ctrl+C, a preemption or a time limit";
-      case Stopped(String by) -> "the command to stop came from " + by;
+      case Stopped(String by) -> "it got the command to stop (" + by + ")";
       case Other(String why) -> why;
     };
   }

@@ -11,7 +11,7 @@ import org.estafette.training.run.RunParts;
 
 /**
  * Tells whether a saved validation loss can be compared with a new one. A resumed run may have
- * other held-out data, another context, another loss or another format of its frozen base.
+ * other held-out data, another loss or another format of its frozen base.
  */
 final class LossConditions {
   private final HeldOutBatches batches;
@@ -29,7 +29,6 @@ final class LossConditions {
             loss.name(),
             loss.values().toString(),
             loss.options(),
-            config.model().context(),
             config.model().base().map(Object::toString).orElse(""),
             batches.checksumOfTail());
   }

@@ -119,9 +119,12 @@ final class ResumedValidationTest {
   void theBestModelFromScratchShouldBeMeasuredOnDataThatDiffersAfterTheFirstBatch()
       throws IOException {
     Path text = TinyRuns.text(dir);
-    String same = "the same beginning ".repeat(3);
-    Path first = Files.writeString(dir.resolve("first.txt"), same + "abc".repeat(60));
-    Path second = Files.writeString(dir.resolve("second.txt"), same + "XYZ".repeat(60));
+    // These are eight windows, of which the first batch has two. One of the others differs.
+    String words = "abcd".repeat(33);
+    Path first = Files.writeString(dir.resolve("first.txt"), words);
+    Path second =
+        Files.writeString(
+            dir.resolve("second.txt"), words.substring(0, 52) + "XYZ" + words.substring(55));
     start("run", TinyRuns.parts(text, "data.validation", first.toString()), 0);
 
     Trend trend =
@@ -148,17 +151,5 @@ final class ResumedValidationTest {
       assertThat(BatchScore.mean(same, now.stillValid(same).size()).loss())
           .isEqualTo(fresh.after());
     }
-  }
-
-  @Test
-  void aFineTuneShouldNotCompareLossesOfAnotherContext() throws IOException {
-    Path text = FineTunes.lines(dir.resolve("a.txt"), 400, "On day %d, Tim saw a dog.");
-    start("run", FineTunes.parts(text, "model.context", "64", "model.batch", "1"), 0);
-    String[] other = {"model.context", "16", "model.batch", "4"};
-
-    Trend resumed = start("run", FineTunes.parts(text, other), 0.05).trend();
-
-    Trend fresh = start("fresh", FineTunes.parts(text, other), 0).trend();
-    assertThat(List.of(resumed.before(), resumed.best().loss())).containsOnly(fresh.before());
   }
 }
