@@ -284,15 +284,13 @@ final class ScoreCommandsTest {
         Files.writeString(
             dir.resolve("marks.py"),
             """
-            import pathlib
             def varied(completion_ids, **kwargs):
                 return [sum(ids) % 7 for ids in completion_ids]
+            judged = []
             def second(completions, **kwargs):
-                # Of all validations, the second is the best.
-                calls = pathlib.Path(__file__).with_suffix(".calls")
-                with calls.open("a") as out:
-                    out.write("x" if len(completions) == 4 else "")
-                return [9 if calls.read_text() == "xx" else 2] * len(completions)
+                # The second model is the best. A resume judges the first two models again.
+                judged.extend(completions if len(completions) == 4 else [])
+                return [9 if len(judged) == 8 else 2] * len(completions)
             """);
     Path run = dir.resolve("rewards");
     String screen =
@@ -325,7 +323,6 @@ final class ScoreCommandsTest {
     }
 
     // Only a real run can be made longer.
-    Files.delete(dir.resolve("marks.calls"));
     Path real = dir.resolve("resumed");
     output(
         "--plain --workers 1 --batch 1 --group 4 --epochs 1 --reward exact --set"
