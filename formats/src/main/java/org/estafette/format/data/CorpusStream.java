@@ -56,6 +56,7 @@ final class CorpusStream implements AutoCloseable {
   private final String field;
   private final @Nullable ZipScanner zip;
   private final List<DocumentCandidate> files;
+  private final long size;
   private final SourceNames sources;
   private final List<Notice> notices;
   private final Map<String, StreamedDocument> largeDocuments = new HashMap<>();
@@ -77,6 +78,7 @@ final class CorpusStream implements AutoCloseable {
   private boolean rewritten;
   private long read;
   private long reported;
+  private final HeapGrowth heap = new HeapGrowth();
 
   /** The files that are read, if {@link #sample} has been called. */
   private @Nullable List<DocumentCandidate> sampled;
@@ -105,6 +107,7 @@ final class CorpusStream implements AutoCloseable {
     this.zip = zip;
     this.files = new ArrayList<>(files);
     this.files.sort(Comparator.comparing(file -> file.composed().name()));
+    this.size = files.stream().mapToLong(DocumentCandidate::size).sum();
     this.sources =
         SourceNames.of(
             CorpusReader.fileName(path), files.stream().map(DocumentCandidate::composed).toList());
@@ -208,12 +211,12 @@ final class CorpusStream implements AutoCloseable {
     return (single || zip != null ? path : path.resolve(file.name())).toAbsolutePath().normalize();
   }
 
-  /** Says now and then how far the reading has come. */
+  /** Says now and then how far the reading has come, and sees to it that the heap stays small. */
   void report(ReadProgress progress, int documents) {
     if (Math.abs(read - reported) >= DocumentChunk.BYTES) {
       reported = read;
-      long all = size();
-      progress.on(Math.min(read, all), all + 1, documents);
+      progress.on(read(), size() + 1, documents);
+      heap.check();
     }
   }
 
@@ -240,7 +243,7 @@ final class CorpusStream implements AutoCloseable {
 
   /** Total size of the files, without decompressing gzip. */
   long size() {
-    return files.stream().mapToLong(DocumentCandidate::size).sum();
+    return size;
   }
 
   /** How many of the {@link #size} bytes have been read. */
