@@ -77,6 +77,45 @@ final class ReleasedTunedRunsTest {
     assertThat(after.get("tokens").asLong()).isGreaterThan(before.get("tokens").asLong());
   }
 
+  /** The crowd and the job have a length in tokens, and the others one in epochs. */
+  @ParameterizedTest
+  @CsvSource({
+    "crowd, --tokens, 31000",
+    "job, --tokens, 21000",
+    "sweep, --epochs, 1.05",
+    "lora, --epochs, 1.05"
+  })
+  void shouldGoOnWithItsWayOfMergingAndReading(String name, String option, String length)
+      throws Exception {
+    Path release = RELEASED.resolve("61a5adb46");
+    Path run = copy(release.resolve(name));
+    JsonNode before = new ObjectMapper().readTree(run.resolve("summary.json").toFile());
+    RunConfig began = ConfigReader.recorded(run.resolve("config.conf"));
+    InProcessCli.Result verified = InProcessCli.call("checkpoint", "verify", run.toString());
+    assertThat(verified.status()).as(verified.err()).isZero();
+
+    List<String> command = new ArrayList<>(List.of("train", "--resume", "--out", run.toString()));
+    command.addAll(List.of("--plain", option, length));
+    command.addAll(List.of("--data", release.resolve("text.txt").toString()));
+    command.addAll(List.of("--set", "data.cache=" + dir.resolve("cache")));
+    if (name.equals("lora")) {
+      command.addAll(List.of("--base", PretrainedModelsTest.folder("stories260K").toString()));
+    }
+    InProcessCli.Result resumed = InProcessCli.call(command.toArray(String[]::new));
+    assertThat(resumed.status()).as(resumed.err()).isZero();
+    assertThat(resumed.out()).contains("resumed from");
+
+    JsonNode after = new ObjectMapper().readTree(run.resolve("summary.json").toFile());
+    assertThat(after.get("tokens").asLong()).isGreaterThan(before.get("tokens").asLong());
+    assertThat(after.get("validation_loss").asDouble())
+        .isLessThan(before.get("validation_loss").asDouble() + 0.1);
+    RunConfig now = ConfigReader.recorded(run.resolve("config.conf"));
+    for (String key : List.of("outer", "topology", "relay", "data.rules")) {
+      assertThat(now.source().getAnyRef("estafette." + key))
+          .isEqualTo(began.source().getAnyRef("estafette." + key));
+    }
+  }
+
   /** Resuming writes into a folder. */
   private Path copy(Path folder) throws Exception {
     Path copy = dir.resolve("run");
