@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -88,7 +89,11 @@ final class BaseModelCommandsTest {
   }
 
   private Path checkpoint() throws IOException {
-    try (Stream<Path> all = Files.list(dir.resolve("run/checkpoints"))) {
+    return checkpoint("run");
+  }
+
+  private Path checkpoint(String run) throws IOException {
+    try (Stream<Path> all = Files.list(dir.resolve(run).resolve("checkpoints"))) {
       return all.max(Path::compareTo).orElseThrow();
     }
   }
@@ -167,6 +172,21 @@ final class BaseModelCommandsTest {
     run(START + " --model @/base" + LORA);
     TinyFolders.model(dir.resolve("other"), "'rope_theta': 5");
     run("simulate @/run/config.conf --plain --out @/second --set model.init=@/other");
+
+    Path first = checkpoint("run");
+    Path second = checkpoint("second");
+    assertThat(json(second.resolve("adapter_config.json")).get("base_model_name_or_path").asText())
+        .isEqualTo(dir.resolve("other").toString());
+    assertThat(json(second.resolve("base_model_sha256.json")).get("config.json"))
+        .isNotNull()
+        .isNotEqualTo(json(first.resolve("base_model_sha256.json")).get("config.json"));
+    // The runs have the same seed and data, so only the model can make their losses differ.
+    assertThat(json(dir.resolve("second/summary.json")).get("validation_loss"))
+        .isNotEqualTo(json(dir.resolve("run/summary.json")).get("validation_loss"));
+  }
+
+  private static JsonNode json(Path file) throws IOException {
+    return new ObjectMapper().readTree(file.toFile());
   }
 
   private static void open(RunConfig config) throws Exception {

@@ -102,6 +102,13 @@ public record FileDigests(Map<String, String> sha256) {
     return new FileDigests(digests);
   }
 
+  /** Whether a config.json was recorded, and the model in that folder has another one. */
+  public boolean hasOtherConfig(Path model) throws IOException {
+    String recorded = sha256.get(ModelFolder.CONFIG);
+    Path config = model.resolve(ModelFolder.CONFIG);
+    return recorded != null && Files.isRegularFile(config) && !recorded.equals(digest(config));
+  }
+
   /** These digests and those. */
   public FileDigests and(FileDigests other) {
     Map<String, String> all = new TreeMap<>(sha256);

@@ -95,6 +95,23 @@ public final class BaseSettings {
     return settings;
   }
 
+  /**
+   * The architecture of {@code model.init}, if the configuration is a copy from a run on another
+   * model. The weights might fit that run's architecture, and would then compute something else.
+   *
+   * @param copied the digests that came with the configuration
+   */
+  static Settings otherArchitecture(RunConfig config, String copied) throws IOException {
+    if (architecture(config).isEmpty() || config.typed(ARCHITECTURE) || !isStored(config.model())) {
+      return Settings.NONE;
+    }
+    Path folder = HubModel.folder(Path.of(config.model().init()));
+    return FileDigests.parse(copied).hasOtherConfig(folder)
+        ? Settings.NONE.withDerived(
+            ARCHITECTURE, ModelFolder.open(folder).form().text(), "model.init is another model")
+        : Settings.NONE;
+  }
+
   private static boolean isStored(ModelSection m) throws IOException {
     return !m.init().isEmpty() && !m.external() && Files.exists(HubModel.folder(Path.of(m.init())));
   }

@@ -44,7 +44,12 @@ public final class FoundSettings {
         otherFiles
             ? Settings.NONE.withDerived(DIGEST, "", "the file may be a copy of another run's")
             : Settings.NONE;
-    return request.withFound(BaseSettings.withoutDigest(config.with(reset), false).over(reset));
+    Settings found = BaseSettings.withoutDigest(config.with(reset), false).over(reset);
+    if (otherFiles) {
+      found =
+          BaseSettings.otherArchitecture(config.with(found), config.model().digest()).over(found);
+    }
+    return request.withFound(found);
   }
 
   private static Request ofResumed(Request request) throws IOException {
