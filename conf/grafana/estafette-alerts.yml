@@ -78,7 +78,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Validation loss {{ $value | humanize }} is a fifth above its best of six hours"
-          description: "Diverging (look at the outer gain and at staleness) or overfitting."
+          description: "Diverging (look at the learning rates and at staleness) or overfitting."
 
       - alert: EstafetteCheckpointOld
         expr: >

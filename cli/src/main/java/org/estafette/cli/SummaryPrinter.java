@@ -23,6 +23,7 @@ import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.plan.SharedModelKind;
 import org.estafette.training.record.NumberFormats;
 import org.estafette.training.record.RewardText;
@@ -45,7 +46,7 @@ final class SummaryPrinter {
     }
     Exchanges e = s.exchanges();
     if (e == null) {
-      pushes(out, s);
+      pushes(out, config, s);
     } else {
       exchanges(out, s, e);
     }
@@ -241,18 +242,17 @@ final class SummaryPrinter {
     }
   }
 
-  private static void pushes(PrintStream out, Summary s) {
+  private static void pushes(PrintStream out, RunConfig config, Summary s) {
     out.printf(
         Locale.ROOT,
-        "  pushes    %d accepted, %d merged, %d refused%s; staleness %.2f mean, %d max; gain G ="
-            + " %.2f%n",
+        "  pushes    %d accepted, %d merged, %d refused%s; staleness %.2f mean, %d max%s%n",
         s.pushes().accepted(),
         s.pushes().merged(),
         s.pushes().refusals(),
         s.pushes().refused().isEmpty() ? "" : " " + s.pushes().refused(),
         s.staleness().mean(),
         s.staleness().max(),
-        s.gain());
+        ConfiguredMethods.gainText(config, s.gain()).map(gain -> "; " + gain).orElse(""));
     BytesPerToken bytes = s.pushes().bytesPerToken();
     if (bytes != null && (s.fineTune() == null || s.fineTune().rewards() == null)) {
       out.printf(

@@ -41,6 +41,8 @@ import org.estafette.training.run.TinyRuns;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a run says about its length and its loss when it ends, and what a resume makes of it. */
 @Tag("system")
@@ -60,6 +62,20 @@ final class RunEndTest {
     InProcessCli.Result result = InProcessCli.call(command.toArray(String[]::new));
     assertThat(result.status()).as(result.err()).isZero();
     return result.out();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"sgd, 0.75, true", "sgd, by-agreement, false", "adamw, 0.75, false"})
+  void aGainShouldBeShownOnlyWhereItIsTrue(String rule, String weight, boolean shown)
+      throws IOException {
+    String said =
+        simulate("outer.rule", rule, "outer.weight", weight, "workers.count", "2", "tokens", "250");
+    // The first lines show it, and the summary does.
+    assertThat(said.lines().filter(line -> line.contains("gain G")))
+        .hasSize(shown ? 2 : 0)
+        .allMatch(line -> line.endsWith("gain G = 1.50"));
+    assertThat(Files.readString(folder().report()).contains("Gain G")).isEqualTo(shown);
+    assertThat(folder().summary()).content().contains("\"gain\" : ");
   }
 
   @Test

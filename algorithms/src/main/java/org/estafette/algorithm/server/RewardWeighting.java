@@ -39,8 +39,7 @@ final class RewardWeighting extends PushWeighting.BySpeed {
   public Weigher weigher() {
     return (push, sender) -> {
       double steps = push.report().steps() * active.stepsPerStepOf(sender);
-      // Long rounds all arrive at much the same place, where their mean is right.
-      double weight = Math.max(1 / Math.sqrt(steps), active.shareOfFastest());
+      double weight = StepWeight.withRewards(steps, active.shareOfFastest());
       return weight * Math.min(1, FULL_WEIGHT_AGE / age(push, sender));
     };
   }

@@ -34,4 +34,10 @@ public final class StepWeight {
   public static double of(double steps, double mean) {
     return Math.clamp(Math.sqrt(SUMMED / Math.max(1, steps)), mean, 1);
   }
+
+  /** The same in an asynchronous run with rewards, which {@link RewardWeighting} explains. */
+  public static double withRewards(double steps, double mean) {
+    // Long rounds all arrive at much the same place, where their mean is right.
+    return Math.max(1 / Math.sqrt(steps), mean);
+  }
 }

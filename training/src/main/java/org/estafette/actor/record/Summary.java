@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  *     null if it was not measured or the model is not a classifier
  * @param pushes by outcome
  * @param staleness of the applied pushes
- * @param gain G = K·w·lr/(1−β): how far K equal pushes move the model in total
+ * @param gain G = K·w·lr/(1−β): how far K equal pushes move the model in total. With weights by
+ *     agreement it is 1, although pushes that differ weigh more
  * @param checkpoint the last checkpoint, relative to the run folder; null if there is none
  * @param seed the run's seed
  * @param modelVersion updates of the global model

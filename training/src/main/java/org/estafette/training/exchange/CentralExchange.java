@@ -1,8 +1,8 @@
 package org.estafette.training.exchange;
 
 import java.util.Arrays;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.random.KeyedNoise;
@@ -131,10 +131,8 @@ public non-sealed class CentralExchange extends Exchange {
 
   @Override
   public final Map<String, String> facts() {
-    return Map.of(
-        "strategy",
-        String.format(
-            Locale.ROOT, "%s, gain G = %.2f", config.strategy(), ConfiguredMethods.gain(config)));
+    Optional<String> gain = ConfiguredMethods.gainText(config, ConfiguredMethods.gain(config));
+    return Map.of("strategy", config.strategy() + gain.map(text -> ", " + text).orElse(""));
   }
 
   @Override

@@ -292,7 +292,7 @@ public final class ConfiguredMethods {
   /**
    * The gain G = K·w·lr/(1−β), adapted for rules that average N pushes: how far the model moves if
    * each worker pushes once. 1 without a server, where the mean model moves by the mean of the
-   * workers' steps.
+   * workers' steps. With weights by agreement, it holds only if all pushes point the same way.
    */
   public static double gain(RunConfig config) {
     if (config.withoutServer()) {
@@ -304,12 +304,25 @@ public final class ConfiguredMethods {
         : config.workers().count() * outer.displacement(weight(config));
   }
 
+  /**
+   * The gain as users see it; empty if no single figure is true. Weights by agreement change while
+   * the run trains, and a rule like AdamW is not linear.
+   */
+  public static Optional<String> gainText(RunConfig config, double gain) {
+    return config.server().outer().byAgreement() || !Double.isFinite(gain)
+        ? Optional.empty()
+        : Optional.of(String.format(Locale.ROOT, "gain G = %.2f", gain));
+  }
+
   /** The weight of a push if all workers are equally fast. */
   private static double weight(RunConfig config) {
     double weight = config.server().outer().weight();
     int workers = config.workers().count();
     if (weight == ServerPlan.BY_STEPS) {
-      return StepWeight.of((double) workers * localSteps(config).fastest(), 1.0 / workers);
+      double steps = (double) workers * localSteps(config).fastest();
+      return config.rewards().enabled() && !config.synchronous()
+          ? StepWeight.withRewards(steps, 1.0 / workers)
+          : StepWeight.of(steps, 1.0 / workers);
     }
     return Double.isNaN(weight) || weight == ServerPlan.BY_AGREEMENT ? 1.0 / workers : weight;
   }

@@ -5,6 +5,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.stream.Stream;
+import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.record.Exchanges;
 import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.PrivacySpent;
@@ -13,6 +14,7 @@ import org.estafette.actor.record.Staleness;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.record.TaskScore;
 import org.estafette.actor.record.TaskScores;
+import org.estafette.training.config.ChangedSetting;
 import org.jspecify.annotations.Nullable;
 
 /** The headline figures of a run, from its summary or, if it has not ended, from its last point. */
@@ -124,9 +126,7 @@ final class ReportTiles {
         "Staleness",
         String.format(Locale.ROOT, "%.2f", staleness().mean()),
         "mean; max " + staleness().max());
-    if (summary != null) {
-      tile(page, "Gain G", gain(), "K·w·lr/(1−β)");
-    }
+    gain().ifPresent(gain -> tile(page, "Gain G", gain, "K·w·lr/(1−β)"));
   }
 
   private void neighbours(Html page, Exchanges e) {
@@ -195,7 +195,7 @@ final class ReportTiles {
         NumberFormats.count(pushes.accepted() + pushes.merged()),
         NumberFormats.count(pushes.refusals()),
         String.format(Locale.ROOT, "%.2f / %d", staleness().mean(), staleness().max()),
-        gain());
+        gain().orElse("–"));
   }
 
   Pushes pushes() {
@@ -259,8 +259,21 @@ final class ReportTiles {
         : last != null && last.seconds() > 0 ? last.tokens() / last.seconds() : Double.NaN;
   }
 
-  private String gain() {
-    return summary == null ? "–" : String.format(Locale.ROOT, "%.3g", summary.gain());
+  /** Empty if the run has not ended, or if no single figure is true for it. */
+  private Optional<String> gain() {
+    return summary == null || !Double.isFinite(summary.gain()) || weighsByAgreement()
+        ? Optional.empty()
+        : Optional.of(String.format(Locale.ROOT, "%.3g", summary.gain()));
+  }
+
+  private boolean weighsByAgreement() {
+    try {
+      return ChangedSetting.of(run.config()).stream()
+          .anyMatch(
+              s -> s.key().equals("outer.weight") && s.value().equalsIgnoreCase("by-agreement"));
+    } catch (ConfigException e) {
+      return false; // The report shows no settings then either.
+    }
   }
 
   private static void tile(Html page, String label, String value, String hint) {

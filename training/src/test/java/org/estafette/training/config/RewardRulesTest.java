@@ -1,8 +1,10 @@
 package org.estafette.training.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import java.util.Map;
+import org.estafette.training.method.ConfiguredMethods;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,6 +39,24 @@ final class RewardRulesTest {
   void theBatchShouldFollowTheMachineAsFarAsStepsRemain(
       int problems, int workers, boolean gpu, int batch) {
     assertThat(chosen(problems, workers, gpu, "redraw").model().stepBatch()).isEqualTo(batch);
+  }
+
+  /** Each of K pushes of one step weighs 1/√K. */
+  @ParameterizedTest
+  @CsvSource({"1, 1", "4, 2", "9, 3"})
+  void theGainShouldFollowTheWeightsOfRewards(int workers, double gain) {
+    Map<String, String> keys =
+        Map.of(
+            "rewards.scores",
+            "[exact]",
+            "workers.count",
+            "" + workers,
+            "outer.weight",
+            "by-steps",
+            "local-steps.count",
+            "1");
+    RunConfig config = Request.of(ConfigReader.set(keys)).resolve();
+    assertThat(ConfiguredMethods.gain(config)).isCloseTo(gain, within(1e-6));
   }
 
   @Test

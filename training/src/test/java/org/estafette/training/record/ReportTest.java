@@ -56,6 +56,16 @@ class ReportTest {
   }
 
   @Test
+  void shouldShowNoGainForWeightsByAgreement() {
+    String config = RUN.config() + "estafette.outer.weight = by-agreement";
+    FolderContents crowd = new FolderContents("crowd", config, RUN.summary(), RUN.metrics());
+    assertThat(Report.html(List.of(RUN))).contains("Gain G");
+    assertThat(Report.html(List.of(crowd))).doesNotContain("Gain G");
+    assertThat(new ReportTiles(RUN).comparisonRow(0).getLast()).matches("[0-9.]+");
+    assertThat(new ReportTiles(crowd).comparisonRow(0).getLast()).isEqualTo("–");
+  }
+
+  @Test
   void shouldShowTheWorkersMachinesAsText() {
     List<Metric> lines = new ArrayList<>(RUN.metrics());
     WorkerMachine machine = new WorkerMachine("<b>pi", "4 cores", "TLS", true, false);
