@@ -237,7 +237,7 @@ final class CrowdSpeedup implements Experiment {
                         .toList()))
             .toList();
     return new Figure(
-        "Machines with speeds from 1/30 to 1",
+        "Speeds from 1/30 to 1, on links that cost no time",
         "machines",
         "speedup over the fastest",
         true,
