@@ -110,20 +110,20 @@ def row_of(words: str) -> Row:
     return row
 
 
-#: Every value is in one of these rows.
+#: CI has no row with guests, which is slow, because test_second_machine.py trains with one there.
+ONLY_AT_NIGHT = {"guests"}
+#: Every other value is in one of these rows.
 IN_CI = [
     row_of(words)
     for words in [
         "own jvm none kill-server core gossip",
         "own processes 8-bit kill-server paths async",
         "own namespaces none kill-worker relay",
-        "own jvm none finish sync secure-aggregation",
-        "own jvm 8-bit finish regions",
+        "pretrained jvm 8-bit finish preferences regions",
         "pretrained jvm fragments interrupt sync differential-privacy",
         "pretrained jvm none finish weak-workers async",
         "lora-on-chats jvm 8-bit finish stages epochs async",
-        "lora-on-chats jvm none finish preferences gossip",
-        "pytorch guests fragments finish async",
+        "pytorch jvm none finish sync secure-aggregation",
     ]
 ]
 

@@ -15,7 +15,7 @@ from typing import Any
 import pytest
 
 import crossed
-from crossed import FACTORS, IN_CI
+from crossed import FACTORS, IN_CI, ONLY_AT_NIGHT
 from launcher import Estafette
 from learning import UNTRAINED, letter_entropy, losses, margins
 from machines import Network
@@ -56,7 +56,7 @@ def test_every_choice_of_the_planner_is_run_or_left_out_for_a_reason() -> None:
 def test_ci_has_every_value() -> None:
     assert all(map(crossed.possible, IN_CI))
     for factor, values in FACTORS.items():
-        assert {row[factor] for row in IN_CI} == set(values)
+        assert {row[factor] for row in IN_CI} == set(values) - ONLY_AT_NIGHT
 
 
 @pytest.mark.parametrize("row", [case(row) for row in [*IN_CI, *crossed.nightly()]])

@@ -69,9 +69,10 @@ class Job:
 
 
 def test_the_same_line_begins_joins_takes_over_and_resumes(estafette: Estafette) -> None:
-    # About 140 steps. The slow tasks take a tenth of them, and the test waits for the rest.
-    job = Job(estafette.folder, fine_tune(estafette.folder, stories=100))
-    first, second = job.until_all_train(*(job.start(estafette, *HERE, *SLOW) for _ in range(2)))
+    # About 100 steps. The slow tasks take a fifth of them, and the test waits for the rest.
+    job = Job(estafette.folder, fine_tune(estafette.folder, stories=70))
+    own = [*HERE, *settings({"workers.speeds": "[0.08]"})]
+    first, second = job.until_all_train(*(job.start(estafette, *own) for _ in range(2)))
     assert "workers    2" in estafette.run("status", job.run.path).screen
 
     first.signal(signal.SIGUSR1)

@@ -12,6 +12,7 @@ import torch
 import transformers
 
 from launcher import ROOT, Estafette, settings
+from resident import Resident
 from samples import STORIES, stories, write_text
 
 RELEASED = ROOT / "actors/src/test/resources/released/d8cf15c/run-folders/sync"
@@ -62,10 +63,12 @@ def test_a_checkpoint_of_a_byte_model_has_a_tokenizer(estafette: Estafette) -> N
     assert_reads_bytes(train(estafette, "--data", write_text(estafette.folder / "a.txt")))
 
 
-def test_the_export_of_a_released_byte_model_has_a_tokenizer(estafette: Estafette) -> None:
-    shutil.copytree(RELEASED, estafette.folder / "run")
-    estafette.run("checkpoint", "export", "run", "exported")
-    assert_reads_bytes(estafette.folder / "exported")
+def test_the_export_of_a_released_byte_model_has_a_tokenizer(
+    resident: Resident, tmp_path: Path
+) -> None:
+    shutil.copytree(RELEASED, tmp_path / "run")
+    resident.run("checkpoint", "export", tmp_path / "run", tmp_path / "exported")
+    assert_reads_bytes(tmp_path / "exported")
 
 
 def test_documents_have_the_tokens_of_transformers_with_one_bos_and_eos(
@@ -109,13 +112,15 @@ def test_generate_prints_what_transformers_decodes(estafette: Estafette) -> None
     assert printed == f"<s>{whole}\n"
 
 
-def test_a_chat_is_written_and_answered_as_in_transformers(estafette: Estafette) -> None:
-    folder = stories_with(estafette.folder / "model", chat_template=TEMPLATE)
+def test_a_chat_is_written_and_answered_as_in_transformers(
+    resident: Resident, tmp_path: Path
+) -> None:
+    folder = stories_with(tmp_path / "model", chat_template=TEMPLATE)
     tokenizer = transformers.AutoTokenizer.from_pretrained(folder)
     message = "Lily saw a big red ball."
     ids = tokenizer.apply_chat_template([{"role": "user", "content": message}],
                                         add_generation_prompt=True)["input_ids"]
     answer = tokenizer.decode(continuation(folder, ids, 40), skip_special_tokens=True)
-    printed = estafette.run("generate", folder, "--chat", "--prompt", message, "--temperature", 0,
-                            "--tokens", 40).stdout
+    printed = resident.run("generate", folder, "--chat", "--prompt", message, "--temperature", 0,
+                           "--tokens", 40).stdout
     assert printed == answer + "\n"

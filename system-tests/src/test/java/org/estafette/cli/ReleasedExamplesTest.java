@@ -9,7 +9,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.estafette.training.config.Releases;
 import org.junit.jupiter.api.Tag;
@@ -29,8 +32,19 @@ final class ReleasedExamplesTest {
 
   @TempDir static Path dir;
 
-  static List<Path> examples() throws IOException {
-    return Releases.files("examples");
+  /** Most releases have the examples of the one before, and these are compiled only once. */
+  static Collection<Path> examples() throws IOException {
+    Map<List<String>, Path> bySources = new LinkedHashMap<>();
+    for (Path folder : Releases.files("examples")) {
+      List<String> sources = new ArrayList<>();
+      try (Stream<Path> files = Files.walk(folder)) {
+        for (Path file : files.filter(f -> f.toString().endsWith(".java")).sorted().toList()) {
+          sources.add(Files.readString(file));
+        }
+      }
+      bySources.putIfAbsent(sources, folder);
+    }
+    return bySources.values();
   }
 
   @ParameterizedTest

@@ -77,16 +77,22 @@ final class ReleasedTunedRunsTest {
     assertThat(after.get("tokens").asLong()).isGreaterThan(before.get("tokens").asLong());
   }
 
-  /** The crowd and the job have a length in tokens, and the others one in epochs. */
   @ParameterizedTest
-  @CsvSource({
-    "crowd, --tokens, 31000",
-    "job, --tokens, 21000",
-    "sweep, --epochs, 1.05",
-    "lora, --epochs, 1.05"
-  })
+  @CsvSource({"crowd, --tokens, 31000", "lora, --epochs, 1.05"})
   void shouldGoOnWithItsWayOfMergingAndReading(String name, String option, String length)
       throws Exception {
+    resumeRunOfSixthRelease(name, option, length);
+  }
+
+  @Tag("nightly")
+  @ParameterizedTest
+  @CsvSource({"job, --tokens, 21000", "sweep, --epochs, 1.05"})
+  void aJobAndARelayShouldGoOnInTheSameWay(String name, String option, String length)
+      throws Exception {
+    resumeRunOfSixthRelease(name, option, length);
+  }
+
+  private void resumeRunOfSixthRelease(String name, String option, String length) throws Exception {
     Path release = RELEASED.resolve("61a5adb46");
     Path run = copy(release.resolve(name));
     JsonNode before = new ObjectMapper().readTree(run.resolve("summary.json").toFile());
