@@ -157,6 +157,10 @@ final class CorpusStream implements AutoCloseable {
     return single;
   }
 
+  boolean isZip() {
+    return zip != null;
+  }
+
   /** Limits the bytes of text to read; files are chosen by a hash of their names. */
   void limit(long bytes) {
     if (size() > bytes) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads, divides and tokenizes the plain text of a run, from {@code data.rules} 6 on. */
 final class SampledText {
-  /** A text of up to this size is kept between its two readings. */
+  /** A zip is slow to read, so up to this much of its text is kept for the second reading. */
   private static final long KEPT_BYTES = 1 << 25;
 
   /** What an object costs the heap beside its text. */
@@ -77,8 +77,8 @@ final class SampledText {
       Consumer<Notice> notices)
       throws UnreadableDataException {
     boolean undivided = limit == Long.MAX_VALUE && (share == 0 || share == 1);
-    // Keeping a part of a larger text would only cost memory.
-    room = undivided || corpus.sampledSize() > KEPT_BYTES ? -1 : 2 * KEPT_BYTES;
+    boolean keeps = !undivided && corpus.isZip() && corpus.sampledSize() <= KEPT_BYTES;
+    room = keeps ? 2 * KEPT_BYTES : -1;
     TextSample sample = undivided ? null : TextSample.of(this::read, share, limit);
     read(chunk -> {
       files.accept(corpus.location(chunk.file()));

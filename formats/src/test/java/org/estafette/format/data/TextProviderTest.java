@@ -37,7 +37,7 @@ class TextProviderTest {
   private static final int T = 8;
   private static final Path RESOURCES =
       Path.of(System.getProperty("estafette.root"), "formats/src/test/resources");
-  private static final String LLAMA = RESOURCES.resolve("tokenizers/stories260K").toString();
+  static final String LLAMA = RESOURCES.resolve("tokenizers/stories260K").toString();
   private static final String GPT2 = RESOURCES.resolve("tokenizers/gpt2").toString();
 
   @TempDir Path folder;

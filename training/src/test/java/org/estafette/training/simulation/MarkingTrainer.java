@@ -1,5 +1,8 @@
 package org.estafette.training.simulation;
 
+import org.estafette.training.monitor.RunMonitor;
+import org.estafette.algorithm.server.ServerState;
+import org.estafette.algorithm.data.TokenDataset;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -45,6 +48,15 @@ final class MarkingTrainer implements LocalTrainer {
     this.batch = (Batch.Tokens) parts.dataset().newBatch(parts.config().model().stepBatch());
   }
 
+  /** A model in which no round is marked. */
+  static ServerState zeros(RunParts parts) {
+    try (SimulatedRun run = new SimulatedRun(parts, new RunMonitor(1, _ -> {}))) {
+      ServerState state = run.model();
+      state.vectors().get(ServerState.PARAMETERS).fill(0);
+      return state;
+    }
+  }
+
   static int numberOf(double loss) {
     return (int) Math.round((loss - 1) / UNIT);
   }
@@ -56,12 +68,26 @@ final class MarkingTrainer implements LocalTrainer {
     int steps = 0;
     for (; steps < order.steps() && !interrupted.getAsBoolean(); steps++) {
       parts.feed().batches(0).fill(batch, order.shard(), order.shardStep() + steps);
-      tokens += batch.unpadded();
-      addExamples(examples);
+      if (parts.dataset() instanceof TokenDataset) {
+        tokens += addWindows(examples, Math.max(1, Math.round(order.share() * batch.size())));
+      } else {
+        tokens += batch.unpadded();
+        addExamples(examples);
+      }
     }
     number = rounds.size();
     rounds.add(new Round(number, steps, examples));
     return new TrainedRound(steps, tokens, 1 + number * UNIT, 1, 0.1 * steps);
+  }
+
+  /** Takes the batch's first windows, and returns their tokens. */
+  private long addWindows(List<String> windows, long count) {
+    int length = batch.length();
+    for (int row = 0; row < count; row++) {
+      windows.add(
+          Arrays.toString(Arrays.copyOfRange(batch.inputs(), row * length, (row + 1) * length)));
+    }
+    return count * length;
   }
 
   private void addExamples(List<String> examples) {

@@ -280,7 +280,7 @@ final class PromisesTest {
       if (counters != null) {
         monitor.restoreCounters(counters);
       }
-      ServerState start = saved == null ? zeros(parts) : saved;
+      ServerState start = saved == null ? MarkingTrainer.zeros(parts) : saved;
       try (SimulatedRun run =
           new SimulatedRun(
               parts,
@@ -318,14 +318,6 @@ final class PromisesTest {
     }
 
     /** In a model of zeros, no mark is lost to rounding. */
-    private ServerState zeros(RunParts parts) {
-      try (SimulatedRun run = new SimulatedRun(parts, new RunMonitor(1, _ -> {}))) {
-        ServerState state = run.model();
-        state.vectors().get(ServerState.PARAMETERS).fill(0);
-        return state;
-      }
-    }
-
     /** A run that goes back no longer counts its latest rounds. */
     private void forgetAllBut(long steps) {
       while (steps(counted.stream()) > steps) {
