@@ -53,7 +53,7 @@ public record DataSetName(HubName hub, List<String> choice) {
 
   private static boolean exists(String text) {
     try {
-      return Files.exists(Path.of(text), LinkOption.NOFOLLOW_LINKS);
+      return Files.exists(MegatronFile.resolve(Path.of(text)), LinkOption.NOFOLLOW_LINKS);
     } catch (InvalidPathException colonOnWindows) {
       return false;
     }

@@ -47,7 +47,7 @@ public final class HubData {
       throws UnreadableDataException {
     DataSetName name = DataSetName.of(given);
     if (name == null) {
-      return Path.of(given);
+      return MegatronFile.resolve(Path.of(given));
     }
     HubData data = new HubData(name, use);
     data.fetch();
@@ -59,7 +59,7 @@ public final class HubData {
   public static @Nullable Path cachedFolder(String given, SplitUse use) {
     DataSetName name = DataSetName.of(given);
     if (name == null) {
-      return Path.of(given);
+      return MegatronFile.resolve(Path.of(given));
     }
     HubData data = new HubData(name, use);
     try {

@@ -158,7 +158,7 @@ public final class TextProvider implements DatasetProvider {
                 "token files cannot be one of several --data, because they are read in place"
                     + " (expected them alone); put them into one folder");
           }
-          return dataset(request, tokenizer, mapped(request, tokens, heldOut, tokenizer));
+          return dataset(request, tokenizer, mapped(request, one, tokens, heldOut, tokenizer));
         }
         if (!tokens.all().isEmpty()) {
           notices(request)
@@ -168,6 +168,16 @@ public final class TextProvider implements DatasetProvider {
                           + tokens.all()
                           + ": set data.tokenizer to the tokenizer that produced them"));
         }
+        if (readsAllTokens(request)) {
+          SkippedData.check(one, folderOptions(request, false), notices(request));
+        }
+      }
+      if (readsAllTokens(request) && heldOut != null) {
+        SkippedData.check(heldOut, folderOptions(request, true), notices(request));
+      }
+      Optional<TokenCorpus> column = tokenColumn(request, paths, heldOut, tokenizer);
+      if (column.isPresent()) {
+        return dataset(request, tokenizer, column.get());
       }
       try (TextSources texts = texts(request, paths, heldOut)) {
         long byteLimit = byteLimit(request);
@@ -201,7 +211,7 @@ public final class TextProvider implements DatasetProvider {
       if (!tokens) {
         TextSources texts = texts(request, paths, heldOut);
         try {
-          if (holdChats(texts, request)) {
+          if (!namesTokenColumn(request, texts) && holdChats(texts, request)) {
             fetched.forEach(notices(request));
             Tokenizer tokenizer = tokenizer(request.get(TOKENIZER), request.get(RULES));
             return Optional.of(
@@ -227,7 +237,48 @@ public final class TextProvider implements DatasetProvider {
   /** Whether the token files at a path are the data. Those of a folder need their tokenizer. */
   private static boolean areRead(TokenSplits tokens, DatasetRequest request, Path path) {
     return !tokens.all().isEmpty()
-        && (!request.get(TOKENIZER).isEmpty() || tokens.all().equals(List.of(path)));
+        && (readsAllTokens(request)
+            || !request.get(TOKENIZER).isEmpty()
+            || tokens.all().equals(List.of(path)));
+  }
+
+  /** Whether tokens are read in all their forms, and not only as nanoGPT and llm.c write them. */
+  private static boolean readsAllTokens(DatasetRequest request) {
+    return request.get(RULES) >= 6;
+  }
+
+  /** Whether data.field names a column of tokens, which is then read even beside chats. */
+  private static boolean namesTokenColumn(DatasetRequest request, TextSources texts)
+      throws UnreadableDataException {
+    return readsAllTokens(request)
+        && !request.get(FIELD).equals(FIELD.defaultValue())
+        && TokenColumn.field(texts, request.get(FIELD), false).isPresent();
+  }
+
+  /** The tokens of records that hold tokens in place of text. */
+  private static Optional<TokenCorpus> tokenColumn(
+      DatasetRequest request, List<Path> paths, @Nullable Path heldOut, Tokenizer tokenizer)
+      throws IOException {
+    if (!readsAllTokens(request)) {
+      return Optional.empty();
+    }
+    try (TextSources texts = texts(request, paths, heldOut)) {
+      String given = request.get(FIELD);
+      Optional<String> field = TokenColumn.field(texts, given, given.equals(FIELD.defaultValue()));
+      if (field.isEmpty()) {
+        return Optional.empty();
+      }
+      Cache bounding = request.get(CACHE).isEmpty() ? UserCache.get() : null;
+      return Optional.of(
+          new TokenColumn(texts, field.get(), selection(request, tokenizer))
+              .read(
+                  new TokenCache(cache(request), bounding, notices(request)), request.progress()));
+    }
+  }
+
+  private static TokenSelection.Options selection(DatasetRequest request, Tokenizer tokenizer) {
+    return new TokenSelection.Options(
+        tokenizer, validation(request), byteLimit(request), notices(request));
   }
 
   private static boolean holdChats(TextSources texts, DatasetRequest request)
@@ -282,6 +333,9 @@ public final class TextProvider implements DatasetProvider {
     Path heldOut = validationLocation(request);
     SplitUse use = validation ? SplitUse.MEASURING : use(request, heldOut);
     TokenSplits tokens = tokenFiles(request, folder, validation ? null : heldOut, use);
+    if (readsAllTokens(request) && !tokens.all().isEmpty()) {
+      return TokenLayout.names(folder, tokens.all());
+    }
     if (!tokens.all().isEmpty() && !request.get(TOKENIZER).isEmpty()) {
       return tokens.all().stream().map(CorpusReader::fileName).toList();
     }
@@ -350,8 +404,14 @@ public final class TextProvider implements DatasetProvider {
   /** The names of the files that are trained on, or measured. */
   private static List<String> mainFiles(DatasetRequest request, String given, SplitUse use)
       throws IOException {
-    try (TextFiles files =
-        TextFiles.open(HubData.folder(given, use, _ -> {}), fileOptions(request), use)) {
+    Path path = HubData.folder(given, use, _ -> {});
+    if (readsAllTokens(request)) {
+      List<Path> tokens = tokenFiles(request, path, null, use).all();
+      if (!tokens.isEmpty()) {
+        return tokens.stream().map(Path::toString).toList();
+      }
+    }
+    try (TextFiles files = TextFiles.open(path, fileOptions(request), use)) {
       // The same split of the Hub is in another folder for each use.
       boolean hub = DataSetName.of(given) != null;
       return DataFiles.names(files.main().files()).stream()
@@ -396,7 +456,9 @@ public final class TextProvider implements DatasetProvider {
   /** A path; for a name on the Hub, which is not looked up, one where nothing is. */
   private static Path local(String given) {
     DataSetName name = DataSetName.of(given);
-    return Path.of(name == null ? given : name.hub().repository() + "@");
+    return name == null
+        ? MegatronFile.resolve(Path.of(given))
+        : Path.of(name.hub().repository() + "@");
   }
 
   /** The same, fetched if it is a name, and checked against the paths of the data. */
@@ -429,11 +491,20 @@ public final class TextProvider implements DatasetProvider {
 
   private static TokenSplits tokenFiles(
       DatasetRequest request, Path path, @Nullable Path excluded, SplitUse use) throws IOException {
+    if (readsAllTokens(request)) {
+      boolean validation = excluded == null && use == SplitUse.MEASURING;
+      Set<Path> others = folderOptions(request, validation).excluded();
+      return TokenLayout.at(path, others, use, !request.get(TOKENIZER).isEmpty());
+    }
     return byNames(request) ? TokenSplits.at(path, excluded, use) : TokenSplits.byFormerRules(path);
   }
 
   private static TokenCorpus mapped(
-      DatasetRequest request, TokenSplits files, @Nullable Path heldOut, Tokenizer tokenizer)
+      DatasetRequest request,
+      Path path,
+      TokenSplits files,
+      @Nullable Path heldOut,
+      Tokenizer tokenizer)
       throws IOException {
     TokenSplits all = files;
     if (heldOut != null) {
@@ -445,6 +516,10 @@ public final class TextProvider implements DatasetProvider {
       all = files.validatedOn(heldOut, others);
     }
     all.notices().forEach(notices(request));
+    if (readsAllTokens(request)) {
+      List<Path> given = heldOut == null ? List.of(path) : List.of(path, heldOut);
+      return TokenShards.read(all, given, selection(request, tokenizer));
+    }
     return TokenFiles.read(all, tokenizer, validation(request), byNames(request));
   }
 

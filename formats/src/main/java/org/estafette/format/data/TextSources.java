@@ -1,5 +1,6 @@
 package org.estafette.format.data;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -34,7 +35,7 @@ final class TextSources implements AutoCloseable {
   static TextSources open(
       List<Path> paths, @Nullable Path heldOut, TextFiles.Options options, SplitUse use)
       throws UnreadableDataException {
-    if (heldOut != null && heldOut.toString().endsWith(".bin")) {
+    if (heldOut != null && !Files.isDirectory(heldOut) && TokenFile.isNamed(heldOut.toString())) {
       throw new UnreadableDataException(
           heldOut.toString(), "it is a token file (expected text, as for training)");
     }

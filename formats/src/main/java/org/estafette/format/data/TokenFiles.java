@@ -16,9 +16,9 @@ import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 
 /**
- * Pre-tokenized text: files from nanoGPT (two or four bytes per token, no header) and llm.c (a
- * 1024-byte header that gives the token width). If there are no validation files, the end of the
- * training files is used.
+ * Token files as data.rules 2 to 5 read them, which {@link TokenShards} has replaced: files from
+ * nanoGPT (two or four bytes per token, no header) and llm.c (a 1024-byte header that gives the
+ * token width). If there are no validation files, the end of the training files is used.
  */
 final class TokenFiles {
   private static final int HEADER = 1024;

@@ -90,7 +90,8 @@ record TokenSplits(List<Path> training, List<Path> validation, List<Notice> noti
         Stream.concat(notices.stream(), more.stream()).toList());
   }
 
-  private static Optional<Split> split(String name) {
+  /** The split that the name of a token file stands for. */
+  static Optional<Split> split(String name) {
     return Split.in(name)
         .or(() -> Optional.of(Split.TRAINING).filter(split -> name.contains("train")))
         .or(() -> Optional.of(Split.VALIDATION).filter(split -> VALIDATION.matcher(name).find()));

@@ -42,6 +42,22 @@ final class UnsupportedFormats {
     }
   }
 
+  /** Why a file cannot be read and what to do, as the rest of a sentence about it. */
+  static String reason(String name) {
+    String extension = DataFile.extension(name);
+    return switch (extension) {
+      case "bin", "ds", "npy" ->
+          "is no text: if it holds tokens, unpack it, and give it with --tokenizer";
+      case "zip", "npz" -> "is an archive: unpack it first";
+      case "pdf", "doc", "docx", "epub", "odt" -> "is no plain text: extract its text first";
+      default ->
+          REASONS.getOrDefault(
+              extension,
+              "has an unknown format (expected text, JSON, CSV, Parquet, Arrow or token files):"
+                  + " save its text as JSON lines, or its tokens with numpy.save");
+    };
+  }
+
   /** Whether the name is like {@code train.jsonl.xz}. */
   private static boolean isPackedData(String name, String extension) {
     String inner = name.substring(0, name.length() - extension.length() - 1);
@@ -54,10 +70,16 @@ final class UnsupportedFormats {
    * @param label names the file in the message
    */
   static void checkDownloaded(String label, DocumentCandidate file) throws UnreadableDataException {
-    if (file.size() >= GitLfs.MAX_BYTES) {
+    checkDownloaded(label, file.size(), file.stream());
+  }
+
+  /** The same for a file of this size. */
+  static void checkDownloaded(String label, long size, StreamReader.Opener file)
+      throws UnreadableDataException {
+    if (size >= GitLfs.MAX_BYTES) {
       return;
     }
-    try (InputStream in = file.stream().open()) {
+    try (InputStream in = file.open()) {
       if (GitLfs.isPointer(in.readAllBytes())) {
         throw new UnreadableDataException(
             label, "it is a Git LFS pointer, not the data: run git lfs pull in its repository");

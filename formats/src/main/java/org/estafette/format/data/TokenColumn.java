@@ -1,0 +1,286 @@
+package org.estafette.format.data;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.algorithm.data.TokenCorpus;
+import org.estafette.algorithm.tokenizer.ByteTokenizer;
+import org.estafette.algorithm.tokenizer.DocumentMarks;
+import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.format.data.TokenSelection.Origin;
+import org.estafette.notice.Notice;
+
+/**
+ * Reads a column of tokens, such as {@code input_ids}, from data.rules 6 on. Its rows are copied
+ * into the cache, and then split and limited like a token file.
+ */
+final class TokenColumn {
+  private static final String USUAL = "input_ids";
+  private static final Pattern SPELLED_OUT = Pattern.compile("\\[\\s*\\d[\\d\\s,.]*+]");
+
+  /** This many rows at the beginning show whether rows are packed. */
+  private static final int SURVEY = 1000;
+
+  /** A row that ends with one token this often looks padded. */
+  private static final int PADDING = 8;
+
+  /** A file of records, with the stream that opens it. */
+  private record Source(CorpusStream corpus, DocumentCandidate file, boolean validation) {}
+
+  private final TextSources texts;
+  private final String field;
+  private final TokenSelection.Options options;
+  private final TokenRow row;
+  private final List<Source> sources = new ArrayList<>();
+
+  TokenColumn(TextSources texts, String field, TokenSelection.Options options) {
+    this.texts = texts;
+    this.field = field;
+    this.options = options;
+    this.row = new TokenRow(field, options.tokenizer());
+    for (TextSources.Part part : texts.parts(0)) {
+      for (DocumentCandidate file : withRecords(part.corpus())) {
+        sources.add(new Source(part.corpus(), file, part.validation() == 1));
+      }
+    }
+  }
+
+  /**
+   * The field whose tokens are read; empty if the data is text.
+   *
+   * @param field data.field
+   * @param orUsual whether {@code input_ids} is taken if the records have nothing in that field
+   * @throws UnreadableDataException if only some paths hold tokens
+   */
+  static Optional<String> field(TextSources texts, String field, boolean orUsual)
+      throws UnreadableDataException {
+    CorpusStream first = texts.main();
+    Optional<String> found = field(first, field, orUsual);
+    for (CorpusStream other : texts.parts(0).stream().skip(1).map(p -> p.corpus()).toList()) {
+      boolean tokens = field(other, found.orElse(field), orUsual).isPresent();
+      if (tokens != found.isPresent()) {
+        throw new UnreadableDataException(
+            other.path().toString(),
+            (tokens
+                    ? "it has a column of tokens (expected text"
+                    : "it has no tokens in \"" + found.orElse(field) + "\" (expected them")
+                + ", as in the first data for training): give all data in one form");
+      }
+    }
+    return found;
+  }
+
+  private static Optional<String> field(CorpusStream corpus, String field, boolean orUsual)
+      throws UnreadableDataException {
+    if (field.isEmpty() || !corpus.isMostlyRecords() || withRecords(corpus).isEmpty()) {
+      return Optional.empty();
+    }
+    List<String> names = orUsual ? List.of(field, USUAL) : List.of(field);
+    Object[] first = new Object[names.size()];
+    long read = corpus.read();
+    try {
+      for (DocumentCandidate file : withRecords(corpus)) {
+        if (corpus.records(file, new HashSet<>(names), true, rows -> look(rows, names, first))) {
+          break;
+        }
+      }
+    } catch (UnreadableDataException e) {
+      // Reading it will fail in the same way and report it.
+    }
+    corpus.rewind(read);
+    int at = first[0] == null ? names.size() - 1 : 0;
+    if (names.get(at).equals(USUAL)
+        && first[at] instanceof String text
+        && SPELLED_OUT.matcher(text).matches()) {
+      throw new UnreadableDataException(
+          corpus.path().toString(),
+          "the tokens in \"input_ids\" are written as text (expected lists of integers): save"
+              + " them as lists, in JSON lines or Parquet");
+    }
+    boolean tokens =
+        first[at] instanceof List<?> list
+            && (names.get(at).equals(USUAL) || TokenRow.isInteger(list.getFirst()));
+    return tokens ? Optional.of(names.get(at)) : Optional.empty();
+  }
+
+  /** Notes the first value of each field, and returns whether the file has any record. */
+  private static boolean look(Records rows, List<String> names, Object[] first) throws IOException {
+    int count = 0;
+    for (; count < SURVEY && first[0] == null && rows.next(); count++) {
+      for (int i = 0; i < first.length; i++) {
+        Object value = first[i] == null ? rows.exactValue(names.get(i)) : null;
+        if (value != null && !value.equals(List.of())) {
+          first[i] = value;
+        }
+      }
+    }
+    return count > 0;
+  }
+
+  private static List<DocumentCandidate> withRecords(CorpusStream corpus) {
+    return corpus.files().stream().filter(f -> f.size() > 0 && corpus.hasRecords(f)).toList();
+  }
+
+  /** Reads all rows, unless the cache has them. */
+  TokenCorpus read(TokenCache cache, ReadProgress progress) throws IOException {
+    Tokenizer tokenizer = options.tokenizer();
+    if (tokenizer instanceof ByteTokenizer) {
+      throw new UnreadableDataException(
+          texts.main().path().toString(),
+          "it holds tokens, in \""
+              + field
+              + "\" (expected text, because there is no tokenizer): give the tokenizer that"
+              + " produced them with --tokenizer");
+    }
+    texts.notices().forEach(options.notices());
+    List<CorpusStream> packed = new ArrayList<>();
+    for (TextSources.Part part : texts.parts(0)) {
+      if (survey(part.corpus())) {
+        packed.add(part.corpus());
+      }
+    }
+    options.notices().accept(Notice.plain(description(!packed.isEmpty())));
+    List<byte[]> key = new ArrayList<>();
+    key.add(String.join("\n", "tokens", field, texts.identity()).getBytes(StandardCharsets.UTF_8));
+    key.addAll(new TreeMap<>(tokenizer.files()).values());
+    TokenCorpus stored =
+        cache.get(
+            TokenCache.key(key),
+            texts.main().path().toAbsolutePath().normalize().toString(),
+            into -> write(into, packed, progress));
+    long[] counts = new long[sources.size()];
+    long[] blocks = stored.blocks();
+    for (int i = 0; i < blocks.length; i++) {
+      long end = i + 1 < blocks.length ? blocks[i + 1] : stored.training().length();
+      counts[Integer.parseInt(stored.sources().get(stored.sourceOf()[i]))] += end - blocks[i];
+    }
+    long training = sources.stream().filter(source -> !source.validation()).count();
+    long boundary = Arrays.stream(counts).limit(training).sum();
+    return TokenSelection.of(stored.training(), boundary, options).corpus(origins(counts));
+  }
+
+  private String description(boolean packed) {
+    return "reading the tokens in \""
+        + field
+        + (packed ? "\"; its rows have one length, so they are joined as they are" : "\"");
+  }
+
+  /** Whether the rows are packed: cut to one length, without regard to documents. */
+  private boolean survey(CorpusStream corpus) throws UnreadableDataException {
+    List<String> others =
+        DataFiles.names(corpus.files().stream().filter(f -> !corpus.hasRecords(f)).toList());
+    new SplitFiles(List.of(), List.of(), List.of(), others).notices().forEach(options.notices());
+    List<Integer> lengths = new ArrayList<>();
+    int[] padded = {0};
+    for (DocumentCandidate file : withRecords(corpus)) {
+      if (lengths.size() < SURVEY) {
+        corpus.records(
+            file,
+            row.wanted(),
+            true,
+            rows -> {
+              while (lengths.size() < SURVEY && rows.next()) {
+                int[] tokens = row.read(rows);
+                lengths.add(tokens.length);
+                padded[0] += looksPadded(tokens) ? 1 : 0;
+              }
+              return true;
+            });
+      }
+    }
+    if (lengths.stream().allMatch(length -> length == 0) && lengths.size() < SURVEY) {
+      throw new UnreadableDataException(
+          corpus.path().toString(), "there are no tokens in \"" + field + "\"");
+    }
+    // The last row may hold what was left over.
+    int full = lengths.size() > 2 ? lengths.size() - 1 : lengths.size();
+    boolean packed =
+        full > 1
+            && lengths.stream().limit(full).distinct().count() == 1
+            && lengths.getLast() <= lengths.getFirst();
+    if (packed && 10 * padded[0] > lengths.size()) {
+      options
+          .notices()
+          .accept(
+              Notice.caution(
+                  "the rows of "
+                      + corpus.path()
+                      + " seem to be padded, and the padding is trained on; keep the column"
+                      + " attention_mask, or tokenize without padding"));
+    }
+    return packed;
+  }
+
+  private static boolean looksPadded(int[] tokens) {
+    int length = tokens.length;
+    return length > PADDING
+        && (Arrays.stream(tokens, 0, PADDING).distinct().count() == 1
+            || Arrays.stream(tokens, length - PADDING, length).distinct().count() == 1);
+  }
+
+  /** Stores all tokens as training text, with the number of their file as its source. */
+  private void write(Path folder, List<CorpusStream> packed, ReadProgress progress)
+      throws IOException {
+    DocumentMarks marks = new DocumentMarks(options.tokenizer());
+    long total = sources.stream().mapToLong(source -> source.file().size()).sum();
+    long done = 0;
+    int[] last = {-1};
+    try (TokenFolder into = new TokenFolder(folder, options.tokenizer().vocabulary())) {
+      for (int i = 0; i < sources.size(); i++) {
+        Source source = sources.get(i);
+        CorpusStream corpus = source.corpus();
+        String number = String.valueOf(i);
+        boolean documents = !packed.contains(corpus);
+        corpus.rewind(0);
+        long before = done;
+        corpus.records(
+            source.file(),
+            row.wanted(),
+            true,
+            rows -> {
+              while (rows.next()) {
+                int[] tokens = row.read(rows);
+                if (documents && tokens.length > 0) {
+                  tokens = marks.ended(marks.begun(tokens));
+                  // A token that both ends and begins documents stands between two of them once.
+                  int first = tokens[0] == last[0] && marks.isMark(last[0]) ? 1 : 0;
+                  last[0] = tokens[tokens.length - 1];
+                  tokens = Arrays.copyOfRange(tokens, first, tokens.length);
+                }
+                into.countDocument();
+                into.addTraining(tokens, number, into.documents(), 0);
+                if (into.documents() % SURVEY == 0) {
+                  progress.on(before + corpus.read(), total + 1, (int) into.documents());
+                }
+              }
+              return true;
+            });
+        done += source.file().size();
+      }
+      into.finish();
+      progress.on(total, total, (int) into.documents());
+    }
+  }
+
+  /** The entries of a zip are one piece, because only the zip is a file. */
+  private List<Origin> origins(long[] counts) throws IOException {
+    List<Origin> origins = new ArrayList<>();
+    for (int i = 0; i < counts.length; i++) {
+      Path root = sources.get(i).corpus().path();
+      Path file = Files.isDirectory(root) ? root.resolve(sources.get(i).file().name()) : root;
+      boolean same = !origins.isEmpty() && origins.getLast().file().equals(file.toString());
+      long tokens = counts[i] + (same ? origins.removeLast().tokens() : 0);
+      origins.add(new Origin(file.toString(), 0, Files.size(file), tokens));
+    }
+    return origins;
+  }
+}

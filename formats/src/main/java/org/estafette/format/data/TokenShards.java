@@ -1,0 +1,130 @@
+package org.estafette.format.data;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.estafette.algorithm.data.TokenArray;
+import org.estafette.algorithm.data.TokenCorpus;
+import org.estafette.algorithm.tokenizer.ByteTokenizer;
+import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.format.data.TokenSelection.Origin;
+import org.estafette.notice.Notice;
+
+/** Reads token files in place as one corpus, from data.rules 6 on. */
+final class TokenShards {
+  /** Each file is mapped, and Linux allows a process 65,530 mappings. */
+  private static final int MAX_FILES = 30_000;
+
+  private TokenShards() {}
+
+  /**
+   * Maps, splits and checks the files.
+   *
+   * @param given the paths of the data and of the validation data, as the user has named them
+   */
+  static TokenCorpus read(TokenSplits splits, List<Path> given, TokenSelection.Options options)
+      throws IOException {
+    Tokenizer tokenizer = options.tokenizer();
+    List<Path> paths = splits.all();
+    if (paths.size() > MAX_FILES) {
+      throw new UnreadableDataException(
+          given.getFirst().toString(),
+          "it has "
+              + paths.size()
+              + " token files (expected at most "
+              + MAX_FILES
+              + ", because all are mapped at once): join them into larger files");
+    }
+    if (tokenizer instanceof ByteTokenizer && !mayHoldBytes(given.getFirst())) {
+      throw new UnreadableDataException(
+          given.getFirst().toString(),
+          "it holds tokens"
+              + (given.contains(paths.getFirst()) ? "" : ", in " + names(paths))
+              + " (expected text, because there is no tokenizer): give the tokenizer that"
+              + " produced them with --tokenizer");
+    }
+    List<TokenFile> files = new ArrayList<>();
+    List<Origin> origins = new ArrayList<>();
+    for (Path path : paths) {
+      files.add(TokenFile.open(path, tokenizer.vocabulary()));
+      origins.addAll(files.getLast().origins());
+      // A node that fetches a single file gets nothing beside it, and must list the same pieces.
+      for (Path companion : given.contains(path) ? List.<Path>of() : TokenFile.companions(path)) {
+        origins.add(new Origin(companion.toString(), 0, Files.size(companion), 0));
+      }
+    }
+    int training = splits.training().size();
+    requireTokens(files.subList(0, training));
+    requireTokens(files.subList(training, files.size()));
+    TokenSelection selection =
+        TokenSelection.of(
+            TokenArray.concat(files.stream().map(TokenFile::tokens).toList()),
+            files.stream().limit(training).mapToLong(TokenFile::count).sum(),
+            options);
+    TokenCheck.run(files, selection, options.notices());
+    cautions(files, tokenizer).forEach(options.notices());
+    return selection.corpus(origins);
+  }
+
+  /** Since the first release, one file of nanoGPT may hold bytes or characters as its tokens. */
+  private static boolean mayHoldBytes(Path data) {
+    return Files.isRegularFile(data)
+        && data.toString().endsWith(".bin")
+        && !MegatronFile.hasIndex(data);
+  }
+
+  private static void requireTokens(List<TokenFile> files) throws UnreadableDataException {
+    if (!files.isEmpty() && files.stream().allMatch(file -> file.count() == 0)) {
+      throw new UnreadableDataException(
+          files.getFirst().path().toString(), "it is empty (expected tokens): write it again");
+    }
+  }
+
+  private static List<Notice> cautions(List<TokenFile> files, Tokenizer tokenizer) {
+    List<Notice> all = new ArrayList<>();
+    int end = tokenizer.end().orElse(-1);
+    caution(
+        files,
+        file -> tokenizer instanceof ByteTokenizer,
+        "the tokens of %s are taken for bytes; if a tokenizer produced them, give it with"
+            + " --tokenizer",
+        all);
+    caution(
+        files,
+        file -> file.count() > 0 && file.type().width() == 2 && tokenizer.vocabulary() > 1 << 16,
+        "the tokens of %s have 2 bytes, which is too few for this tokenizer's vocabulary; if"
+            + " another one produced them, give that with --tokenizer",
+        all);
+    caution(
+        files,
+        file ->
+            end >= 0
+                && file.count() > 0
+                && file.get(file.count() - 1) != end
+                && MegatronFile.hasIndex(file.path()),
+        "the documents of %s lack the tokenizer's end token, so the model does not learn to stop;"
+            + " Megatron writes it with --append-eod",
+        all);
+    caution(
+        files,
+        file -> Files.exists(DatatroveFile.lossMask(file.path())),
+        "the loss masks (.loss) of %s are not used: every token counts in the loss",
+        all);
+    return all;
+  }
+
+  private static void caution(
+      List<TokenFile> files, Predicate<TokenFile> applies, String text, List<Notice> into) {
+    List<Path> some = files.stream().filter(applies).map(TokenFile::path).toList();
+    if (!some.isEmpty()) {
+      into.add(Notice.caution(text.replace("%s", names(some))));
+    }
+  }
+
+  private static String names(List<Path> files) {
+    return SplitFiles.listed(files.stream().map(CorpusReader::fileName).toList());
+  }
+}
