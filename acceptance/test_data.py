@@ -7,6 +7,7 @@ import re
 from pathlib import Path
 
 import datasets
+import numpy as np
 import pytest
 import torch
 import transformers
@@ -114,3 +115,30 @@ def test_evaluate_gives_the_loss_of_transformers(
     assert result["tokens"] == len(tokens) - 1
     expected = torch.nn.functional.cross_entropy(logits, tokens[1:]).item()
     assert result["validation_loss"] == pytest.approx(expected, abs=1e-4)
+
+
+def test_the_arrays_of_numpy_are_read_like_their_tokens(resident: Resident, tmp_path: Path) -> None:
+    tokenizer = transformers.AutoTokenizer.from_pretrained(STORIES)
+    tokens = np.array(tokenizer(" ".join(stories(12)))["input_ids"])
+    tokens.astype("uint16").tofile(tmp_path / "plain.bin")
+    folder = tmp_path / "shards"
+    folder.mkdir()
+    np.save(folder / "shard_8.npy", tokens[:60].astype("uint16").reshape(6, 10))
+    for version, dtype in enumerate([">i2", "<i8", ">u4"], start=1):
+        with (folder / f"shard_{8 + version}.npy").open("wb") as file:
+            some = tokens[60 * version : 60 * (version + 1)].astype(dtype)
+            np.lib.format.write_array(file, some, version=(version, 0))
+    # Dolma writes its .npy files without a header.
+    rest = np.memmap(folder / "shard_12.npy", "uint32", "w+", shape=len(tokens) - 240)
+    rest[:] = tokens[240:]
+    rest.flush()
+
+    plain, shards = (
+        resident.run(
+            "evaluate", STORIES, "--data", data, "--json", *settings({"model.context": 64})
+        ).json()
+        for data in (tmp_path / "plain.bin", folder)
+    )
+
+    assert shards["tokens"] == len(tokens) - 1
+    assert shards["validation_loss"] == pytest.approx(plain["validation_loss"], abs=1e-6)

@@ -31,9 +31,11 @@ final class MegatronFile {
     String name = given.toString();
     boolean index = name.endsWith(".idx");
     Path tokens = Path.of((index ? stem(name) : name) + ".bin");
+    if (!Files.isRegularFile(tokens) || !hasIndex(tokens)) {
+      return given;
+    }
     // Megatron makes a folder with the name of the prefix, for its cache.
-    boolean other = !index && Files.exists(given) && !holdsOnlyCache(given);
-    return !other && Files.isRegularFile(tokens) && hasIndex(tokens) ? tokens : given;
+    return index || !Files.exists(given) || holdsOnlyCache(given) ? tokens : given;
   }
 
   private static boolean holdsOnlyCache(Path folder) {

@@ -143,9 +143,7 @@ final class SkippedData {
       if (PROGRAMS.contains(HexFormat.of().formatHex(head, 0, Math.min(4, head.length)))) {
         return Kind.OTHER;
       }
-      // Small tokens of two bytes look like UTF-16.
-      boolean tokens = TokenFile.isNamed("." + extension) && TextDetector.binaryAt(head) >= 0;
-      return tokens || NEVER_TEXT.contains(extension) || TextDecoder.binaryAt(head) >= 0
+      return NEVER_TEXT.contains(extension) || TextDecoder.binaryAt(head) >= 0
           ? Kind.UNREAD_DATA
           : Kind.TEXT;
     } catch (IOException e) {

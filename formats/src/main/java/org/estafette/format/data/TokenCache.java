@@ -1,6 +1,7 @@
 package org.estafette.format.data;
 
 import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,6 +57,23 @@ final class TokenCache {
    * @throws IOException if it cannot be made
    */
   TokenCorpus get(String name, String about, CacheFiles.Writer maker) throws IOException {
+    return get(name, about, maker, TokenFolder::isComplete, TokenFolder::read);
+  }
+
+  /** Maps the files of a complete entry. */
+  @FunctionalInterface
+  interface Reader<T> {
+    T read(Path folder, Arena arena) throws IOException;
+  }
+
+  /** The same for an entry of any form. */
+  <T> T get(
+      String name,
+      String about,
+      CacheFiles.Writer maker,
+      CacheFiles.Check complete,
+      Reader<T> reader)
+      throws IOException {
     Path ready = folder.resolve(name);
     try {
       Files.createDirectories(folder);
@@ -72,15 +90,15 @@ final class TokenCache {
     try {
       CacheFiles.makeOnce(
           ready,
-          TokenFolder::isComplete,
+          complete,
           () ->
               notices.accept(
                   Notice.plain("waiting for another process to finish tokenizing the same text")),
           _ -> {
-            CacheFiles.writeFolder(ready, TokenFolder::isComplete, maker);
+            CacheFiles.writeFolder(ready, complete, maker);
             trim();
           });
-      return TokenFolder.read(ready, Cache.arenaUntil(release));
+      return reader.read(ready, Cache.arenaUntil(release));
     } catch (IOException | RuntimeException e) {
       release.run();
       throw e;

@@ -6,9 +6,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.estafette.algorithm.data.ReadProgress;
@@ -152,20 +154,16 @@ final class TokenColumn {
     List<byte[]> key = new ArrayList<>();
     key.add(String.join("\n", "tokens", field, texts.identity()).getBytes(StandardCharsets.UTF_8));
     key.addAll(new TreeMap<>(tokenizer.files()).values());
-    TokenCorpus stored =
+    StoredColumn stored =
         cache.get(
             TokenCache.key(key),
             texts.main().path().toAbsolutePath().normalize().toString(),
-            into -> write(into, packed, progress));
-    long[] counts = new long[sources.size()];
-    long[] blocks = stored.blocks();
-    for (int i = 0; i < blocks.length; i++) {
-      long end = i + 1 < blocks.length ? blocks[i + 1] : stored.training().length();
-      counts[Integer.parseInt(stored.sources().get(stored.sourceOf()[i]))] += end - blocks[i];
-    }
+            into -> write(into, packed, progress),
+            StoredColumn::isComplete,
+            StoredColumn::read);
     long training = sources.stream().filter(source -> !source.validation()).count();
-    long boundary = Arrays.stream(counts).limit(training).sum();
-    return TokenSelection.of(stored.training(), boundary, options).corpus(origins(counts));
+    long boundary = stored.counts().stream().limit(training).mapToLong(Long::longValue).sum();
+    return TokenSelection.of(stored.tokens(), boundary, options).corpus(origins(stored.counts()));
   }
 
   private String description(boolean packed) {
@@ -180,9 +178,11 @@ final class TokenColumn {
         DataFiles.names(corpus.files().stream().filter(f -> !corpus.hasRecords(f)).toList());
     new SplitFiles(List.of(), List.of(), List.of(), others).notices().forEach(options.notices());
     List<Integer> lengths = new ArrayList<>();
+    Set<Integer> inner = new HashSet<>();
     int[] padded = {0};
     for (DocumentCandidate file : withRecords(corpus)) {
-      if (lengths.size() < SURVEY) {
+      int before = lengths.size();
+      if (before < SURVEY) {
         corpus.records(
             file,
             row.wanted(),
@@ -195,18 +195,16 @@ final class TokenColumn {
               }
               return true;
             });
+        // The last row of a file may hold what was left over.
+        inner.addAll(lengths.subList(before, Math.max(before, lengths.size() - 1)));
       }
     }
-    if (lengths.stream().allMatch(length -> length == 0) && lengths.size() < SURVEY) {
+    int longest = lengths.stream().mapToInt(Integer::intValue).max().orElse(0);
+    if (longest == 0 && lengths.size() < SURVEY) {
       throw new UnreadableDataException(
           corpus.path().toString(), "there are no tokens in \"" + field + "\"");
     }
-    // The last row may hold what was left over.
-    int full = lengths.size() > 2 ? lengths.size() - 1 : lengths.size();
-    boolean packed =
-        full > 1
-            && lengths.stream().limit(full).distinct().count() == 1
-            && lengths.getLast() <= lengths.getFirst();
+    boolean packed = inner.equals(Set.of(longest)) && Collections.frequency(lengths, longest) > 1;
     if (packed && 10 * padded[0] > lengths.size()) {
       options
           .notices()
@@ -227,58 +225,67 @@ final class TokenColumn {
             || Arrays.stream(tokens, length - PADDING, length).distinct().count() == 1);
   }
 
-  /** Stores all tokens as training text, with the number of their file as its source. */
   private void write(Path folder, List<CorpusStream> packed, ReadProgress progress)
       throws IOException {
-    DocumentMarks marks = new DocumentMarks(options.tokenizer());
-    long total = sources.stream().mapToLong(source -> source.file().size()).sum();
-    long done = 0;
-    int[] last = {-1};
-    try (TokenFolder into = new TokenFolder(folder, options.tokenizer().vocabulary())) {
-      for (int i = 0; i < sources.size(); i++) {
-        Source source = sources.get(i);
-        CorpusStream corpus = source.corpus();
-        String number = String.valueOf(i);
-        boolean documents = !packed.contains(corpus);
-        corpus.rewind(0);
-        long before = done;
-        corpus.records(
-            source.file(),
-            row.wanted(),
-            true,
-            rows -> {
-              while (rows.next()) {
-                int[] tokens = row.read(rows);
-                if (documents && tokens.length > 0) {
-                  tokens = marks.ended(marks.begun(tokens));
-                  // A token that both ends and begins documents stands between two of them once.
-                  int first = tokens[0] == last[0] && marks.isMark(last[0]) ? 1 : 0;
-                  last[0] = tokens[tokens.length - 1];
-                  tokens = Arrays.copyOfRange(tokens, first, tokens.length);
-                }
-                into.countDocument();
-                into.addTraining(tokens, number, into.documents(), 0);
-                if (into.documents() % SURVEY == 0) {
-                  progress.on(before + corpus.read(), total + 1, (int) into.documents());
-                }
+    Copier copier = new Copier(progress);
+    List<StoredColumn.Source> files = new ArrayList<>();
+    for (Source source : sources) {
+      files.add(into -> copier.copy(source, packed.contains(source.corpus()), into));
+    }
+    StoredColumn.write(folder, options.tokenizer().vocabulary(), files);
+    progress.on(copier.total, copier.total, copier.documents);
+  }
+
+  /** Copies rows, and adds the marks that documents lack. */
+  private final class Copier {
+    private final DocumentMarks marks = new DocumentMarks(options.tokenizer());
+    private final long total = sources.stream().mapToLong(source -> source.file().size()).sum();
+    private final ReadProgress progress;
+    private long done;
+    private int documents;
+    private int last = -1;
+
+    Copier(ReadProgress progress) {
+      this.progress = progress;
+    }
+
+    void copy(Source source, boolean packed, TokenWriter into) throws IOException {
+      CorpusStream corpus = source.corpus();
+      corpus.rewind(0);
+      corpus.records(
+          source.file(),
+          row.wanted(),
+          true,
+          rows -> {
+            while (rows.next()) {
+              int[] tokens = row.read(rows);
+              into.write(packed || tokens.length == 0 ? tokens : marked(tokens));
+              if (++documents % SURVEY == 0) {
+                progress.on(done + corpus.read(), total + 1, documents);
               }
-              return true;
-            });
-        done += source.file().size();
-      }
-      into.finish();
-      progress.on(total, total, (int) into.documents());
+            }
+            return true;
+          });
+      done += source.file().size();
+    }
+
+    /** A token that both ends and begins documents stands between two of them once. */
+    private int[] marked(int[] document) {
+      int[] tokens = marks.ended(marks.begun(document));
+      int first = tokens[0] == last && marks.isMark(last) ? 1 : 0;
+      last = tokens[tokens.length - 1];
+      return Arrays.copyOfRange(tokens, first, tokens.length);
     }
   }
 
   /** The entries of a zip are one piece, because only the zip is a file. */
-  private List<Origin> origins(long[] counts) throws IOException {
+  private List<Origin> origins(List<Long> counts) throws IOException {
     List<Origin> origins = new ArrayList<>();
-    for (int i = 0; i < counts.length; i++) {
+    for (int i = 0; i < counts.size(); i++) {
       Path root = sources.get(i).corpus().path();
       Path file = Files.isDirectory(root) ? root.resolve(sources.get(i).file().name()) : root;
       boolean same = !origins.isEmpty() && origins.getLast().file().equals(file.toString());
-      long tokens = counts[i] + (same ? origins.removeLast().tokens() : 0);
+      long tokens = counts.get(i) + (same ? origins.removeLast().tokens() : 0);
       origins.add(new Origin(file.toString(), 0, Files.size(file), tokens));
     }
     return origins;

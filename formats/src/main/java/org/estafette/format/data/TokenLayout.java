@@ -36,8 +36,14 @@ final class TokenLayout {
   /** Arrays that describe tokens, such as the indices that Megatron caches and OLMo's masks. */
   private static final Pattern DESCRIPTIVE =
       Pattern.compile(
-          "(.*[^a-z])?(idx|index|indices|offsets|lengths|labels|masks?|tokenizer)([^a-z/][^/]*)?"
-              + "\\.(npy|bin)");
+          "(.*[^a-z])?(idx|index|indices|(offsets|lengths|labels|masks?)([^a-z/][^/]*)?)\\.(npy|bin)"
+              + "|(.*/)?tokenizer\\.bin");
+
+  /** Names like train.bin in the folder itself, but not pretrained.bin or constraints.bin. */
+  private static final Pattern TRAIN_BIN = Pattern.compile("[^/]*train(?!ed|t)[^/]*\\.bin");
+
+  /** The text that tokens were made from has fewer bytes than this many times theirs. */
+  private static final int TEXT_PER_TOKEN_BYTE = 10;
 
   private static final Pattern DIGITS = Pattern.compile("\\d+");
 
@@ -99,7 +105,7 @@ final class TokenLayout {
   }
 
   private static boolean isTrainBin(DocumentCandidate file) {
-    return file.name().matches("[^/]*\\.bin") && is(Split.TRAINING, file);
+    return TRAIN_BIN.matcher(lower(file)).matches() && is(Split.TRAINING, file);
   }
 
   private TokenSplits splits(SplitUse use, List<Notice> ofScan) throws UnreadableDataException {
@@ -170,6 +176,13 @@ final class TokenLayout {
           "it has only token files for validation and tests, such as "
               + shards.getFirst().name()
               + " (expected some for training); to train on one file, name it");
+    }
+    if (!SkippedData.hasLessText(left, TEXT_PER_TOKEN_BYTE * trained + 1)) {
+      notices.add(
+          Notice.caution(
+              SplitFiles.listed(splits.training())
+                  + " is trained on, though the text beside it is much larger; to train on the"
+                  + " text, name it with --data"));
     }
     if (size(left, tokens::contains) > trained) {
       notices.add(

@@ -44,7 +44,7 @@ final class TokenShards {
           "it holds tokens"
               + (given.contains(paths.getFirst()) ? "" : ", in " + names(paths))
               + " (expected text, because there is no tokenizer): give the tokenizer that"
-              + " produced them with --tokenizer");
+              + " produced them with --tokenizer, or name only the text with --data");
     }
     List<TokenFile> files = new ArrayList<>();
     List<Origin> origins = new ArrayList<>();

@@ -155,7 +155,8 @@ class SplitsTest {
         .isEqualTo(targets(data.measure(narrow, "tokenizer", LLAMA)));
     assertThat(tokens(data.open(wide, "tokenizer", LLAMA, "rules", "2"))).isEqualTo(1800);
     Path widest = data.write("c.bin", tokenFile(8, 900));
-    assertThatThrownBy(() -> data.open(widest, "tokenizer", LLAMA))
+    assertThat(tokens(data.open(widest, "tokenizer", LLAMA))).isEqualTo(900);
+    assertThatThrownBy(() -> data.open(widest, "tokenizer", LLAMA, "rules", "5"))
         .hasMessageContaining("8 bytes per token (expected 2 or 4)");
   }
 

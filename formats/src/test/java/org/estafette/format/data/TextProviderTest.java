@@ -277,10 +277,14 @@ class TextProviderTest {
   void shouldAskForTheTokenizerOfTokenFiles() throws IOException {
     Path file = write("train.bin", tokenFile(2, IntStream.range(0, 1000).toArray()));
     assertThatThrownBy(() -> open(file))
+        .hasMessageContaining("the token 256 at index 256 (expected 0 to 255")
+        .hasMessageContaining("with --tokenizer");
+    assertThatThrownBy(() -> open(file, "rules", "5"))
         .hasMessageContaining("the token 999 (expected below 256")
         .hasMessageContaining("set data.tokenizer to");
     write("story.txt", "A line of text.\n".repeat(100).getBytes(UTF_8));
-    open(folder);
+    assertThatThrownBy(() -> open(folder)).hasMessageContaining("tokens, in train.bin");
+    open(folder, "rules", "5");
     assertThat(notices).anyMatch(n -> n.contains("train.bin") && n.contains("data.tokenizer"));
   }
 
