@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.tokenizer.DocumentMarks;
@@ -48,7 +49,10 @@ final class TokenRow {
   int[] read(Records row) throws IOException {
     long[] all = integers(row, field);
     if (all == null) {
-      throw fault(row, "there are no tokens in \"" + field + "\" (expected a list of integers)");
+      throw fault(
+          row,
+          String.format(
+              Locale.ROOT, "there are no tokens in \"%s\" (expected a list of integers)", field));
     }
     long[] mask = alongside(row, MASK, all);
     // A single label is the class of the row, and no target for its tokens.
@@ -59,8 +63,13 @@ final class TokenRow {
       if (all[i] < 0 || all[i] >= tokenizer.vocabulary()) {
         throw fault(
             row,
-            "\"%s\" has the token %s at index %s %s"
-                .formatted(field, all[i], i, TokenCheck.expectation(tokenizer)));
+            String.format(
+                Locale.ROOT,
+                "\"%s\" has the token %s at index %s %s",
+                field,
+                all[i],
+                i,
+                TokenCheck.expectation(tokenizer)));
       }
     }
     if (labels != null) {
@@ -92,10 +101,16 @@ final class TokenRow {
       if (labels[i] != tokens[i] && !(labels[i] == IGNORED && marks.isMark((int) tokens[i]))) {
         throw fault(
             row,
-            ("\"%s\" has %s at index %s (expected %s, as in \"%s\", because every token counts in"
-                    + " the loss): remove that column to train on all tokens, or give the data as"
-                    + " chats or as prompt and completion to train on the answers")
-                .formatted(LABELS, labels[i], i, tokens[i], field));
+            String.format(
+                Locale.ROOT,
+                "\"%s\" has %s at index %s (expected %s, as in \"%s\", because every token counts"
+                    + " in the loss): remove that column to train on all tokens, or give the data"
+                    + " as chats or as prompt and completion to train on the answers",
+                LABELS,
+                labels[i],
+                i,
+                tokens[i],
+                field));
       }
     }
   }
@@ -105,8 +120,14 @@ final class TokenRow {
     if (values != null && values.length != tokens.length) {
       throw fault(
           row,
-          "\"%s\" has %s values (expected %s, one for each token in \"%s\"): correct or remove it"
-              .formatted(name, values.length, tokens.length, field));
+          String.format(
+              Locale.ROOT,
+              "\"%s\" has %s values (expected %s, one for each token in \"%s\"): correct or remove"
+                  + " it",
+              name,
+              values.length,
+              tokens.length,
+              field));
     }
     return values;
   }
@@ -125,7 +146,9 @@ final class TokenRow {
       } else {
         String seen = value instanceof List ? "a list" : String.valueOf(value);
         throw fault(
-            row, "\"%s\" has %s at index %s (expected an integer)".formatted(name, seen, i));
+            row,
+            String.format(
+                Locale.ROOT, "\"%s\" has %s at index %s (expected an integer)", name, seen, i));
       }
     }
     return values;
