@@ -117,7 +117,12 @@ final class ColumnFiles {
     int field = Field.createField(schema, name, true, Type.Utf8, type, 0, children, 0);
     int fields = Schema.createFieldsVector(schema, new int[] {field});
     ByteArrayOutputStream file = new ByteArrayOutputStream();
-    message(file, schema, MessageHeader.Schema, Schema.createSchema(schema, (short) 0, fields, 0, 0), 0);
+    message(
+        file,
+        schema,
+        MessageHeader.Schema,
+        Schema.createSchema(schema, (short) 0, fields, 0, 0),
+        0);
 
     ByteArrayOutputStream body = new ByteArrayOutputStream();
     body.writeBytes(littleEndian(0));

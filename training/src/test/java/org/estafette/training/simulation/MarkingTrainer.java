@@ -1,13 +1,12 @@
 package org.estafette.training.simulation;
 
-import org.estafette.training.monitor.RunMonitor;
-import org.estafette.algorithm.server.ServerState;
-import org.estafette.algorithm.data.TokenDataset;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.estafette.algorithm.data.Batch;
+import org.estafette.algorithm.data.TokenDataset;
+import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
@@ -15,6 +14,7 @@ import org.estafette.algorithm.train.TrainerState;
 import org.estafette.device.PendingCopy;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Precision;
+import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.run.RunParts;
 
 /**
