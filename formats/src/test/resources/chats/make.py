@@ -9,6 +9,7 @@ import shutil
 from pathlib import Path
 
 import datasets
+import pyarrow
 import trl
 from tokenizers import Tokenizer, decoders, models, pre_tokenizers
 from transformers import PreTrainedTokenizerFast
@@ -74,6 +75,21 @@ def main() -> None:
     table.save_to_disk("saved")
     shutil.move("saved/data-00000-of-00001.arrow", "chats.arrow")
     shutil.rmtree("saved")
+    json_columns()
+
+
+def json_columns() -> None:
+    """Columns of the type JSON, also within a list and an object."""
+    rows = [{"prompt": "Q", "completion": answer, "tags": [answer, {"a": None}],
+             "about": {"value": answer, "plain": '"x"'}} for answer in ("Paris", 7, {"b": [1.5]})]
+    text, any_value = datasets.Value("string"), datasets.Json()
+    table = datasets.Dataset.from_list(rows, features=datasets.Features(
+        prompt=text, completion=any_value, tags=datasets.List(any_value),
+        about={"value": any_value, "plain": text}))
+    for name, part in ("json", table), ("empty", table.filter(lambda row: False)):
+        part.to_parquet(f"{name}.parquet")
+        with pyarrow.ipc.new_stream(f"{name}.arrow", table.data.schema) as writer:
+            writer.write_table(table.data.table[: len(part)])
 
 
 if __name__ == "__main__":

@@ -1,6 +1,6 @@
 package org.estafette.format.chat;
 
-/** Thrown if records cannot be trained on; the message begins with the first one's position. */
+/** Thrown if records cannot be trained on; the message has their positions. */
 public final class BadRecordException extends Exception {
   private static final long serialVersionUID = 1;
 

@@ -1,24 +1,67 @@
 package org.estafette.format.chat;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.StringJoiner;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Topic;
 
 /** The records that cannot be trained on, so that a user hears of all of them at once. */
 final class BadRecords {
-  /** Data with more of them is refused without being read to its end. */
+  /** Data with more of them is refused without being read to its end. Empty fields do not count. */
   private static final int MAX_LISTED = 100;
 
   private static final int MAX_LISTED_IF_SKIPPED = 5;
 
-  private record Bad(String file, String position, String reason) {}
+  /** So many places are named for a field that is empty. */
+  private static final int MAX_PLACES = 5;
+
+  /** What is wrong with some records of a file. */
+  private sealed interface Fault {
+    String file();
+
+    /** A sentence about the records that have this fault. */
+    String in(Places places);
+  }
+
+  private record Unreadable(String file, String reason) implements Fault {
+    @Override
+    public String in(Places places) {
+      List<String> others = places.first.subList(1, places.first.size());
+      return places.first.getFirst()
+          + ": "
+          + reason
+          + (others.isEmpty() ? "" : "; the same in " + String.join(", ", others));
+    }
+  }
+
+  private record EmptyField(String file, String field) implements Fault {
+    @Override
+    public String in(Places places) {
+      return String.format(
+          Locale.ROOT,
+          "%s is empty in %,d %s (expected a value): %s%s",
+          VisibleText.of(field),
+          places.count,
+          places.count == 1 ? "row" : "rows",
+          String.join(", ", places.first),
+          places.count > places.first.size() ? ", …" : "");
+    }
+  }
+
+  private static final class Places {
+    final List<String> first = new ArrayList<>();
+    long count;
+  }
 
   private final boolean skipped;
-  private final List<Bad> first = new ArrayList<>();
+  private final Map<Fault, Places> faults = new LinkedHashMap<>();
   private long count;
+  private long unreadable;
 
   /**
    * @param skipped whether the user wants them left out
@@ -28,10 +71,24 @@ final class BadRecords {
   }
 
   void add(RawRecord record, String reason) throws BadRecordException {
-    if (++count <= MAX_LISTED) {
-      first.add(new Bad(record.file(), record.position(), reason));
+    count++;
+    if (++unreadable <= MAX_LISTED) {
+      note(new Unreadable(record.file(), reason), record, MAX_LISTED);
     } else {
       check();
+    }
+  }
+
+  /** Adds a record that lacks the value of a field. All of these are counted. */
+  void addEmpty(RawRecord record, String field) {
+    count++;
+    note(new EmptyField(record.file(), field), record, MAX_PLACES);
+  }
+
+  private void note(Fault fault, RawRecord record, int mostPlaces) {
+    Places places = faults.computeIfAbsent(fault, _ -> new Places());
+    if (++places.count <= (skipped ? MAX_PLACES : mostPlaces)) {
+      places.first.add(record.position());
     }
   }
 
@@ -40,23 +97,20 @@ final class BadRecords {
     if (skipped || count == 0) {
       return;
     }
-    String file = first.getFirst().file();
-    StringBuilder message = new StringBuilder();
-    String before = "";
-    for (Bad bad : first) {
-      message.append(message.isEmpty() ? "" : "\n  ");
-      message.append(bad.file().equals(file) ? "" : bad.file() + ": ").append(bad.position());
-      message.append(": ").append(bad.reason().equals(before) ? "the same" : bad.reason());
-      before = bad.reason();
-    }
-    message.append(
+    String file = faults.keySet().iterator().next().file();
+    StringJoiner lines = new StringJoiner("\n  ");
+    faults.forEach((fault, places) ->
+        lines.add((fault.file().equals(file) ? "" : fault.file() + ": ") + fault.in(places)));
+    boolean more = unreadable > MAX_LISTED;
+    String advice =
         count == 1
             ? "; fix this record, or leave it out"
-            : "\n  fix these "
-                + first.size()
-                + (count > MAX_LISTED ? " and further" : "")
-                + " records, or leave them out");
-    throw new BadRecordException(file, message + " with --skip-bad-records");
+            : String.format(
+                Locale.ROOT,
+                "\n  fix these %,d%s records, or leave them out",
+                more ? count - 1 : count,
+                more ? " and further" : "");
+    throw new BadRecordException(file, lines + advice + " with --skip-bad-records");
   }
 
   long count() {
@@ -71,11 +125,10 @@ final class BadRecords {
           Notice.caution(String.format(Locale.ROOT, "bad records that are left out: %,d", count))
               .about(Topic.SKIPPED_RECORDS));
     }
-    for (Bad bad : first.subList(0, Math.min(first.size(), MAX_LISTED_IF_SKIPPED))) {
-      String where = bad.file() + ", " + bad.position();
-      lines.add(
-          Notice.of(Label.CONTINUED, where + ": " + bad.reason()).about(Topic.SKIPPED_RECORDS));
-    }
+    faults.entrySet().stream()
+        .limit(MAX_LISTED_IF_SKIPPED)
+        .map(each -> each.getKey().file() + ", " + each.getKey().in(each.getValue()))
+        .forEach(text -> lines.add(Notice.of(Label.CONTINUED, text).about(Topic.SKIPPED_RECORDS)));
     return lines;
   }
 }

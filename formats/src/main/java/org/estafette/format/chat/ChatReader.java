@@ -60,6 +60,8 @@ public final class ChatReader {
 
   private record Failed(String reason) implements Outcome {}
 
+  private record Empty(String field) implements Outcome {}
+
   private record MarkedAsBad() implements Outcome {}
 
   private record Read(
@@ -91,6 +93,7 @@ public final class ChatReader {
     for (int i = 0; i < batch.size(); i++) {
       switch (outcomes.get(i)) {
         case Failed(String reason) -> bad.add(batch.get(i), reason);
+        case Empty(String field) -> bad.addEmpty(batch.get(i), field);
         case MarkedAsBad _ -> markedAsBad++;
         case Read read -> {
           String unlike = unlikeEarlier(read);
@@ -148,7 +151,8 @@ public final class ChatReader {
 
   /** Whether a record can be read. */
   public boolean isReadable(RawRecord record) {
-    return !(read(record) instanceof Failed);
+    Outcome outcome = read(record);
+    return !(outcome instanceof Failed || outcome instanceof Empty);
   }
 
   RecordFields fields(RawRecord record) {
@@ -181,7 +185,9 @@ public final class ChatReader {
     RecordFields fields = fields(record);
     ChatShape shape = ChatShape.of(fields).orElse(null);
     if (shape == null) {
-      return new Failed(unrecognised(fields));
+      return ChatShape.emptyField(fields)
+          .<Outcome>map(Empty::new)
+          .orElseGet(() -> new Failed(unrecognised(fields)));
     }
     if (shape != ChatShape.PREFERENCE && shape != ChatShape.PROBLEM && isMarkedAsBad(fields)) {
       return new MarkedAsBad();

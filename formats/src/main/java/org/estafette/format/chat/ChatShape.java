@@ -2,6 +2,7 @@ package org.estafette.format.chat;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +52,24 @@ enum ChatShape {
         .filter(shape -> named.containsAll(shape.required))
         .findFirst()
         .or(() -> fitting.stream().findFirst());
+  }
+
+  /** Of a record that has no shape, the field whose missing value is the reason. */
+  static Optional<String> emptyField(RecordFields record) {
+    List<String> named = record.names().named().stream().filter(ChatShape::isRequired).toList();
+    if (!named.stream().allMatch(record::has)) {
+      return named.stream()
+          .filter(field -> !record.has(field))
+          .findFirst()
+          .flatMap(record::mention);
+    }
+    return Arrays.stream(values())
+        .filter(shape -> shape != PROBLEM || record.names().problems())
+        .map(ChatShape::required)
+        .filter(fields -> fields.stream().allMatch(record::mentions))
+        .max(Comparator.comparingLong(fields -> fields.stream().filter(record::isFilled).count()))
+        .flatMap(fields -> fields.stream().filter(field -> !record.isFilled(field)).findFirst())
+        .flatMap(record::mention);
   }
 
   /** Beside a whole chat, a text without an answer only repeats the chat's first question. */

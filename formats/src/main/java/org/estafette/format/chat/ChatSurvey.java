@@ -18,8 +18,9 @@ public final class ChatSurvey {
   private final Set<String> unseen = new LinkedHashSet<>();
   private final Set<String> seen = new LinkedHashSet<>();
   private final Map<Long, Copies> byPrompt = new HashMap<>();
-  private boolean newestRules;
+  private boolean promptRules;
   private boolean arrays;
+  private boolean decoded;
 
   /**
    * @param share of the records that is held out
@@ -48,27 +49,37 @@ public final class ChatSurvey {
     RecordFields fields = reader.fields(record);
     Optional<RecordKeys> keys = reader.keys(fields);
     arrays |= !fields.array().isEmpty();
-    newestRules |= fields.hasFollowedPath();
-    if (split && !newestRules && keys.isPresent()) {
+    promptRules |= fields.hasFollowedPath();
+    if (split && !promptRules && keys.isPresent()) {
       long whole = keys.get().whole();
       Copies copies =
           byPrompt.merge(
               keys.get().prompt(),
               new Copies(whole, 1),
               (first, _) -> new Copies(first.whole(), first.count() + 1));
-      newestRules = copies.whole() != whole;
+      promptRules = copies.whole() != whole;
     }
   }
 
-  /** Takes note of a reason for the newest rules that the records so far do not show. */
-  public void requireNewestRules() {
-    newestRules = true;
+  /** Takes note of a reason for {@code data.chat-rules = 3} that the records so far do not show. */
+  public void requirePromptRules() {
+    promptRules = true;
   }
 
   /** Whether {@code data.chat-rules = 2} might read or split the data in another way. */
-  public boolean needsNewestRules() {
+  public boolean needsPromptRules() {
     int[] copies = byPrompt.values().stream().mapToInt(Copies::count).toArray();
-    return newestRules || HeldOutExamples.mayDivideCopies(copies, share);
+    return promptRules || HeldOutExamples.mayDivideCopies(copies, share);
+  }
+
+  /** Takes note that a value was decoded, as only {@code data.chat-rules = 4} does. */
+  public void addDecoded() {
+    decoded = true;
+  }
+
+  /** Whether {@code data.chat-rules = 3} would read a value in another way. */
+  public boolean hasDecoded() {
+    return decoded;
   }
 
   /** Whether any answer is a list that may be meant as an array. */

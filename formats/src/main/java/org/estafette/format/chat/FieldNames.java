@@ -135,6 +135,11 @@ public final class FieldNames {
     return rules >= 3;
   }
 
+  /** Whether the columns of a table that have the type JSON are decoded. */
+  public boolean decodesJson() {
+    return rules >= 4;
+  }
+
   /** The same rules without the user's names. */
   FieldNames usual() {
     return new FieldNames("", rules, problems);

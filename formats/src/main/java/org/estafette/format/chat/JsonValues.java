@@ -24,6 +24,10 @@ public final class JsonValues {
     static final ObjectReader WHOLE =
         PART.with(JsonReadFeature.ALLOW_SINGLE_QUOTES)
             .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
+    static final ObjectReader CELL =
+        PART.with(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
+            .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
   }
 
   private JsonValues() {}
@@ -33,6 +37,15 @@ public final class JsonValues {
     return json.currentToken() == JsonToken.VALUE_STRING
         ? json.getText()
         : Readers.PART.readValue(json);
+  }
+
+  /** The value in a cell of the type JSON. Not every writer checks it, so other text is kept. */
+  public static @Nullable Object decoded(String cell) {
+    try {
+      return Readers.CELL.readValue(cell);
+    } catch (JsonProcessingException e) {
+      return cell;
+    }
   }
 
   /** Whether a value is null, or the NaN that pandas has in an empty cell. */

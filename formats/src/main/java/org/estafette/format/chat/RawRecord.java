@@ -58,6 +58,11 @@ public record RawRecord(
     return ChatShape.of(new RecordFields(this, names)).isPresent();
   }
 
+  /** Whether it is no chat only because one of its fields is empty. */
+  public boolean hasEmptyField(FieldNames names) {
+    return !isChat(names) && ChatShape.emptyField(new RecordFields(this, names)).isPresent();
+  }
+
   /** The value of {@code data.fields} that selects those fields; empty if it is no chat. */
   public String selection(FieldNames names) {
     return ChatShape.of(new RecordFields(this, names))

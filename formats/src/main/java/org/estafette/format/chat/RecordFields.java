@@ -59,7 +59,12 @@ final class RecordFields {
 
   /** Whether the record has a place for the field, even if that is null. */
   boolean mentions(String usual) {
-    return names.candidates(usual).stream().anyMatch(record.fields()::contains);
+    return mention(usual).isPresent();
+  }
+
+  /** The record's name for a field, even if that is null. */
+  Optional<String> mention(String usual) {
+    return names.candidates(usual).stream().filter(record.fields()::contains).findFirst();
   }
 
   /** Whether a field holds anything but an empty text, which an empty cell is. */

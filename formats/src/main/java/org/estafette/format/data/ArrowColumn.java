@@ -23,9 +23,11 @@ import org.apache.arrow.flatbuf.Field;
 import org.apache.arrow.flatbuf.FixedSizeList;
 import org.apache.arrow.flatbuf.FloatingPoint;
 import org.apache.arrow.flatbuf.Int;
+import org.apache.arrow.flatbuf.KeyValue;
 import org.apache.arrow.flatbuf.Precision;
 import org.apache.arrow.flatbuf.Timestamp;
 import org.apache.arrow.flatbuf.Type;
+import org.estafette.format.chat.JsonValues;
 import org.jspecify.annotations.Nullable;
 
 /** A column of an Arrow file, with its buffers in the current batch. */
@@ -52,6 +54,8 @@ final class ArrowColumn {
   private final ByteBuffer[] buffers;
 
   private final List<ArrowColumn> children = new ArrayList<>();
+
+  private boolean decodesJson;
 
   /**
    * @param firstBuffer how many buffers the columns before it have
@@ -116,6 +120,20 @@ final class ArrowColumn {
     return type != Type.NONE;
   }
 
+  /** As {@link Records#decodeJson}. */
+  boolean decodeJson() {
+    for (int i = 0; i < field.customMetadataLength(); i++) {
+      KeyValue entry = field.customMetadata(i);
+      decodesJson |=
+          "ARROW:extension:name".equals(entry.key()) && "arrow.json".equals(entry.value());
+    }
+    boolean any = decodesJson;
+    for (ArrowColumn child : children) {
+      any |= child.decodeJson();
+    }
+    return any;
+  }
+
   void load(Buffers batch) throws IOException {
     for (int i = 0; i < buffers.length; i++) {
       buffers[i] = batch.read(firstBuffer + i);
@@ -135,12 +153,7 @@ final class ArrowColumn {
       return null;
     }
     return switch (type) {
-      case Type.Utf8, Type.LargeUtf8 ->
-          new String(
-              buffers[2].array(),
-              offset(row),
-              offset(row + 1) - offset(row),
-              StandardCharsets.UTF_8);
+      case Type.Utf8, Type.LargeUtf8 -> decodesJson ? JsonValues.decoded(text(row)) : text(row);
       case Type.Bool -> Boolean.valueOf(bit(buffers[1], row));
       case Type.Int -> Long.valueOf(exact ? withSign(integer(row)) : integer(row));
       case Type.FloatingPoint -> Double.valueOf(number(row));
@@ -148,6 +161,11 @@ final class ArrowColumn {
       case Type.Struct_ -> object(row, exact);
       default -> exact ? beyondJson(row) : null;
     };
+  }
+
+  private String text(int row) {
+    return new String(
+        buffers[2].array(), offset(row), offset(row + 1) - offset(row), StandardCharsets.UTF_8);
   }
 
   private @Nullable Object beyondJson(int row) {

@@ -68,6 +68,11 @@ final class ArrowRecords implements Records {
         throw unreadable("it does not begin with the schema of an Arrow file");
       }
       readSchema((Schema) message.header(new Schema()), wanted, nested);
+      if (columns.isEmpty() && !nested) {
+        throw next()
+            ? UnreadableDataException.noColumn(file, wanted, names)
+            : UnreadableDataException.noRows(file);
+      }
     } catch (EOFException | RuntimeException e) {
       throw damaged(e);
     }
@@ -98,9 +103,15 @@ final class ArrowRecords implements Records {
       }
       first = column.endBuffer();
     }
-    if (columns.isEmpty() && !nested) {
-      throw UnreadableDataException.noColumn(file, wanted, names);
+  }
+
+  @Override
+  public boolean decodeJson() {
+    boolean any = false;
+    for (ArrowColumn column : columns.values()) {
+      any |= column.decodeJson();
     }
+    return any;
   }
 
   @Override
@@ -183,7 +194,10 @@ final class ArrowRecords implements Records {
 
   @Override
   public @Nullable String text(String field) {
-    return values.get(field) instanceof String text ? text : columns.containsKey(field) ? "" : null;
+    Object value = values.get(field);
+    return value instanceof String text
+        ? text
+        : value == null && columns.containsKey(field) ? "" : null;
   }
 
   @Override

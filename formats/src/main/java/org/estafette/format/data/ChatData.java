@@ -48,7 +48,8 @@ import org.estafette.notice.Topic;
  * <p>Version 1 of {@code data.chat-rules} takes each chat as the template writes it, and knows
  * neither the APIs' forms nor most marks. Version 3 holds out whole prompts, follows dots in names,
  * and gives columns their types. Nodes of 0.5.0 refuse it, so a run takes it only if its data needs
- * it, or is larger than 128 MiB.
+ * it, or is larger than 128 MiB. Version 4 decodes the columns of Parquet and Arrow files that have
+ * the type JSON. Nodes of 0.6.0 refuse it, so a run takes it only for such data.
  */
 public final class ChatData implements AutoCloseable {
   static final Option<String> FIELDS =
@@ -90,15 +91,18 @@ public final class ChatData implements AutoCloseable {
    * Those for data that needs them. They hold out whole prompts, read fields within fields, and
    * infer the types of a problem's columns.
    */
-  public static final int NEWEST_RULES = 3;
+  public static final int PROMPT_RULES = 3;
+
+  /** Those for data that needs them. They also decode the columns that have the type JSON. */
+  public static final int NEWEST_RULES = 4;
 
   static final Option<Integer> RULES =
       Option.integer(
           "chat-rules",
           1,
           Range.within(1, NEWEST_RULES),
-          "Version of the rules by which chats become examples; a new run takes 2, or 3 if its data"
-              + " needs that, and keeps it.");
+          "Version of the rules by which chats become examples; a new run takes 2, or 3 or 4 if its"
+              + " data needs that, and keeps it.");
 
   /** Records that are encoded at once, on all cores. */
   private static final int BATCH = 256;
@@ -224,14 +228,14 @@ public final class ChatData implements AutoCloseable {
     return new ExampleDataset(split(read), reader.tokenizer(), request);
   }
 
-  private boolean hasNewestRules() {
+  private boolean hasPromptRules() {
     return request.get(RULES) > USUAL_RULES;
   }
 
   /** The columns of all files, if they are wanted. */
   private Columns columns(boolean wanted) throws UnreadableDataException {
     // The function of a run that has begun may rely on getting texts.
-    Columns columns = new Columns(hasNewestRules() || !names.problems());
+    Columns columns = new Columns(hasPromptRules() || !names.problems());
     for (TextSources.Part part : wanted ? parts : List.<TextSources.Part>of()) {
       new ChatFiles(part.corpus(), names)
           .read(
@@ -294,7 +298,7 @@ public final class ChatData implements AutoCloseable {
     if (toSplit.size() > 1) {
       double share = TextProvider.share(request);
       BitSet heldOut =
-          hasNewestRules()
+          hasPromptRules()
               ? HeldOutExamples.byPrompts(toSplit, share, request.seed(), names.problems())
               : HeldOutExamples.byRecords(toSplit, share, request.seed());
       for (int i = 0; i < toSplit.size(); i++) {
@@ -506,30 +510,31 @@ public final class ChatData implements AutoCloseable {
     return sample().stream().allMatch(reader::isReadable);
   }
 
-  /**
-   * Looks through the records. Of very large data, it assumes that the rest needs the newest rules.
-   */
+  /** Looks through the records. Of very large data, it assumes that the rest needs version 3. */
   public ChatSurvey survey() throws UnreadableDataException {
     ChatSurvey survey = new ChatSurvey(reader, names, TextProvider.share(request));
     Columns columns = new Columns(true);
     for (TextSources.Part part : parts) {
       CorpusStream corpus = part.corpus();
       boolean split = part.validation() > 0 && part.validation() < 1;
-      new ChatFiles(corpus, names)
-          .read(
-              names.problems(),
-              record -> {
-                survey.add(record, split);
-                columns.add(record);
-                boolean enough = corpus.read() > MAX_SAMPLED_BYTES && survey.hasAllFields();
-                if (enough && (split || names.problems())) {
-                  survey.requireNewestRules();
-                }
-                return !enough;
-              });
+      ChatFiles files = new ChatFiles(corpus, names);
+      files.read(
+          names.problems(),
+          record -> {
+            survey.add(record, split);
+            columns.add(record);
+            boolean enough = corpus.read() > MAX_SAMPLED_BYTES && survey.hasAllFields();
+            if (enough && (split || names.problems())) {
+              survey.requirePromptRules();
+            }
+            return !enough;
+          });
+      if (files.hasDecoded()) {
+        survey.addDecoded();
+      }
     }
     if (!columns.converted().isEmpty()) {
-      survey.requireNewestRules();
+      survey.requirePromptRules();
     }
     return survey;
   }

@@ -32,10 +32,14 @@ final class ChatFiles {
 
     /** The value of data.fields for its chats; empty if it has none. */
     String chats = "";
+
+    /** Whether it has the fields of chats and no text field, but a value is missing. */
+    boolean emptyChats;
   }
 
   private final CorpusStream corpus;
   private final FieldNames names;
+  private boolean decoded;
 
   ChatFiles(CorpusStream corpus, FieldNames names) {
     this.corpus = corpus;
@@ -51,8 +55,10 @@ final class ChatFiles {
     if (!corpus.isMostlyRecords()) {
       return false;
     }
+    boolean emptyChats = false;
     for (DocumentCandidate file : corpus.files()) {
       Beginning first = beginning(file, textField);
+      emptyChats |= first.emptyChats;
       if (first.text && !first.chats.isEmpty()) {
         notices.accept(
             Notice.note(
@@ -65,7 +71,12 @@ final class ChatFiles {
         return !first.text;
       }
     }
-    return false;
+    return emptyChats; // Reading them as chats will say what is missing.
+  }
+
+  /** Whether any value so far was decoded in a way that earlier releases do not know. */
+  boolean hasDecoded() {
+    return decoded;
   }
 
   private Beginning beginning(DocumentCandidate file, String textField) {
@@ -81,6 +92,7 @@ final class ChatFiles {
             first.damaged |= !record.fault().isEmpty();
             first.text = record.values().get(textField) instanceof String;
             first.chats = first.chats.isEmpty() ? record.selection(names) : first.chats;
+            first.emptyChats |= !record.fields().contains(textField) && record.hasEmptyField(names);
             return ++first.records < RecordTexts.MAX_WITHOUT_TEXT && !first.text;
           });
     } catch (UnreadableDataException e) {
@@ -156,6 +168,7 @@ final class ChatFiles {
           if (records instanceof JsonRecords json && columns) {
             json.keepAllFields();
           }
+          decoded |= names.decodesJson() && records.decodeJson();
           String previous = "";
           for (long number = 1; records.next(); number++) {
             Map<String, Object> values = new HashMap<>();
@@ -176,7 +189,12 @@ final class ChatFiles {
             boolean cells = records instanceof CsvRecords;
             String fault = records instanceof JsonRecords json ? json.fault() : "";
             RawRecord record = new RawRecord(label, exact, records.fields(), values, cells, fault);
-            if (!sink.accept(columns && fault.isEmpty() ? withColumns(record, records) : record)) {
+            record = columns && fault.isEmpty() ? withColumns(record, records) : record;
+            if (PythonRows.areIn(file.name())) {
+              record = PythonRows.read(record);
+              decoded |= !record.values().equals(values);
+            }
+            if (!sink.accept(record)) {
               return false;
             }
           }

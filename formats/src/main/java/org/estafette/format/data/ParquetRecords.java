@@ -1,6 +1,7 @@
 package org.estafette.format.data;
 
 import dev.hardwood.InputFile;
+import dev.hardwood.metadata.LogicalType;
 import dev.hardwood.metadata.PhysicalType;
 import dev.hardwood.reader.ParquetFileReader;
 import dev.hardwood.reader.RowReader;
@@ -10,9 +11,12 @@ import dev.hardwood.row.PqStruct;
 import dev.hardwood.schema.ColumnProjection;
 import dev.hardwood.schema.ColumnSchema;
 import dev.hardwood.schema.SchemaNode;
+import dev.hardwood.schema.SchemaNode.GroupNode;
+import dev.hardwood.schema.SchemaNode.PrimitiveNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,6 +25,7 @@ import java.util.Set;
 import java.util.function.DoubleConsumer;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import org.estafette.format.chat.JsonValues;
 import org.jspecify.annotations.Nullable;
 
 /** The rows of a Parquet file. */
@@ -40,6 +45,8 @@ final class ParquetRecords implements Records {
   private final RowReader rows;
   private final boolean nested;
   private final @Nullable Object[] values;
+  private final @Nullable SchemaNode[] types;
+  private boolean decodesJson;
   private long row;
 
   private ParquetRecords(
@@ -65,9 +72,13 @@ final class ParquetRecords implements Records {
     List<String> read = columns.stream().filter(wanted::contains).distinct().toList();
     read.forEach(name -> places.put(name, places.size()));
     if (read.isEmpty() && !nested) {
-      throw UnreadableDataException.noColumn(file.toString(), wanted, columns);
+      throw parquet.getFileMetaData().numRows() == 0
+          ? UnreadableDataException.noRows(file.toString())
+          : UnreadableDataException.noColumn(file.toString(), wanted, columns);
     }
     this.values = new Object[read.size()];
+    GroupNode root = parquet.getFileSchema().getRootNode();
+    this.types = read.stream().map(name -> child(root, name)).toArray(SchemaNode[]::new);
     // Rows can only be counted through a column.
     List<String> projected = read.isEmpty() ? columns.subList(0, 1) : read;
     ColumnProjection projection = ColumnProjection.columns(projected.toArray(String[]::new));
@@ -115,7 +126,9 @@ final class ParquetRecords implements Records {
       progress.accept((double) row++ / parquet.getFileMetaData().numRows());
       for (int i = 0; i < values.length; i++) {
         values[i] =
-            rows.isNull(i) ? null : nested ? plain(rows.getValue(i), false) : rows.getString(i);
+            rows.isNull(i)
+                ? null
+                : plain(nested ? rows.getValue(i) : rows.getString(i), types[i], false);
       }
       return true;
     } catch (RuntimeException e) {
@@ -126,29 +139,42 @@ final class ParquetRecords implements Records {
   /**
    * The library's views of a row as lists and maps.
    *
+   * @param type of the value in the schema; only needed to decode JSON
    * @param exact as in {@link #exactValue}
    */
-  private static @Nullable Object plain(@Nullable Object value, boolean exact) {
+  private @Nullable Object plain(@Nullable Object value, @Nullable SchemaNode type, boolean exact) {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+    GroupNode group = decodesJson && type instanceof GroupNode node ? node : null;
     switch (value) {
       case PqStruct struct -> {
         for (int i = 0; i < struct.getFieldCount(); i++) {
-          if (!struct.isNull(i)) {
-            fields.put(struct.getFieldName(i), plain(struct.getValue(i), exact));
-          } else if (exact) {
-            fields.put(struct.getFieldName(i), null);
+          String name = struct.getFieldName(i);
+          Object field =
+              struct.isNull(i) ? null : plain(struct.getValue(i), child(group, name), exact);
+          if (exact || field != null) {
+            fields.put(name, field);
           }
         }
       }
-      case PqMap map ->
-          map.getEntries()
-              .forEach(e ->
-                  fields.put(String.valueOf(plain(e.getKey(), false)), plain(e.getValue(), exact)));
+      case PqMap map -> {
+        SchemaNode ofValues = group == null ? null : group.getMapValue();
+        map.getEntries()
+            .forEach(e ->
+                fields.put(
+                    String.valueOf(plain(e.getKey(), null, false)),
+                    plain(e.getValue(), ofValues, exact)));
+      }
       case PqList list -> {
-        return list.values().stream().map(each -> plain(each, exact)).toList();
+        SchemaNode element = group == null ? null : group.getListElement();
+        return list.values().stream().map(each -> plain(each, element, exact)).toList();
       }
       case byte[] bytes -> {
-        return exact ? bytes : new String(bytes, StandardCharsets.UTF_8);
+        return exact && !isDecoded(type)
+            ? bytes
+            : plain(new String(bytes, StandardCharsets.UTF_8), type, exact);
+      }
+      case String text when isDecoded(type) -> {
+        return JsonValues.decoded(text);
       }
       case null, default -> {
         return value;
@@ -157,9 +183,34 @@ final class ParquetRecords implements Records {
     return fields;
   }
 
+  private static @Nullable SchemaNode child(@Nullable GroupNode group, String name) {
+    return group == null
+        ? null
+        : group.children().stream().filter(c -> c.name().equals(name)).findFirst().orElse(null);
+  }
+
+  private boolean isDecoded(@Nullable SchemaNode type) {
+    return decodesJson && type instanceof PrimitiveNode && holdsJson(type);
+  }
+
+  private static boolean holdsJson(@Nullable SchemaNode type) {
+    return type instanceof GroupNode group
+        ? group.children().stream().anyMatch(ParquetRecords::holdsJson)
+        : type instanceof PrimitiveNode leaf && leaf.logicalType() instanceof LogicalType.JsonType;
+  }
+
+  @Override
+  public boolean decodeJson() {
+    decodesJson = Arrays.stream(types).anyMatch(ParquetRecords::holdsJson);
+    return decodesJson;
+  }
+
   @Override
   public @Nullable String text(String field) {
-    return value(field) instanceof String text ? text : places.containsKey(field) ? "" : null;
+    Object value = value(field);
+    return value instanceof String text
+        ? text
+        : value == null && places.containsKey(field) ? "" : null;
   }
 
   @Override
@@ -171,7 +222,9 @@ final class ParquetRecords implements Records {
   @Override
   public @Nullable Object exactValue(String field) {
     Integer column = places.get(field);
-    return column == null || values[column] == null ? null : plain(rows.getValue(column), true);
+    return column == null || values[column] == null
+        ? null
+        : plain(rows.getValue(column), types[column], true);
   }
 
   @Override

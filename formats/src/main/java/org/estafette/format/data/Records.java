@@ -17,6 +17,16 @@ interface Records extends Closeable {
    */
   boolean next() throws IOException;
 
+  /**
+   * From now on, the columns of a table that have the type JSON give the values that they spell, as
+   * in {@code datasets}. Runs of earlier releases read them as texts.
+   *
+   * @return whether any wanted column is or holds such a one
+   */
+  default boolean decodeJson() {
+    return false;
+  }
+
   /** The text in a wanted field; null if the record has no such text, empty for an empty cell. */
   @Nullable String text(String field);
 

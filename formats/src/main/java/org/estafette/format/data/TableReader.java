@@ -9,6 +9,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.dataformat.csv.CsvFactory;
 import com.fasterxml.jackson.dataformat.csv.CsvParser;
 import com.fasterxml.jackson.dataformat.csv.CsvSchema;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigDecimal;
@@ -19,7 +20,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -101,7 +104,9 @@ final class TableReader {
       }
       String head = new String(bytes, 0, Math.min(512, bytes.length), StandardCharsets.ISO_8859_1);
       TableCells table =
-          head.startsWith("PAR1") ? parquet() : delimited(text(bytes, head, encoding));
+          head.startsWith("PAR1")
+              ? parquet()
+              : PythonRows.areIn(file) ? pythonRows(bytes) : delimited(text(bytes, head, encoding));
       if (table.rows().isEmpty()) {
         throw refusal("it has no rows below its header");
       }
@@ -125,6 +130,31 @@ final class TableReader {
       }
       return new TableCells(file, names, rows, TableCells.TYPED);
     }
+  }
+
+  private TableCells pythonRows(byte[] bytes) throws IOException {
+    Set<String> fields = new LinkedHashSet<>();
+    List<Map<String, String>> read = new ArrayList<>();
+    try (JsonRecords records = new JsonRecords(file, new ByteArrayInputStream(bytes), Set.of())) {
+      records.keepAllFields();
+      while (records.next()) {
+        Map<String, String> cells = new HashMap<>();
+        records
+            .fields()
+            .forEach(name -> cells.put(name, spelled(PythonRows.untagged(records.value(name)))));
+        fields.addAll(records.fields());
+        read.add(cells);
+        checkSize((long) read.size() * fields.size());
+      }
+    }
+    List<Row> rows = new ArrayList<>();
+    for (Map<String, String> cells : read) {
+      rows.add(
+          new Row(
+              rows.size() + 1, fields.stream().map(name -> cells.getOrDefault(name, "")).toList()));
+    }
+    return new TableCells(
+        file, checked(fields.stream().map(TableCells::tidy).toList()), rows, TableCells.TYPED);
   }
 
   private static String spelled(@Nullable Object value) {

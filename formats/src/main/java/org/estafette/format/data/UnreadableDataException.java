@@ -57,6 +57,11 @@ public class UnreadableDataException extends IOException {
             + FieldNames.advice(columns));
   }
 
+  /** For a table without rows, whose columns are then beside the point. */
+  static UnreadableDataException noRows(String file) {
+    return new UnreadableDataException(file, "it has no rows (expected at least one)");
+  }
+
   static String reason(IOException e) {
     return switch (e) {
       case AccessDeniedException denied -> "permission denied";

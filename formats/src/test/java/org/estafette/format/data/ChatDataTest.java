@@ -173,7 +173,8 @@ class ChatDataTest extends ChatFolder {
     assertThat(marked(data.path.resolve("set"))).hasSize(4).containsOnly(PLAIN);
     assertThat(marked(shard)).hasSize(2);
     Path gap = json("a.jsonl", ONE + "\n{'prompt':'Q','completion':NaN}");
-    assertThatThrownBy(() -> marked(gap)).hasMessageContaining("line 3: the record has the fields");
+    assertThatThrownBy(() -> marked(gap))
+        .hasMessageContaining("completion is empty in 1 row (expected a value): line 3");
   }
 
   @Test

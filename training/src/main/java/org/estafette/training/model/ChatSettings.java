@@ -95,11 +95,20 @@ public final class ChatSettings {
       return newest;
     }
     boolean json = config.rewards().scores().contains("json");
-    return survey(config.with(newest), false)
-            .filter(found -> found.needsNewestRules() || (json && found.hasArrays()))
-            .isPresent()
-        ? newest
-        : Settings.NONE.withDerived(RULES, ChatData.USUAL_RULES, "the rules that these chats need");
+    int needed =
+        survey(config.with(newest), false)
+            .map(found -> neededRules(found, json))
+            .orElse(ChatData.USUAL_RULES);
+    return Settings.NONE.withDerived(RULES, needed, "the rules that these chats need");
+  }
+
+  private static int neededRules(ChatSurvey found, boolean scoresJson) {
+    if (found.hasDecoded()) {
+      return ChatData.NEWEST_RULES;
+    }
+    return found.needsPromptRules() || (scoresJson && found.hasArrays())
+        ? ChatData.PROMPT_RULES
+        : ChatData.USUAL_RULES;
   }
 
   /**
