@@ -85,7 +85,10 @@ public final class TrainingOverview {
   /** What the run is made of, as text for users: one line per fact. */
   public Map<String, String> facts() {
     Map<String, String> facts = new LinkedHashMap<>();
-    facts.put("data", dataset.toString());
+    // Somebody who fine-tunes seldom means the default data.
+    boolean byDefault = isFineTune() && config.data().isText() && config.data().path().isEmpty();
+    facts.put(
+        "data", (byDefault ? "the JDK's Java sources, as no --data is given: " : "") + dataset);
     long size = Feed.size(config, dataset);
     if (size > 0) {
       facts.put("length", length(size));
