@@ -202,6 +202,8 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
               + " always has it.")
   boolean verbose;
 
+  private final RunLock lock = new RunLock();
+
   @Override
   public TrainingProgram program() {
     return program;
@@ -211,6 +213,9 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
   MachineSetup setUp(Consumer<Notice> screen) throws IOException {
     FolderChoice.takeNamedRun(options);
     RunStart start = tenure.start(request());
+    if (start.resumed() != null && !dryRun && explained.isEmpty()) {
+      lock.hold(start.resumed());
+    }
     recallLaunch(start.resumed(), screen);
     start = new RunStart(withAddress(start.request()), start.out(), start.resumed());
 
@@ -256,7 +261,8 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
 
   @Override
   public Integer call() throws Exception {
-    try (var _ = options.model == null ? null : KernelWarmUp.ofTraining()) {
+    try (lock;
+        var _ = options.model == null ? null : KernelWarmUp.ofTraining()) {
       return start();
     }
   }
@@ -359,9 +365,11 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       Optional<Notice> time = expectedTime(parts);
       parts.engine().prepare();
       RunFolder folder = tenure.begin(setup.run());
+      lock.hold(folder);
       try {
         return train(folder, parts, time, out);
       } catch (Exception e) {
+        lock.close(); // Windows could not delete the folder otherwise.
         tenure.rollBack(setup.run(), folder);
         throw e;
       }
