@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import datetime
 import json
 import os
 import re
 import signal
 import subprocess
 import sys
+import time
 from pathlib import Path
 from typing import Any
 
@@ -18,6 +20,7 @@ from launcher import ROOT
 
 sys.path.insert(0, str(ROOT / "python"))
 import estafette  # noqa: E402
+from estafette import _launcher  # noqa: E402
 
 nightly = pytest.mark.nightly
 
@@ -51,6 +54,61 @@ def test_a_list_and_a_closure_train_a_model() -> None:
     with pytest.raises(estafette.Error, match="^Unknown option: '--epoch=1'") as refused:
         estafette.train(epoch=1)
     assert refused.value.status == 2
+
+
+@nightly
+@pytest.mark.parametrize("form", ["list", "frame", "json", "transform"])
+def test_a_reward_function_gets_what_python_shows(form: str) -> None:
+    import datasets
+    import pandas
+
+    rows = [
+        {"prompt": f"Tom saw {n} cats.", "answer": ["Paris", 7, {"a": [None]}][n % 3],
+         "day": "2020-01-02", "date": datetime.date(2020, 1, 2)} for n in range(12)]
+    table = datasets.Dataset.from_list(rows, on_mixed_types="use_json")
+    data = {
+        "list": rows, "frame": pandas.DataFrame(rows).set_index("prompt"), "json": table,
+        "transform": table.with_transform(lambda some: {**some, "day": [1.5] * len(some["day"])}),
+    }[form]
+    shown = {row["prompt"]: row for row in (rows if form == "frame" else data)}
+    got: list[dict[str, Any]] = []
+
+    def record(prompts: list[str], **columns: Any) -> list[int]:
+        got.extend({name: columns[name][i] for name in rows[0]} for i in range(len(prompts)))
+        return [1] * len(prompts)
+
+    run = estafette.train(**TINY, data=data, reward=record, epochs=1, group=2)
+    if form == "json":  # Earlier nodes would not decode the column.
+        assert "chat-rules=4" in (run.folder / "config.conf").read_text()
+    assert {row["prompt"]: row for row in got} == shown
+
+
+@nightly
+def test_a_plan_names_the_default_data_and_a_refusal_the_keyword(
+    capsys: pytest.CaptureFixture[str],
+) -> None:
+    tiny = dict(model=TINY["model"], lora=True, dry_run=True)
+    estafette.train(**tiny, set={"data.max-bytes": "200kB"})
+    assert "the JDK's Java sources" in capsys.readouterr().err
+    with pytest.raises(estafette.Error, match="^cannot read data=.*completion is empty in 40 "):
+        estafette.train(**tiny, data=[{"prompt": "Q", "completion": float("nan")}] * 40)
+
+
+@nightly
+def test_a_resume_of_another_process_is_waited_for_and_stopped() -> None:
+    first = estafette.train(
+        **TINY, data=PROBLEMS, reward="regex:.*Tom.*", epochs=10_000, out="run", wait=False)
+    while not any(row["type"] == "push" for row in first.metrics):
+        first.status()
+    before = first.stop().summary
+    command = [_launcher.program(), "train", "--resume", "run", "--set=management.writes=true"]
+    with subprocess.Popen(command) as resume:
+        run = estafette.Run("run")
+        with pytest.raises(estafette.Error, match="still active"):
+            while resume.poll() is None:
+                assert run.summary == before
+                time.sleep(0.05)
+        assert run.stop().summary != before
 
 
 @nightly

@@ -22,6 +22,13 @@ class Error(RuntimeError):
         self.status = status
 
 
+class WrongType(Error, TypeError):
+    """A keyword has a value of a type that cannot be used."""
+
+    def __init__(self, message: str) -> None:
+        super().__init__(message, 2)
+
+
 def start(
     arguments: Sequence[str], more: Mapping[str, str], errors: Any = subprocess.STDOUT
 ) -> subprocess.Popen[str]:

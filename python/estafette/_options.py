@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import importlib
 import json
 import os
 from typing import Any, Callable, Iterator, Mapping, Sequence, TypedDict, Union
@@ -97,7 +98,8 @@ class ExportOptions(TypedDict, total=False):
 
 def words(options: Mapping[str, object]) -> Iterator[str]:
     """The command checks them, so that each mistake has one message."""
-    for name, value in options.items():
+    for name, given in options.items():
+        value = _plain(given)
         option = "--" + name.replace("_", "-")
         if isinstance(value, Mapping):
             pairs = [f"{key}={_text(each)}" for key, each in value.items()]
@@ -105,6 +107,20 @@ def words(options: Mapping[str, object]) -> Iterator[str]:
         for each in value if isinstance(value, (list, tuple)) else [value]:
             if each is not None:
                 yield option if each is True else f"{option}={_text(each)}"
+
+
+def _plain(value: Any) -> object:
+    """The scalars and arrays of NumPy, pandas and PyTorch become Python's numbers and lists."""
+    if isinstance(value, Mapping):
+        return {key: _plain(each) for key, each in value.items()}
+    if isinstance(value, (list, tuple)) or getattr(value, "ndim", 0) > 0:
+        return [_plain(each) for each in value]
+    if not hasattr(value, "item"):
+        return value
+    if str(getattr(value, "dtype", "")).endswith("float32"):
+        # The float32 nearest to 0.1 would otherwise become 0.10000000149011612.
+        return float(str(importlib.import_module("numpy").float32(value.item())))
+    return value.item()
 
 
 def _text(value: object) -> str:

@@ -5,10 +5,12 @@ from __future__ import annotations
 import json
 import sys
 import threading
+import time
+import warnings
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from . import _command, _display, _inputs
+from . import _activity, _command, _display, _inputs
 from ._functions import Functions
 from ._options import ExportOptions, File, GenerateOptions, TrainOptions, words
 from ._training import Callback, Row, Training, lines_of_metrics, summary_in
@@ -30,8 +32,12 @@ def train(
     out = Path(given["out"]).absolute() if given.get("out") else None
     inputs = (out.parent if out else Path("runs").absolute()) / ".inputs"
     functions = Functions()
+    written: dict[str, str] = {}
     for name in "data", "validation":
-        given[name] = _inputs.as_option(name, given.get(name), inputs)
+        if name in given:
+            given[name] = _inputs.as_option(name, given[name], inputs)
+            if isinstance(given[name], Path) and inputs in given[name].parents:
+                written[str(given[name])] = f"{name}=... (whose rows count from 1 here)"
     for name in "reward", "score":
         given[name] = functions.as_option(given.get(name), inputs)
     if not wait or sys.platform == "win32":
@@ -41,7 +47,8 @@ def train(
     if given.get("resume") and not out:
         runs = Path((given.get("set") or {}).get("run.folder", "runs"))
         resumable = [Path(conf or "."), *runs.glob("*")]
-    training = Training(arguments, out, resumable, functions, callback)
+        out = Path(conf).absolute() if conf is not None and Path(conf).is_dir() else None
+    training = Training(arguments, out, resumable, functions, callback, written)
     try:
         training.follow(training.ended if wait else training.begun)
     except KeyboardInterrupt:
@@ -49,8 +56,9 @@ def train(
         training.follow(training.ended)
         raise
     threading.Thread(target=training.follow, args=[training.ended], daemon=True).start()
-    run = Run(training.folder or "runs", training)
-    return run.wait() if training.ended.is_set() else run
+    if training.ended.is_set():
+        training.wait()
+    return Run(training.folder or "runs", training)
 
 
 class Run:
@@ -58,15 +66,19 @@ class Run:
 
     def __init__(self, folder: File, _training: Training | None = None) -> None:
         self.folder = Path(folder).absolute()
-        self._training = _training
-        if _training is None and not (self.folder / "config.conf").is_file():
+        self._training = _training or Training.active_in(self.folder)
+        if self._training is None and not (self.folder / "config.conf").is_file():
             raise _command.Error(f"{folder} has no config.conf (expected the folder of a run)", 2)
 
     @property
     def summary(self) -> Row:
-        """The content of summary.json."""
-        running = self._training is not None and not self._training.ended.is_set()
-        if running or (summary := summary_in(self.folder)) is None:
+        """The content of summary.json, once the run has ended."""
+        if self._is_active():
+            raise _command.Error(
+                f"the run in {self.folder} is still active (expected one that has ended); call"
+                " wait() or stop() first", 2,
+            )
+        if (summary := summary_in(self.folder)) is None:
             raise _command.Error(f"{self.folder} has no summary (expected a run that has ended)", 2)
         return summary
 
@@ -88,32 +100,73 @@ class Run:
 
     def stop(self) -> Run:
         """Saves a checkpoint, and ends the run."""
-        if self._training is None:
+        if training := self._active_training():
+            training.stop()
+        elif _activity.await_start(self.folder):
             self._ask("stop")
-        else:
-            self._training.stop()
         return self.wait()
 
     def wait(self) -> Run:
-        """Until a run that this Python has started is over. An interrupt only ends the wait."""
+        """Until the run is over, whoever has started it. An interrupt only ends the wait."""
+        if self._active_training() is None:
+            while _activity.is_active(self.folder):
+                time.sleep(0.2)
         if self._training is not None:
-            while not self._training.ended.wait(0.2):
-                pass  # Windows cannot interrupt a wait without a limit.
-            if self._training.failure is not None:
-                raise self._training.failure
+            self._training.wait()
         return self
 
-    def generate(self, prompt: str, **options: Unpack[GenerateOptions]) -> str:
-        """As `estafette generate`. A run whose summary says that it has learned chats answers."""
+    def generate(
+        self, prompt: str, *, checkpoint: File | None = None, **options: Unpack[GenerateOptions]
+    ) -> str:
+        """As `estafette generate`. A run whose summary says that it has learned chats answers.
+
+        `checkpoint` is "best", "last" or a checkpoint's folder; by default, the verdict chooses.
+        """
         chat = (summary_in(self.folder) or {}).get("fine_tune", {}).get("chat")
         given = {"prompt": prompt, "chat": chat, **options}
-        return _command.call("generate", self.folder, *words(given)).removesuffix("\n")
+        return _command.call("generate", self._model(checkpoint), *words(given)).removesuffix("\n")
 
-    def export(self, target: File, **options: Unpack[ExportOptions]) -> Path:
-        """As `estafette checkpoint export`."""
-        said = _command.call("checkpoint", "export", self.folder, target, *words(options))
-        sys.stderr.write(said)
+    def export(
+        self, target: File, *, checkpoint: File | None = None, **options: Unpack[ExportOptions]
+    ) -> Path:
+        """As `estafette checkpoint export`. `checkpoint` is as for `generate`."""
+        model = self._model(checkpoint)
+        sys.stderr.write(_command.call("checkpoint", "export", model, target, *words(options)))
         return Path(target)
+
+    def _model(self, checkpoint: File | None) -> Path:
+        if checkpoint is None:
+            verdict = (self._final_summary() or {}).get("verdict", {})
+            checkpoint = "best" if verdict.get("recommended") == "best" else "last"
+            if verdict.get("recommended") == "none":
+                reasons = "".join(f" {each['text']}" for each in verdict.get("findings", []))
+                warnings.warn(
+                    f"The verdict of {self.folder} recommends none of its models, so this takes the"
+                    f' last one, as checkpoint="last" does without a warning.{reasons}',
+                    stacklevel=3,
+                )
+        if checkpoint in ("best", "last"):
+            return self.folder / "best" if checkpoint == "best" else self.folder
+        for folder in self.folder / "checkpoints" / checkpoint, Path(checkpoint):
+            if folder.is_dir():
+                return folder
+        raise _command.Error(
+            f'checkpoint={checkpoint!r} (expected "best", "last", or a folder such as those in'
+            f" {self.folder / 'checkpoints'})", 2,
+        )
+
+    def _active_training(self) -> Training | None:
+        """The command that this Python runs in the folder, which may be a later resume."""
+        if self._training is None or self._training.ended.is_set():
+            self._training = Training.active_in(self.folder) or self._training
+        return None if self._training is None or self._training.ended.is_set() else self._training
+
+    def _is_active(self) -> bool:
+        return self._active_training() is not None or _activity.is_active(self.folder)
+
+    def _final_summary(self) -> Row | None:
+        """While a resumed run goes on, its folder still has the summary from before."""
+        return None if self._is_active() else summary_in(self.folder)
 
     def _ask(self, command: str) -> str:
         return _command.call(command, "--json", f"--run={self.folder}")
@@ -125,4 +178,4 @@ class Run:
         page = _display.Page()
         for row in self.metrics:
             page.row(row)
-        return page.html(summary_in(self.folder))
+        return page.html(self._final_summary())

@@ -7,7 +7,7 @@ import json
 import sys
 import threading
 from pathlib import Path
-from typing import Any, Callable, Iterator, Optional
+from typing import Any, Callable, ClassVar, Iterator, Mapping, Optional
 
 from . import _command, _display
 from ._functions import Functions
@@ -15,7 +15,7 @@ from ._functions import Functions
 Row = dict[str, Any]
 Callback = Optional[Callable[[Row], object]]
 FOLDER_LINE = "  run       "
-INTERRUPTED = 130
+INTERRUPTED, TERMINATED = 130, 143
 
 
 def summary_in(folder: Path | None) -> Row | None:
@@ -34,15 +34,20 @@ def lines_of_metrics(folder: Path | None, offset: int = 0) -> Iterator[bytes]:
 
 
 class Training:
+    _active: ClassVar[list[Training]] = []
+
     def __init__(
         self, arguments: list[str], out: Path | None, resumable: list[Path], functions: Functions,
-        callback: Callback,
+        callback: Callback, written: Mapping[str, str],
     ) -> None:
+        """`written` says what errors call the files that hold data from memory."""
+        self._written = written
         self.folder = out
         self.begun, self.ended = threading.Event(), threading.Event()
         self.failure: Exception | None = None
         self._functions, self._callback = functions, callback
         self._offset = 0
+        self._stopped = False
         # A resumed run has earlier rows, and only the command knows which run that is.
         self._earlier = {run.resolve(): sum(map(len, lines_of_metrics(run))) for run in resumable}
         self._display = _display.for_this_python()
@@ -52,13 +57,30 @@ class Training:
         self._here = Path.cwd()
         functions.start()
         self.process = _command.start(arguments, functions.environment)
+        self._active.append(self)
         threading.Thread(target=self._read, daemon=True).start()
+
+    @classmethod
+    def active_in(cls, folder: Path) -> Training | None:
+        """The command that this Python has started in a folder, unless it has ended."""
+        for each in list(cls._active):
+            if each.folder and each.folder.resolve() == folder.resolve():
+                return each
+        return None
+
+    def wait(self) -> None:
+        """Until another thread has followed the command to its end. It raises its failure."""
+        while not self.ended.wait(0.2):
+            pass  # Windows cannot interrupt a wait without a limit.
+        if self.failure is not None:
+            raise self.failure
 
     def _read(self) -> None:
         with self.process:
             for line in self.process.stdout or ():
                 self._unread.append(line.rstrip("\n"))
             self.process.wait()
+        self._active.remove(self)
         self._functions.close()
         self._closed.set()
 
@@ -76,8 +98,13 @@ class Training:
             succeeded = closed and self.process.returncode in (0, INTERRUPTED)
             self._display.refresh(summary_in(self.folder) if succeeded else None, closed)
             if closed:
-                if not succeeded and self.failure is None:
-                    self.failure = _command.Error("\n".join(self._latest), self.process.returncode)
+                # A command that is stopped while it starts has not yet taken over the signal.
+                cancelled = self._stopped and self.process.returncode == TERMINATED
+                if not succeeded and not cancelled and self.failure is None:
+                    output = "\n".join(self._latest)
+                    for file, name in self._written.items():
+                        output = output.replace(f"data {file}", name).replace(file, name)
+                    self.failure = _command.Error(output, self.process.returncode)
                 self.ended.set()
 
     def _show(self, line: str) -> None:
@@ -98,6 +125,7 @@ class Training:
                 self.stop()
 
     def stop(self) -> None:
+        self._stopped = True
         # Windows has no signal that would let the run save a checkpoint.
         if sys.platform == "win32" and self.begun.is_set() and not self._closed.is_set():
             _command.call("stop", f"--run={self.folder}")

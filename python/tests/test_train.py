@@ -13,7 +13,7 @@ from typing import Any
 import numpy as np
 import pytest
 
-from estafette import _display, _inputs, _options
+from estafette import _display, _options
 from estafette._functions import Functions
 
 HELP = Path(__file__).parents[2] / "conf/help.txt"
@@ -40,13 +40,13 @@ def test_values_become_words() -> None:
         "--fields=a=b,c=d", "--set=a.b=[1, 2]", "--set=c=true"]
 
 
-def test_the_same_records_get_the_same_file(tmp_path: Path) -> None:
-    file: Any = _inputs.as_option("data", ["é", {"n": np.int64(3)}], tmp_path)
-    assert file.read_text() == '{"text": "\\u00e9"}\n{"n": 3}\n'
-    assert _inputs.as_option("data", iter(["é", {"n": 3}]), tmp_path) == file
-    assert _inputs.as_option("data", [file], tmp_path) == [file]
-    with pytest.raises(TypeError, match="one split"):
-        _inputs.as_option("data", {"train": []}, tmp_path)
+def test_the_numbers_of_numpy_become_words() -> None:
+    given = dict(
+        lora=np.True_, lr=np.float32(0.1), reward_weights=np.array([1, 0.3], np.float32),
+        set={"a": [np.int64(2)], "b": np.False_})
+    assert list(_options.words(given)) == [
+        "--lora", "--lr=0.1", "--reward-weights=1.0", "--reward-weights=0.3", "--set=a=[2]",
+        "--set=b=false"]
 
 
 def test_any_callable_is_reached_through_its_file(
