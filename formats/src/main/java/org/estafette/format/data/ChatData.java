@@ -405,22 +405,24 @@ public final class ChatData implements AutoCloseable {
       throws UnreadableDataException {
     List<RawRecord> batch = new ArrayList<>();
     long before = tally.tokens();
-    long[] bytes = {0};
     ChatFiles files = new ChatFiles(corpus, names);
+    ChatLimit limit =
+        spreadsLimit() ? ChatLimit.spread(files, byteLimit) : ChatLimit.first(byteLimit);
     List<String> skipped =
         files.read(
             names.problems(),
             record -> {
-              batch.add(columns.complete(record));
-              hidden.add(record);
-              bytes[0] += byteLimit == Long.MAX_VALUE ? 0 : record.values().toString().length();
+              if (limit.keeps(record)) {
+                batch.add(columns.complete(record));
+                hidden.add(record);
+              }
               if (batch.size() == BATCH) {
                 encode(batch).forEach(each);
                 batch.clear();
                 checkSize(corpus, before);
                 request.progress().on(corpus.read(), corpus.size() + 1, tally.records());
               }
-              return bytes[0] < byteLimit;
+              return !limit.isReached();
             });
     encode(batch).forEach(each);
     request.progress().on(corpus.size(), corpus.size(), tally.records());
@@ -428,9 +430,11 @@ public final class ChatData implements AutoCloseable {
     if (!skipped.isEmpty()) {
       report(Notice.of(Label.FILES, "skipping files without chats: " + SplitFiles.listed(skipped)));
     }
-    if (bytes[0] >= byteLimit) {
-      report(Notice.of(Label.CHATS, "read only the first records, limited by data.max-bytes"));
-    }
+    limit.line().ifPresent(line -> report(Notice.of(Label.CHATS, line)));
+  }
+
+  private boolean spreadsLimit() {
+    return byteLimit < Long.MAX_VALUE && TextProvider.hasCorpusRules(request);
   }
 
   private List<EncodedRecord> encode(List<RawRecord> records) throws UnreadableDataException {
@@ -542,6 +546,7 @@ public final class ChatData implements AutoCloseable {
   private List<RawRecord> sample() throws UnreadableDataException {
     List<RawRecord> sample = new ArrayList<>();
     long[] seen = {0};
+    long most = spreadsLimit() ? MAX_SAMPLED_BYTES : Math.min(byteLimit, MAX_SAMPLED_BYTES);
     for (TextSources.Part part : parts) {
       CorpusStream corpus = part.corpus();
       new ChatFiles(corpus, names)
@@ -552,7 +557,7 @@ public final class ChatData implements AutoCloseable {
             } else if (place < SAMPLE) {
               sample.set((int) place, record);
             }
-            return corpus.read() < Math.min(byteLimit, MAX_SAMPLED_BYTES) || sample.size() < SAMPLE;
+            return corpus.read() < most || sample.size() < SAMPLE;
           });
     }
     return sample;

@@ -419,7 +419,14 @@ final class CorpusStream implements AutoCloseable {
   private boolean records(DocumentCandidate file, String source, StreamedDocument.Sink sink)
       throws UnreadableDataException {
     RecordTexts texts = new RecordTexts(label(file), field);
-    boolean more = records(file, Set.of(field), false, rows -> texts.read(rows, source, sink));
+    RecordReader reader =
+        rows -> {
+          if (sampled != null) {
+            rows.decodeJson();
+          }
+          return texts.read(rows, source, sink);
+        };
+    boolean more = records(file, Set.of(field), false, reader);
     recordsWithoutText += texts.recordsWithoutText();
     return more;
   }

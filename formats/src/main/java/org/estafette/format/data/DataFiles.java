@@ -88,7 +88,7 @@ public final class DataFiles {
 
   /** Whether text that is read by these rules is trained on in passes, also by tokens. */
   public static boolean goesInPasses(int rules) {
-    return rules >= TextProvider.SAMPLING_RULES;
+    return rules >= TextProvider.CORPUS_RULES;
   }
 
   /** Whether each path of text has validation or test files, which a run does not train on. */

@@ -24,6 +24,8 @@ final class HashSample {
   /** A sum that is this near to its target is not filled up with later, smaller items. */
   private static final double TOLERANCE = 0.05;
 
+  private static final long GOLDEN = 0x9E3779B97F4A7C15L;
+
   private final long[] sizes = new long[RANGES];
   private final Use[] uses = new Use[RANGES];
   private long total;
@@ -34,9 +36,14 @@ final class HashSample {
     total += size;
   }
 
-  /** The size of all items. */
-  long total() {
-    return total;
+  /**
+   * The hash of an item in a sequence, with which the chosen ones lie evenly along it. No number's
+   * multiples are spread more evenly than those of the golden ratio.
+   *
+   * @param first the hash of the first item
+   */
+  static long along(long first, long index) {
+    return first + index * GOLDEN;
   }
 
   /**

@@ -98,7 +98,7 @@ final class SampledText {
           Notice.plain(
               String.format(
                   Locale.ROOT,
-                  "kept %,d of %,d bytes of text, chosen by hash from all of it (data.max-bytes)",
+                  "read only %,d of %,d bytes, from all parts, limited by data.max-bytes",
                   bytesUsed,
                   sample.bytes() + corpus.size() - corpus.sampledSize())));
     }

@@ -59,8 +59,11 @@ public final class TextProvider implements DatasetProvider {
    */
   private static final int NEWEST_RULES = 6;
 
-  /** From these rules on, {@link SampledText} divides a text, and a pass takes each token once. */
-  static final int SAMPLING_RULES = 6;
+  /**
+   * From these rules on, the held-out share and the limit come from all parts of the data, tokens
+   * are read in all their forms, and a pass takes each token once.
+   */
+  static final int CORPUS_RULES = 6;
 
   /** The oldest rules that a new run on chats can take. */
   private static final int CHAT_RULES = 3;
@@ -121,7 +124,8 @@ public final class TextProvider implements DatasetProvider {
     return MethodInfo.of(
         "text",
         "Text files, a folder or a zip of them, JSON, CSV, Parquet, Arrow, chats, token files of"
-            + " nanoGPT and llm.c; without data.path the JDK's Java sources.",
+            + " nanoGPT, llm.c, datatrove, Megatron and NumPy; without data.path the JDK's Java"
+            + " sources.",
         VALIDATION,
         MAX_BYTES,
         ENCODING,
@@ -173,13 +177,8 @@ public final class TextProvider implements DatasetProvider {
                           + tokens.all()
                           + ": set data.tokenizer to the tokenizer that produced them"));
         }
-        if (readsAllTokens(request)) {
-          SkippedData.check(one, folderOptions(request, false), notices(request));
-        }
       }
-      if (readsAllTokens(request) && heldOut != null) {
-        SkippedData.check(heldOut, folderOptions(request, true), notices(request));
-      }
+      checkSkipped(request, paths, heldOut, notices(request));
       Optional<TokenCorpus> column = tokenColumn(request, paths, heldOut, tokenizer);
       if (column.isPresent()) {
         return dataset(request, tokenizer, column.get());
@@ -190,7 +189,7 @@ public final class TextProvider implements DatasetProvider {
             folder.isEmpty()
                 && texts.isPlain()
                 && Math.min(byteLimit, texts.main().textSize()) <= IN_MEMORY;
-        if (small && !samples(request)) {
+        if (small && !hasCorpusRules(request)) {
           return inMemory(request, path, Math.min(byteLimit, IN_MEMORY));
         }
         texts.notices().forEach(notices(request));
@@ -219,6 +218,7 @@ public final class TextProvider implements DatasetProvider {
         TextSources texts = texts(request, paths, heldOut);
         try {
           if (!namesTokenColumn(request, texts) && holdChats(texts, request)) {
+            checkSkipped(request, paths, heldOut, _ -> {});
             fetched.forEach(notices(request));
             Tokenizer tokenizer = tokenizer(request.get(TOKENIZER), request.get(RULES));
             return Optional.of(
@@ -244,20 +244,29 @@ public final class TextProvider implements DatasetProvider {
   /** Whether the token files at a path are the data. Those of a folder need their tokenizer. */
   private static boolean areRead(TokenSplits tokens, DatasetRequest request, Path path) {
     return !tokens.all().isEmpty()
-        && (readsAllTokens(request)
+        && (hasCorpusRules(request)
             || !request.get(TOKENIZER).isEmpty()
             || tokens.all().equals(List.of(path)));
   }
 
-  /** Whether tokens are read in all their forms, and not only as nanoGPT and llm.c write them. */
-  private static boolean readsAllTokens(DatasetRequest request) {
-    return request.get(RULES) >= 6;
+  private static void checkSkipped(
+      DatasetRequest request, List<Path> paths, @Nullable Path heldOut, Consumer<Notice> notices)
+      throws UnreadableDataException {
+    if (!hasCorpusRules(request)) {
+      return;
+    }
+    for (Path path : paths) {
+      SkippedData.check(path, folderOptions(request, false), notices);
+    }
+    if (heldOut != null) {
+      SkippedData.check(heldOut, folderOptions(request, true), notices);
+    }
   }
 
   /** Whether data.field names a column of tokens, which is then read even beside chats. */
   private static boolean namesTokenColumn(DatasetRequest request, TextSources texts)
       throws UnreadableDataException {
-    return readsAllTokens(request)
+    return hasCorpusRules(request)
         && !request.get(FIELD).equals(FIELD.defaultValue())
         && TokenColumn.field(texts, request.get(FIELD), false).isPresent();
   }
@@ -266,7 +275,7 @@ public final class TextProvider implements DatasetProvider {
   private static Optional<TokenCorpus> tokenColumn(
       DatasetRequest request, List<Path> paths, @Nullable Path heldOut, Tokenizer tokenizer)
       throws IOException {
-    if (!readsAllTokens(request)) {
+    if (!hasCorpusRules(request)) {
       return Optional.empty();
     }
     try (TextSources texts = texts(request, paths, heldOut)) {
@@ -340,7 +349,7 @@ public final class TextProvider implements DatasetProvider {
     Path heldOut = validationLocation(request);
     SplitUse use = validation ? SplitUse.MEASURING : use(request, heldOut);
     TokenSplits tokens = tokenFiles(request, folder, validation ? null : heldOut, use);
-    if (readsAllTokens(request) && !tokens.all().isEmpty()) {
+    if (hasCorpusRules(request) && !tokens.all().isEmpty()) {
       return TokenLayout.names(folder, tokens.all());
     }
     if (!tokens.all().isEmpty() && !request.get(TOKENIZER).isEmpty()) {
@@ -374,7 +383,7 @@ public final class TextProvider implements DatasetProvider {
   /** See {@link DataFiles#rulesFor}. */
   static int rulesFor(DatasetRequest request, boolean builtIn) throws IOException {
     int rules = request.get(RULES);
-    if (!byNames(request) || (samples(request) && request.get(MAX_BYTES).isPresent())) {
+    if (!byNames(request) || (hasCorpusRules(request) && request.get(MAX_BYTES).isPresent())) {
       return rules;
     }
     List<Path> paths = locations(request, _ -> {});
@@ -391,16 +400,19 @@ public final class TextProvider implements DatasetProvider {
     wanted.add(request.get(FIELD));
     try (TextSources texts =
         TextSources.open(paths, heldOut, fileOptions(request, CSV_RULES), use(request, heldOut))) {
-      if (samples(request) && !holdChats(texts, request)) {
+      if (hasCorpusRules(request)
+          && (namesTokenColumn(request, texts) || !holdChats(texts, request))) {
         return rules;
       }
+      // Earlier rules would not refuse such data.
+      checkSkipped(request, paths, heldOut, _ -> {});
       for (TextSources.Part part : texts.parts(0)) {
         if (part.corpus().hasCsvLayout(wanted)) {
           return CSV_RULES;
         }
       }
     }
-    return !samples(request) ? rules : builtIn ? CHAT_RULES : FAMILY_RULES;
+    return !hasCorpusRules(request) ? rules : builtIn ? CHAT_RULES : FAMILY_RULES;
   }
 
   /** See {@link DataFiles#hasHeldOutFiles}. */
@@ -420,7 +432,7 @@ public final class TextProvider implements DatasetProvider {
   private static List<String> mainFiles(DatasetRequest request, String given, SplitUse use)
       throws IOException {
     Path path = HubData.folder(given, use, _ -> {});
-    if (readsAllTokens(request)) {
+    if (hasCorpusRules(request)) {
       List<Path> tokens = tokenFiles(request, path, null, use).all();
       if (!tokens.isEmpty()) {
         return tokens.stream().map(Path::toString).toList();
@@ -462,8 +474,9 @@ public final class TextProvider implements DatasetProvider {
     return request.get(RULES) >= 3;
   }
 
-  private static boolean samples(DatasetRequest request) {
-    return request.get(RULES) >= SAMPLING_RULES;
+  /** See {@link #CORPUS_RULES}. */
+  static boolean hasCorpusRules(DatasetRequest request) {
+    return request.get(RULES) >= CORPUS_RULES;
   }
 
   /** The path in data.validation; null if it is a share, or if all data is for validation. */
@@ -510,7 +523,7 @@ public final class TextProvider implements DatasetProvider {
 
   private static TokenSplits tokenFiles(
       DatasetRequest request, Path path, @Nullable Path excluded, SplitUse use) throws IOException {
-    if (readsAllTokens(request)) {
+    if (hasCorpusRules(request)) {
       boolean validation = excluded == null && use == SplitUse.MEASURING;
       Set<Path> others = folderOptions(request, validation).excluded();
       return TokenLayout.at(path, others, use, !request.get(TOKENIZER).isEmpty());
@@ -535,7 +548,7 @@ public final class TextProvider implements DatasetProvider {
       all = files.validatedOn(heldOut, others);
     }
     all.notices().forEach(notices(request));
-    if (readsAllTokens(request)) {
+    if (hasCorpusRules(request)) {
       List<Path> given = heldOut == null ? List.of(path) : List.of(path, heldOut);
       return TokenShards.read(all, given, selection(request, tokenizer));
     }
@@ -599,7 +612,7 @@ public final class TextProvider implements DatasetProvider {
   }
 
   private static void limit(DatasetRequest request, TextSources texts) {
-    if (samples(request)) {
+    if (hasCorpusRules(request)) {
       texts.sample(byteLimit(request));
     } else {
       texts.limit(byteLimit(request));
@@ -611,7 +624,7 @@ public final class TextProvider implements DatasetProvider {
 
   /** A fingerprint of the files, by which their cached tokens are found. */
   private static String identity(DatasetRequest request, TextSources texts) throws IOException {
-    return samples(request)
+    return hasCorpusRules(request)
         ? texts.identity() + "\n" + byteLimit(request) + "\n" + texts.versions()
         : texts.identity();
   }
@@ -660,10 +673,11 @@ public final class TextProvider implements DatasetProvider {
             TokenCache.key(content),
             data.isEmpty() ? "the JDK's sources" : absolute(texts.main().path()).toString(),
             into -> {
-              TokenBlocks blocks = samples(request) ? TokenBlocks.growing() : TokenBlocks.former();
+              TokenBlocks blocks =
+                  hasCorpusRules(request) ? TokenBlocks.growing() : TokenBlocks.former();
               try (TokenFolder tokens = new TokenFolder(into, tokenizer.vocabulary(), blocks)) {
                 TokenTrace trace =
-                    samples(request)
+                    hasCorpusRules(request)
                         ? sample(request, texts, tokenizer, tokens)
                         : FormerTextSplit.tokenize(
                             texts,
@@ -696,7 +710,7 @@ public final class TextProvider implements DatasetProvider {
   private static Dataset dataset(DatasetRequest request, Tokenizer tokenizer, TokenCorpus corpus) {
     return request.measuring()
         ? TokenDataset.forValidation(corpus, tokenizer, request.sequenceLength())
-        : samples(request)
+        : hasCorpusRules(request)
             ? TokenDataset.inPasses(corpus, tokenizer, options(request))
             : byNames(request)
                 ? TokenDataset.balanced(corpus, tokenizer, options(request))

@@ -17,9 +17,6 @@ import org.estafette.format.data.HashSample.Use;
 final class TextSample {
   private static final long KEY = CounterRandom.key("sample of a text");
 
-  /** The multiples of the golden ratio are spread more evenly than those of any other number. */
-  private static final long GOLDEN = 0x9E3779B97F4A7C15L;
-
   /** The held-out text consists of at least so many passages, unless they would be very short. */
   private static final int PASSAGES = 32;
 
@@ -157,7 +154,7 @@ final class TextSample {
   }
 
   private static long hash(Document document, long passage) {
-    return document.hash() + passage * GOLDEN;
+    return HashSample.along(document.hash(), passage);
   }
 
   private boolean isWhole(Document document) {

@@ -63,7 +63,7 @@ record TokenSelection(
     validation = thinned(validation, validationKept, tokens, tokenizer);
     long used = training.length() + validation.length();
     if (used < all) {
-      String line = "read only %,d of %,d tokens, evenly from all parts, limited by data.max-bytes";
+      String line = "read only %,d of %,d tokens, from all parts, limited by data.max-bytes";
       options.notices().accept(Notice.plain(String.format(Locale.ROOT, line, used, all)));
     }
     return new TokenSelection(tokens, tokenizer, training, validation);
