@@ -31,9 +31,11 @@ import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
 import org.estafette.platform.PlatformProcesses;
 import org.estafette.training.checkpoint.ServerGenerations;
+import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.Settings;
+import org.estafette.training.files.DataCheck;
 import org.estafette.training.invitation.GatewayAddress;
 import org.estafette.training.invitation.Invitation;
 import org.estafette.training.invitation.InvitationFile;
@@ -71,6 +73,9 @@ final class JobLoop {
 
   private long doneWith;
   private int failures;
+
+  /** Whether this task has been the run's coordinator. */
+  private boolean coordinated;
 
   /** Between the election and the start of the coordinator; otherwise null. */
   private @Nullable JobTenure won;
@@ -141,9 +146,11 @@ final class JobLoop {
       }
       switch (state) {
         case FINISHED -> {
+          checkData(DataCheck.Occasion.FINISHED);
           return end(ExitStatus.OK, "the run in " + folder.path() + " has finished");
         }
         case STOPPED -> {
+          checkData(DataCheck.Occasion.TAKEOVER);
           return end(ExitStatus.OK, "the run was " + seen.reason() + "; add --resume to go on");
         }
         case FAILED ->
@@ -182,6 +189,14 @@ final class JobLoop {
               + folder.path()
               + "); choose another --out, or change the run with --resume while it has no other"
               + " tasks");
+    }
+  }
+
+  /** A task that finds the run over must not let its model pass for one of the present data. */
+  private void checkData(DataCheck.Occasion occasion) throws IOException {
+    if (!coordinated && followed == 0) {
+      DataCheck.ofFiles(
+          folder, ConfigReader.recorded(folder.config(), own), occasion, Notices.printer(out));
     }
   }
 
@@ -237,6 +252,7 @@ final class JobLoop {
         if (!InterruptHandler.received()) {
           System.gc(); // The memory plan must not count what this task has held as a node.
           var _ = train.coordinate(tenure);
+          coordinated = true;
         }
       } catch (JobTenure.NothingLeftException e) {
         // The tenure's end tells all tasks.

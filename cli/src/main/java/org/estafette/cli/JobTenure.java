@@ -32,6 +32,8 @@ import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.Settings;
 import org.estafette.training.feed.StepBudget;
+import org.estafette.training.files.DataCheck;
+import org.estafette.training.files.DataManifest;
 import org.estafette.training.machine.WorkerChoice;
 import org.estafette.training.plan.EngineKind;
 import org.estafette.training.record.RunFolder;
@@ -124,7 +126,11 @@ final class JobTenure extends Tenure implements AutoCloseable {
         request
             .resuming(folder.config())
             .forgetting(former.map(JobLine::own).orElse(TaskSettings.OF_ONE_HOST));
-    return new RunStart(applied.withModel(withSameShards(request)), null, folder);
+    return new RunStart(
+        applied.withModel(withSameShards(request)),
+        null,
+        folder,
+        options.resume ? DataCheck.Occasion.RESUME : DataCheck.Occasion.TAKEOVER);
   }
 
   /** A task with another number of workers must not split the data anew. */
@@ -188,6 +194,7 @@ final class JobTenure extends Tenure implements AutoCloseable {
       run.rollBack(folder);
     } else {
       Platform.current().files().deleteIfExists(folder.config());
+      DataManifest.delete(folder);
     }
     if (former.isPresent()) {
       former.get().write(folder);

@@ -22,9 +22,11 @@ import org.estafette.actor.session.RecordedRun;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.cli.progress.ProgressDisplay;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Notices;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.Settings;
+import org.estafette.training.files.DataCheck;
 import org.estafette.training.plan.EngineKind;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.run.RunBuilder;
@@ -81,7 +83,10 @@ record ServerProcess(
         HostPort.parse(join).map(HostPort::host).orElse(recorded.network().cluster().host());
     RunConfig config = InvitedRun.at(recorded, folder, host);
     List<Notice> notices = new CopyOnWriteArrayList<>();
+    // Opening would refuse some changes too, but without naming the files.
+    DataCheck.ofFiles(folder, config, DataCheck.Occasion.TAKEOVER, Notices.printer(out));
     try (RunParts parts = RunBuilder.open(config, ReadProgress.NONE, notices::add)) {
+      DataCheck.ofStandby(folder, parts, Notices.printer(out));
       parts.threads().divide(0);
 
       StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, parts);

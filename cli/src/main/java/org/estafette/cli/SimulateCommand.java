@@ -79,7 +79,7 @@ final class SimulateCommand implements Callable<Integer> {
         parts.stages().orElseThrow().caution().ifPresent(Notices.printer(out));
       }
       parts.threads().divide(0); // The workers take turns.
-      RunFolder folder = run.with(parts).begin();
+      RunFolder folder = run.checked(parts, Notices.printer(out)).begin();
       try {
         return simulate(folder, parts.config(), parts, out);
       } catch (Exception e) {

@@ -15,6 +15,7 @@ import org.estafette.notice.Notices;
 import org.estafette.training.checkpoint.CheckpointStore;
 import org.estafette.training.checkpoint.ServerGenerations;
 import org.estafette.training.checkpoint.StoredCheckpoint;
+import org.estafette.training.files.DataCheck;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.run.StateCheckpoints;
@@ -86,6 +87,9 @@ final class Takeover implements StandbyRole.Successor, AutoCloseable {
       throw new RunFailedException(
           folder.config()
               + " has changed since this process read it; another process must take over");
+    }
+    if (generation > 1) { // This process may have stood by for days.
+      DataCheck.ofFiles(folder, parts.config(), DataCheck.Occasion.TAKEOVER, Notices.printer(out));
     }
     CheckpointStore.Search search = checkpoints.latest();
     StateCheckpoints.reports(search).forEach(Notices.printer(out));

@@ -212,7 +212,8 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     FolderChoice.takeNamedRun(options);
     RunStart start = tenure.start(request());
     recallLaunch(start.resumed(), screen);
-    start = new RunStart(withAddress(start.request()), start.out(), start.resumed());
+    start =
+        new RunStart(withAddress(start.request()), start.out(), start.resumed(), start.occasion());
 
     Facts facts =
         Facts.of(Circumstance.OPEN_LENGTH)
@@ -479,7 +480,9 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
   private OpenedRun settled(MachineSetup setup, PrintStream out) throws IOException {
     Consumer<Notice> notices =
         notice -> {
-          if (notice.topic() == Topic.RESUMED_EPOCHS || notice.label() == Label.MEMORY) {
+          if (notice.topic() == Topic.RESUMED_EPOCHS
+              || notice.label() == Label.MEMORY
+              || notice.label() == Label.CHECKING) {
             out.println(notice.indented());
           }
         };

@@ -254,7 +254,7 @@ final class JoinedParts {
         RunConfig asInRun =
             NodeSettings.withRunsData(
                 files.config(), ConfigReader.sent(run.config(), _ -> {}), notices);
-        return new NodeFiles(asInRun, null, files.release());
+        return new NodeFiles(asInRun, null, files.tokens(), files.release());
       } catch (RuntimeException e) {
         files.release().run();
         throw e;
@@ -296,6 +296,12 @@ final class JoinedParts {
           MachinePlan machine = fitted.machine();
           if (run == null || processes != null || machine.workers().count() >= workers) {
             RunParts parts = RunBuilder.build(inputs, machine, Settings.NONE);
+            try {
+              files.check(parts.dataset());
+            } catch (ConfigException e) {
+              parts.close();
+              throw e;
+            }
             inputs.afterClose(files.release());
             return parts;
           }

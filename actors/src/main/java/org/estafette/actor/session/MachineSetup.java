@@ -171,8 +171,8 @@ public final class MachineSetup {
   }
 
   /**
-   * @param digest whether to record the digests of the stored model. That reads all its weights, so
-   *     it comes after all that may refuse the run.
+   * @param digest whether to record the digests of the stored model and the data. That reads them
+   *     whole, so it comes after all that may refuse the run.
    */
   private RunParts open(ReadProgress progress, Consumer<Notice> notices, boolean digest)
       throws IOException {
@@ -189,7 +189,7 @@ public final class MachineSetup {
                   machine,
                   digest ? BaseSettings.digest(inputs.plan().config()) : Settings.NONE);
           stages = machine.stages().orElse(null);
-          run = run.with(parts);
+          run = digest || !start.request().isNew() ? checked(parts, once) : run.with(parts);
           return parts;
         }
         choice = machine.workers();
@@ -203,6 +203,15 @@ public final class MachineSetup {
         choice = preferredWorkers();
       }
       run = start.open(onThisMachine(found));
+    }
+  }
+
+  private OpenedRun checked(RunParts parts, Consumer<Notice> notices) throws IOException {
+    try {
+      return run.checked(parts, notices);
+    } catch (IOException | RuntimeException e) {
+      parts.close();
+      throw e;
     }
   }
 

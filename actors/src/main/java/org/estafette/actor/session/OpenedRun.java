@@ -22,6 +22,8 @@ import org.estafette.training.feed.ConfigSource;
 import org.estafette.training.feed.DataUse;
 import org.estafette.training.feed.ResumedEpochs;
 import org.estafette.training.feed.TableSettings;
+import org.estafette.training.files.DataCheck;
+import org.estafette.training.files.DataManifest;
 import org.estafette.training.memory.Placement;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.run.FittedInputs;
@@ -38,25 +40,33 @@ import org.slf4j.LoggerFactory;
  * @param out where to create the new folder; null for the default, below {@code runs/}
  * @param previous what the run had before the resume; null for a new run
  * @param source completes the configuration of a new run, once its data is open
+ * @param data the manifest that {@link #begin} writes; null until the data is {@link #checked}
  */
 public record OpenedRun(
     RunConfig config,
     @Nullable RunFolder existing,
     @Nullable Path out,
     @Nullable Previous previous,
-    ConfigSource source) {
+    ConfigSource source,
+    @Nullable DataManifest data) {
 
   /**
    * A run before its resume.
    *
    * @param text of its config.conf
    * @param metricsBytes size of its metrics file
+   * @param data its manifest; null if it had none
    */
-  record Previous(Supplier<RunConfig> config, String text, long metricsBytes) {}
+  record Previous(
+      Supplier<RunConfig> config,
+      String text,
+      long metricsBytes,
+      @Nullable DataManifest data,
+      DataCheck.Occasion occasion) {}
 
   /** A new run. */
   public static OpenedRun fresh(RunConfig config, @Nullable Path out, ConfigSource source) {
-    return new OpenedRun(config, null, out, null, source);
+    return new OpenedRun(config, null, out, null, source, null);
   }
 
   /**
@@ -64,7 +74,8 @@ public record OpenedRun(
    *
    * @throws org.estafette.actor.config.ConfigException if that would break its privacy guarantee
    */
-  static OpenedRun resumed(RunFolder folder, Supplier<RunConfig> before, RunConfig config)
+  static OpenedRun resumed(
+      RunFolder folder, Supplier<RunConfig> before, RunConfig config, DataCheck.Occasion occasion)
       throws IOException {
     PrivateResume.check(folder, config);
     RegionPlacement.checkResume(before, config);
@@ -76,13 +87,19 @@ public record OpenedRun(
         hasEpochs ? ResumedEpochs.asBegun(before.get(), config) : config,
         folder,
         null,
-        new Previous(before, Files.readString(folder.config()), metricsBytes(folder)),
-        ConfigSource.SAME);
+        new Previous(
+            before,
+            Files.readString(folder.config()),
+            metricsBytes(folder),
+            DataManifest.read(folder).orElse(null),
+            occasion),
+        ConfigSource.SAME,
+        null);
   }
 
   /** A copy with another configuration and folder; the folder is null if not yet created. */
   public OpenedRun with(RunConfig other, @Nullable RunFolder folder) {
-    return new OpenedRun(other, folder, out, previous, source);
+    return new OpenedRun(other, folder, out, previous, source, data);
   }
 
   /**
@@ -133,7 +150,8 @@ public record OpenedRun(
         existing,
         out,
         previous,
-        (first, data, settled) -> device.apply(source.read(first, data, settled)));
+        (first, data, settled) -> device.apply(source.read(first, data, settled)),
+        null);
   }
 
   /** A copy with the configuration of its parts. */
@@ -141,7 +159,29 @@ public record OpenedRun(
     return with(parts.config(), existing);
   }
 
-  /** Creates the folder, writes the effective configuration and directs the log there. */
+  /**
+   * A copy with the configuration of its parts and the manifest of their data.
+   *
+   * @throws org.estafette.actor.config.ConfigException if the run cannot go on with that data
+   */
+  public OpenedRun checked(RunParts parts, Consumer<Notice> notices) throws IOException {
+    DataManifest manifest =
+        previous == null || existing == null
+            ? DataCheck.ofNewRun(parts, notices)
+            : DataCheck.ofBegunRun(
+                existing,
+                previous.config().get(),
+                previous.data(),
+                parts,
+                previous.occasion(),
+                notices);
+    return new OpenedRun(parts.config(), existing, out, previous, source, manifest);
+  }
+
+  /**
+   * Creates the folder, writes the manifest and the effective configuration, and directs the log
+   * there.
+   */
   public RunFolder begin() throws IOException {
     RunFolder folder = existing;
     if (folder == null) {
@@ -152,6 +192,9 @@ public record OpenedRun(
                   Path.of(config.output().runFolder()), config.name(), LocalDateTime.now());
     } else if (Files.exists(folder.config())) {
       PrivateRun.beforeNewConfig(folder, config);
+    }
+    if (data != null && (previous == null || !data.equals(previous.data()))) {
+      data.write(folder);
     }
     folder.writeConfig(ConfigWriter.render(config));
     logTo(log(folder));
@@ -185,6 +228,12 @@ public record OpenedRun(
     }
     if (previous != null) {
       folder.writeConfig(previous.text());
+      DataManifest former = previous.data();
+      if (former == null) {
+        DataManifest.delete(folder);
+      } else if (!former.equals(data)) {
+        former.write(folder);
+      }
     } else if (!hasCheckpoint(folder)) {
       if (hasLogback()) {
         // Windows would keep the open log, and the next attempt would find --out not empty.

@@ -10,6 +10,7 @@ import org.estafette.training.config.Request;
 import org.estafette.training.feed.ConfigSource;
 import org.estafette.training.feed.Feed;
 import org.estafette.training.feed.TableSettings;
+import org.estafette.training.files.DataCheck;
 import org.estafette.training.model.BaseSettings;
 import org.estafette.training.model.FoundSettings;
 import org.estafette.training.record.RunFolder;
@@ -20,8 +21,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param out the folder of a new run; null for one below {@code runs/}
  * @param resumed null for a new run
+ * @param occasion decides whether a run that is resumed may have other data
  */
-public record RunStart(Request request, @Nullable Path out, @Nullable RunFolder resumed) {
+public record RunStart(
+    Request request, @Nullable Path out, @Nullable RunFolder resumed, DataCheck.Occasion occasion) {
+  /** A start that the user has asked for. */
+  public RunStart(Request request, @Nullable Path out, @Nullable RunFolder resumed) {
+    this(request, out, resumed, DataCheck.Occasion.RESUME);
+  }
+
   /** Opens the run without regard to this machine, as a simulation does. */
   public OpenedRun open() throws IOException {
     Request found = FoundSettings.of(request);
@@ -32,7 +40,7 @@ public record RunStart(Request request, @Nullable Path out, @Nullable RunFolder 
   OpenedRun open(Request complete) throws IOException {
     return resumed == null
         ? OpenedRun.fresh(complete.resolve(), out, withData(complete))
-        : OpenedRun.resumed(resumed, complete::asBegun, complete.resolve());
+        : OpenedRun.resumed(resumed, complete::asBegun, complete.resolve(), occasion);
   }
 
   /** Resolves the request again, once the data is open. */

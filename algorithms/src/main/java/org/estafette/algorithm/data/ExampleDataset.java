@@ -17,7 +17,8 @@ import org.estafette.algorithm.tokenizer.Tokenizer;
  * <p>A batch of preferences has two sequences for each of its size: sequence 2r packs chosen
  * answers, and sequence 2r + 1 the rejected ones in the same order.
  */
-public final class ExampleDataset implements CountedValidation, CountedEpochs, RoutedValidation {
+public final class ExampleDataset
+    implements CountedValidation, CountedEpochs, RoutedValidation, TracedData {
   private static final long PARTITION_KEY = CounterRandom.key("dealing of examples");
 
   private final Examples examples;
@@ -165,6 +166,21 @@ public final class ExampleDataset implements CountedValidation, CountedEpochs, R
   /** The examples that it packs. */
   public Examples examples() {
     return examples;
+  }
+
+  @Override
+  public List<CorpusPiece> pieces() {
+    return examples.trace().pieces();
+  }
+
+  @Override
+  public String contentDigest() {
+    return examples.trace().contentDigest();
+  }
+
+  @Override
+  public String trainingDigest() {
+    return examples.trace().trainingDigest();
   }
 
   /** The tokens of the longest example. */

@@ -10,9 +10,18 @@ import java.util.List;
  * @param paired whether they are preferences: then example 2k is a chosen answer and 2k + 1 the
  *     rejected one, each with its prompt
  * @param leftOut records of the data that gave no example, for instance because they are too long
+ * @param trace where they come from
  */
 public record Examples(
-    List<Example> training, List<Example> validation, boolean paired, long leftOut) {
+    List<Example> training, List<Example> validation, boolean paired, long leftOut, Trace trace) {
+  /** What {@link TracedData} tells. */
+  public record Trace(List<CorpusPiece> pieces, String contentDigest, String trainingDigest) {}
+
+  /** Of data that is not from files. */
+  public Examples(List<Example> training, List<Example> validation, boolean paired, long leftOut) {
+    this(training, validation, paired, leftOut, new Trace(List.of(), "", ""));
+  }
+
   /** Of data that is used whole. */
   public Examples(List<Example> training, List<Example> validation, boolean paired) {
     this(training, validation, paired, 0);

@@ -12,4 +12,9 @@ public interface TracedData {
    * in another form. It is empty if that is not known.
    */
   String contentDigest();
+
+  /** The same of what is trained on alone. */
+  default String trainingDigest() {
+    return "";
+  }
 }

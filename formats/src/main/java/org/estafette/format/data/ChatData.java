@@ -125,6 +125,7 @@ public final class ChatData implements AutoCloseable {
   private final ChatReader reader;
   private final ChatTally tally;
   private final HiddenCharacters hidden = new HiddenCharacters();
+  private final ChatTrace trace = new ChatTrace();
 
   /**
    * @param sources closed with this object
@@ -202,7 +203,12 @@ public final class ChatData implements AutoCloseable {
           record ->
               byRecord
                   .computeIfAbsent(
-                      record.record(), _ -> new Row(record.prompt(), new ArrayList<>(1)))
+                      record.record(),
+                      _ ->
+                          trace.add(
+                              part.corpus(),
+                              record.place(),
+                              new Row(record.prompt(), new ArrayList<>(1))))
                   .examples()
                   .addAll(tally.add(record)));
       read.add(byRecord.values().stream().filter(kept -> !kept.examples().isEmpty()).toList());
@@ -312,7 +318,8 @@ public final class ChatData implements AutoCloseable {
         joined(training),
         joined(validation),
         reader.isPaired(),
-        reader.badRecords() + tally.leftOut());
+        reader.badRecords() + tally.leftOut(),
+        trace.of(training, validation));
   }
 
   private UnreadableDataException withoutExamples(CorpusStream corpus) {

@@ -131,7 +131,8 @@ public final class KnownDigests {
     }
   }
 
-  private static Path note(String key) {
+  /** Where the cache keeps what is known under a key. */
+  public static Path note(String key) {
     return UserCache.folder().resolve("digests").resolve(key);
   }
 

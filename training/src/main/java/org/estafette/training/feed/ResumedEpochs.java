@@ -59,7 +59,7 @@ public final class ResumedEpochs {
   }
 
   /** Whether a resume sets the length in epochs. As in a new run, tokens replace a file's. */
-  static boolean asksForEpochs(RunConfig before, RunConfig now) {
+  public static boolean asksForEpochs(RunConfig before, RunConfig now) {
     return now.typed("epochs")
         || (!now.typed("tokens")
             && !now.epochs().automatic()
@@ -68,11 +68,9 @@ public final class ResumedEpochs {
 
   /**
    * A run saves its place in the data as numbers of steps. This names a change after which they
-   * stand for other samples.
-   *
-   * @param size tokens of the training data now
+   * stand for other samples. The run's manifest tells whether the data has changed.
    */
-  static Optional<String> changeOfSteps(RunConfig before, RunConfig now, long size) {
+  static Optional<String> changeOfSteps(RunConfig before, RunConfig now) {
     Optional<String> change =
         change(
             "model.batch × model.accumulate", before.model().stepBatch(), now.model().stepBatch());
@@ -82,7 +80,7 @@ public final class ResumedEpochs {
           change.or(
               () -> change(key, before.source().getAnyRef(path), now.source().getAnyRef(path)));
     }
-    return change.or(() -> change("the training data's tokens", before.data().size(), size));
+    return change;
   }
 
   private static Optional<String> change(String key, Object before, Object now) {

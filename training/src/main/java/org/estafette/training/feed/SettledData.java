@@ -114,7 +114,7 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
     }
     Dataset dataset = opener.open(config, null, false);
     long size = Feed.size(config, dataset);
-    Optional<String> change = ResumedEpochs.changeOfSteps(before, config, size);
+    Optional<String> change = ResumedEpochs.changeOfSteps(before, config);
     if (change.isPresent() && (asked || dataset instanceof ExampleDataset)) {
       throw new ConfigException(
           "--resume with "

@@ -67,15 +67,20 @@ final class CopyCheck {
 
   /** Tells the user how far the reading of a copy is, if it takes long. */
   static LongConsumer progress(LocalFiles copy, Consumer<Notice> notices) {
+    return progress(copy.root(), copy.bytes(), notices);
+  }
+
+  /** The same for so many bytes of a file or folder. Any thread may report bytes. */
+  static LongConsumer progress(Path root, long total, Consumer<Notice> notices) {
     Pace pace = new Pace(System::nanoTime);
     AtomicLong done = new AtomicLong();
-    long total = copy.bytes();
+
     return bytes -> {
       if (done.addAndGet(bytes) < total && pace.isDue()) {
         notices.accept(
             Notice.of(
                 Label.CHECKING,
-                VisibleText.of(copy.root().toString())
+                VisibleText.of(root.toString())
                     + ": "
                     + 100 * done.get() / total
                     + " % of "

@@ -19,6 +19,7 @@ public final class FileManifest {
   static final int MAX_FILES = 100_000;
 
   private static final String WHOLE = ".whole";
+  private static final String TOKENS = "tokens";
   private static final int MAX_PARTS = 128;
   private static final int MAX_MESSAGE = 300;
 
@@ -126,6 +127,17 @@ public final class FileManifest {
   static ListedPart whole(Part part, long bytes, String sha256) {
     return new ListedPart(
         part.key + WHOLE, ListedPart.Offer.WITHHELD, "", "", bytes, sha256, List.of());
+  }
+
+  /** The digest of the run's tokens; empty if the coordinator does not tell it. */
+  String tokens() {
+    ListedPart told = get(TOKENS);
+    return told == null ? "" : told.sha256();
+  }
+
+  /** What {@link #tokens()} finds. Earlier releases pass over it. */
+  static ListedPart tokens(String digest) {
+    return new ListedPart(TOKENS, ListedPart.Offer.WITHHELD, "", "", 0, digest, List.of());
   }
 
   private @Nullable ListedPart get(String key) {

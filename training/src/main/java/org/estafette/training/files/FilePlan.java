@@ -105,6 +105,11 @@ final class FilePlan {
         .anyMatch(step -> step.part().kind == Part.Kind.DATA && step.action() == Action.OWN);
   }
 
+  /** Whether the node has other training or validation data than the run. */
+  boolean hasOtherData() {
+    return steps.stream().anyMatch(step -> step.part().isData() && step.action() == Action.OWN);
+  }
+
   List<ListedPart> toFetch() {
     List<ListedPart> parts = new ArrayList<>();
     for (Step step : steps) {

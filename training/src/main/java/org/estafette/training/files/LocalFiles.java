@@ -4,10 +4,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongConsumer;
 import org.estafette.format.model.KnownDigests;
 import org.estafette.platform.FileVersion;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The files of a part on this disk, as they were when they were listed.
@@ -17,8 +20,27 @@ import org.estafette.platform.FileVersion;
 record LocalFiles(Path root, List<File> files) {
   /**
    * @param name below the root; empty for the root itself
+   * @param settled whether the next write was sure to make another version, when it was listed
+   * @param recorded its piece in the run's manifest; null if that is not known, or it has several
    */
-  record File(String name, Path path, FileVersion version) {
+  record File(
+      String name, Path path, FileVersion version, boolean settled, @Nullable DataPiece recorded) {
+    File(String name, Path path, FileVersion version) {
+      this(name, path, version, version.isSettled(), null);
+    }
+
+    /** Reads the file only if the manifest does not know this version of it. */
+    private String digest(LongConsumer progress) throws IOException {
+      if (recorded != null
+          && settled
+          && recorded.version().equals(PieceDigests.Range.whole(this).version())) {
+        progress.accept(version.size());
+        return recorded.sha256();
+      }
+      String digest = KnownDigests.of(path, progress);
+      return recorded == null || recorded.sha256().equals(digest) ? digest : "";
+    }
+
     boolean isUnchanged() {
       try {
         return version.equals(FileVersion.of(path));
@@ -53,6 +75,24 @@ record LocalFiles(Path root, List<File> files) {
     return new LocalFiles(root, files);
   }
 
+  /** The same files with the digests that a run's manifest has for them, which they must have. */
+  LocalFiles recordedIn(DataManifest manifest, Part part) {
+    Map<String, DataPiece> whole = new HashMap<>();
+    for (DataPiece piece : manifest.pieces) {
+      if (piece.part().equals(part.key) && piece.offset() == 0 && !piece.sha256().isEmpty()) {
+        whole.put(piece.name(), piece);
+      }
+    }
+    List<File> known = new ArrayList<>();
+    for (File file : files) {
+      DataPiece piece = whole.get(nameOf(file));
+      boolean all = piece != null && piece.bytes() == file.version().size();
+      known.add(
+          new File(file.name(), file.path(), file.version(), file.settled(), all ? piece : null));
+    }
+    return new LocalFiles(root, known);
+  }
+
   long bytes() {
     return files.stream().mapToLong(file -> file.version().size()).sum();
   }
@@ -83,7 +123,7 @@ record LocalFiles(Path root, List<File> files) {
   List<ListedFile> read(LongConsumer progress) throws IOException {
     List<ListedFile> listed = new ArrayList<>();
     for (File file : files) {
-      String digest = file.isUnchanged() ? KnownDigests.of(file.path(), progress) : "";
+      String digest = file.isUnchanged() ? file.digest(progress) : "";
       if (digest.isEmpty() || !file.isUnchanged()) {
         throw new ChangedException(nameOf(file));
       }

@@ -10,6 +10,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.algorithm.data.Dataset;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.download.Retries;
 import org.estafette.notice.Label;
@@ -26,15 +27,32 @@ import org.jspecify.annotations.Nullable;
  *
  * @param config the configuration that points to them
  * @param run null unless the node trains on data of its own
+ * @param tokens the digest that the tokens of the data must have; empty if any will do
  * @param release lets the cache remove them, once the node no longer reads them
  */
-public record NodeFiles(RunConfig config, @Nullable RunData run, Runnable release) {
+public record NodeFiles(RunConfig config, @Nullable RunData run, String tokens, Runnable release) {
   /** A longer silence ends this attempt to join; the next one goes on with what has arrived. */
   static final Duration PATIENCE = Duration.ofSeconds(60);
 
   /** Whether the node trains on data of its own. */
   public boolean ownData() {
     return run != null;
+  }
+
+  /**
+   * Checks the data that the node has opened.
+   *
+   * @throws ConfigException if it is to be the run's, but has other tokens or another split
+   */
+  public void check(Dataset opened) {
+    String own = DataReading.contentDigest(opened);
+    if (!tokens.isEmpty() && !own.isEmpty() && !own.equals(tokens)) {
+      throw new ConfigException(
+          "this node reads other tokens than the coordinator from "
+              + VisibleText.of(String.join(", ", config.data().paths()))
+              + " (expected the run's data); put back any file there that has changed since the"
+              + " run began, and use the same release on both machines");
+    }
   }
 
   /**
@@ -80,10 +98,12 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, Runnable releas
       Consumer<Notice> notices)
       throws IOException {
     if (Arrays.stream(Part.values()).noneMatch(part -> config.typed(part.setting))) {
-      List<Notice> cautions = onSameDisk(config, retries.get(source::stamps), sameMachine);
+      String stamps = retries.get(source::stamps);
+      List<Notice> cautions = onSameDisk(config, stamps, sameMachine);
       if (cautions != null) {
         cautions.forEach(notices);
-        return new NodeFiles(config, null, () -> {});
+        return new NodeFiles(
+            config, null, cautions.isEmpty() ? Stamps.tokens(stamps) : "", () -> {});
       }
     }
     FileManifest manifest = Manifests.await(source, retries, notices);
@@ -110,7 +130,11 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, Runnable releas
               .run(step.found());
         }
       }
-      return new NodeFiles(plan.config(), plan.ownData() ? manifest.data() : null, release);
+      return new NodeFiles(
+          plan.config(),
+          plan.ownData() ? manifest.data() : null,
+          plan.hasOtherData() ? "" : manifest.tokens(),
+          release);
     } catch (IOException | RuntimeException e) {
       release.run();
       throw e;
@@ -136,7 +160,7 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, Runnable releas
               "the coordinator's release serves no files, so this node reads its own"
                   + " copies, which were not checked against the run's"));
     }
-    return new NodeFiles(config, null, () -> {});
+    return new NodeFiles(config, null, "", () -> {});
   }
 
   /**
@@ -170,6 +194,12 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, Runnable releas
         }
         if (!sameFolder) {
           return null;
+        }
+        if (Stamps.differsInData(part, files, stamps)) {
+          if (Stamps.tokens(stamps).isEmpty()) {
+            return null;
+          }
+          continue; // The tokens will show whether the changed file is one that is read.
         }
         cautions.add(
             Notice.caution(

@@ -21,6 +21,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import org.estafette.actor.config.ConfigException;
 import org.estafette.format.data.ZipExcerpt;
 import org.estafette.format.model.KnownDigests;
 import org.estafette.training.config.RunConfig;
@@ -28,14 +29,16 @@ import org.estafette.training.config.Secrets;
 import org.estafette.training.feature.stages.ConfiguredStages;
 import org.estafette.training.feed.RunData;
 import org.estafette.training.files.ListedPart.Offer;
+import org.estafette.training.record.RunFolder;
 import org.estafette.training.run.RunParts;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files of a run on the disk of its server's node. They are listed when the run begins, and
- * read for their digests only when the first node asks, on a thread of their own.
+ * The files of a run on the disk of its server's node. They are listed when the run begins. The
+ * digests of the data come from the run's manifest. Other files are read for theirs only when the
+ * first node asks, on a thread of their own.
  */
 public final class ServedFiles implements FileSource, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServedFiles.class);
@@ -53,6 +56,8 @@ public final class ServedFiles implements FileSource, AutoCloseable {
 
   private final RunConfig config;
   private final RunData data;
+  private final String tokens;
+  private final RunFolder folder;
   private final ServedStages stages;
   private final ServedMemory memory;
   private final ServedExcerpts excerpts;
@@ -79,23 +84,31 @@ public final class ServedFiles implements FileSource, AutoCloseable {
         parts.config(),
         parts.plan().needsReference(),
         RunData.of(parts.feed()),
+        DataReading.contentDigest(parts.dataset()),
         folder,
         stages,
         new ServedMemory(() -> Optional.of(parts.leastMemory().get())));
   }
 
   ServedFiles(RunConfig config, boolean reference, RunData data, Path folder) {
-    this(config, reference, data, folder, ServedStages.none(), ServedMemory.NONE);
+    this(config, reference, data, "", folder, ServedStages.none(), ServedMemory.NONE);
   }
 
   private ServedFiles(
       RunConfig config,
       boolean reference,
       RunData data,
+      String tokens,
       Path folder,
       ServedStages stages,
       ServedMemory memory) {
     this.memory = memory;
+    this.folder = new RunFolder(folder);
+    // A digest of the tokens would let a node test guesses about data that it may not read.
+    this.tokens = config.network().files().serveData() && ListedFile.isDigest(tokens) ? tokens : "";
+    if (!this.tokens.isEmpty()) {
+      stamps.add(Stamps.ofTokens(tokens));
+    }
     this.stages = stages;
     this.excerpts = new ServedExcerpts(folder);
     this.config = config;
@@ -120,6 +133,9 @@ public final class ServedFiles implements FileSource, AutoCloseable {
     try {
       LocalFiles files = configured.list(part);
       stamps.add(Stamps.line(part, files));
+      if (part.isData()) {
+        stamps.add(Stamps.withoutOutput(part, files));
+      }
       parts.put(part, files);
       unread.addAndGet(files.bytes());
     } catch (IOException e) {
@@ -230,11 +246,27 @@ public final class ServedFiles implements FileSource, AutoCloseable {
     try {
       List<ListedPart> listed = new ArrayList<>(unlisted);
       Map<String, Served> byDigest = new HashMap<>();
-      parts.forEach((part, files) -> listed.addAll(describe(part, files, byDigest)));
+      DataManifest recorded = recorded();
+      parts.forEach((part, files) ->
+          listed.addAll(
+              describe(
+                  part, recorded == null ? files : files.recordedIn(recorded, part), byDigest)));
+      if (!tokens.isEmpty()) {
+        listed.add(FileManifest.tokens(tokens));
+      }
       index.complete(new Index(FileManifest.of(listed, data).json(), byDigest));
     } catch (RuntimeException e) {
       LOG.error("cannot make the manifest of the run's files", e);
       index.completeExceptionally(e);
+    }
+  }
+
+  private @Nullable DataManifest recorded() {
+    try {
+      return DataManifest.read(folder).orElse(null);
+    } catch (IOException | ConfigException e) {
+      LOG.warn("the data is hashed again, because its manifest cannot be read: {}", e.toString());
+      return null;
     }
   }
 

@@ -153,8 +153,19 @@ public record RunFolder(Path path) {
 
   /** Writes a temporary file and renames it, so that nobody reads an incomplete one. */
   public static void replace(Path file, String content) throws IOException {
+    replace(file, temporary -> Files.writeString(temporary, content));
+  }
+
+  /** Writes a file. */
+  @FunctionalInterface
+  public interface Content {
+    void writeTo(Path file) throws IOException;
+  }
+
+  /** The same for content that is too large for a string. */
+  public static void replace(Path file, Content content) throws IOException {
     Path temporary = file.resolveSibling(file.getFileName() + ".part");
-    Files.writeString(temporary, content);
+    content.writeTo(temporary);
     try {
       Platform.current().files().replace(temporary, file);
     } catch (AtomicMoveNotSupportedException e) {

@@ -1,0 +1,153 @@
+package org.estafette.training.files;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.estafette.format.chat.VisibleText;
+import org.estafette.training.files.DataManifest.Head;
+
+/**
+ * How data differs from that of a manifest.
+ *
+ * @param what a clause for the user, which names the files
+ * @param pieces those that only one side has; empty if the same files give other tokens
+ * @param training whether the training data differs
+ * @param heldOut whether the held-out data differs, or comes from a file that does
+ */
+record DataChange(String what, List<DataPiece> pieces, boolean training, boolean heldOut) {
+  private static final int NAMED = 5;
+
+  /** Empty if both describe the same data, whatever its files are called. */
+  static Optional<DataChange> between(DataManifest before, DataManifest now) {
+    Head was = before.head;
+    Head is = now.head;
+    boolean digests = !was.contentDigest().isEmpty() && !is.contentDigest().isEmpty();
+    if (digests && was.contentDigest().equals(is.contentDigest())) {
+      return Optional.empty();
+    }
+    List<DataPiece> gone = surplus(before.pieces, now.pieces, DataChange::content);
+    List<DataPiece> added = surplus(now.pieces, before.pieces, DataChange::content);
+    List<DataPiece> pieces = Stream.concat(gone.stream(), added.stream()).toList();
+    boolean otherTotal = was.shards() == is.shards() && was.trainingTokens() != is.trainingTokens();
+    boolean counted = was.validationTokens() != null && is.validationTokens() != null;
+    List<DataPiece> recounted =
+        counted ? surplus(now.pieces, before.pieces, DataChange::split) : List.of();
+    if (pieces.isEmpty() && !digests && (counted ? recounted.isEmpty() : !otherTotal)) {
+      return Optional.empty();
+    }
+    List<DataPiece> touched = Stream.concat(pieces.stream(), recounted.stream()).toList();
+    boolean training =
+        !was.trainingDigest().isEmpty() && !is.trainingDigest().isEmpty()
+            ? !was.trainingDigest().equals(is.trainingDigest())
+            : touched.isEmpty()
+                || otherTotal
+                || touched.stream().anyMatch(DataPiece::mayBeTrainedOn);
+    boolean heldOut =
+        !training || touched.isEmpty() || touched.stream().anyMatch(mayBeHeldOut(before, now));
+    String what =
+        pieces.isEmpty()
+            ? (now.pieces.isEmpty() ? "the data's settings" : "the same files")
+                + " now give other tokens or another split, as after a change of the tokenizer,"
+                + " the template, the seed or the held-out share"
+            : files(gone, added, before, now);
+    return Optional.of(new DataChange(what, pieces, training, heldOut));
+  }
+
+  /** For a run of an earlier release, which has recorded only the number of its tokens. */
+  static DataChange ofSize(long before, long now) {
+    return new DataChange(
+        String.format(Locale.ROOT, "the training data has %,d tokens instead of %,d", now, before),
+        List.of(),
+        true,
+        true);
+  }
+
+  private static Predicate<DataPiece> mayBeHeldOut(DataManifest before, DataManifest now) {
+    boolean ownPath =
+        Stream.of(before, now)
+            .allMatch(side -> side.pieces.stream().anyMatch(DataPiece::ofValidationPath));
+    return piece -> {
+      Long tokens = piece.validationTokens();
+      return tokens == null ? piece.ofValidationPath() || !ownPath : tokens > 0;
+    };
+  }
+
+  private static Object content(DataPiece piece) {
+    return List.of(piece.ofValidationPath(), piece.sha256());
+  }
+
+  private static Object split(DataPiece piece) {
+    return List.of(content(piece), piece.trainingTokens() + " " + piece.validationTokens());
+  }
+
+  /** The pieces that are left when each of the others has taken an equal one away. */
+  private static List<DataPiece> surplus(
+      List<DataPiece> pieces, List<DataPiece> others, Function<DataPiece, Object> key) {
+    // Among equal pieces, those with equal names go first, so that the right one is named.
+    Function<DataPiece, Object> named = piece -> List.of(key.apply(piece), piece.name());
+    return without(without(pieces, others, named), without(others, pieces, named), key);
+  }
+
+  private static List<DataPiece> without(
+      List<DataPiece> pieces, List<DataPiece> others, Function<DataPiece, Object> key) {
+    Map<Object, Integer> counts = new HashMap<>();
+    others.forEach(piece -> counts.merge(key.apply(piece), 1, Integer::sum));
+    List<DataPiece> left = new ArrayList<>();
+    for (DataPiece piece : pieces) {
+      if (counts.merge(key.apply(piece), -1, Integer::sum) < 0) {
+        left.add(piece);
+      }
+    }
+    return left;
+  }
+
+  private static String files(
+      List<DataPiece> gone, List<DataPiece> added, DataManifest before, DataManifest now) {
+    Set<String> had = names(before.pieces);
+    Set<String> has = names(now.pieces);
+    Set<String> all = names(added);
+    all.addAll(names(gone));
+    String named =
+        all.stream()
+            .limit(NAMED)
+            .map(name ->
+                VisibleText.of(name)
+                    + (!had.contains(name)
+                        ? " is new"
+                        : has.contains(name) ? " has changed" : " is no longer read"))
+            .collect(Collectors.joining(", "));
+    return all.size() <= NAMED
+        ? named
+        : String.format(Locale.ROOT, "%s, and %,d more files differ", named, all.size() - NAMED);
+  }
+
+  private static Set<String> names(List<DataPiece> pieces) {
+    return pieces.stream()
+        .map(DataPiece::name)
+        .collect(Collectors.toCollection(LinkedHashSet::new));
+  }
+
+  /** What the verdict says about it. */
+  String finding(long tokens) {
+    return String.format(
+        Locale.ROOT,
+        "The %s data changed after %,d tokens: %s. %s",
+        training ? "training" : "held-out",
+        tokens,
+        what,
+        !training
+            ? "Validation losses from before and after cannot be compared."
+            : heldOut
+                ? "The held-out data is affected too, so the model may have been trained on it."
+                : "The held-out data is the same.");
+  }
+}
