@@ -288,8 +288,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     }
     return parts.engine().scores()
         ? new Evaluator(Validator.of(parts, setup.checkpoints(), true, monitor.activity()::set), io)
-        : new WorkerEvaluator(
-            requests, workers, setup.checkpoints(), setup.model()::initialParameters, io);
+        : new WorkerEvaluator(requests, workers, setup.checkpoints(), parts, io);
   }
 
   @Override
@@ -808,7 +807,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       log.live()
           .judged(
               RunJudge.judge(
-                  setup.parts(), monitor, result.finished(), result.checkpoint() != null));
+                  setup.parts(), monitor, end.whyStopped(), result.checkpoint() != null));
       setup.log().live().ended(end.reason());
       setup.ending().result().complete(result);
     }
