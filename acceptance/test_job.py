@@ -125,6 +125,28 @@ def test_a_requeue_on_other_hosts_loses_nothing(
 
 
 @pytest.mark.nightly
+def test_a_task_refuses_changed_data_unless_it_resumes(estafette: Estafette) -> None:
+    job = Job(estafette.folder, fine_tune(estafette.folder, stories=100))
+    text = estafette.folder / "text.txt"
+    original = text.read_text()
+    first = job.start(estafette, *HERE, *SLOW)
+    first.until(lambda: "  watch " in first.screen and job.run.pushes(), "a push")
+    first.signal(signal.SIGTERM)
+    first.wait(WORK_IS_LEFT)
+
+    text.write_text(original.replace("a", "e"))
+    assert "text.txt has changed" in job.start(estafette, *HERE).wait(2).screen
+    job.start(estafette, *HERE, "--resume").wait()
+    findings = job.run.summary()["verdict"]["findings"]
+    (change,) = [finding for finding in findings if finding["kind"] == "data-changed"]
+    assert "text.txt has changed" in change["text"]
+
+    text.write_text(original)
+    for resume in [], ["--resume"]:
+        assert "has finished on other data" in job.start(estafette, *HERE, *resume).wait(2).screen
+
+
+@pytest.mark.nightly
 def test_a_frozen_coordinator_is_replaced_and_joins_its_successor(estafette: Estafette) -> None:
     job = Job(estafette.folder, fine_tune(estafette.folder))
     first, second = job.until_all_train(*(job.start(estafette, *HERE, *SLOW) for _ in range(2)))

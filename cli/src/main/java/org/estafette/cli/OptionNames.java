@@ -90,11 +90,11 @@ final class OptionNames {
         message.replaceAll(
             word + " = .* \\(" + name + "\\); expected (.*)",
             Matcher.quoteReplacement(given) + " (expected $1)");
-    // A key such as "tokens" is an ordinary word too.
+    // A key such as "tokens" is an ordinary word too, as in "the data's tokens = 7".
     return key.contains(".")
         ? text.replaceAll(word + " ?= ?", name + " ").replaceAll(word + "(?![\\w/-]|\\.\\w)", name)
         : text.replace("estafette." + key + ": " + key + "=", name + " ")
             .replace("estafette." + key + ":", name + ":")
-            .replaceAll(word + " = ", name + " ");
+            .replaceAll("(?<!'s )" + word + " = ", name + " ");
   }
 }

@@ -23,6 +23,7 @@ import org.estafette.platform.Platform;
 import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.feature.privacy.PrivateRun;
+import org.estafette.training.files.DataManifest;
 import org.estafette.training.memory.MemoryEstimate;
 import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.monitor.RunMonitor;
@@ -86,6 +87,7 @@ public final class RecordedRun implements AutoCloseable {
                   : sink);
       monitor.activity().showWaitsOn(notices);
       monitor.findings().keepIn(folder);
+      monitor.findings().dataChanged(DataManifest.changes(folder));
       monitor.compareWithGuessing(loss -> Guessing.judge(parts, loss));
       parts.rewards().ifPresent(this::report);
       checkpoints.spare(monitor.doubts()::goodVersions);

@@ -16,7 +16,8 @@ public enum FindingKind {
   OTHER_LENGTH,
   IDLE_MACHINE,
   WORSE_THAN_GUESSING,
-  STOPPED;
+  STOPPED,
+  DATA_CHANGED;
 
   /** A finding of this kind. */
   public Verdict.Finding of(String text) {

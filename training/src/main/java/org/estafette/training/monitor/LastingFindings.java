@@ -50,6 +50,14 @@ public final class LastingFindings {
             .toList());
   }
 
+  /** Replaces the findings about changed data by those that the run's manifest has. */
+  public synchronized void dataChanged(List<String> texts) {
+    FindingKind kind = FindingKind.DATA_CHANGED;
+    set(
+        Stream.concat(all.stream().filter(each -> !kind.is(each)), texts.stream().map(kind::of))
+            .toList());
+  }
+
   /** All of them. */
   public List<Verdict.Finding> all() {
     return all;
