@@ -1,6 +1,7 @@
 package org.estafette.format.data;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -35,7 +36,7 @@ final class TextSources implements AutoCloseable {
   static TextSources open(
       List<Path> paths, @Nullable Path heldOut, TextFiles.Options options, SplitUse use)
       throws UnreadableDataException {
-    if (heldOut != null && heldOut.toString().endsWith(".bin")) {
+    if (heldOut != null && !Files.isDirectory(heldOut) && TokenFile.isNamed(heldOut.toString())) {
       throw new UnreadableDataException(
           heldOut.toString(), "it is a token file (expected text, as for training)");
     }
