@@ -34,13 +34,14 @@ record DataChange(String what, List<DataPiece> pieces, boolean training, boolean
     if (digests && was.contentDigest().equals(is.contentDigest())) {
       return Optional.empty();
     }
-    List<DataPiece> gone = surplus(before.pieces, now.pieces, DataChange::content);
-    List<DataPiece> added = surplus(now.pieces, before.pieces, DataChange::content);
+    List<DataPiece> had = before.pieces.stream().filter(DataPiece::mayHaveTokens).toList();
+    List<DataPiece> has = now.pieces.stream().filter(DataPiece::mayHaveTokens).toList();
+    List<DataPiece> gone = surplus(had, has, DataChange::content);
+    List<DataPiece> added = surplus(has, had, DataChange::content);
     List<DataPiece> pieces = Stream.concat(gone.stream(), added.stream()).toList();
     boolean otherTotal = was.shards() == is.shards() && was.trainingTokens() != is.trainingTokens();
     boolean counted = was.validationTokens() != null && is.validationTokens() != null;
-    List<DataPiece> recounted =
-        counted ? surplus(now.pieces, before.pieces, DataChange::split) : List.of();
+    List<DataPiece> recounted = counted ? surplus(has, had, DataChange::split) : List.of();
     if (pieces.isEmpty() && !digests && (counted ? recounted.isEmpty() : !otherTotal)) {
       return Optional.empty();
     }

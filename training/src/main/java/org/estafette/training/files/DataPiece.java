@@ -29,6 +29,13 @@ record DataPiece(
     return part.equals(Part.VALIDATION.key);
   }
 
+  /** A file that only describes others matters through the tokens that those give. */
+  boolean mayHaveTokens() {
+    return trainingTokens == null
+        || validationTokens == null
+        || trainingTokens + validationTokens > 0;
+  }
+
   boolean mayBeTrainedOn() {
     return trainingTokens == null ? !ofValidationPath() : trainingTokens > 0;
   }

@@ -136,6 +136,10 @@ final class DataReading {
       if (listed == null) {
         return Map.of();
       }
+      if (piece.trainingTokens() + piece.validationTokens() == 0
+          && piece.bytes() >= KnownDigests.LARGE) {
+        continue; // With data.max-bytes, most of a large corpus may not be read.
+      }
       found
           .computeIfAbsent(listed.getKey(), _ -> new ArrayList<>())
           .add(

@@ -196,6 +196,28 @@ class DataCheckTest {
   }
 
   @Test
+  void shouldNoticeOneOtherTokenInAShard() throws IOException {
+    Path shards = Files.createDirectories(dir.resolve("shards"));
+    byte[] tokens = new byte[20_000];
+    for (int i = 0; i < tokens.length; i += 2) {
+      tokens[i] = (byte) (i % 113);
+    }
+    Files.write(shards.resolve("train.bin"), tokens);
+    Files.write(shards.resolve("val.bin"), Arrays.copyOf(tokens, 2000));
+    Path tokenizer = Path.of("../formats/src/test/resources/tokenizers/stories260K");
+    begin(shards, "data.tokenizer", tokenizer.toAbsolutePath().toString());
+    assertThat(DataManifest.read(folder).orElseThrow().pieces)
+        .extracting(DataPiece::trainingTokens)
+        .containsExactlyInAnyOrder(10_000L, 0L);
+    tokens[500]++;
+    Files.write(shards.resolve("train.bin"), tokens);
+    assertThat(goOn(Occasion.RESUME))
+        .singleElement()
+        .asString()
+        .endsWith("train.bin has changed. The held-out data is the same.");
+  }
+
+  @Test
   void shouldNameAnotherSplitOfTheSameFiles() throws IOException {
     begin(text);
     assertThat(goOn(Occasion.RESUME, "data.validation", "0.3"))
