@@ -217,7 +217,8 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       lock.hold(start.resumed());
     }
     recallLaunch(start.resumed(), screen);
-    start = new RunStart(withAddress(start.request()), start.out(), start.resumed());
+    start =
+        new RunStart(withAddress(start.request()), start.out(), start.resumed(), start.occasion());
 
     Facts facts =
         Facts.of(Circumstance.OPEN_LENGTH)
@@ -487,7 +488,9 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
   private OpenedRun settled(MachineSetup setup, PrintStream out) throws IOException {
     Consumer<Notice> notices =
         notice -> {
-          if (notice.topic() == Topic.RESUMED_EPOCHS || notice.label() == Label.MEMORY) {
+          if (notice.topic() == Topic.RESUMED_EPOCHS
+              || notice.label() == Label.MEMORY
+              || notice.label() == Label.CHECKING) {
             out.println(notice.indented());
           }
         };
