@@ -240,9 +240,9 @@ final class CorpusStream implements AutoCloseable {
     return gzip ? !single : formats != null && DataFile.isPacked(file.name());
   }
 
-  /** Estimated bytes of text, without reading it. */
+  /** Estimated bytes of the text that is read, without reading it. */
   long textSize() {
-    return single ? Math.max(size(), DataFile.unpackedSize(path)) : size();
+    return single ? Math.max(size(), DataFile.unpackedSize(path)) : sampledSize();
   }
 
   /** Total size of the files, without decompressing gzip. */

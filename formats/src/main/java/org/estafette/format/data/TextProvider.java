@@ -3,24 +3,20 @@ package org.estafette.format.data;
 import com.google.auto.service.AutoService;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.DatasetProvider;
 import org.estafette.algorithm.data.DatasetRequest;
-import org.estafette.algorithm.data.TextDataset;
 import org.estafette.algorithm.data.TextOptions;
 import org.estafette.algorithm.data.TextSplit;
 import org.estafette.algorithm.data.TokenCorpus;
@@ -41,8 +37,8 @@ import org.estafette.notice.Notices;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code data.kind = "text"}: text in files, or {@link ChatData chats}. A small corpus with byte
- * tokens stays in memory; everything else goes through {@link TokenCache}.
+ * {@code data.kind = "text"}: text in files, which is {@link PlainText}, {@link StoredTokens} or
+ * {@link ChatData chats}.
  *
  * <p>New runs on plain text take {@code data.rules} 6. Those on chats take the oldest rules that
  * read them alike, so that earlier releases can join: usually 3, but 4 to follow Transformers where
@@ -50,9 +46,6 @@ import org.jspecify.annotations.Nullable;
  */
 @AutoService(DatasetProvider.class)
 public final class TextProvider implements DatasetProvider {
-  /** A corpus with byte tokens stays in memory up to this size. */
-  private static final long IN_MEMORY = 1 << 26;
-
   /**
    * The rules of new runs. Increase the number when the same data yields different tokens: a run
    * keeps the rules that it began with, and they are part of the key of its cached tokens.
@@ -82,7 +75,7 @@ public final class TextProvider implements DatasetProvider {
           "Path of the validation data, or the share to hold out if there are no validation"
               + " files.");
   static final Option<String> VALIDATION = SHARE.orPath().in(Scope.FILE);
-  private static final Option<Optional<Long>> MAX_BYTES =
+  static final Option<Optional<Long>> MAX_BYTES =
       Option.bytes(
               "max-bytes",
               "64MiB",
@@ -93,12 +86,12 @@ public final class TextProvider implements DatasetProvider {
           "encoding",
           TextDecoder.AUTO,
           "Encoding of non-Unicode files, such as windows-1252; \"auto\" detects it.");
-  private static final Option<String> FIELD =
+  static final Option<String> FIELD =
       Option.text(
           "field",
           "text",
           "The text field of JSON and of tables; \"\" reads JSON and CSV as plain text.");
-  private static final Option<String> TOKENIZER =
+  static final Option<String> TOKENIZER =
       Option.text(
               "tokenizer",
               "",
@@ -111,7 +104,7 @@ public final class TextProvider implements DatasetProvider {
               "",
               "Folder for tokenized text; \"\": `tokens` in run.folder, within files.cache-size.")
           .in(Scope.MACHINE);
-  private static final Option<Integer> RULES =
+  static final Option<Integer> RULES =
       Option.integer(
           "rules",
           NEWEST_RULES,
@@ -151,23 +144,22 @@ public final class TextProvider implements DatasetProvider {
         }
       }
       List<Path> paths = locations(request, notices(request));
-      Path path = paths.getFirst();
-      String folder = request.get(TOKENIZER);
-      Tokenizer tokenizer = tokenizer(folder, request.get(RULES));
+      Tokenizer tokenizer = tokenizer(request.get(TOKENIZER), request.get(RULES));
       Path heldOut = validationLocation(request, paths, notices(request));
       if (request.get(RULES) == 1) {
-        return inMemory(request, path, request.get(MAX_BYTES).orElse(IN_MEMORY));
+        return PlainText.readAsFirstRelease(request, paths.getFirst());
       }
       for (Path one : paths) {
-        TokenSplits tokens = tokenFiles(request, one, heldOut, use(request, heldOut));
-        if (areRead(tokens, request, one)) {
+        TokenSplits tokens = StoredTokens.find(request, one, heldOut, use(request, heldOut));
+        if (StoredTokens.areRead(tokens, request, one)) {
           if (paths.size() > 1) {
             throw new UnreadableDataException(
                 one.toString(),
                 "token files cannot be one of several --data, because they are read in place"
                     + " (expected them alone); put them into one folder");
           }
-          return dataset(request, tokenizer, mapped(request, one, tokens, heldOut, tokenizer));
+          return dataset(
+              request, tokenizer, StoredTokens.map(request, one, tokens, heldOut, tokenizer));
         }
         if (!tokens.all().isEmpty()) {
           notices(request)
@@ -179,25 +171,12 @@ public final class TextProvider implements DatasetProvider {
         }
       }
       checkSkipped(request, paths, heldOut, notices(request));
-      Optional<TokenCorpus> column = tokenColumn(request, paths, heldOut, tokenizer);
+      Optional<TokenCorpus> column = StoredTokens.readColumn(request, paths, heldOut, tokenizer);
       if (column.isPresent()) {
         return dataset(request, tokenizer, column.get());
       }
       try (TextSources texts = texts(request, paths, heldOut)) {
-        long byteLimit = byteLimit(request);
-        boolean small =
-            folder.isEmpty()
-                && texts.isPlain()
-                && Math.min(byteLimit, texts.main().textSize()) <= IN_MEMORY;
-        if (small && !hasCorpusRules(request)) {
-          return inMemory(request, path, Math.min(byteLimit, IN_MEMORY));
-        }
-        texts.notices().forEach(notices(request));
-        limit(request, texts);
-        return dataset(
-            request,
-            tokenizer,
-            small ? bytes(request, texts) : tokenized(request, texts, heldOut, tokenizer));
+        return PlainText.read(request, texts, heldOut, tokenizer);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -212,12 +191,14 @@ public final class TextProvider implements DatasetProvider {
       Path heldOut = validationLocation(request, paths, fetched::add);
       boolean tokens = false;
       for (Path path : paths) {
-        tokens |= areRead(tokenFiles(request, path, heldOut, use(request, heldOut)), request, path);
+        tokens |=
+            StoredTokens.areRead(
+                StoredTokens.find(request, path, heldOut, use(request, heldOut)), request, path);
       }
       if (!tokens) {
         TextSources texts = texts(request, paths, heldOut);
         try {
-          if (!namesTokenColumn(request, texts) && holdChats(texts, request)) {
+          if (!StoredTokens.isNamedColumn(request, texts) && holdChats(texts, request)) {
             checkSkipped(request, paths, heldOut, _ -> {});
             fetched.forEach(notices(request));
             Tokenizer tokenizer = tokenizer(request.get(TOKENIZER), request.get(RULES));
@@ -241,14 +222,6 @@ public final class TextProvider implements DatasetProvider {
     return Optional.empty();
   }
 
-  /** Whether the token files at a path are the data. Those of a folder need their tokenizer. */
-  private static boolean areRead(TokenSplits tokens, DatasetRequest request, Path path) {
-    return !tokens.all().isEmpty()
-        && (hasCorpusRules(request)
-            || !request.get(TOKENIZER).isEmpty()
-            || tokens.all().equals(List.of(path)));
-  }
-
   private static void checkSkipped(
       DatasetRequest request, List<Path> paths, @Nullable Path heldOut, Consumer<Notice> notices)
       throws UnreadableDataException {
@@ -261,40 +234,6 @@ public final class TextProvider implements DatasetProvider {
     if (heldOut != null) {
       SkippedData.check(heldOut, folderOptions(request, true), notices);
     }
-  }
-
-  /** Whether data.field names a column of tokens, which is then read even beside chats. */
-  private static boolean namesTokenColumn(DatasetRequest request, TextSources texts)
-      throws UnreadableDataException {
-    return hasCorpusRules(request)
-        && !request.get(FIELD).equals(FIELD.defaultValue())
-        && TokenColumn.field(texts, request.get(FIELD), false).isPresent();
-  }
-
-  /** The tokens of records that hold tokens in place of text. */
-  private static Optional<TokenCorpus> tokenColumn(
-      DatasetRequest request, List<Path> paths, @Nullable Path heldOut, Tokenizer tokenizer)
-      throws IOException {
-    if (!hasCorpusRules(request)) {
-      return Optional.empty();
-    }
-    try (TextSources texts = texts(request, paths, heldOut)) {
-      String given = request.get(FIELD);
-      Optional<String> field = TokenColumn.field(texts, given, given.equals(FIELD.defaultValue()));
-      if (field.isEmpty()) {
-        return Optional.empty();
-      }
-      Cache bounding = request.get(CACHE).isEmpty() ? UserCache.get() : null;
-      return Optional.of(
-          new TokenColumn(texts, field.get(), selection(request, tokenizer))
-              .read(
-                  new TokenCache(cache(request), bounding, notices(request)), request.progress()));
-    }
-  }
-
-  private static TokenSelection.Options selection(DatasetRequest request, Tokenizer tokenizer) {
-    return new TokenSelection.Options(
-        tokenizer, validation(request), byteLimit(request), notices(request));
   }
 
   private static boolean holdChats(TextSources texts, DatasetRequest request)
@@ -348,7 +287,7 @@ public final class TextProvider implements DatasetProvider {
     }
     Path heldOut = validationLocation(request);
     SplitUse use = validation ? SplitUse.MEASURING : use(request, heldOut);
-    TokenSplits tokens = tokenFiles(request, folder, validation ? null : heldOut, use);
+    TokenSplits tokens = StoredTokens.find(request, folder, validation ? null : heldOut, use);
     if (hasCorpusRules(request) && !tokens.all().isEmpty()) {
       return TokenLayout.names(folder, tokens.all());
     }
@@ -363,13 +302,14 @@ public final class TextProvider implements DatasetProvider {
       throws IOException {
     Path heldOut = validationLocation(request);
     SplitUse use = validation ? SplitUse.MEASURING : use(request, heldOut);
-    return areRead(tokenFiles(request, folder, validation ? null : heldOut, use), request, folder)
+    return StoredTokens.areRead(
+            StoredTokens.find(request, folder, validation ? null : heldOut, use), request, folder)
         ? List.of()
         : DataFiles.unread(folder, folderOptions(request, validation), use);
   }
 
   /** The data and the validation data leave each other out, if one lies within the other. */
-  private static TextFiles.Options folderOptions(DatasetRequest request, boolean validation) {
+  static TextFiles.Options folderOptions(DatasetRequest request, boolean validation) {
     List<Path> others =
         validation
             ? DataFiles.paths(request.text("path", "")).stream()
@@ -389,7 +329,8 @@ public final class TextProvider implements DatasetProvider {
     List<Path> paths = locations(request, _ -> {});
     Path heldOut = validationLocation(request, paths, _ -> {});
     for (Path path : paths) {
-      if (areRead(tokenFiles(request, path, heldOut, use(request, heldOut)), request, path)) {
+      if (StoredTokens.areRead(
+          StoredTokens.find(request, path, heldOut, use(request, heldOut)), request, path)) {
         return rules;
       }
     }
@@ -401,7 +342,7 @@ public final class TextProvider implements DatasetProvider {
     try (TextSources texts =
         TextSources.open(paths, heldOut, fileOptions(request, CSV_RULES), use(request, heldOut))) {
       if (hasCorpusRules(request)
-          && (namesTokenColumn(request, texts) || !holdChats(texts, request))) {
+          && (StoredTokens.isNamedColumn(request, texts) || !holdChats(texts, request))) {
         return rules;
       }
       // Earlier rules would not refuse such data.
@@ -433,7 +374,7 @@ public final class TextProvider implements DatasetProvider {
       throws IOException {
     Path path = HubData.folder(given, use, _ -> {});
     if (hasCorpusRules(request)) {
-      List<Path> tokens = tokenFiles(request, path, null, use).all();
+      List<Path> tokens = StoredTokens.find(request, path, null, use).all();
       if (!tokens.isEmpty()) {
         return tokens.stream().map(Path::toString).toList();
       }
@@ -470,7 +411,7 @@ public final class TextProvider implements DatasetProvider {
   }
 
   /** Whether files are recognised as {@code datasets} does it; earlier runs keep their data. */
-  private static boolean byNames(DatasetRequest request) {
+  static boolean byNames(DatasetRequest request) {
     return request.get(RULES) >= 3;
   }
 
@@ -521,41 +462,7 @@ public final class TextProvider implements DatasetProvider {
     return heldOut == null ? SplitUse.TRAINING_AND_VALIDATION : SplitUse.TRAINING;
   }
 
-  private static TokenSplits tokenFiles(
-      DatasetRequest request, Path path, @Nullable Path excluded, SplitUse use) throws IOException {
-    if (hasCorpusRules(request)) {
-      boolean validation = excluded == null && use == SplitUse.MEASURING;
-      Set<Path> others = folderOptions(request, validation).excluded();
-      return TokenLayout.at(path, others, use, !request.get(TOKENIZER).isEmpty());
-    }
-    return byNames(request) ? TokenSplits.at(path, excluded, use) : TokenSplits.byFormerRules(path);
-  }
-
-  private static TokenCorpus mapped(
-      DatasetRequest request,
-      Path path,
-      TokenSplits files,
-      @Nullable Path heldOut,
-      Tokenizer tokenizer)
-      throws IOException {
-    TokenSplits all = files;
-    if (heldOut != null) {
-      TokenSplits others = tokenFiles(request, heldOut, null, SplitUse.MEASURING);
-      if (others.all().isEmpty()) {
-        throw new UnreadableDataException(
-            heldOut.toString(), "it is no token file (expected one, as for training)");
-      }
-      all = files.validatedOn(heldOut, others);
-    }
-    all.notices().forEach(notices(request));
-    if (hasCorpusRules(request)) {
-      List<Path> given = heldOut == null ? List.of(path) : List.of(path, heldOut);
-      return TokenShards.read(all, given, selection(request, tokenizer));
-    }
-    return TokenFiles.read(all, tokenizer, validation(request), byNames(request));
-  }
-
-  private static TextSources texts(DatasetRequest request, List<Path> paths, @Nullable Path heldOut)
+  static TextSources texts(DatasetRequest request, List<Path> paths, @Nullable Path heldOut)
       throws UnreadableDataException {
     return TextSources.open(paths, heldOut, fileOptions(request), use(request, heldOut));
   }
@@ -575,12 +482,12 @@ public final class TextProvider implements DatasetProvider {
         rules < CSV_RULES ? CsvForm.Rules.LITERAL : newest);
   }
 
-  private static Path absolute(Path path) {
+  static Path absolute(Path path) {
     return path.toAbsolutePath().normalize();
   }
 
   /** Run output may be inside the data folder, as with {@code --data .}, but is not data. */
-  private static Set<Path> outputFolders(DatasetRequest request) {
+  static Set<Path> outputFolders(DatasetRequest request) {
     return Stream.of(Path.of(request.folder()), cache(request))
         .map(TextProvider::absolute)
         .collect(Collectors.toSet());
@@ -592,18 +499,24 @@ public final class TextProvider implements DatasetProvider {
         : Path.of(request.get(CACHE));
   }
 
+  static TokenCache tokenCache(DatasetRequest request) {
+    // A folder that the user names is the user's to clean, and that of fetched text goes with it.
+    Cache bounding = request.get(CACHE).isEmpty() ? UserCache.get() : null;
+    return new TokenCache(cache(request), bounding, notices(request));
+  }
+
   /** Without a data path, reads only part of the JDK's sources so that training starts at once. */
-  private static long byteLimit(DatasetRequest request) {
+  static long byteLimit(DatasetRequest request) {
     return request
         .get(MAX_BYTES)
         .orElse(isDemonstration(request) ? DataFiles.JDK_DEFAULT_BYTES : Long.MAX_VALUE);
   }
 
-  private static boolean isDemonstration(DatasetRequest request) {
+  static boolean isDemonstration(DatasetRequest request) {
     return request.text("path", "").isEmpty() && request.get(MAX_BYTES).isEmpty();
   }
 
-  private static double validation(DatasetRequest request) {
+  static double validation(DatasetRequest request) {
     return request.measuring() ? 1 : share(request);
   }
 
@@ -611,103 +524,7 @@ public final class TextProvider implements DatasetProvider {
     return Objects.requireNonNullElse(SHARE.read(request.get(VALIDATION)), SHARE.defaultValue());
   }
 
-  private static void limit(DatasetRequest request, TextSources texts) {
-    if (hasCorpusRules(request)) {
-      texts.sample(byteLimit(request));
-    } else {
-      texts.limit(byteLimit(request));
-    }
-    if (request.get(RULES) < 3) {
-      texts.parts(1).forEach(part -> part.corpus().rewrite());
-    }
-  }
-
-  /** A fingerprint of the files, by which their cached tokens are found. */
-  private static String identity(DatasetRequest request, TextSources texts) throws IOException {
-    return hasCorpusRules(request)
-        ? texts.identity() + "\n" + byteLimit(request) + "\n" + texts.versions()
-        : texts.identity();
-  }
-
-  private static TokenCorpus bytes(DatasetRequest request, TextSources texts) throws IOException {
-    ByteTokens tokens = new ByteTokens();
-    return tokens.corpus(sample(request, texts, new ByteTokenizer(), tokens));
-  }
-
-  private static TokenTrace sample(
-      DatasetRequest request, TextSources texts, Tokenizer tokenizer, TokenSink into)
-      throws IOException {
-    return SampledText.tokenize(
-        texts,
-        validation(request),
-        byteLimit(request),
-        tokenizer,
-        request.progress(),
-        isDemonstration(request) ? _ -> {} : notices(request),
-        into);
-  }
-
-  private static TokenCorpus tokenized(
-      DatasetRequest request, TextSources texts, @Nullable Path heldOut, Tokenizer tokenizer)
-      throws IOException {
-    List<byte[]> content = new ArrayList<>();
-    String identity = identity(request, texts);
-    String settings =
-        String.join(
-            "\n",
-            String.valueOf(request.get(RULES)),
-            request.get(FIELD),
-            request.get(ENCODING),
-            String.valueOf(validation(request)),
-            identity);
-    content.add(settings.getBytes(StandardCharsets.UTF_8));
-    for (Map.Entry<String, byte[]> file : new TreeMap<>(tokenizer.files()).entrySet()) {
-      content.add(file.getKey().getBytes(StandardCharsets.UTF_8));
-      content.add(file.getValue());
-    }
-    // A folder that the user names is the user's to clean, and that of fetched text goes with it.
-    Cache bounding = request.get(CACHE).isEmpty() ? UserCache.get() : null;
-    String data = request.text("path", "");
-    return new TokenCache(cache(request), bounding, notices(request))
-        .get(
-            TokenCache.key(content),
-            data.isEmpty() ? "the JDK's sources" : absolute(texts.main().path()).toString(),
-            into -> {
-              TokenBlocks blocks =
-                  hasCorpusRules(request) ? TokenBlocks.growing() : TokenBlocks.former();
-              try (TokenFolder tokens = new TokenFolder(into, tokenizer.vocabulary(), blocks)) {
-                TokenTrace trace =
-                    hasCorpusRules(request)
-                        ? sample(request, texts, tokenizer, tokens)
-                        : FormerTextSplit.tokenize(
-                            texts,
-                            validation(request),
-                            new DocumentEncoder(tokenizer, request.get(RULES) < 3),
-                            request.progress(),
-                            notices(request),
-                            tokens);
-                checkUnchanged(request, texts, heldOut, identity);
-                tokens.finish(trace);
-              }
-            });
-  }
-
-  /** Fails if the data changed while it was read: the cache entry would not match its key. */
-  private static void checkUnchanged(
-      DatasetRequest request, TextSources read, @Nullable Path heldOut, String identity)
-      throws IOException {
-    List<Path> paths = read.mains().stream().map(CorpusStream::path).toList();
-    try (TextSources now = texts(request, paths, heldOut)) {
-      limit(request, now);
-      if (!identity(request, now).equals(identity)) {
-        throw new UnreadableDataException(
-            paths.stream().map(Path::toString).collect(Collectors.joining(" or ")),
-            "it changed while being read; try again when it is complete");
-      }
-    }
-  }
-
-  private static Dataset dataset(DatasetRequest request, Tokenizer tokenizer, TokenCorpus corpus) {
+  static Dataset dataset(DatasetRequest request, Tokenizer tokenizer, TokenCorpus corpus) {
     return request.measuring()
         ? TokenDataset.forValidation(corpus, tokenizer, request.sequenceLength())
         : hasCorpusRules(request)
@@ -717,28 +534,7 @@ public final class TextProvider implements DatasetProvider {
                 : TokenDataset.of(corpus, tokenizer, options(request));
   }
 
-  private static Dataset inMemory(DatasetRequest request, Path path, long maxBytes)
-      throws UnreadableDataException {
-    CorpusReader reader =
-        request.get(RULES) == 1
-            ? CorpusReader.ofFirstRelease(maxBytes, request.progress())
-            : request.get(RULES) == 2
-                ? CorpusReader.composing(
-                    maxBytes, request.get(ENCODING), request.progress(), outputFolders(request))
-                : new CorpusReader(
-                    maxBytes, request.get(ENCODING), request.progress(), outputFolders(request));
-    LoadedCorpus corpus = reader.read(path);
-    if (!isDemonstration(request)) {
-      corpus.notices().forEach(notices(request));
-    }
-    return request.measuring()
-        ? TextDataset.forValidation(corpus.corpus(), request.sequenceLength())
-        : byNames(request)
-            ? TextDataset.balanced(corpus.corpus(), options(request))
-            : TextDataset.of(corpus.corpus(), options(request));
-  }
-
-  private static TextOptions options(DatasetRequest request) {
+  static TextOptions options(DatasetRequest request) {
     return new TextOptions(
         request.sequenceLength(),
         request.shards(),
@@ -748,7 +544,7 @@ public final class TextProvider implements DatasetProvider {
         request.seed());
   }
 
-  private static Consumer<Notice> notices(DatasetRequest request) {
+  static Consumer<Notice> notices(DatasetRequest request) {
     return Notices.asLines(request.notices());
   }
 }

@@ -40,6 +40,23 @@ class ChatDataTest extends ChatFolder {
   }
 
   @Test
+  void aLimitShouldKeepRecordsFromAllPartsUnlessTheRunBeganWithEarlierRules() throws IOException {
+    Path file = json("a.jsonl", ONE.repeat(150) + ONE.replace("'Q'", "'Z'").repeat(50));
+    List<String> kept = marked(file, "max-bytes", "3000");
+    assertThat(data.notices).anyMatch(line -> line.contains("of 200 records, from all parts"));
+    assertThat(kept).hasSizeBetween(30, 50);
+    assertThat(kept.stream().filter(chat -> chat.contains("Z"))).hasSizeBetween(7, 13);
+    assertThat(marked(file, "max-bytes", "3000", "rules", "3")).containsOnly(PLAIN);
+  }
+
+  @Test
+  void shouldRefuseAFewChatsBesideDataThatCannotBeRead() throws IOException {
+    json("sample.jsonl", ONE.repeat(3));
+    data.write("train.pkl", new byte[100_000]);
+    assertThatThrownBy(() -> marked(data.path)).hasMessageContaining("would be skipped: train.pkl");
+  }
+
+  @Test
   void realTemplatesShouldGiveTheTokensOfTransformersAndCountEachAnswerThroughItsEnd()
       throws IOException {
     for (JsonNode expected : JSON.readTree(CHATS.resolve("expected.json").toFile())) {
