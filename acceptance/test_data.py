@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import json
 import re
+import subprocess
+import sys
 from pathlib import Path
 
 import datasets
@@ -12,11 +14,16 @@ import pytest
 import torch
 import transformers
 
-from launcher import Estafette, settings
+from launcher import LAUNCHER, Estafette, settings
 from resident import Resident
 from samples import STORIES, stories
 
 TINY = settings({"model.gpt.layers": 1, "model.gpt.width": 32, "model.context": 32})
+PEAK_MEMORY = """
+import resource, subprocess, sys
+subprocess.run(sys.argv[1:], check=True)
+print(resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss)
+"""
 
 
 def part(count: int, seed: int) -> datasets.Dataset:
@@ -142,3 +149,22 @@ def test_the_arrays_of_numpy_are_read_like_their_tokens(resident: Resident, tmp_
 
     assert shards["tokens"] == len(tokens) - 1
     assert shards["validation_loss"] == pytest.approx(plain["validation_loss"], abs=1e-6)
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize("options", [[], ["--tokenizer", STORIES]], ids=["bytes", "tokenizer"])
+def test_ten_times_the_text_takes_little_more_memory(tmp_path: Path, options: list[object]) -> None:
+    def peak_memory(megabytes: int) -> int:
+        text = tmp_path / f"{megabytes}.txt"
+        some = stories(500)
+        with text.open("w") as file:
+            while (size := file.tell()) < megabytes * 10**6:
+                file.writelines(f"{size} {story}\n<|endoftext|>\n" for story in some)
+        # Linux counts the parent's memory too, so a small Python stands in between.
+        command = [LAUNCHER, "data", "show", "--data", text, "-n", 0, *options]
+        printed = subprocess.check_output(
+            [sys.executable, "-c", PEAK_MEMORY, *map(str, command)], cwd=tmp_path
+        )
+        return int(printed.split()[-1])
+
+    assert peak_memory(200) < 1.5 * peak_memory(20)

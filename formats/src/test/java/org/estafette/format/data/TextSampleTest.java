@@ -79,8 +79,9 @@ final class TextSampleTest {
       throws IOException {
     IntFunction<String> record = i -> "{\"text\": \"" + (i < 460 ? story(i) : sum(i)) + "\"}";
     Path file = data.write("a.jsonl", joined(500, "\n", record));
-    List<String> trained = documents(training(file, "max-bytes", "10000"));
+    open(file, "max-bytes", "10000");
     assertThat(data.notices).anyMatch(line -> line.endsWith("limited by data.max-bytes"));
+    List<String> trained = documents(training(file, "max-bytes", "10000"));
     List<String> heldOut = documents(validation(file, "max-bytes", "10000"));
     assertThat(String.join("", trained).length() + String.join("", heldOut).length())
         .isBetween(9_500, 10_000);
