@@ -36,7 +36,7 @@ final class ChatTrace {
   }
 
   private final Map<Path, Source> files = new LinkedHashMap<>();
-  private final Map<Row, Source> sources = new IdentityHashMap<>();
+  private final IdentityHashMap<Row, Source> sources = new IdentityHashMap<>();
   private @Nullable CorpusStream corpus;
   private int index;
   private String label = "";
