@@ -240,9 +240,9 @@ final class CorpusStream implements AutoCloseable {
     return gzip ? !single : formats != null && DataFile.isPacked(file.name());
   }
 
-  /** Estimated bytes of text, without reading it. */
+  /** Estimated bytes of the text that is read, without reading it. */
   long textSize() {
-    return single ? Math.max(size(), DataFile.unpackedSize(path)) : size();
+    return single ? Math.max(size(), DataFile.unpackedSize(path)) : sampledSize();
   }
 
   /** Total size of the files, without decompressing gzip. */
@@ -419,7 +419,14 @@ final class CorpusStream implements AutoCloseable {
   private boolean records(DocumentCandidate file, String source, StreamedDocument.Sink sink)
       throws UnreadableDataException {
     RecordTexts texts = new RecordTexts(label(file), field);
-    boolean more = records(file, Set.of(field), false, rows -> texts.read(rows, source, sink));
+    RecordReader reader =
+        rows -> {
+          if (sampled != null) {
+            rows.decodeJson();
+          }
+          return texts.read(rows, source, sink);
+        };
+    boolean more = records(file, Set.of(field), false, reader);
     recordsWithoutText += texts.recordsWithoutText();
     return more;
   }
