@@ -19,6 +19,7 @@ import org.estafette.training.config.MethodKind;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.plan.Circumstance;
+import org.estafette.training.plan.ExchangeKind;
 import org.estafette.training.plan.Facts;
 import org.estafette.training.plan.FeedKind;
 import org.estafette.training.plan.Planner;
@@ -53,14 +54,14 @@ public record Datasets(Facts facts, ReadProgress progress, Consumer<Notice> noti
    * Whether the workers of a run by tokens share one shard too. With {@code least-visited} they are
    * to see all of a text evenly, and shards that are alike would only make them repeat samples.
    */
-  private static boolean sharesText(RunConfig config) {
+  private boolean sharesText(RunConfig config) {
     return config.data().isText()
         && DataFiles.goesInPasses(config.source().getInt("estafette.data.rules"))
         && config.shards().choice().name().equals("least-visited")
         && config.hasDefault("data.partition")
         && config.hasDefault("data.order")
-        && !config.features().regions().servers()
-        && !config.schedule().perShard();
+        && !config.schedule().perShard()
+        && plan(config).exchange() != ExchangeKind.REGIONS;
   }
 
   /**
