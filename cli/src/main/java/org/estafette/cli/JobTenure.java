@@ -31,6 +31,7 @@ import org.estafette.training.config.Preset;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.Settings;
+import org.estafette.training.feed.Datasets;
 import org.estafette.training.feed.StepBudget;
 import org.estafette.training.files.DataCheck;
 import org.estafette.training.files.DataManifest;
@@ -140,6 +141,7 @@ final class JobTenure extends Tenure implements AutoCloseable {
     return now.epochs().off()
             && !now.withoutServer()
             && now.hasDefault("shards.count")
+            && !Datasets.sharesText(before)
             && now.shards().count() != before.shards().count()
         ? request.withGiven(
             request

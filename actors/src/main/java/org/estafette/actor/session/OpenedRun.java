@@ -165,6 +165,9 @@ public record OpenedRun(
    * @throws org.estafette.actor.config.ConfigException if the run cannot go on with that data
    */
   public OpenedRun checked(RunParts parts, Consumer<Notice> notices) throws IOException {
+    if (previous != null && parts.feed().streams()) {
+      ResumedEpochs.cautionOfPasses(previous.config().get(), parts.config()).ifPresent(notices);
+    }
     DataManifest manifest =
         previous == null || existing == null
             ? DataCheck.ofNewRun(parts, notices)

@@ -18,7 +18,7 @@ sealed class SharedSteps extends StepBudget permits StreamedSteps {
   /** The queue counts the samples of a round in an int. */
   private static final int MOST_SAMPLES = Integer.MAX_VALUE;
 
-  /** It counts the parts into which a batch can be cut, and so steps if it cannot. */
+  /** The queue counts samples if batches can be cut, and steps otherwise. */
   private final StepQueue queue = new StepQueue();
 
   SharedSteps(ServerPlan plan, KnownWorkers workers) {
@@ -55,7 +55,7 @@ sealed class SharedSteps extends StepBudget permits StreamedSteps {
     return Math.max(1, Math.round(remaining() / workers.active.stepsPerStepOf(worker)));
   }
 
-  /** If less than a step's samples have come back, the step repeats some that follow them. */
+  /** If fewer samples have come back than one step takes, the step also repeats the next ones. */
   @Override
   int take(long start, int wanted, double share) {
     long first = firstSample(start);

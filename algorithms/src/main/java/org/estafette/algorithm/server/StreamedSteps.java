@@ -19,7 +19,7 @@ final class StreamedSteps extends SharedSteps {
     return super.startOfNext(shard, false);
   }
 
-  /** The run's last round. */
+  /** The steps of the run's last round go only to trusted workers. */
   @Override
   long keptForTrusted() {
     return schedule.fastest();

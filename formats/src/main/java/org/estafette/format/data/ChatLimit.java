@@ -2,6 +2,7 @@ package org.estafette.format.data;
 
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.estafette.format.chat.RawRecord;
 
 /** Applies {@code data.max-bytes} to the records of chats, which it is shown in their order. */
@@ -29,6 +30,11 @@ sealed interface ChatLimit {
       return true;
     });
     sample.choose(0, limit);
+    if (records[0] > 0
+        && LongStream.range(0, records[0]).noneMatch(record -> Spread.keeps(sample, record))) {
+      throw new IllegalArgumentException(
+          "data.max-bytes = " + limit + " (expected room for at least a few records)");
+    }
     return new Spread(sample);
   }
 
@@ -73,9 +79,13 @@ sealed interface ChatLimit {
       this.sample = sample;
     }
 
+    private static boolean keeps(HashSample sample, long record) {
+      return sample.of(HashSample.along(0, record)) != HashSample.Use.NONE;
+    }
+
     @Override
     public boolean keeps(RawRecord record) {
-      boolean keeps = sample.of(HashSample.along(0, records++)) != HashSample.Use.NONE;
+      boolean keeps = keeps(sample, records++);
       kept += keeps ? 1 : 0;
       return keeps;
     }

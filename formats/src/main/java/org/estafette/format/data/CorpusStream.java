@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -83,6 +84,7 @@ final class CorpusStream implements AutoCloseable {
   /** The files that are read, if {@link #sample} has been called. */
   private @Nullable List<DocumentCandidate> sampled;
 
+  private long unsampledSize;
   private @Nullable DocumentCandidate current;
   private long recordsWithoutText;
   private int binaryFiles;
@@ -117,7 +119,7 @@ final class CorpusStream implements AutoCloseable {
   /** Lists the files to read. */
   static CorpusStream open(Path path, TextFiles.Options options) throws UnreadableDataException {
     if (Files.isDirectory(path)) {
-      FolderScanner folder = FolderScanner.of(path, true, options.excluded());
+      FolderScanner folder = FolderScanner.of(path, options);
       return new CorpusStream(
           path, false, options, null, folder.candidates(), folder.notices(), null);
     }
@@ -175,25 +177,36 @@ final class CorpusStream implements AutoCloseable {
    * their names, so that the others need not be opened.
    */
   void sample(long limit) {
-    long largest = files.stream().mapToLong(DocumentCandidate::size).max().orElse(0);
-    long mean = size() / Math.max(1, files.size());
-    long wanted = Math.max(limit, Math.max(SAMPLE_PARTS * largest, SAMPLE_FILES * mean));
-    if (wanted >= size() || !isPlain()) {
+    List<DocumentCandidate> texts =
+        files.stream().filter(file -> !SkippedData.isMediaOrProgram(file.name())).toList();
+    LongSummaryStatistics sizes =
+        texts.stream().mapToLong(DocumentCandidate::size).summaryStatistics();
+    long wanted =
+        Math.max(
+            limit,
+            Math.max(SAMPLE_PARTS * sizes.getMax(), (long) (SAMPLE_FILES * sizes.getAverage())));
+    if (wanted >= sizes.getSum() || !isPlain()) {
       sampled = files;
       return;
     }
-    List<DocumentCandidate> byHash = new ArrayList<>(files);
+    List<DocumentCandidate> byHash = new ArrayList<>(texts);
     byHash.sort(Comparator.comparing(DocumentCandidate::composed, DocumentSelector.ORDER));
     Set<String> chosen = new HashSet<>();
     long sum = 0;
     for (DocumentCandidate file : byHash) {
-      sum += file.size();
-      if (sum > wanted) {
+      if (sum + file.size() > wanted) {
         break;
       }
+      sum += file.size();
       chosen.add(file.name());
     }
     sampled = files.stream().filter(file -> chosen.contains(file.name())).toList();
+    unsampledSize = sizes.getSum() - sum;
+  }
+
+  /** The size of the texts that {@link #sample} has left out. */
+  long unsampledSize() {
+    return unsampledSize;
   }
 
   /** The size of the files that are read. */

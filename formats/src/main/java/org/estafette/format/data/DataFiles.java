@@ -106,14 +106,14 @@ public final class DataFiles {
    */
   static List<String> used(Path folder, TextFiles.Options options, SplitUse use)
       throws UnreadableDataException {
-    List<DocumentCandidate> all = FolderScanner.of(folder, true, options.excluded()).candidates();
+    List<DocumentCandidate> all = FolderScanner.of(folder, options).candidates();
     return names(used(all, options, use, false));
   }
 
   /** Those of the {@link #used} files that may be empty. */
   static List<String> unread(Path folder, TextFiles.Options options, SplitUse use)
       throws UnreadableDataException {
-    List<DocumentCandidate> all = FolderScanner.of(folder, true, options.excluded()).candidates();
+    List<DocumentCandidate> all = FolderScanner.of(folder, options).candidates();
     return names(used(all, options, use, true).stream().filter(file -> file.size() == 0).toList());
   }
 

@@ -22,10 +22,12 @@ final class FolderScanner extends SimpleFileVisitor<Path> {
   private final Path root;
   private final boolean links;
   private final Set<Path> excluded;
+  private final boolean skipsRuns;
   private final List<DocumentCandidate> found = new ArrayList<>();
   private final List<Notice> notices = new ArrayList<>();
 
-  private FolderScanner(Path root, boolean links, Set<Path> excluded) {
+  private FolderScanner(Path root, boolean links, Set<Path> excluded, boolean skipsRuns) {
+    this.skipsRuns = skipsRuns;
     this.root = root;
     this.links = links;
     this.excluded = excluded;
@@ -39,24 +41,34 @@ final class FolderScanner extends SimpleFileVisitor<Path> {
    */
   static FolderScanner of(Path root, boolean links, Set<Path> excluded)
       throws UnreadableDataException {
-    FolderScanner visitor = new FolderScanner(root, links, excluded);
+    return new FolderScanner(root, links, excluded, false).walk();
+  }
+
+  /** Lists the files that these options read. */
+  static FolderScanner of(Path root, TextFiles.Options options) throws UnreadableDataException {
+    return new FolderScanner(root, true, options.excluded(), options.skipsRuns()).walk();
+  }
+
+  /** Lists the files, except those that runs have written, as with {@code --data . --out here}. */
+  static FolderScanner withoutRuns(Path root, Set<Path> excluded) throws UnreadableDataException {
+    return new FolderScanner(root, true, excluded, true).walk();
+  }
+
+  private FolderScanner walk() throws UnreadableDataException {
     try {
       Files.walkFileTree(
-          root,
-          links ? Set.of(FileVisitOption.FOLLOW_LINKS) : Set.of(),
-          Integer.MAX_VALUE,
-          visitor);
+          root, links ? Set.of(FileVisitOption.FOLLOW_LINKS) : Set.of(), Integer.MAX_VALUE, this);
     } catch (IOException e) {
       throw UnreadableDataException.wrap(root.toString(), 0, e);
     }
-    return visitor;
+    return this;
   }
 
   List<DocumentCandidate> candidates() {
     return found;
   }
 
-  /** One notice for each broken link. */
+  /** One notice for each broken link, and for each run that is left out. */
   List<Notice> notices() {
     return notices;
   }
@@ -77,7 +89,18 @@ final class FolderScanner extends SimpleFileVisitor<Path> {
     boolean skip =
         !folder.equals(root)
             && (isHidden(name(folder)) || SKIPPED.contains(name(folder)) || isExcluded(folder));
+    if (!skip && skipsRuns && !folder.equals(root) && isRun(folder)) {
+      notices.add(Notice.plain("skipped " + root.relativize(folder) + ", the folder of a run"));
+      return FileVisitResult.SKIP_SUBTREE;
+    }
     return skip ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
+  }
+
+  /** A job elects its coordinator in checkpoints/epochs before it has a configuration. */
+  private static boolean isRun(Path folder) {
+    return Files.isDirectory(folder.resolve("checkpoints"))
+        && (Files.exists(folder.resolve("config.conf"))
+            || Files.isDirectory(folder.resolve("checkpoints/epochs")));
   }
 
   @Override

@@ -93,14 +93,14 @@ final class SampledText {
     if (documents == 0) {
       throw corpus.withoutText();
     }
-    if (sample != null && (sample.bytes() > limit || corpus.sampledSize() < corpus.size())) {
+    if (sample != null && (sample.bytes() > limit || corpus.unsampledSize() > 0)) {
       notices.accept(
           Notice.plain(
               String.format(
                   Locale.ROOT,
                   "read only %,d of %,d bytes, from all parts, limited by data.max-bytes",
                   bytesUsed,
-                  sample.bytes() + corpus.size() - corpus.sampledSize())));
+                  sample.bytes() + corpus.unsampledSize())));
     }
   }
 

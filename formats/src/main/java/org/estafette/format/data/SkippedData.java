@@ -126,11 +126,16 @@ final class SkippedData {
         .toList();
   }
 
+  /** Whether the name is that of a picture, a sound or a compiled program. */
+  static boolean isMediaOrProgram(String name) {
+    return MEDIA_AND_PROGRAMS.contains(DataFile.extension(name));
+  }
+
   private static Kind kind(DocumentCandidate file) {
     String name = file.name();
     String extension = DataFile.extension(name);
     if (file.size() == 0
-        || MEDIA_AND_PROGRAMS.contains(extension)
+        || isMediaOrProgram(name)
         || FolderLayout.isDescription(name)
         || BY_PRODUCT.matcher(name).matches()) {
       return Kind.OTHER;

@@ -21,9 +21,15 @@ final class TextFiles implements AutoCloseable {
    * @param encoding of texts that are not Unicode, as for {@link TextDecoder}
    * @param excluded absolute paths of files and folders that are left out
    * @param byNames whether splits, tables, Arrow and zstd are recognised, as from data.rules 3 on
+   * @param skipsRuns whether the folders of runs are left out, as from data.rules 6 on
    */
   record Options(
-      String field, String encoding, Set<Path> excluded, boolean byNames, CsvForm.Rules csv) {}
+      String field,
+      String encoding,
+      Set<Path> excluded,
+      boolean byNames,
+      CsvForm.Rules csv,
+      boolean skipsRuns) {}
 
   private TextFiles(
       CorpusStream all,

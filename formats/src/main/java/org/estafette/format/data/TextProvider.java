@@ -479,7 +479,8 @@ public final class TextProvider implements DatasetProvider {
         request.get(ENCODING),
         outputFolders(request),
         byNames(request),
-        rules < CSV_RULES ? CsvForm.Rules.LITERAL : newest);
+        rules < CSV_RULES ? CsvForm.Rules.LITERAL : newest,
+        hasCorpusRules(request));
   }
 
   static Path absolute(Path path) {

@@ -61,7 +61,12 @@ final class TextSources implements AutoCloseable {
     Set<Path> excluded = new HashSet<>(options.excluded());
     paths.forEach(path -> excluded.add(path.toAbsolutePath().normalize()));
     return new TextFiles.Options(
-        options.field(), options.encoding(), excluded, options.byNames(), options.csv());
+        options.field(),
+        options.encoding(),
+        excluded,
+        options.byNames(),
+        options.csv(),
+        options.skipsRuns());
   }
 
   /** The text for training at each path; for data that is only measured, that text. */

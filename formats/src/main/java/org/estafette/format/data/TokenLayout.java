@@ -36,7 +36,7 @@ final class TokenLayout {
   /** Arrays that describe tokens, such as the indices that Megatron caches and OLMo's masks. */
   private static final Pattern DESCRIPTIVE =
       Pattern.compile(
-          "(.*[^a-z])?(idx|index|indices|(offsets|lengths|labels|masks?)([^a-z/][^/]*)?)\\.(npy|bin)"
+          "(.*[^a-z])?(idx|index|indices|(offsets|lengths|labels|masks?|(token_type|position|segment)_ids)([^a-z/][^/]*)?)\\.(npy|bin)"
               + "|(.*/)?tokenizer\\.bin");
 
   /** Names like train.bin in the folder itself, but not pretrained.bin or constraints.bin. */
@@ -44,6 +44,11 @@ final class TokenLayout {
 
   /** The text that tokens were made from has fewer bytes than this many times theirs. */
   private static final int TEXT_PER_TOKEN_BYTE = 10;
+
+  /**
+   * Token files that are left out get a caution if they have more than a tenth of the used bytes.
+   */
+  private static final int MUCH_LEFT_OUT = 10;
 
   private static final Pattern DIGITS = Pattern.compile("\\d+");
 
@@ -79,7 +84,7 @@ final class TokenLayout {
     }
     Set<Path> unlisted = new HashSet<>(excluded);
     excluded.forEach(file -> unlisted.addAll(TokenFile.companions(file)));
-    FolderScanner scanner = FolderScanner.of(path, true, unlisted);
+    FolderScanner scanner = FolderScanner.withoutRuns(path, unlisted);
     TokenLayout layout = new TokenLayout(path, scanner.candidates());
     return layout.holdsTokens(hasTokenizer) ? layout.splits(use, scanner.notices()) : NONE;
   }
@@ -128,7 +133,7 @@ final class TokenLayout {
   /** The split of each file that has one, by the manual's table of names. */
   private Map<String, Split> assign() {
     boolean namesTraining = shards.stream().anyMatch(file -> is(Split.TRAINING, file));
-    // A folder with a single split was chosen on purpose, unless its training data is no tokens.
+    // If all token files have one split, such as val, the user has chosen them for training.
     boolean single =
         shards.stream().map(TokenLayout::split).distinct().count() == 1
             && all.stream().noneMatch(file -> is(Split.TRAINING, file));
@@ -145,7 +150,7 @@ final class TokenLayout {
     return splits;
   }
 
-  /** A tool writes one format, so files of another are a copy of the same tokens, or no tokens. */
+  /** A tool writes one format, so files of another are taken for a copy, and named as left out. */
   private static List<DocumentCandidate> ofMainFormat(List<DocumentCandidate> files) {
     return Collections.max(
         files.stream()
@@ -159,7 +164,6 @@ final class TokenLayout {
   private void checkLeftOut(SplitFiles splits, List<DocumentCandidate> left, List<Notice> notices)
       throws UnreadableDataException {
     Set<String> training = Set.copyOf(splits.training());
-    Set<DocumentCandidate> tokens = Set.copyOf(shards);
     long trained = size(shards, file -> training.contains(file.name()));
     boolean named = shards.stream().anyMatch(file -> is(Split.TRAINING, file));
     // Beside train.bin may lie the archive that it was made from, but no other training data.
@@ -184,14 +188,22 @@ final class TokenLayout {
                   + " is trained on, though the text beside it is much larger; to train on the"
                   + " text, name it with --data"));
     }
-    if (size(left, tokens::contains) > trained) {
+    List<DocumentCandidate> unused = left.stream().filter(this::mayHoldTokens).toList();
+    if (MUCH_LEFT_OUT * size(unused, _ -> true) > trained) {
       notices.add(
           Notice.caution(
-              "most token files are left out, such as "
-                  + left.stream().filter(tokens::contains).findFirst().orElseThrow().name()
+              "many tokens are left out, such as those of "
+                  + unused.getFirst().name()
                   + "; to train on them, name them like "
                   + splits.training().getFirst()));
     }
+  }
+
+  /** A name such as stock_index.bin may only seem to be that of a description. */
+  private boolean mayHoldTokens(DocumentCandidate file) {
+    return TokenFile.isNamed(file.name())
+        && !MODEL.matcher(file.name()).matches()
+        && (!DESCRIPTIVE.matcher(lower(file)).matches() || lower(file).endsWith("_index.bin"));
   }
 
   private static boolean is(Split split, DocumentCandidate file) {

@@ -6,8 +6,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import org.estafette.algorithm.data.TokenArray;
 import org.estafette.algorithm.data.TokenCorpus;
+import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.format.data.TokenSelection.Origin;
@@ -17,6 +19,11 @@ import org.estafette.notice.Notice;
 final class TokenShards {
   /** Each file is mapped, and Linux allows a process 65,530 mappings. */
   private static final int MAX_FILES = 30_000;
+
+  /** Padding is sought at so many places of a file, as so many equal tokens. */
+  private static final int PLACES = 32;
+
+  private static final int REPEATS = 16;
 
   private TokenShards() {}
 
@@ -38,14 +45,6 @@ final class TokenShards {
               + MAX_FILES
               + ", because all are mapped at once): join them into larger files");
     }
-    if (tokenizer instanceof ByteTokenizer && !mayHoldBytes(given.getFirst())) {
-      throw new UnreadableDataException(
-          given.getFirst().toString(),
-          "it holds tokens"
-              + (given.contains(paths.getFirst()) ? "" : ", in " + names(paths))
-              + " (expected text, because there is no tokenizer): give the tokenizer that"
-              + " produced them with --tokenizer, or name only the text with --data");
-    }
     List<TokenFile> files = new ArrayList<>();
     List<Origin> origins = new ArrayList<>();
     for (Path path : paths) {
@@ -55,6 +54,14 @@ final class TokenShards {
       for (Path companion : given.contains(path) ? List.<Path>of() : TokenFile.companions(path)) {
         origins.add(new Origin(companion.toString(), 0, Files.size(companion), 0));
       }
+    }
+    if (tokenizer instanceof ByteTokenizer && !mayHoldBytes(given.getFirst())) {
+      throw new UnreadableDataException(
+          given.getFirst().toString(),
+          "it holds tokens"
+              + (given.contains(paths.getFirst()) ? "" : ", in " + names(paths))
+              + " (expected text, because there is no tokenizer): give the tokenizer that"
+              + " produced them with --tokenizer, or name only the text with --data");
     }
     int training = splits.training().size();
     requireTokens(files.subList(0, training));
@@ -113,7 +120,24 @@ final class TokenShards {
         file -> Files.exists(DatatroveFile.lossMask(file.path())),
         "the loss masks (.loss) of %s are not used: every token counts in the loss",
         all);
+    caution(
+        files,
+        TokenShards::looksPadded,
+        "the tokens of %s seem to be padded, and the padding is trained on; tokenize without"
+            + " padding, or save the columns input_ids and attention_mask as a data set",
+        all);
     return all;
+  }
+
+  /** Whether one token is repeated many times at more than a tenth of some places. */
+  private static boolean looksPadded(TokenFile file) {
+    int padded = 0;
+    for (int place = 0; place < PLACES && file.count() >= PLACES * REPEATS; place++) {
+      long from = CounterRandom.below(0, place, file.count() - REPEATS);
+      padded +=
+          LongStream.range(from, from + REPEATS).map(file::get).distinct().count() == 1 ? 1 : 0;
+    }
+    return 10 * padded > PLACES;
   }
 
   private static void caution(

@@ -47,6 +47,8 @@ class ChatDataTest extends ChatFolder {
     assertThat(kept).hasSizeBetween(30, 50);
     assertThat(kept.stream().filter(chat -> chat.contains("Z"))).hasSizeBetween(7, 13);
     assertThat(marked(file, "max-bytes", "3000", "rules", "3")).containsOnly(PLAIN);
+    assertThatThrownBy(() -> marked(file, "max-bytes", "50"))
+        .hasMessageContaining("max-bytes = 50");
   }
 
   @Test

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Random;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -64,6 +65,29 @@ class SkippedDataTest {
     data.write(name.startsWith("shard") ? "shard_1.pt" : "train_1.pt", binary(10_000));
     assertThatThrownBy(() -> data.open(data.path, "tokenizer", LLAMA))
         .hasMessageContaining("_1.pt, with 10,000 bytes");
+  }
+
+  @Test
+  void theFolderOfARunShouldBeNoData() throws IOException {
+    data.write("notes.txt", TEXT);
+    data.write("first/config.conf", TEXT);
+    data.write("first/checkpoints/version-1/state.safetensors", binary(10_000));
+    assertThat(tokens(data.open(data.path))).isEqualTo(TEXT.length() + 1);
+    assertThat(data.notices).contains("skipped first, the folder of a run");
+    assertThat(tokens(data.open(data.path, "rules", "5"))).isEqualTo(2 * (TEXT.length() + 1));
+  }
+
+  @Test
+  void paddingAndTokenFilesThatAreLeftOutShouldGetACaution() throws IOException {
+    int[] tokens = new Random(1).ints(4000, 260, 512).toArray();
+    data.write("web/a.ds", TokenForms.raw(2, tokens));
+    data.write("code/a.bin", TokenForms.raw(2, Arrays.copyOf(tokens, 1000)));
+    data.open(data.path, "tokenizer", LLAMA);
+    assertThat(data.notices).anyMatch(line -> line.contains("left out, such as those of code/a"));
+    assertThat(data.notices).noneMatch(line -> line.contains("padded"));
+    data.write("web/a.ds", TokenForms.raw(2, Arrays.copyOf(tokens, 8000)));
+    data.open(data.path, "tokenizer", LLAMA);
+    assertThat(data.notices).anyMatch(line -> line.contains("a.ds seem to be padded"));
   }
 
   @Test

@@ -94,6 +94,7 @@ final class TextSampleTest {
     for (int i = 0; i < 1000; i++) {
       data.write("source-" + i / 500 + "/" + i + ".txt", i < 500 ? story(i) : sum(i));
     }
+    data.write("photo.png", new byte[100_000]);
     TokenDataset some = open(data.path, "max-bytes", "4000");
     assertThat(some.pieces()).hasSizeBetween(450, 550);
     assertThat(some.shardTokens(0) + some.validationTokens()).isBetween(3_800L, 4_200L);

@@ -54,14 +54,15 @@ public record Datasets(Facts facts, ReadProgress progress, Consumer<Notice> noti
    * Whether the workers of a run by tokens share one shard too. With {@code least-visited} they are
    * to see all of a text evenly, and shards that are alike would only make them repeat samples.
    */
-  private boolean sharesText(RunConfig config) {
+  public static boolean sharesText(RunConfig config) {
     return config.data().isText()
         && DataFiles.goesInPasses(config.source().getInt("estafette.data.rules"))
         && config.shards().choice().name().equals("least-visited")
+        && config.hasDefault("shards.count")
         && config.hasDefault("data.partition")
         && config.hasDefault("data.order")
         && !config.schedule().perShard()
-        && plan(config).exchange() != ExchangeKind.REGIONS;
+        && ExchangeKind.of(config) != ExchangeKind.REGIONS;
   }
 
   /**

@@ -83,6 +83,12 @@ public final class ResumedEpochs {
     return change;
   }
 
+  /** The same for a run by tokens whose passes take each sample once. */
+  public static Optional<Notice> cautionOfPasses(RunConfig before, RunConfig now) {
+    return changeOfSteps(before, now)
+        .map(change -> caution(change + ": some samples may be repeated or left out"));
+  }
+
   private static Optional<String> change(String key, Object before, Object now) {
     return before.toString().equals(now.toString())
         ? Optional.empty()

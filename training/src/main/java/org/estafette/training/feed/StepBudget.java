@@ -61,7 +61,7 @@ public final class StepBudget {
     this.shared = shared;
 
     this.padded = dataset instanceof ExampleDataset;
-    // Random windows are all alike, so that none is missed if it is left out.
+    // The rest of a cut batch goes to others, or is not missed among windows drawn at random.
     boolean windows =
         shared == null && (dataset instanceof TextDataset || dataset instanceof TokenDataset);
     this.mayHaveCut = windows && config.tuned();

@@ -314,7 +314,7 @@ final class ConfigReaderTest {
   @Test
   void aRunOfTheFirstReleaseShouldKeepItsData(@TempDir Path dir) throws Exception {
     Path recorded = Files.writeString(dir.resolve("c"), "estafette.seed = 2");
-    assertThat(rules(ConfigReader.read(recorded, Map.of()))).isEqualTo(3);
+    assertThat(rules(ConfigReader.read(recorded, Map.of()))).isEqualTo(6);
     RunConfig resumed = ConfigReader.recorded(recorded);
     assertThat(rules(resumed)).isEqualTo(1);
     Files.writeString(recorded, ConfigWriter.render(resumed));

@@ -81,7 +81,7 @@ final class ReleasedConfigurationTest {
       Object after = now.hasPath(key) ? now.getAnyRef(key) : null;
       boolean lifted = key.equals("estafette.data.max-bytes") && Objects.equals(after, "all");
       boolean safer = key.equals("estafette.cluster.survivors") && Objects.equals(after, "server");
-      boolean revised = key.equals("estafette.data.rules") && Objects.equals(after, 3);
+      boolean revised = key.equals("estafette.data.rules") && Objects.equals(after, 6);
       if (!same(before, after) && !lifted && !safer && !revised) {
         changed.add(e.getKey() + " = " + before + ", now " + after);
       }

@@ -103,7 +103,10 @@ final class EngineChoiceTest {
 
   /** As {@code train --model --lora} has it. */
   private RunConfig config(String... settings) throws IOException {
-    Path text = Files.writeString(dir.resolve("text.txt"), "Once upon a time. ".repeat(800));
+    Path text =
+        Files.writeString(
+            dir.resolve("text.txt"),
+            "Once upon a time. ".repeat(400) + "2 + 2 = 4; 3 < 7. ".repeat(400));
     Map<String, String> all = new HashMap<>();
     Map.of(
             "data.path",

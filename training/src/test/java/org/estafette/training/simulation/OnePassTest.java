@@ -92,14 +92,19 @@ final class OnePassTest {
   }
 
   @Test
+  void aNumberOfShardsThatIsGivenShouldHold() throws Exception {
+    try (RunParts parts = open(1, UNEQUAL + "shards.count=8")) {
+      assertThat(parts.dataset().shards()).isEqualTo(8);
+    }
+  }
+
+  @Test
   void aRunOfEarlierRulesShouldStillDrawItsWindows() throws Exception {
     List<String> windows = windows(1, "workers.count=1 data.rules=3", _ -> {});
     assertThat(new HashSet<>(windows)).hasSizeLessThan(WINDOWS);
   }
 
-  /** The windows that are in the model at the end of a run. */
-  private List<String> windows(double passes, String more, Consumer<SimulatedRun> disturb)
-      throws Exception {
+  private RunParts open(double passes, String more) throws IOException {
     Map<String, String> settings = new LinkedHashMap<>();
     settings.put("data.path", dir.resolve("text.txt").toString());
     settings.put("data.validation", dir.resolve("other.txt").toString());
@@ -110,10 +115,15 @@ final class OnePassTest {
     for (String setting : (model + sizes + length + more).strip().split(" ", -1)) {
       settings.put(setting.split("=", 2)[0], setting.split("=", 2)[1]);
     }
+    return RunBuilder.open(
+        ConfigReader.read(null, settings), DataUse.NEW, ReadProgress.NONE, _ -> {});
+  }
+
+  /** The windows that are in the model at the end of a run. */
+  private List<String> windows(double passes, String more, Consumer<SimulatedRun> disturb)
+      throws Exception {
     List<MarkingTrainer.Round> rounds = new ArrayList<>();
-    try (RunParts parts =
-            RunBuilder.open(
-                ConfigReader.read(null, settings), DataUse.NEW, ReadProgress.NONE, _ -> {});
+    try (RunParts parts = open(passes, more);
         SimulatedRun run =
             new SimulatedRun(
                 parts,
