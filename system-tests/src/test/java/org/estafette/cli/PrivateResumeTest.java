@@ -46,7 +46,10 @@ class PrivateResumeTest {
     Map<Path, Integer> contents = new TreeMap<>();
     try (Stream<Path> all = Files.walk(run)) {
       for (Path file : all.filter(Files::isRegularFile).toList()) {
-        contents.put(file, Arrays.hashCode(Files.readAllBytes(file)));
+        // The empty file that a command locks while it works says nothing about the run.
+        if (!file.endsWith("train.lock")) {
+          contents.put(file, Arrays.hashCode(Files.readAllBytes(file)));
+        }
       }
     }
     return contents;

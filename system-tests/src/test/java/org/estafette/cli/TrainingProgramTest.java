@@ -104,9 +104,9 @@ final class TrainingProgramTest {
     String out = run().toString();
     InProcessCli.Result first = call(program, "train", "--plain", "--out", out, "--tokens", "4000");
     assertThat(first.status()).as(first.err()).isZero();
-    assertThat(first.out())
-        .contains("process   " + String.join(" ", program), "workers 2", "validation 0.0");
+    assertThat(first.out()).contains("process   " + String.join(" ", program), "validation 0.0");
     Summary summary = Summary.read(run().resolve("summary.json"));
+    assertThat(summary.workers()).isEqualTo(2);
     assertThat(summary.tokens()).isBetween(4000L, 4100L);
     assertThat(summary.validationLoss()).isLessThan(0.001);
     assertThat(saved().get(0)).isCloseTo(3, offset(0.05));
