@@ -39,8 +39,8 @@ public final class Feed {
   private final boolean ownData;
   private final boolean own;
 
-  /** Whether workers without a server take the steps of the only shard in turn. */
-  private final boolean takesTurns;
+  /** Null unless workers without a server take the steps of the only shard in turn. */
+  private final @Nullable Turns turns;
 
   private final StepBudget budget;
   private final Supplier<DataTransform> transforms;
@@ -59,7 +59,7 @@ public final class Feed {
     this.own = ownData && kind != FeedKind.ROUTED; // A round names its path, whoever has the data.
     this.config = plan.config();
     this.dataset = dataset;
-    this.takesTurns = config.withoutServer() && (shared() || streams());
+    this.turns = config.withoutServer() && (shared() || streams()) ? turns() : null;
     DataOrder order = ConfiguredMethods.order(config);
     this.curriculum = order instanceof Curriculum chosen ? chosen : null;
 
@@ -181,9 +181,17 @@ public final class Feed {
         && !config.schedule().perShard();
   }
 
+  private Turns turns() {
+    int workers = config.workers().count();
+    long size = dataset.shardTokens(0);
+    return streams() && config.tokens() < size
+        ? Turns.withinPass(workers, size / config.model().stepBatch() / config.model().context())
+        : Turns.inOrder(workers);
+  }
+
   /** The shards that rounds can name. */
   public int shards() {
-    return takesTurns ? config.workers().count() : dataset.shards();
+    return turns != null ? config.workers().count() : dataset.shards();
   }
 
   private BatchSource source(int index) {
@@ -193,12 +201,12 @@ public final class Feed {
   }
 
   private int shardOfData(int index, int shard) {
-    return own ? index % dataset.shards() : shared() || takesTurns ? 0 : shard;
+    return own ? index % dataset.shards() : shared() || turns != null ? 0 : shard;
   }
 
   /** The steps of a shared shard are dealt in turn. */
   private long stepOfData(int shard, long step) {
-    return !own && takesTurns ? step * shards() + shard : step;
+    return !own && turns != null ? turns.step(shard, step) : step;
   }
 
   /** The numbers of the examples in a step of that worker, for data that consists of examples. */

@@ -31,11 +31,12 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
   /**
    * Without a server, only a run by epochs hands out its steps, so a run by tokens of about this
    * length becomes one. In a shorter run, a worker repeats nothing unless it is more than twice as
-   * fast as the mean. In a longer one, the others see what a slow worker has missed.
+   * fast as the mean. In a longer one, the others see most of what a slow worker has missed. Other
+   * runs stay as they are, since a run by epochs cannot cut the batches of slow workers.
    */
   private static final double FEWEST_DEALT_PASSES = 0.5;
 
-  private static final double MOST_DEALT_PASSES = 4;
+  private static final double MOST_DEALT_PASSES = 2;
 
   private static final String GOES_BY_TOKENS = "the run goes by tokens";
   private static final Settings BY_TOKENS =

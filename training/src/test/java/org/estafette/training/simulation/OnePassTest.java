@@ -92,6 +92,13 @@ final class OnePassTest {
   }
 
   @Test
+  void aPeerThatDoesNearlyAllTheWorkShouldNotRepeatItsOwnWindows() throws Exception {
+    String crowd = "workers.count=8 workers.speeds=[1,0.01,0.01,0.01,0.01,0.01,0.01,0.01] ";
+    List<String> windows = windows(0.45, crowd + "strategy=gossip", _ -> {});
+    assertThat(new HashSet<>(windows)).hasSizeGreaterThan(windows.size() * 95 / 100);
+  }
+
+  @Test
   void aNumberOfShardsThatIsGivenShouldHold() throws Exception {
     try (RunParts parts = open(1, UNEQUAL + "shards.count=8")) {
       assertThat(parts.dataset().shards()).isEqualTo(8);
