@@ -36,6 +36,8 @@ record GptTask(int layers, int heads, int width, int context, int steps, String 
       throws UnreadableDataException {
     Map<String, String> all = new LinkedHashMap<>();
     all.put("data.path", ConfigUtil.quoteString(text));
+    // The recorded results have the held-out text and the windows of these rules.
+    all.put("data.rules", "3");
     all.put("seed", Long.toString(seed));
     all.put("device", "cpu");
     all.put("tuning", "on");
