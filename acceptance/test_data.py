@@ -10,9 +10,11 @@ from pathlib import Path
 
 import datasets
 import numpy as np
+import pyarrow
 import pytest
 import torch
 import transformers
+from pyarrow import parquet
 
 from launcher import LAUNCHER, Estafette, settings
 from resident import Resident
@@ -152,14 +154,22 @@ def test_the_arrays_of_numpy_are_read_like_their_tokens(resident: Resident, tmp_
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize("options", [[], ["--tokenizer", STORIES]], ids=["bytes", "tokenizer"])
-def test_ten_times_the_text_takes_little_more_memory(tmp_path: Path, options: list[object]) -> None:
+@pytest.mark.parametrize("form", ["bytes", "tokenizer", "parquet", "input_ids"])
+def test_ten_times_the_corpus_takes_little_more_memory(tmp_path: Path, form: str) -> None:
     def peak_memory(megabytes: int) -> int:
-        text = tmp_path / f"{megabytes}.txt"
         some = stories(500)
-        with text.open("w") as file:
-            while (size := file.tell()) < megabytes * 10**6:
-                file.writelines(f"{size} {story}\n<|endoftext|>\n" for story in some)
+        copies = megabytes * 10**6 // len("".join(some))
+        texts = [f"{copy} {story}" for copy in range(copies) for story in some]
+        text = tmp_path / f"{megabytes}.parquet"
+        if form == "parquet":
+            parquet.write_table(pyarrow.table({"text": texts}), text, row_group_size=10_000)
+        elif form == "input_ids":
+            ids = np.random.default_rng(0).integers(3, 512, (megabytes * 250, 500), np.int32)
+            parquet.write_table(pyarrow.table({form: list(ids)}), text, row_group_size=1000)
+        else:
+            text = text.with_suffix(".txt")
+            text.write_text("\n<|endoftext|>\n".join(texts))
+        options = ["--tokenizer", STORIES] if form in ("tokenizer", "input_ids") else []
         # Linux counts the parent's memory too, so a small Python stands in between.
         command = [LAUNCHER, "data", "show", "--data", text, "-n", 0, *options]
         printed = subprocess.check_output(

@@ -8,18 +8,19 @@ package org.estafette.format.data;
 final class HeapGrowth {
   private static final long SLACK = 1 << 25;
 
-  private long limit = nextLimit();
+  private final long firstSize = Runtime.getRuntime().totalMemory();
+  private long live = used();
 
-  /** Collects the garbage if the heap has grown much since the last time. */
+  /** Collects the garbage if the heap has had to grow, and there may be much of it. */
   void check() {
-    if (Runtime.getRuntime().totalMemory() > limit) {
+    if (Runtime.getRuntime().totalMemory() > firstSize
+        && used() > live + Math.max(SLACK, live / 4)) {
       System.gc();
-      limit = nextLimit();
+      live = used();
     }
   }
 
-  private static long nextLimit() {
-    long size = Runtime.getRuntime().totalMemory();
-    return size + Math.max(SLACK, size / 4);
+  private static long used() {
+    return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
   }
 }

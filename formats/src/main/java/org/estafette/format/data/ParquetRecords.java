@@ -4,7 +4,6 @@ import dev.hardwood.InputFile;
 import dev.hardwood.metadata.LogicalType;
 import dev.hardwood.metadata.PhysicalType;
 import dev.hardwood.reader.ParquetFileReader;
-import dev.hardwood.reader.RowReader;
 import dev.hardwood.row.PqList;
 import dev.hardwood.row.PqMap;
 import dev.hardwood.row.PqStruct;
@@ -42,7 +41,7 @@ final class ParquetRecords implements Records {
   private final ParquetFileReader parquet;
   private final List<String> columns;
   private final Map<String, Integer> places = new HashMap<>();
-  private final RowReader rows;
+  private final ParquetRows rows;
   private final boolean nested;
   private final @Nullable Object[] values;
   private final @Nullable SchemaNode[] types;
@@ -82,7 +81,10 @@ final class ParquetRecords implements Records {
     // Rows can only be counted through a column.
     List<String> projected = read.isEmpty() ? columns.subList(0, 1) : read;
     ColumnProjection projection = ColumnProjection.columns(projected.toArray(String[]::new));
-    this.rows = parquet.buildRowReader().projection(projection).build();
+    this.rows =
+        !nested && read.size() == 1 && types[0] instanceof SchemaNode.PrimitiveNode
+            ? new ParquetRows.OfStrings(parquet, read.getFirst())
+            : new ParquetRows.OfGroups(parquet, projection);
   }
 
   /**
@@ -119,16 +121,12 @@ final class ParquetRecords implements Records {
   @Override
   public boolean next() throws UnreadableDataException {
     try {
-      if (!rows.hasNext()) {
+      if (!rows.next()) {
         return false;
       }
-      rows.next();
       progress.accept((double) row++ / parquet.getFileMetaData().numRows());
       for (int i = 0; i < values.length; i++) {
-        values[i] =
-            rows.isNull(i)
-                ? null
-                : plain(nested ? rows.getValue(i) : rows.getString(i), types[i], false);
+        values[i] = plain(nested ? rows.value(i) : rows.string(i), types[i], false);
       }
       return true;
     } catch (RuntimeException e) {
@@ -224,7 +222,7 @@ final class ParquetRecords implements Records {
     Integer column = places.get(field);
     return column == null || values[column] == null
         ? null
-        : plain(rows.getValue(column), types[column], true);
+        : plain(rows.value(column), types[column], true);
   }
 
   @Override

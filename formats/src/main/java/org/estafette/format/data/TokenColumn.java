@@ -240,6 +240,7 @@ final class TokenColumn {
   private final class Copier {
     private final DocumentMarks marks = new DocumentMarks(options.tokenizer());
     private final long total = sources.stream().mapToLong(source -> source.file().size()).sum();
+    private final HeapGrowth heap = new HeapGrowth();
     private final ReadProgress progress;
     private long done;
     private int documents;
@@ -262,6 +263,7 @@ final class TokenColumn {
               into.write(packed || tokens.length == 0 ? tokens : marked(tokens));
               if (++documents % SURVEY == 0) {
                 progress.on(done + corpus.read(), total + 1, documents);
+                heap.check();
               }
             }
             return true;

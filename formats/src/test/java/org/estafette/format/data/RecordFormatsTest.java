@@ -15,10 +15,12 @@ import java.io.OutputStream;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
@@ -44,6 +46,21 @@ class RecordFormatsTest {
 
   RecordFormatsTest(@TempDir Path scratch) {
     data = new DataFolder(scratch);
+  }
+
+  @Test
+  void aLongParquetFileShouldGiveEachRowOnceThoughItIsReadInParts() throws IOException {
+    List<String> texts = IntStream.range(0, 2500).mapToObj(Integer::toString).toList();
+    Path file = data.write("long.parquet", ColumnFiles.parquet(texts));
+    for (boolean nested : new boolean[] {false, true}) {
+      List<String> read = new ArrayList<>();
+      try (Records rows = ParquetRecords.open(file, Set.of("text"), nested, _ -> {})) {
+        while (rows.next()) {
+          read.add(rows.text("text"));
+        }
+      }
+      assertThat(read).isEqualTo(texts);
+    }
   }
 
   @Test
