@@ -320,11 +320,11 @@ final class ConfigReaderTest {
     Files.writeString(recorded, ConfigWriter.render(resumed));
     assertThat(rules(ConfigReader.recorded(recorded))).isEqualTo(1);
     Files.writeString(recorded, ConfigWriter.render(with()));
-    assertThat(rules(ConfigReader.recorded(recorded))).isEqualTo(3);
+    assertThat(rules(ConfigReader.recorded(recorded))).isEqualTo(6);
     // What its coordinators send does not name them either.
     assertThat(rules(ConfigReader.joined("estafette.seed = 2", Settings.NONE))).isEqualTo(1);
     assertThat(rules(ConfigReader.joined(ConfigWriter.renderForNodes(with()), Settings.NONE)))
-        .isEqualTo(3);
+        .isEqualTo(6);
   }
 
   @Test
