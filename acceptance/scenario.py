@@ -88,7 +88,8 @@ class Options:
         if "epochs" not in self.values:
             return ["--tokens", tokens]
         # A little fewer than the training data has.
-        size = 88_000 if "own" in self.values else 11_000 if "chats" in self._data else 25_000
+        sizes = {"chats.jsonl": 11_000, "preferences.jsonl": 23_000}
+        size = 88_000 if "own" in self.values else sizes.get(self._data, 25_000)
         return ["--epochs", min(1000, round(tokens / size, 3))]
 
     def description(self) -> list[object]:
