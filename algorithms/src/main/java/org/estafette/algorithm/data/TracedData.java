@@ -8,7 +8,7 @@ public interface TracedData {
   List<CorpusPiece> pieces();
 
   /**
-   * A SHA-256 of what is trained on and held out, which stays the same if the files are only saved
+   * A checksum of what is trained on and held out, which stays the same if the files are only saved
    * in another form. It is empty if that is not known.
    */
   String contentDigest();
