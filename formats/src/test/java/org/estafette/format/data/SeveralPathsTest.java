@@ -57,7 +57,10 @@ final class SeveralPathsTest extends ChatFolder {
     Path b = json("b.jsonl", "{'text':'" + "b ".repeat(1000) + "'}");
     Dataset both = open(List.of(a, b));
     assertThat(DataFolder.tokens(both)).isBetween(3000L, 3010L);
-    assertThat(DataFolder.validationTokens(both)).isBetween(280L, 320L);
+    // Whole passages meet a share within a twentieth, and the former rules cut at the exact place.
+    assertThat(DataFolder.validationTokens(both)).isBetween(285L, 315L);
+    Dataset former = open(List.of(a, b), "rules", "3");
+    assertThat(DataFolder.validationTokens(former)).isBetween(290L, 310L);
     Dataset validated = open(List.of(a), "validation", b.toString());
     assertThat(DataFolder.validationTokens(validated)).isBetween(2000L, 2010L);
   }
