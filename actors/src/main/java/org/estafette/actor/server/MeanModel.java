@@ -3,15 +3,10 @@ package org.estafette.actor.server;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -21,18 +16,10 @@ import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.actor.server.MeanGatherer.When;
 import org.estafette.algorithm.Decision;
-import org.estafette.algorithm.Header;
-import org.estafette.algorithm.NeighbourModel;
 import org.estafette.algorithm.PeerId;
-import org.estafette.algorithm.RoundReport;
-import org.estafette.algorithm.Update;
-import org.estafette.algorithm.peer.DealtRound;
-import org.estafette.algorithm.peer.PeerLedger;
 import org.estafette.algorithm.peer.PeerProgress;
-import org.estafette.algorithm.peer.PeerRoster;
-import org.estafette.algorithm.peer.RoundPace;
-import org.estafette.algorithm.peer.RoundReceipt;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
@@ -44,29 +31,26 @@ import org.estafette.training.monitor.RunMonitor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The model of a run without a server: the mean of the workers' parameters. Records the rounds that
- * workers report, and asks them for their parameters when a mean is needed.
+ * The model of a run without a server: the mean of the workers' parameters. It keeps the last mean,
+ * and decides when the {@link MeanGatherer} must fetch a new one: for a validation or a checkpoint,
+ * before workers leave, and at the end. Until the end, the workers' reports go to the {@link
+ * PeerCoordinator}.
  */
 final class MeanModel implements ModelSource {
   /** How long to wait for the last parameters of a run that was stopped. */
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
   private static final Duration LONGEST_ROUND = Duration.ofDays(30);
-  private static final String GATHER = "gather";
 
-  private final ActorContext<ServerMessage> context;
   private final PausableTimers<ServerMessage> pausable;
   private final RunActor.Setup setup;
   private final RunConfig config;
   private final RunMonitor monitor;
   private final WorkerRegistry workers;
-  private final PeerGroup peers;
-
-  private final PeerLedger ledger;
-  private final PeerRoster roster;
-  private final Set<PeerId> withOwnData = new HashSet<>();
   private final ModuleDriver.Run run;
-  private final Map<Integer, Long> rounds = new HashMap<>();
+  private final MeanGatherer gatherer;
+  private final PeerCoordinator coordinator;
+  private final PeerGroup peers;
 
   /** Rounds that ended after the run did. They count only if the final mean holds them. */
   private final List<ServerMessage.Mixed> lateRounds = new ArrayList<>();
@@ -74,19 +58,7 @@ final class MeanModel implements ModelSource {
   /** Workers that may leave as soon as the final mean is taken. */
   private final Set<PeerId> leavingAtEnd = new HashSet<>();
 
-  /** Workers that must join again, to get the last mean. */
-  private final Deque<RegisteredWorker> stranded = new ArrayDeque<>();
-
-  private long lastRequestId;
-  private long budget;
-  private boolean finished;
   private @Nullable RunEnd ending;
-
-  /** The pending request for parameters; null if there is none. */
-  private @Nullable ParameterCollection collection;
-
-  /** Seconds of the longest recent round. */
-  private double longestRound;
 
   /** The round from which the final parameters are taken; later rounds do not count. */
   private long lastRound;
@@ -94,7 +66,7 @@ final class MeanModel implements ModelSource {
   /** Whether workers have completed rounds since they answered. */
   private boolean outdated = true;
 
-  /** Whether the mean that is being taken may soon be the only copy of the model. */
+  /** Whether the pending mean must be saved, because it may soon be the only copy of the model. */
   private boolean handingIn;
 
   /** Whether any worker had parameters when they were asked last. */
@@ -110,40 +82,23 @@ final class MeanModel implements ModelSource {
       RunActor.Setup setup,
       WorkerRegistry workers,
       ModuleDriver.Run run) {
-    this.context = context;
     this.pausable = pausable;
     this.setup = setup;
     this.config = setup.config();
     this.monitor = setup.log().monitor();
     this.workers = workers;
     this.run = run;
-    this.ledger = setup.parts().peers().newLedger(setup.start().resume(), new ToWorkers());
-    this.roster = setup.parts().peers().newRoster(ledger, new ToWorkers());
-    this.peers =
-        new PeerGroup(
-            context,
-            timers,
-            pausable,
-            setup.start().run(),
-            setup.port(),
-            setup.log().clock(),
-            config,
-            monitor,
-            setup.start().resume(),
-            workers,
-            ledger,
-            roster,
-            setup.parts().peers());
+    this.gatherer = new MeanGatherer(context, pausable, workers, this::takeMean);
+    this.coordinator =
+        new PeerCoordinator(context, timers, pausable, setup, workers, run, this::backAtMean);
+    this.peers = coordinator.group();
 
-    this.budget = setup.budget().steps();
-    // A run that was killed during its last validation has no steps left to deal.
-    this.finished = setup.budget().byEpochs() && ledger.inMean().steps() >= budget;
     ServerState resume = setup.start().resume();
     if (resume != null) {
       FlatVector saved = Objects.requireNonNull(resume.vectors().get(ServerState.PARAMETERS));
       setMean(VectorPool.adopt("resumed model", saved));
     } else if (!setup.model().seeded()) {
-      // Workers cannot derive them from the seed.
+      // The workers must be sent the initial parameters, since no seed gives them.
       setMean(VectorPool.adopt("initial model", setup.model().initialParameters()));
     }
   }
@@ -161,26 +116,20 @@ final class MeanModel implements ModelSource {
     if (ending != null) {
       return;
     }
-    if (!ledger.leaving().isEmpty() && pausable.paused()) {
-      dropUnlessImmediate();
+    if (!coordinator.leaving().isEmpty() && pausable.paused()) {
+      gatherer.dropUnlessImmediate();
     }
-    if (collection == null && ledger.settle(pausable.paused(), now())) {
+    if (!gatherer.isPending() && coordinator.releaseLeaving(pausable.paused())) {
       handingIn = true;
-      gather(false, true);
+      gather(When.AT_ONCE);
     }
-    while (!stranded.isEmpty()) {
-      RegisteredWorker worker = stranded.remove();
-      run.sendAway(worker, "it joins again, to go on from the workers' mean");
-      worker.actor().tell(new WorkerMessage.RegisterAgain());
-    }
+    coordinator.sendRejoiningAway();
   }
 
   @Override
   public void tick() {
     if (ending == null) {
-      ledger.tick(now());
-      // The message may have been lost.
-      workers.all().stream().filter(w -> roster.isLeftOut(w.id())).forEach(MeanModel::tellLeftOut);
+      coordinator.tick();
     }
   }
 
@@ -193,27 +142,17 @@ final class MeanModel implements ModelSource {
 
   @Override
   public void joined(RegisteredWorker worker) {
-    roster.joined(
-        worker.id(), workers.takesDeals(worker), withOwnData.contains(worker.id()), Double.NaN);
-    peers.joined(worker);
+    coordinator.joined(worker);
   }
 
   @Override
   public void ownData(PeerId worker, boolean own) {
-    if (own) {
-      withOwnData.add(worker);
-    } else {
-      withOwnData.remove(worker);
-    }
+    coordinator.ownData(worker, own);
   }
 
   @Override
   public String whyUnused(PeerId worker) {
-    return roster.whyUnused(worker);
-  }
-
-  private static void tellLeftOut(RegisteredWorker worker) {
-    worker.actor().tell(new WorkerMessage.LeftOut(worker.incarnation()));
+    return coordinator.whyUnused(worker);
   }
 
   @Override
@@ -223,16 +162,9 @@ final class MeanModel implements ModelSource {
 
   @Override
   public void left(RegisteredWorker worker, boolean orderly) {
-    rounds.remove(worker.id().slot());
-
-    if (collection != null) {
-      collection.skip(worker.id().slot(), worker.incarnation());
-      closeCollection();
-    }
+    gatherer.left(worker);
     if (ending == null) {
-      peers.left(worker);
-      ledger.left(worker.id(), orderly, now());
-      roster.left(worker.id());
+      coordinator.left(worker, orderly);
     }
   }
 
@@ -241,20 +173,18 @@ final class MeanModel implements ModelSource {
     TreeMap<Long, List<PeerId>> byRound =
         workers.all().stream()
             .map(RegisteredWorker::id)
-            .filter(id -> !roster.isLeftOut(id))
-            .collect(
-                Collectors.groupingBy(
-                    id -> rounds.getOrDefault(id.slot(), 0L), TreeMap::new, Collectors.toList()));
+            .filter(id -> !coordinator.isLeftOut(id))
+            .collect(Collectors.groupingBy(gatherer::round, TreeMap::new, Collectors.toList()));
     return byRound.isEmpty() ? List.of() : byRound.firstEntry().getValue();
   }
 
   @Override
   public String awaited() {
     if (ending != null) {
-      return collection == null
+      return !gatherer.isPending()
           ? ""
           : "the parameters of "
-              + monitor.machines().names(collection.missing().stream().map(PeerId::worker).toList())
+              + monitor.machines().names(gatherer.missing())
               + ", because the final model is the mean of all workers";
     }
     return peers.started()
@@ -272,22 +202,11 @@ final class MeanModel implements ModelSource {
     switch (message) {
       case ServerMessage.Mixed m -> onMixed(m);
       case ServerMessage.WantsToLeave m -> onLeaving(m);
-      case ServerMessage.Tried m -> {
-        if (ending == null
-            && m.secondsPerStep() > 0
-            && workers.holds(PeerId.worker(m.slot()), m.incarnation())) {
-          roster.tried(PeerId.worker(m.slot()), m.secondsPerStep(), m.sound());
-        }
-      }
-      case ServerMessage.NeighbourRefused m -> onRefused(m);
-      case ServerMessage.Rewired m -> onRewired(m);
-      case ServerMessage.Deliver m -> onParameters(m.update());
-      case ServerMessage.NoParameters m -> {
-        if (collection != null && collection.id() == m.id()) {
-          collection.skip(m.slot(), m.incarnation());
-          closeCollection();
-        }
-      }
+      case ServerMessage.Tried m when ending == null -> coordinator.onTried(m);
+      case ServerMessage.NeighbourRefused m when ending == null -> coordinator.onRefused(m);
+      case ServerMessage.Rewired m when ending == null -> coordinator.onRewired(m);
+      case ServerMessage.Deliver m -> gatherer.onParameters(m.update());
+      case ServerMessage.NoParameters m -> gatherer.onNoParameters(m);
       case ServerMessage.TimerDue m -> onTimer(m.timer());
       case ServerMessage.Member m -> peers.onMember(m);
       case ServerMessage.NodeOverdue m -> peers.onNodeOverdue(m.node());
@@ -299,16 +218,17 @@ final class MeanModel implements ModelSource {
     if (ended() || !isPlausible(m) || !workers.holds(PeerId.worker(m.slot()), m.incarnation())) {
       return;
     }
-    rounds.merge(m.slot(), m.round(), Math::max);
-    if (ending == null) {
-      count(m);
-    } else {
+    gatherer.reached(m.slot(), m.round());
+    if (ending != null) {
       lateRounds.add(m);
+    } else if (coordinator.count(m)) {
+      gatherer.roundTook(m.seconds());
+      outdated = true;
     }
-    closeCollection();
+    gatherer.check();
   }
 
-  /** Nobody vouches for a guest's numbers, and timers follow from them. */
+  /** A guest can report any numbers, and they must be checked because timeouts follow from them. */
   private static boolean isPlausible(ServerMessage.Mixed m) {
     return m.steps() > 0
         && m.tokens() >= 0
@@ -316,100 +236,29 @@ final class MeanModel implements ModelSource {
         && m.seconds() < LONGEST_ROUND.toSeconds();
   }
 
-  private void count(ServerMessage.Mixed m) {
-    PeerId worker = PeerId.worker(m.slot());
-    RoundReport report =
-        new RoundReport(m.steps(), m.tokens(), m.seconds(), m.meanLoss(), m.shard());
-    Decision.Mixed round =
-        new Decision.Mixed(worker, report, m.round(), m.fresh(), m.held(), m.mass(), m.spread());
-    monitor.superseded(m.superseded());
-    RoundReceipt receipt = m.receipt();
-    if (!(ending == null
-        ? roster.finished(round, receipt, now())
-        : ledger.finished(round, receipt, now()))) {
-      return;
-    }
-    longestRound = Math.max(m.seconds(), 0.9 * longestRound);
-    outdated = true;
-    if (ending != null) {
-      decided(round);
-    }
-    finished = position() >= budget;
-  }
-
-  /** The steps of the budget that are done. */
-  private long position() {
-    return setup.budget().wholeSteps(monitor.now().localSteps(), monitor.now().tokens());
-  }
-
   private void onLeaving(ServerMessage.WantsToLeave m) {
     PeerId worker = PeerId.worker(m.slot());
     if (!workers.holds(worker, m.incarnation())) {
-      // A script that is out of data has handed in its work already.
+      // A script that is out of data may leave at once, because it has handed in its work.
       workers.waiting().all().stream()
           .filter(w -> w.id().equals(worker) && w.incarnation() == m.incarnation())
           .forEach(w -> w.actor().tell(new WorkerMessage.MayLeave()));
       return;
     }
     if (ending == null) {
-      dropUnlessImmediate();
-      ledger.leaving(worker, m.idle(), m.sequence(), now());
+      gatherer.dropUnlessImmediate();
+      coordinator.onLeaving(m);
     } else if (ended()) {
-      tell(worker, new WorkerMessage.MayLeave());
+      coordinator.release(worker);
     } else {
       leavingAtEnd.add(worker);
     }
   }
 
-  private void tell(PeerId worker, WorkerMessage message) {
-    RegisteredWorker to = workers.find(worker);
-    if (to != null) {
-      to.actor().tell(message);
-    }
-  }
-
-  private void onRefused(ServerMessage.NeighbourRefused m) {
-    if (ending == null) {
-      Header h =
-          new Header(
-              setup.start().run(),
-              new PeerId(m.sender()),
-              m.senderIncarnation(),
-              m.sequence(),
-              m.generation(),
-              m.version(),
-              m.round());
-      decided(new Decision.Refused(h, m.reason(), m.detail() + "; at " + PeerId.worker(m.slot())));
-    }
-  }
-
-  private void onRewired(ServerMessage.Rewired m) {
-    PeerId worker = PeerId.worker(m.slot());
-    if (ending == null && workers.holds(worker, m.incarnation())) {
-      List<PeerId> neighbours =
-          m.neighbours().stream().filter(slot -> slot >= 0).map(PeerId::worker).toList();
-      setup
-          .log()
-          .live()
-          .exchanges(
-              worker.toString(),
-              neighbours.stream().map(PeerId::toString).toList(),
-              m.generation());
-      decided(new Decision.Rewired(worker, m.generation(), neighbours));
-    }
-  }
-
-  private void decided(Decision decision) {
-    monitor.decided(now(), decision);
-  }
-
   private void onTimer(String timer) {
     pausable.fired(timer);
-    if (timer.equals(GATHER) && collection != null) {
-      if (!collection.missing().isEmpty()) {
-        context.getLog().warn("no parameters received from slots {}", collection.missing());
-      }
-      takeMean(collection);
+    if (timer.equals(MeanGatherer.TIMER)) {
+      gatherer.onTimeout();
     } else if (ending == null) {
       peers.onTimer(timer);
     }
@@ -420,117 +269,57 @@ final class MeanModel implements ModelSource {
   @Override
   public @Nullable ServerState current(boolean now) {
     if (now && pausable.paused()) {
-      dropUnlessImmediate();
+      gatherer.dropUnlessImmediate();
     }
-    if (outdated && collection == null) {
-      gather(false, false);
+    if (outdated && !gatherer.isPending()) {
+      gather(canAwaitRound() ? When.AFTER_NEXT_ROUND : When.AT_ONCE);
     }
     return outdated ? null : state;
   }
 
-  /** Gives up a request that waits for a round, which may not come in time. */
-  private void dropUnlessImmediate() {
-    if (collection != null && collection.awaitsRound()) {
-      dropCollection();
-    }
-  }
-
-  private void dropCollection() {
-    if (collection != null) {
-      collection.close();
-      collection = null;
-    }
-  }
-
   @Override
   public boolean settle(List<PeerId> going) {
-    if (ledger.hasHolderBesides(going)) {
+    if (coordinator.hasHolderBesides(going)) {
       return true;
     }
-    dropUnlessImmediate();
-    outdated |= answered && ledger.inMean().rounds() != monitor.now().version();
-    if (outdated && collection == null) {
-      gather(false, true);
+    gatherer.dropUnlessImmediate();
+    outdated |= answered && coordinator.inMean().rounds() != monitor.now().version();
+    if (outdated && !gatherer.isPending()) {
+      gather(When.AT_ONCE);
     }
-    return collection == null;
+    return !gatherer.isPending();
   }
 
   /**
-   * Asks all workers for their parameters. Synchronous workers all answer after the same round: the
-   * first one that no worker has completed yet or, at the end of the run, the latest one that any
-   * worker has completed. Asynchronous workers, and those of a paused or stopped run, send their
-   * current parameters.
-   *
-   * @param idle whether the workers take no more steps, so that they answer at once
+   * Whether all workers can answer after the same round. Asynchronous workers have no common
+   * rounds, and a round may never end if the run is paused or a worker is leaving.
    */
-  private void gather(boolean last, boolean idle) {
-    boolean stopped = last && !(ending instanceof RunEnd.Finished);
-    boolean now =
-        idle
-            || !ledger.leaving().isEmpty()
-            || stopped
-            || pausable.paused()
-            || ConfiguredPeers.asynchronous(config);
-    List<RegisteredWorker> asked =
-        workers.all().stream().filter(w -> !peers.started() || ledger.has(w.id())).toList();
-    ledger.beginMean();
-    ParameterCollection c = new ParameterCollection(++lastRequestId, !now, asked);
-    collection = c;
-    long newest = rounds.values().stream().mapToLong(Long::longValue).max().orElse(0);
-    long common = last ? newest : newest + 1;
-    lastRound = stopped ? Long.MAX_VALUE : now ? -1 : newest;
-    for (RegisteredWorker w : asked) {
-      long reached = rounds.getOrDefault(w.id().slot(), newest);
-      long round = now ? 0 : Math.min(common, reached + 2);
-      w.actor().tell(new WorkerMessage.ParametersWanted(c.id(), round));
-    }
-    Duration timeout = stopped ? STOP_TIMEOUT : config.workers().timeout();
-    // A worker answers up to two rounds later, and a round of a large model takes minutes.
-    double seconds = timeout.toNanos() / 1e9 + (now ? 0 : 3 * longestRound);
-    pausable.start(GATHER, new ServerMessage.TimerDue(GATHER), seconds);
-    closeCollection();
+  private boolean canAwaitRound() {
+    return coordinator.leaving().isEmpty()
+        && !pausable.paused()
+        && !ConfiguredPeers.asynchronous(config);
   }
 
-  private void onParameters(Update update) {
-    if (collection != null && update instanceof NeighbourModel answer && collection.take(answer)) {
-      closeCollection();
-    } else {
-      update.discard();
-    }
+  private void gather(When when) {
+    lastRound = when == When.AT_ONCE ? -1 : gatherer.latestRound();
+    gatherer.request(coordinator.beginMean(), when, config.workers().timeout());
   }
 
-  /** Takes the mean once all answers have arrived, and the reports of the rounds in them. */
-  private void closeCollection() {
-    if (collection != null
-        && collection.missing().isEmpty()
-        && collection.answered().entrySet().stream()
-            .allMatch(e -> reported(e.getKey(), e.getValue()))) {
-      takeMean(collection);
-    }
-  }
-
-  /**
-   * Reports and parameters take different routes. Earlier releases may name a round that they
-   * skipped.
-   */
-  private boolean reported(PeerId id, long round) {
-    RegisteredWorker worker = workers.find(id);
-    return worker == null
-        || !workers.takesDeals(worker)
-        || rounds.getOrDefault(id.slot(), 0L) >= round;
+  /** A stopped run waits for no round, and counts every round that the answers hold. */
+  private void gatherAfterStop() {
+    lastRound = Long.MAX_VALUE;
+    gatherer.request(coordinator.beginMean(), When.AT_ONCE, STOP_TIMEOUT);
   }
 
   private void takeMean(ParameterCollection from) {
-    collection = null;
-    pausable.cancel(GATHER);
     for (ServerMessage.Mixed m : lateRounds) {
-      if (m.round()
-          <= Math.min(lastRound, from.answered().getOrDefault(PeerId.worker(m.slot()), 0L))) {
-        count(m);
+      long averaged = from.answered().getOrDefault(PeerId.worker(m.slot()), 0L);
+      if (m.round() <= Math.min(lastRound, averaged) && coordinator.countLate(m)) {
+        gatherer.roundTook(m.seconds());
       }
     }
     outdated = false;
-    PeerProgress progress = ledger.endMean(from.answered());
+    PeerProgress progress = coordinator.endMean(from.answered());
     ParameterMean.Result result = from.result();
     answered = result != null;
     if (result != null) {
@@ -552,10 +341,17 @@ final class MeanModel implements ModelSource {
     if (setup.parts().engine().scores()) {
       workers.dismiss(end.reason());
     }
-    leavingAtEnd.forEach(worker -> tell(worker, new WorkerMessage.MayLeave()));
+    leavingAtEnd.forEach(coordinator::release);
     if (end instanceof RunEnd.Finished) {
-      decided(new Decision.Finished(progress.rounds(), progress.steps(), progress.tokens()));
+      monitor.decided(
+          now(), new Decision.Finished(progress.rounds(), progress.steps(), progress.tokens()));
     }
+  }
+
+  /** The run goes on from its last mean, so the workers' models are of no use any more. */
+  private void backAtMean() {
+    gatherer.drop();
+    outdated = false;
   }
 
   /** Replaces the model and takes over the lease. */
@@ -570,8 +366,8 @@ final class MeanModel implements ModelSource {
             .peers()
             .state(
                 parameters.vector(),
-                ledger.inMean(),
-                budget,
+                coordinator.inMean(),
+                coordinator.budgetSteps(),
                 peers.generation(),
                 workers.incarnations());
   }
@@ -585,7 +381,7 @@ final class MeanModel implements ModelSource {
 
   @Override
   public boolean finished() {
-    return finished;
+    return coordinator.finished();
   }
 
   @Override
@@ -596,8 +392,7 @@ final class MeanModel implements ModelSource {
 
   @Override
   public void budget(long tokens) {
-    budget = setup.budget().steps(tokens);
-    ledger.budget(budget, now());
+    coordinator.budget(tokens);
   }
 
   @Override
@@ -607,7 +402,7 @@ final class MeanModel implements ModelSource {
             + " (expected strategy = async or sync)");
   }
 
-  /** A mean never changes: the next one is another vector. */
+  /** No copy is needed, because each new mean gets a vector of its own. */
   @Override
   public Lease hold(FlatVector vector) {
     return Objects.requireNonNull(mean).retain();
@@ -616,18 +411,20 @@ final class MeanModel implements ModelSource {
   @Override
   public void end(RunEnd end) {
     ending = end;
-    leavingAtEnd.addAll(ledger.leaving());
-    dropCollection();
-    if (peers.started()) {
-      gather(true, false);
-    } else {
+    leavingAtEnd.addAll(coordinator.leaving());
+    gatherer.drop();
+    if (!peers.started()) {
       workers.dismiss(end.reason());
+    } else if (end instanceof RunEnd.Finished) {
+      gather(canAwaitRound() ? When.AFTER_LATEST_ROUND : When.AT_ONCE);
+    } else {
+      gatherAfterStop();
     }
   }
 
   @Override
   public boolean ended() {
-    return ending != null && collection == null;
+    return ending != null && !gatherer.isPending();
   }
 
   @Override
@@ -643,9 +440,7 @@ final class MeanModel implements ModelSource {
 
   @Override
   public void close() {
-    if (collection != null) {
-      collection.close();
-    }
+    gatherer.close();
     if (mean != null) {
       mean.close();
     }
@@ -653,56 +448,5 @@ final class MeanModel implements ModelSource {
 
   private double now() {
     return setup.log().clock().getAsDouble();
-  }
-
-  private final class ToWorkers implements PeerLedger.Workers, PeerRoster.Workers {
-    @Override
-    public void leaveOut(PeerId id) {
-      RegisteredWorker worker = Objects.requireNonNull(workers.find(id));
-      tellLeftOut(worker);
-
-      peers.publish(false);
-    }
-
-    @Override
-    public void pace(PeerId id, RoundPace pace) {
-      tell(
-          id,
-          new WorkerMessage.SetPace(
-              pace.steps(), pace.length(), pace.stride(), position(), pace.share()));
-    }
-
-    @Override
-    public void callBack(PeerId id) {
-      Optional.ofNullable(workers.find(id)).ifPresent(stranded::add);
-    }
-
-    @Override
-    public void decided(Decision decision) {
-      MeanModel.this.decided(decision);
-    }
-
-    @Override
-    public void deal(PeerId worker, List<DealtRound> dealt, boolean reminder) {
-      RegisteredWorker to = workers.find(worker);
-      if (to != null) {
-        to.actor().tell(new WorkerMessage.Deal(to.incarnation(), dealt, reminder));
-      }
-    }
-
-    @Override
-    public void release(PeerId worker) {
-      tell(worker, new WorkerMessage.MayLeave());
-    }
-
-    @Override
-    public void goBack(PeerProgress to, List<PeerId> joining) {
-      dropCollection();
-      outdated = false;
-      if (monitor.goBackToMean(now(), to)) {
-        run.wentBack();
-      }
-      joining.stream().map(workers::find).filter(Objects::nonNull).forEach(stranded::add);
-    }
   }
 }

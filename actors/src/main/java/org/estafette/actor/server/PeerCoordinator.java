@@ -1,0 +1,355 @@
+package org.estafette.actor.server;
+
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.TimerScheduler;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.estafette.actor.control.PausableTimers;
+import org.estafette.actor.control.RegisteredWorker;
+import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.algorithm.Decision;
+import org.estafette.algorithm.Header;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.RoundReport;
+import org.estafette.algorithm.peer.DealtRound;
+import org.estafette.algorithm.peer.PeerLedger;
+import org.estafette.algorithm.peer.PeerProgress;
+import org.estafette.algorithm.peer.PeerRoster;
+import org.estafette.algorithm.peer.RoundPace;
+import org.estafette.training.monitor.RunMonitor;
+
+/**
+ * Connects the {@link PeerLedger} and the {@link PeerRoster} to the worker actors: it passes the
+ * workers' reports in, and the decisions out. Used by the actor's thread.
+ */
+final class PeerCoordinator {
+  private final RunActor.Setup setup;
+  private final RunMonitor monitor;
+  private final WorkerRegistry workers;
+  private final ModuleDriver.Run run;
+  private final Runnable backAtMean;
+  private final PeerLedger ledger;
+  private final PeerRoster roster;
+  private final PeerGroup group;
+  private final Set<PeerId> withOwnData = new HashSet<>();
+
+  /**
+   * Workers that must join again to get the last mean. They wait here because the ledger and the
+   * roster must not be called back while they decide.
+   */
+  private final Deque<RegisteredWorker> rejoining = new ArrayDeque<>();
+
+  private long budgetSteps;
+  private boolean finished;
+
+  /**
+   * @param backAtMean is called when the run gives up the workers' models for its last mean
+   */
+  PeerCoordinator(
+      ActorContext<ServerMessage> context,
+      TimerScheduler<ServerMessage> timers,
+      PausableTimers<ServerMessage> pausable,
+      RunActor.Setup setup,
+      WorkerRegistry workers,
+      ModuleDriver.Run run,
+      Runnable backAtMean) {
+    this.setup = setup;
+    this.monitor = setup.log().monitor();
+    this.workers = workers;
+    this.run = run;
+    this.backAtMean = backAtMean;
+    this.ledger = setup.parts().peers().newLedger(setup.start().resume(), new ToWorkers());
+    this.roster = setup.parts().peers().newRoster(ledger, new ToWorkers());
+    this.group =
+        new PeerGroup(
+            context,
+            timers,
+            pausable,
+            setup.start().run(),
+            setup.port(),
+            setup.log().clock(),
+            setup.config(),
+            monitor,
+            setup.start().resume(),
+            workers,
+            ledger,
+            roster,
+            setup.parts().peers());
+    this.budgetSteps = setup.budget().steps();
+    // A run that was killed during its last validation has no steps left to deal.
+    this.finished = setup.budget().byEpochs() && ledger.inMean().steps() >= budgetSteps;
+  }
+
+  /** The group that welcomes workers, and tells them who is live. */
+  PeerGroup group() {
+    return group;
+  }
+
+  /** Call this every few seconds while the run trains. */
+  void tick() {
+    ledger.tick(now());
+    // A worker that is left out is told so again, because the message may have been lost.
+    workers.all().stream()
+        .filter(w -> roster.isLeftOut(w.id()))
+        .forEach(PeerCoordinator::tellLeftOut);
+  }
+
+  // Workers that come and go.
+
+  /** Says whether a worker that is about to join trains on data of its own. */
+  void ownData(PeerId worker, boolean own) {
+    if (own) {
+      withOwnData.add(worker);
+    } else {
+      withOwnData.remove(worker);
+    }
+  }
+
+  void joined(RegisteredWorker worker) {
+    roster.joined(
+        worker.id(), workers.takesDeals(worker), withOwnData.contains(worker.id()), Double.NaN);
+    group.joined(worker);
+  }
+
+  /** A worker asks to leave; it is released once its work is safe. */
+  void onLeaving(ServerMessage.WantsToLeave m) {
+    ledger.leaving(PeerId.worker(m.slot()), m.idle(), m.sequence(), now());
+  }
+
+  /** The workers that wait to be released. */
+  List<PeerId> leaving() {
+    return ledger.leaving();
+  }
+
+  /** Releases the workers that need not wait; returns whether others wait for a mean. */
+  boolean releaseLeaving(boolean paused) {
+    return ledger.settle(paused, now());
+  }
+
+  /** Tells a worker that it may leave. */
+  void release(PeerId worker) {
+    tell(worker, new WorkerMessage.MayLeave());
+  }
+
+  void left(RegisteredWorker worker, boolean orderly) {
+    group.left(worker);
+    ledger.left(worker.id(), orderly, now());
+    roster.left(worker.id());
+  }
+
+  /** Has the workers that need the last mean register again. */
+  void sendRejoiningAway() {
+    while (!rejoining.isEmpty()) {
+      RegisteredWorker worker = rejoining.remove();
+      run.sendAway(worker, "it joins again, to go on from the workers' mean");
+      worker.actor().tell(new WorkerMessage.RegisterAgain());
+    }
+  }
+
+  /** Whether the worker is in the run, but not in the graph. */
+  boolean isLeftOut(PeerId worker) {
+    return roster.isLeftOut(worker);
+  }
+
+  /** Why the worker is too slow to take part, and what would help; otherwise empty. */
+  String whyUnused(PeerId worker) {
+    return roster.whyUnused(worker);
+  }
+
+  // Reports.
+
+  /** Offers a round to the roster; returns whether it counts. */
+  boolean count(ServerMessage.Mixed m) {
+    monitor.superseded(m.superseded());
+    if (!roster.finished(round(m), m.receipt(), now())) {
+      return false;
+    }
+    finished = stepsDone() >= budgetSteps;
+    return true;
+  }
+
+  /**
+   * Offers a round that ended after the run did; returns whether it counts. It bypasses the roster,
+   * because no worker needs a new pace or place any more.
+   */
+  boolean countLate(ServerMessage.Mixed m) {
+    monitor.superseded(m.superseded());
+    Decision.Mixed round = round(m);
+    if (!ledger.finished(round, m.receipt(), now())) {
+      return false;
+    }
+    decided(round);
+    finished = stepsDone() >= budgetSteps;
+    return true;
+  }
+
+  private static Decision.Mixed round(ServerMessage.Mixed m) {
+    RoundReport report =
+        new RoundReport(m.steps(), m.tokens(), m.seconds(), m.meanLoss(), m.shard());
+    return new Decision.Mixed(
+        PeerId.worker(m.slot()), report, m.round(), m.fresh(), m.held(), m.mass(), m.spread());
+  }
+
+  /** A worker that is left out has taken a trial step. */
+  void onTried(ServerMessage.Tried m) {
+    PeerId worker = PeerId.worker(m.slot());
+    if (m.secondsPerStep() > 0 && workers.holds(worker, m.incarnation())) {
+      roster.tried(worker, m.secondsPerStep(), m.sound());
+    }
+  }
+
+  /** Records that a worker has refused the model of a neighbour. */
+  void onRefused(ServerMessage.NeighbourRefused m) {
+    Header h =
+        new Header(
+            setup.start().run(),
+            new PeerId(m.sender()),
+            m.senderIncarnation(),
+            m.sequence(),
+            m.generation(),
+            m.version(),
+            m.round());
+    decided(new Decision.Refused(h, m.reason(), m.detail() + "; at " + PeerId.worker(m.slot())));
+  }
+
+  /** Records the new neighbours of a worker. */
+  void onRewired(ServerMessage.Rewired m) {
+    PeerId worker = PeerId.worker(m.slot());
+    if (workers.holds(worker, m.incarnation())) {
+      List<PeerId> neighbours =
+          m.neighbours().stream().filter(slot -> slot >= 0).map(PeerId::worker).toList();
+      setup
+          .log()
+          .live()
+          .exchanges(
+              worker.toString(),
+              neighbours.stream().map(PeerId::toString).toList(),
+              m.generation());
+      decided(new Decision.Rewired(worker, m.generation(), neighbours));
+    }
+  }
+
+  // The work that a mean holds.
+
+  /** Tells the ledger that a mean is being gathered; returns the workers to ask for it. */
+  List<RegisteredWorker> beginMean() {
+    List<RegisteredWorker> asked =
+        workers.all().stream().filter(w -> !group.started() || ledger.has(w.id())).toList();
+    ledger.beginMean();
+    return asked;
+  }
+
+  /** See {@link PeerLedger#endMean}. */
+  PeerProgress endMean(Map<PeerId, Long> averaged) {
+    return ledger.endMean(averaged);
+  }
+
+  /** The work that is in the last mean. */
+  PeerProgress inMean() {
+    return ledger.inMean();
+  }
+
+  /** Whether a worker still has the model once these have gone. */
+  boolean hasHolderBesides(List<PeerId> going) {
+    return ledger.hasHolderBesides(going);
+  }
+
+  // The budget.
+
+  /** The length of the run, in steps. */
+  long budgetSteps() {
+    return budgetSteps;
+  }
+
+  /** Changes the length of the run. */
+  void budget(long tokens) {
+    budgetSteps = setup.budget().steps(tokens);
+    ledger.budget(budgetSteps, now());
+  }
+
+  /** Whether the counted rounds have used up the budget. */
+  boolean finished() {
+    return finished;
+  }
+
+  private long stepsDone() {
+    return setup.budget().wholeSteps(monitor.now().localSteps(), monitor.now().tokens());
+  }
+
+  // Decisions.
+
+  private void tell(PeerId worker, WorkerMessage message) {
+    RegisteredWorker to = workers.find(worker);
+    if (to != null) {
+      to.actor().tell(message);
+    }
+  }
+
+  private static void tellLeftOut(RegisteredWorker worker) {
+    worker.actor().tell(new WorkerMessage.LeftOut(worker.incarnation()));
+  }
+
+  private void decided(Decision decision) {
+    monitor.decided(now(), decision);
+  }
+
+  private double now() {
+    return setup.log().clock().getAsDouble();
+  }
+
+  private final class ToWorkers implements PeerLedger.Workers, PeerRoster.Workers {
+    @Override
+    public void leaveOut(PeerId id) {
+      RegisteredWorker worker = Objects.requireNonNull(workers.find(id));
+      tellLeftOut(worker);
+      group.publish(false);
+    }
+
+    @Override
+    public void pace(PeerId id, RoundPace pace) {
+      tell(
+          id,
+          new WorkerMessage.SetPace(
+              pace.steps(), pace.length(), pace.stride(), stepsDone(), pace.share()));
+    }
+
+    @Override
+    public void callBack(PeerId id) {
+      Optional.ofNullable(workers.find(id)).ifPresent(rejoining::add);
+    }
+
+    @Override
+    public void decided(Decision decision) {
+      PeerCoordinator.this.decided(decision);
+    }
+
+    @Override
+    public void deal(PeerId worker, List<DealtRound> dealt, boolean reminder) {
+      RegisteredWorker to = workers.find(worker);
+      if (to != null) {
+        to.actor().tell(new WorkerMessage.Deal(to.incarnation(), dealt, reminder));
+      }
+    }
+
+    @Override
+    public void release(PeerId worker) {
+      PeerCoordinator.this.release(worker);
+    }
+
+    @Override
+    public void goBack(PeerProgress to, List<PeerId> joining) {
+      backAtMean.run();
+      if (monitor.goBackToMean(now(), to)) {
+        run.wentBack();
+      }
+      joining.stream().map(workers::find).filter(Objects::nonNull).forEach(rejoining::add);
+    }
+  }
+}
