@@ -344,6 +344,7 @@ final class RegionDriver implements ModelSource {
         setup
             .log()
             .monitor()
+            .workers()
             .noted(new Metric.WorkerEvent(now(), worker.toString(), note.kind(), note.text()));
       }
     }

@@ -578,12 +578,12 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   /** Takes a worker whose script is out of data out of the rounds. */
   private void excuse(RegisteredWorker worker) {
     workers.remove(worker.id(), worker.incarnation());
-    monitor.expectBack(worker.id());
+    monitor.workers().expectBack(worker.id());
     leftRounds(worker, new MemberMonitor.Cause("its script is out of data", true));
   }
 
   private void leftRounds(RegisteredWorker worker, MemberMonitor.Cause cause) {
-    monitor.departs(worker.id(), cause.text(), cause.orderly());
+    monitor.workers().departs(worker.id(), cause.text(), cause.orderly());
     pauses.gone(worker.id());
     setup.faults().left(worker.id(), worker.incarnation());
     model.left(worker, cause.orderly());
@@ -598,7 +598,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
 
     @Override
     public void sendAway(RegisteredWorker worker, String why) {
-      monitor.expectBack(worker.id());
+      monitor.workers().expectBack(worker.id());
       gone(worker, new MemberMonitor.Cause(why, true));
     }
 

@@ -29,10 +29,12 @@ final class UnusedWorkers {
       String why = whyUnused.apply(worker.id());
       if (!why.isEmpty()) {
         if (unused.add(worker)) {
-          monitor.note(at, worker.id(), "the run goes on without this worker, because " + why);
+          monitor
+              .workers()
+              .note(at, worker.id(), "the run goes on without this worker, because " + why);
         }
       } else if (unused.remove(worker)) {
-        monitor.note(at, worker.id(), "the run uses this worker again");
+        monitor.workers().note(at, worker.id(), "the run uses this worker again");
       }
     }
     monitor.reviewMachines(at, whyUnused);

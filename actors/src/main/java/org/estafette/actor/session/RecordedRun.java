@@ -88,11 +88,11 @@ public final class RecordedRun implements AutoCloseable {
       monitor.activity().showWaitsOn(notices);
       monitor.findings().keepIn(folder);
       monitor.findings().dataChanged(DataManifest.changes(folder));
-      monitor.compareWithGuessing(loss -> Guessing.judge(parts, loss));
+      monitor.untrainedReport().compareWithGuessing(loss -> Guessing.judge(parts, loss));
       parts.rewards().ifPresent(this::report);
       checkpoints.spare(monitor.doubts()::goodVersions);
       if (parts.budget().estimated()) {
-        monitor.budgetIsEstimated();
+        monitor.work().budgetIsEstimated();
       }
       if (parts.budget().measuresTokens()) { // The scripts choose their batches themselves.
         monitor.follow(new IdenticalLosses(notices));
@@ -248,7 +248,7 @@ public final class RecordedRun implements AutoCloseable {
             end.restarts(),
             end.updates().exchanges(),
             end.updates().wasted(),
-            monitor.workerLosses(),
+            monitor.trainingLoss().byWorker(),
             privacy(config, end),
             Summary.versions(SoftwareVersions.all()),
             Summary.runningJdk(),
@@ -259,11 +259,11 @@ public final class RecordedRun implements AutoCloseable {
             monitor.machines().links(),
             core == null ? null : core.loss(),
             core == null || !core.classifies() ? null : core.accuracy(),
-            monitor.plannedTokens(),
+            monitor.work().plannedTokens(),
             end.localSteps(),
             doubts,
-            monitor.workerSteps(),
-            monitor.otherDataSteps(),
+            monitor.work().workerSteps(),
+            monitor.work().otherDataSteps(),
             RunJudge.judge(parts, monitor, why.whyStopped(), checkpoint != null));
     folder.writeSummary(summary);
     Report.write(folder);

@@ -2,18 +2,21 @@ package org.estafette.training.monitor;
 
 import java.util.Map;
 import java.util.TreeMap;
+import org.estafette.actor.record.BytesPerToken;
 import org.estafette.actor.record.DiscardedWork;
 import org.estafette.actor.record.Pushes;
 import org.estafette.actor.record.Staleness;
 import org.jspecify.annotations.Nullable;
 
-/** Counts applied and refused pushes and discarded rounds. */
+/** Counts applied and refused pushes, their bytes, and discarded rounds. */
 final class PushCounts {
   private final Map<String, Long> refused = new TreeMap<>();
   private long accepted;
   private long merged;
   private double stalenessSum;
   private long stalenessMax;
+  private long pushBytes;
+  private long answerBytes;
   private @Nullable DiscardedWork wasted;
 
   /** Continues the counts of a resumed run. */
@@ -43,6 +46,19 @@ final class PushCounts {
   void wasted(int steps, long tokens) {
     DiscardedWork before = wasted == null ? new DiscardedWork(0, 0) : wasted;
     wasted = new DiscardedWork(before.steps() + steps, before.tokens() + tokens);
+  }
+
+  /** Sets the bytes of the pushes that the server has received, and of its answers. */
+  void exchanged(long pushBytes, long answerBytes) {
+    this.pushBytes = pushBytes;
+    this.answerBytes = answerBytes;
+  }
+
+  /** Divides these bytes by the tokens trained meanwhile; null while either is zero. */
+  @Nullable BytesPerToken bytesPerToken(double trained) {
+    return trained > 0 && pushBytes + answerBytes > 0
+        ? new BytesPerToken(pushBytes / trained, answerBytes / trained)
+        : null;
   }
 
   /** Null if no work was discarded. */

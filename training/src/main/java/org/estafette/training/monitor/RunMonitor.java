@@ -1,35 +1,23 @@
 package org.estafette.training.monitor;
 
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import java.util.function.DoubleFunction;
 import java.util.function.DoubleSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.estafette.actor.record.AnswerShares;
-import org.estafette.actor.record.BytesPerToken;
 import org.estafette.actor.record.DiscardedWork;
 import org.estafette.actor.record.Exchanges;
-import org.estafette.actor.record.FindingKind;
 import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.Pushes;
 import org.estafette.actor.record.Staleness;
 import org.estafette.actor.record.TaskScore;
-import org.estafette.actor.record.TaskScores;
-import org.estafette.actor.record.Verdict;
-import org.estafette.actor.record.WorkerLosses;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
-import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.peer.PeerProgress;
@@ -47,79 +35,41 @@ import org.estafette.training.record.WorkerMachine;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts what happens in a run, from the decisions of its server or the reports of its workers, and
- * writes the metrics: a line for each push or round, for each worker that joins or leaves, and a
- * progress point for each hundredth of the run. Fed by one thread; {@link #now} may be called by
- * any.
+ * Passes what happens in a run to the parts that count it and write its metrics, and publishes
+ * their counts as one consistent snapshot. It learns from the decisions of the run's server, or
+ * from the reports of its workers. Fed by one thread; {@link #now} may be called by any.
  */
 public final class RunMonitor {
-  private static final int POINTS = 100;
-
-  /** More rounds than a worker needs to leave quarantine, or the guard to adapt to new norms. */
-  private static final int MAX_DIVERGED_ROUNDS = 30;
-
-  private static final double MIN_DIVERGED_SECONDS = 10;
-
-  private final Consumer<Metric> log;
-  private final List<Consumer<Metric>> subscribers = new CopyOnWriteArrayList<>();
   private final PushCounts counts = new PushCounts();
   private final ExchangeCounts exchanges = new ExchangeCounts();
-  private final Throughput throughput = new Throughput();
   private final ParticipantTracker participants = new ParticipantTracker();
   private final TelemetryCollector telemetry = new TelemetryCollector();
   private final OpenRounds openRounds = new OpenRounds();
   private final WorkerMachines machines = new WorkerMachines();
-  private final OtherDataSteps otherData = new OtherDataSteps();
   private final WorkGaps gaps = new WorkGaps();
   private final LossWatch lossWatch = new LossWatch();
+  private final DivergedRounds diverged = new DivergedRounds();
   private final LastingFindings findings = new LastingFindings();
   private final WorkerDoubts doubts = new WorkerDoubts(machines);
   private final Forecast forecast = new Forecast(this::isLocal);
-  private final Newest<PeerId> departed = new Newest<>(Newest.DEPARTED, this::forget);
-  private long budgetTokens;
-  private boolean budgetEstimated;
-  private volatile long plannedTokens;
-  private double loss = Double.NaN;
-  private double lossBeforeResume = Double.NaN;
+  private final Activity activity = new Activity();
+  private final MetricWriter metrics;
+  private final WorkCounts work;
+  private final WorkerStates workers;
+  private final TrainingLoss trainingLoss;
+  private final ProgressPoints points;
+  private final UntrainedReport untrainedReport;
+
   private @Nullable Score validation;
   private @Nullable Score ofCore;
-  private long tokens;
-  private long localSteps;
-  private long version;
-  private long nextPoint;
-
-  /** Rounds that diverged since the last push that was applied, by worker. */
-  private final Map<PeerId, Integer> diverged = new HashMap<>();
-
-  /** Moving averages of the training loss, by worker. */
-  private final Map<String, Double> losses = new HashMap<>();
-
-  /** The steps that have counted since the start or the last resume, by worker. */
-  private final Map<PeerId, Long> workerSteps = new ConcurrentHashMap<>();
-
+  private volatile @Nullable FineTuneResult fineTune;
   private @Nullable DoubleSupplier privacy;
-
-  private double firstDivergedAt;
-  private double lastDivergedAt;
-
-  private long pushBytes;
-  private long answerBytes;
+  private @Nullable RewardTracker rewards;
+  private Optional<ShareTracker> shares = Optional.empty();
   private double startsAt;
   private double trainedBefore;
   private double beganAt = Double.NaN;
-  private long tokensBefore;
-  private boolean awaitsUntrained;
-  private DoubleFunction<Optional<Verdict.Finding>> guessing = _ -> Optional.empty();
-  private boolean warnedOfGuessing;
   private boolean leftOutFigures;
-  private @Nullable RewardTracker rewards;
-  private Optional<ShareTracker> shares = Optional.empty();
-
-  /** Points that wait for that of the untrained model. */
-  private final List<Metric.ProgressPoint> heldBack = new ArrayList<>();
-
-  private volatile @Nullable FineTuneResult fineTune;
-  private final Activity activity = new Activity();
   private volatile Snapshot snapshot;
 
   /**
@@ -175,7 +125,7 @@ public final class RunMonitor {
         @Nullable Rewarded rewarded) {}
 
     /**
-     * Of a run with rewards.
+     * The state of a run with rewards.
      *
      * @param heldOut the newest score; null before the first
      */
@@ -262,7 +212,7 @@ public final class RunMonitor {
           isNew || rewards == null ? rewards : rewards.with(null));
     }
 
-    private Metric.ProgressPoint point(
+    Metric.ProgressPoint point(
         double at,
         boolean isNew,
         double rate,
@@ -297,10 +247,12 @@ public final class RunMonitor {
    * @param log receives the metrics
    */
   public RunMonitor(long budgetTokens, Consumer<Metric> log) {
-    this.budgetTokens = budgetTokens;
-    this.plannedTokens = budgetTokens;
-    this.log = log;
-    this.nextPoint = Math.max(1, budgetTokens / POINTS);
+    this.metrics = new MetricWriter(log);
+    this.work = new WorkCounts(budgetTokens, machines);
+    this.workers = new WorkerStates(participants, machines, doubts, metrics, this::forget);
+    this.trainingLoss = new TrainingLoss(work, openRounds, lossWatch);
+    this.points = new ProgressPoints(work, metrics);
+    this.untrainedReport = new UntrainedReport(findings, metrics);
     this.snapshot = takeSnapshot(0);
   }
 
@@ -309,7 +261,7 @@ public final class RunMonitor {
    * thread that feeds the monitor.
    */
   public void follow(Consumer<Metric> subscriber) {
-    subscribers.add(subscriber);
+    metrics.follow(subscriber);
   }
 
   /**
@@ -320,6 +272,7 @@ public final class RunMonitor {
   public void reportRewards(int answersPerStep, Supplier<List<RewardedAnswer>> latest) {
     rewards = new RewardTracker(answersPerStep, latest);
     shares = Optional.of(new ShareTracker(answersPerStep, machines));
+    metrics.omitLosses();
     forecast.expectSpeedUp();
     snapshot = takeSnapshot(snapshot.seconds());
   }
@@ -341,18 +294,9 @@ public final class RunMonitor {
     shares.ifPresent(s -> s.failed(host, why));
   }
 
-  /** Null without rewards. */
+  /** Each machine's share of the answers; null without rewards. */
   @Nullable AnswerShares answerShares() {
     return shares.map(s -> s.total(snapshot.start().beganAt())).orElse(null);
-  }
-
-  private void write(Metric given) {
-    Metric metric =
-        rewards != null && given instanceof Metric.PushRecord push ? push.withoutLoss() : given;
-    log.accept(metric);
-    for (Consumer<Metric> subscriber : subscribers) {
-      subscriber.accept(metric);
-    }
   }
 
   /** Continues the counters of a resumed run; call this before {@link #resume}. */
@@ -360,7 +304,7 @@ public final class RunMonitor {
     startsAt = saved.seconds();
     trainedBefore = saved.trainingSeconds();
     counts.resume(saved);
-    otherData.restore(saved.otherDataSteps());
+    work.restoreOtherData(saved.otherDataSteps());
     gaps.restore(saved.gaps());
     participants.resume(saved.restarts());
     exchanges.resume(saved.exchanges());
@@ -370,7 +314,7 @@ public final class RunMonitor {
 
   /** Shows this training loss until a round is counted, which may never be after a failover. */
   public void restoreLoss(double last) {
-    lossBeforeResume = last;
+    trainingLoss.restore(last);
     snapshot = takeSnapshot(snapshot.seconds());
   }
 
@@ -380,27 +324,23 @@ public final class RunMonitor {
     return new SavedCounters(
         s.seconds(),
         s.totalSeconds(),
-        s.updates().pushes().with(null), // Reset on resume; unknown to older releases.
+        // The bytes per token are left out: a resume resets them, and older releases lack the
+        // field.
+        s.updates().pushes().with(null),
         s.updates().staleness(),
         s.restarts(),
         s.updates().exchanges(),
         s.updates().wasted(),
         doubts.lasting(),
-        otherData.byHost(),
+        work.otherDataSteps(),
         gaps.lasting());
   }
 
   /** Changes the length of the run. */
   public void budget(long newTokens) {
-    budgetTokens = newTokens;
-    plannedTokens = newTokens;
-    nextPoint = Math.min(nextPoint, tokens + Math.max(1, newTokens / POINTS));
+    work.budget(newTokens);
+    points.budgetChanged();
     snapshot = takeSnapshot(snapshot.seconds());
-  }
-
-  /** The length that the user was told, which the end of the run does not correct. */
-  public long plannedTokens() {
-    return plannedTokens;
   }
 
   /** An event that concerns the run as a whole. */
@@ -408,13 +348,13 @@ public final class RunMonitor {
     if (kind == Metric.RunKind.STOPPING) {
       shares.ifPresent(ShareTracker::end);
     }
-    write(new Metric.RunEvent(at, kind, text));
+    metrics.write(new Metric.RunEvent(at, kind, text));
   }
 
   /** A fault has begun, taken effect or ended. */
   public void fault(double at, FaultEvent event) {
     PeerId who = FaultKind.named(event.fault()).stream().findFirst().orElse(null);
-    write(
+    metrics.write(
         new Metric.FaultRecord(
             at,
             event.id(),
@@ -425,50 +365,30 @@ public final class RunMonitor {
             event.met()));
   }
 
-  /**
-   * Sets the cause of a departure that is about to be reported.
-   *
-   * @param orderly whether the worker left on purpose
-   */
-  public void departs(PeerId worker, String cause, boolean orderly) {
-    participants.departs(worker, cause, orderly);
-    departed.add(worker); // One that never asked for a round is not reported.
-  }
-
-  /** A worker that is about to leave may join again without that counting as a restart. */
-  public void expectBack(PeerId worker) {
-    participants.expectBack(worker);
-  }
-
   /** Continues the progress of a resumed run. */
   public void resume(long tokens, long localSteps, long version) {
-    this.tokens = tokens;
-    this.localSteps = localSteps;
-    this.version = version;
-    this.tokensBefore = tokens;
-    this.nextPoint = tokens + Math.max(1, budgetTokens / POINTS);
+    work.resume(tokens, localSteps, version);
+    points.resumed();
     snapshot = takeSnapshot(startsAt);
   }
 
   /** The run continues from an earlier version, and the training since then is wasted. */
   public void goBack(double at, long toTokens, long toSteps, long toVersion) {
-    if (toSteps < localSteps) {
-      counts.wasted(Math.clamp(localSteps - toSteps, 0, Integer.MAX_VALUE), tokens - toTokens);
+    if (toSteps < work.localSteps()) {
+      counts.wasted(
+          Math.clamp(work.localSteps() - toSteps, 0, Integer.MAX_VALUE), work.tokens() - toTokens);
     }
-    tokens = toTokens;
-    localSteps = toSteps;
-    version = toVersion;
-    tokensBefore = Math.min(tokensBefore, tokens);
-    nextPoint = tokens + Math.max(1, budgetTokens / POINTS);
-    throughput.clear();
+    work.goBack(toTokens, toSteps, toVersion);
+    points.wentBack();
     snapshot = takeSnapshot(at);
   }
 
   /**
-   * The same for a run without a server, if its last mean lacks rounds; returns whether it does.
+   * Takes a run without a server back to its last mean if that lacks rounds; returns whether it
+   * does.
    */
   public boolean goBackToMean(double at, PeerProgress mean) {
-    long lost = localSteps - mean.steps();
+    long lost = work.localSteps() - mean.steps();
     if (lost > 0) {
       event(
           at,
@@ -478,7 +398,7 @@ public final class RunMonitor {
                   Locale.ROOT,
                   "the workers' latest rounds are not in their last mean, so the run goes back from"
                       + " step %,d to step %,d",
-                  localSteps,
+                  work.localSteps(),
                   mean.steps())));
       goBack(at, mean.tokens(), mean.steps(), mean.rounds());
     }
@@ -503,30 +423,22 @@ public final class RunMonitor {
       case Decision.Applied a -> applied(at, a);
       case Decision.Refused r -> {
         counts.refused(r.reason().key());
-        if (r.reason().badTraining() || r.reason() == Refusal.QUARANTINED) {
-          firstDivergedAt = diverged.isEmpty() ? at : firstDivergedAt;
-          lastDivergedAt = at;
-          diverged.merge(r.header().sender(), 1, Integer::sum);
-        }
-        write(DecisionMetrics.of(at, r));
+        diverged.refused(at, r);
+        metrics.write(DecisionMetrics.of(at, r));
       }
       case Decision.Joined j -> {
-        departed.remove(j.worker());
-        workerSteps.putIfAbsent(j.worker(), 0L);
-        forecast.left(at, j.worker()); // An earlier incarnation, if any.
-        write(participants.joined(at, j).on(machines.machine(j.worker())));
+        work.joined(j.worker());
+        // The forecast must drop an earlier incarnation of this worker, if there was one.
+        forecast.left(at, j.worker());
+        workers.joined(at, j);
       }
       case Decision.Left l -> {
         telemetry.left(l.worker());
         forecast.left(at, l.worker());
-        Metric.WorkerEvent left = participants.left(at, l);
-        if (left != null) {
-          write(left.on(machines.machine(l.worker())));
-        }
-        departed.add(l.worker());
+        workers.left(at, l);
       }
       case Decision.Finished f -> {
-        budgetTokens = budgetEstimated ? f.tokens() : budgetTokens;
+        work.finished(f.tokens());
         point(at);
       }
       case Decision.Assigned a -> beginIfFirst(at);
@@ -534,17 +446,16 @@ public final class RunMonitor {
       case Decision.Rewired r -> {
         // A worker's first neighbours are not a change.
         if (exchanges.rewired(r)) {
-          write(DecisionMetrics.of(at, r));
+          metrics.write(DecisionMetrics.of(at, r));
         }
       }
-      case Decision.Quarantined q ->
-          write(DecisionMetrics.of(at, q).on(machines.machine(q.worker())));
-      case Decision.Released r -> write(DecisionMetrics.of(at, r).on(machines.machine(r.worker())));
+      case Decision.Quarantined q -> workers.write(q.worker(), DecisionMetrics.of(at, q));
+      case Decision.Released r -> workers.write(r.worker(), DecisionMetrics.of(at, r));
       case Decision.Wasted w -> {
         counts.wasted(w.steps(), w.tokens());
-        write(DecisionMetrics.of(at, w));
+        metrics.write(DecisionMetrics.of(at, w));
       }
-      case Decision.Outlier o -> write(DecisionMetrics.of(at, o).on(machines.machine(o.worker())));
+      case Decision.Outlier o -> workers.write(o.worker(), DecisionMetrics.of(at, o));
       case Decision.RoundClosed r -> {}
     }
     snapshot = takeSnapshot(at);
@@ -556,23 +467,10 @@ public final class RunMonitor {
     gaps.decided(a);
     openRounds.decided(a);
     shares.ifPresent(s -> s.decided(at, a));
-    otherData.count(machines.machine(a.header().sender()), a.report().steps());
-    doubts.appliedInRegion(a.header().sender(), version);
-    diverged.clear();
-    write(DecisionMetrics.of(at, a));
-  }
-
-  /** Records a remark on a worker. */
-  public void note(double at, PeerId worker, String text) {
-    write(
-        new Metric.WorkerEvent(at, worker.toString(), Metric.Kind.NOTE, text)
-            .on(machines.machine(worker)));
-  }
-
-  /** Records what a region's server has found about one of its workers. */
-  public void noted(Metric.WorkerEvent event) {
-    doubts.noted(event);
-    write(event);
+    work.countInRegion(a.header().sender(), a.report());
+    doubts.appliedInRegion(a.header().sender(), work.version());
+    diverged.applied();
+    metrics.write(DecisionMetrics.of(at, a));
   }
 
   private void forget(PeerId worker) {
@@ -581,20 +479,17 @@ public final class RunMonitor {
     doubts.forget(worker);
     shares.ifPresent(s -> s.forget(worker));
     exchanges.forget(worker);
-    diverged.remove(worker);
-    workerSteps.remove(worker);
-    synchronized (losses) {
-      losses.remove(worker.toString());
-    }
+    diverged.forget(worker);
+    work.forget(worker);
+    trainingLoss.forget(worker);
   }
 
   private void applied(double at, Decision.Applied a) {
-    count(at, a.header().sender(), a.report());
-    version = a.version();
-    diverged.clear();
+    count(at, a.header().sender(), a.report(), a.version());
+    diverged.applied();
     counts.applied(a.staleness(), a.merged());
-    write(DecisionMetrics.of(at, a));
-    if (tokens >= nextPoint) {
+    metrics.write(DecisionMetrics.of(at, a));
+    if (points.isDue(work.tokens())) {
       point(at);
     }
   }
@@ -603,57 +498,23 @@ public final class RunMonitor {
    * A worker's round in a run without a server, where the version counts the rounds of all workers.
    */
   private void mixed(double at, Decision.Mixed m) {
-    count(at, m.worker(), m.report());
-    version++;
+    count(at, m.worker(), m.report(), work.version() + 1);
     counts.applied(0, false);
     exchanges.mixed(m);
-    write(DecisionMetrics.of(at, m));
-    if (tokens >= nextPoint) {
+    metrics.write(DecisionMetrics.of(at, m));
+    if (points.isDue(work.tokens())) {
       point(at);
     }
   }
 
-  private void count(double at, PeerId worker, RoundReport round) {
-    tokens += round.tokens();
-    localSteps += round.steps();
-    workerSteps.merge(worker, (long) round.steps(), Long::sum);
-    if (!worker.isRegion()) {
-      otherData.count(machines.machine(worker), round.steps());
-    }
+  private void count(double at, PeerId worker, RoundReport round, long version) {
+    work.count(worker, round, version);
     forecast.trained(at, worker, round.tokens(), openRounds.tokens(worker));
   }
 
   private void recordLoss(Decision decision) {
-    if (rewards != null) {
-      return;
-    }
-    switch (decision) {
-      case Decision.Applied a when a.header().sender().isRegion() -> {
-        // Its workers have reported these losses, except perhaps in a message that is still under
-        // way.
-        if (Double.isNaN(loss) && Double.isFinite(a.report().meanLoss())) {
-          loss = a.report().meanLoss();
-        }
-      }
-      case Decision.Applied a -> recordLoss(a.header().sender(), a.header().round(), a.report());
-      case Decision.Mixed m -> recordLoss(m.worker(), m.round(), m.report());
-      default -> {}
-    }
-  }
-
-  private void recordLoss(PeerId worker, long round, RoundReport report) {
-    double last = openRounds.finalLoss(worker, round, report, budgetTokens);
-    if (!Double.isFinite(last)) {
-      return; // The round diverged. It is counted, but would make the moving average NaN for ever.
-    }
-    loss = LossAverage.afterRound(loss, last, report.tokens(), budgetTokens);
-    lossWatch.trained(loss);
-    synchronized (losses) {
-      losses.merge(
-          worker.toString(),
-          last,
-          (average, newest) ->
-              LossAverage.afterRound(average, newest, report.tokens(), budgetTokens));
+    if (rewards == null) {
+      trainingLoss.decided(decision);
     }
   }
 
@@ -670,22 +531,14 @@ public final class RunMonitor {
   private void beginIfFirst(double at) {
     if (Double.isNaN(beganAt)) {
       beganAt = at;
-      throughput.begin(at, tokens);
+      points.begin(at);
       forecast.begin(at);
     }
   }
 
   /** Records the bytes of pushes that the server has received, and of answers that it has sent. */
   public void exchanged(long pushBytes, long answerBytes) {
-    this.pushBytes = pushBytes;
-    this.answerBytes = answerBytes;
-  }
-
-  private @Nullable BytesPerToken bytesPerToken() {
-    double trained = tokens - tokensBefore;
-    return trained > 0 && pushBytes + answerBytes > 0
-        ? new BytesPerToken(pushBytes / trained, answerBytes / trained)
-        : null;
+    counts.exchanged(pushBytes, answerBytes);
   }
 
   /** Mailboxes have replaced that many messages by newer ones. */
@@ -729,11 +582,11 @@ public final class RunMonitor {
 
   /** A worker reports all steps so far of a round that it has not pushed yet. */
   public void stepped(PeerId worker, long round, UnpushedSteps steps) {
-    openRounds.reported(worker, round, steps, budgetTokens);
+    openRounds.reported(worker, round, steps, work.budgetTokens());
     forecast.trained(steps.at(), worker, 0, openRounds.tokens(worker));
     snapshot = takeSnapshot(snapshot.seconds());
     // Much of a run's learning from rewards may happen within one round.
-    if (rewards != null && snapshot.withUnpushed().tokens() >= nextPoint) {
+    if (rewards != null && points.isDue(snapshot.withUnpushed().tokens())) {
       point(steps.at());
     }
   }
@@ -752,10 +605,10 @@ public final class RunMonitor {
 
   /** The current parameters have been validated. */
   public void validated(double at, Validation result) {
-    validated(at, result, tokens);
+    validated(at, result, work.tokens());
   }
 
-  /** The same for the model as it was after that many tokens. */
+  /** The model has been validated as it was after that many tokens. */
   public void validated(double at, Validation result, long modelTokens) {
     validation = result.score();
     ofCore = result.core();
@@ -775,27 +628,12 @@ public final class RunMonitor {
         .ifPresent(text -> event(at, Metric.RunKind.NOTE, EventTopic.WARNING.text(text)));
   }
 
-  /** Has this function judge the validation loss of the model that a fine-tune begins with. */
-  public void compareWithGuessing(DoubleFunction<Optional<Verdict.Finding>> judge) {
-    guessing = judge;
-  }
-
-  /** A first figure on few batches is enough for a warning, and the figure on all replaces it. */
-  private void judgeStart(double at, double loss) {
-    Verdict.Finding finding = guessing.apply(loss).orElse(null);
-    findings.replace(FindingKind.WORSE_THAN_GUESSING, finding);
-    if (finding != null && !warnedOfGuessing) {
-      warnedOfGuessing = true;
-      event(at, Metric.RunKind.NOTE, EventTopic.WARNING.text(finding.text()));
-    }
-  }
-
   /**
    * Writes no progress points until {@link #untrained}, if the run is at its beginning. Readers
    * would take a point at 0 tokens that follows others for a resume.
    */
   public void awaitUntrained() {
-    awaitsUntrained = tokens == 0;
+    points.awaitUntrained();
   }
 
   /**
@@ -804,62 +642,20 @@ public final class RunMonitor {
    * @param result null if that has failed
    */
   public void untrained(double at, @Nullable Validation result) {
-    boolean first = awaitsUntrained;
-    awaitsUntrained = false;
     if (result != null) {
-      untrained(at, result, first);
-    }
-    heldBack.forEach(this::write);
-    heldBack.clear();
-  }
-
-  private void untrained(double at, Validation result, boolean first) {
-    fineTune = result.fineTune();
-    if (fineTune != null && fineTune.before() != null) {
-      judgeStart(at, fineTune.before());
-    }
-    TaskScores scores = fineTune == null ? null : fineTune.score();
-    if (scores != null && scores.failure() != null) {
-      // The user can still mend the function before the final model is scored.
-      String cause = scores.failure().lines().toList().getLast().strip();
-      event(at, Metric.RunKind.NOTE, EventTopic.VALIDATING.text("gave no score: " + cause));
-    }
-    if (rewards != null && fineTune != null && result.heldOut() != null) {
-      // A resumed run says this too, since its rewards may have changed.
-      event(
-          at,
-          Metric.RunKind.NOTE,
-          EventTopic.START.text(
-              "the untrained model scores " + result.heldOut() + " on " + fineTune.measuredOn()));
-    }
-    if (first) {
-      validation = result.score();
-      if (rewards != null && result.heldOut() != null) {
-        rewards.validated(result);
+      fineTune = result.fineTune();
+      untrainedReport.validated(at, result, rewards != null);
+      if (points.awaitsUntrained()) {
+        validation = result.score();
+        if (rewards != null) {
+          rewards.validated(result);
+        }
+        snapshot = takeSnapshot(at);
+        points.writeUntrained(
+            snapshot, startsAt, result, rewards == null ? null : rewards.point(0, result));
       }
-      snapshot = takeSnapshot(at);
-      write(
-          new Metric.ProgressPoint(
-              heldBack.isEmpty() ? at : startsAt,
-              0,
-              0,
-              Double.NaN,
-              loss(validation),
-              accuracy(validation),
-              0,
-              0,
-              participants.live(),
-              Pushes.NONE,
-              Staleness.NONE,
-              exchanges.exchanges(),
-              null,
-              result.sample(),
-              null,
-              result.question(),
-              null,
-              rewards == null ? null : scores,
-              rewards == null ? null : rewards.point(0, result)));
     }
+    points.stopWaiting();
   }
 
   /** What a fine-tune has achieved so far; null for other runs, and before a validation. */
@@ -870,6 +666,26 @@ public final class RunMonitor {
         ? result
         : result.rewarded(
             new FineTuneResult.Rewards(now.rewards().answers(), now.figures(), answerShares()));
+  }
+
+  /** The steps that the workers have trained, and the run's budget. */
+  public WorkCounts work() {
+    return work;
+  }
+
+  /** Takes the causes of the workers' departures, and remarks on them. */
+  public WorkerStates workers() {
+    return workers;
+  }
+
+  /** The moving averages of the training loss. */
+  public TrainingLoss trainingLoss() {
+    return trainingLoss;
+  }
+
+  /** What the user is told about the untrained model. */
+  public UntrainedReport untrainedReport() {
+    return untrainedReport;
   }
 
   /** The workers' machines and links. */
@@ -919,7 +735,7 @@ public final class RunMonitor {
   }
 
   private void point(double at) {
-    if (!awaitsUntrained || rewards != null) {
+    if (!points.awaitsUntrained() || rewards != null) {
       point(at, null);
     }
   }
@@ -927,15 +743,7 @@ public final class RunMonitor {
   /** Writes a progress line, with a validation if there is a new one. */
   private void point(double at, @Nullable Validation result) {
     Snapshot now = rewards == null ? takeSnapshot(at) : takeSnapshot(at).withUnpushed();
-    double rate = throughput.point(at, now.tokens());
-    nextPoint = now.tokens() + Math.max(1, budgetTokens / POINTS);
-    RewardProgress answers = rewards == null ? null : rewards.point(now.localSteps(), result);
-    Metric.ProgressPoint point = now.point(at, result != null, rate, result, answers);
-    if (awaitsUntrained && result == null) {
-      heldBack.add(point);
-    } else {
-      write(point);
-    }
+    points.write(now, at, result, rewards == null ? null : rewards.point(now.localSteps(), result));
   }
 
   private static @Nullable Double loss(@Nullable Score score) {
@@ -949,18 +757,18 @@ public final class RunMonitor {
   private Snapshot takeSnapshot(double at) {
     return new Snapshot(
         at,
-        new Snapshot.Start(beganAt, tokensBefore, trainedBefore),
-        tokens,
-        budgetTokens,
-        localSteps,
-        Double.isNaN(loss) ? lossBeforeResume : loss,
+        new Snapshot.Start(beganAt, work.tokensBefore(), trainedBefore),
+        work.tokens(),
+        work.budgetTokens(),
+        work.localSteps(),
+        trainingLoss.average(),
         new Snapshot.Validated(
             loss(validation), accuracy(validation), ofCore, rewards == null ? null : rewards.now()),
-        version,
+        work.version(),
         participants.live(),
         participants.restarts(),
         new Snapshot.Updates(
-            counts.pushes().with(bytesPerToken()),
+            counts.pushes().with(counts.bytesPerToken(work.tokens() - work.tokensBefore())),
             counts.staleness(),
             exchanges.exchanges(),
             counts.wasted()),
@@ -979,50 +787,13 @@ public final class RunMonitor {
     snapshot = takeSnapshot(snapshot.seconds());
   }
 
-  /** The steps of each worker, or else of each region, since the start or the last resume. */
-  public Map<String, Long> workerSteps() {
-    boolean regions = workerSteps.keySet().stream().anyMatch(PeerId::isRegion);
-    Map<String, Long> named = new TreeMap<>(LiveRun.BY_SLOT);
-    workerSteps.forEach((worker, steps) -> {
-      if (worker.isRegion() == regions) {
-        named.put(worker.toString(), steps);
-      }
-    });
-    return named;
-  }
-
-  /** The steps of the whole run that were not on its data, by the name of their machine. */
-  public Map<String, Long> otherDataSteps() {
-    return otherData.byHost();
-  }
-
-  /** The training loss of each worker; null before the first round. */
-  public @Nullable WorkerLosses workerLosses() {
-    synchronized (losses) {
-      return losses.isEmpty() ? null : WorkerLosses.of(losses);
-    }
-  }
-
-  /**
-   * Why the run should be aborted because all workers keep diverging; otherwise empty. Without an
-   * accepted push the model never changes, so they would diverge forever.
-   */
+  /** Why the run should be aborted because all workers keep diverging; otherwise empty. */
   public String divergenceReason() {
-    // Wait for all workers: one that has just started may not diverge.
-    boolean soon = lastDivergedAt - firstDivergedAt < MIN_DIVERGED_SECONDS;
-    boolean others = diverged.size() < participants.live();
-    return soon || others || diverged.values().stream().anyMatch(n -> n < MAX_DIVERGED_ROUNDS)
-        ? ""
-        : Divergence.reason(diverged.values().stream().mapToInt(n -> n).sum());
+    return diverged.reason(participants.live());
   }
 
   /** The current counts. */
   public Snapshot now() {
     return snapshot;
-  }
-
-  /** Says that the run's steps have only about its budget of tokens; the end corrects it. */
-  public synchronized void budgetIsEstimated() {
-    budgetEstimated = true;
   }
 }

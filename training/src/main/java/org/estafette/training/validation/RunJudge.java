@@ -105,7 +105,7 @@ public final class RunJudge {
 
   /** A run with rewards only estimates its tokens, and shows none to the user. */
   private String after(long tokens) {
-    long planned = Math.max(1, monitor.plannedTokens());
+    long planned = Math.max(1, monitor.work().plannedTokens());
     // Rounding down keeps a run that has work left below 100 %.
     double percent = Math.floor(1000.0 * tokens / planned) / 10;
     String share =
@@ -257,7 +257,7 @@ public final class RunJudge {
           packed.examples().leftOut());
     }
     long all = end.localSteps();
-    Map<String, Long> hosts = monitor.otherDataSteps();
+    Map<String, Long> hosts = monitor.work().otherDataSteps();
     if (!hosts.isEmpty()) {
       // A run that has gone back to a checkpoint has counted some steps twice.
       long other = Math.min(all, hosts.values().stream().mapToLong(Long::longValue).sum());
@@ -290,7 +290,7 @@ public final class RunJudge {
 
   /** Rounding to whole steps is not worth a word. */
   private void length() {
-    long planned = monitor.plannedTokens();
+    long planned = monitor.work().plannedTokens();
     long more = end.tokens() - planned;
     // Steps of examples differ in size, so the last one may be larger than the mean.
     long rounding = Math.max(2 * end.tokens() / Math.max(1, end.localSteps()), planned / 100);

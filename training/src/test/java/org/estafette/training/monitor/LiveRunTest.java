@@ -260,7 +260,7 @@ final class LiveRunTest {
     live.registered("worker-2", "process-2", "10.0.0.7:2551", 1);
     joined(monitor, 1, 2, 1);
     live.accept(push(4, "worker-2", 10, 1));
-    monitor.departs(PeerId.worker(2), "its process died (status 137)", false);
+    monitor.workers().departs(PeerId.worker(2), "its process died (status 137)", false);
     monitor.decided(10, new Decision.Left(PeerId.worker(2), 1, 17));
     WorkerStatus gone = live.workers().getFirst();
     assertThat(gone.live()).isFalse();
@@ -303,7 +303,7 @@ final class LiveRunTest {
         joined(monitor, i, i, 1);
         live.accept(push(i, id.toString(), 2, 1));
       }
-      monitor.departs(id, "cut", false);
+      monitor.workers().departs(id, "cut", false);
       if (i % 2 == 0) {
         monitor.decided(i, new Decision.Left(id, 1, 0));
       }

@@ -180,7 +180,8 @@ final class RunMonitorTest {
     assertThat(monitor.now().withUnpushed().trainLoss()).isEqualTo(0.002);
     push(monitor, 2, 94, 0.001);
     assertThat(monitor.now().trainLoss()).isEqualTo(0.001);
-    assertThat(Objects.requireNonNull(monitor.workerLosses()).worstLoss()).isEqualTo(0.001);
+    assertThat(Objects.requireNonNull(monitor.trainingLoss().byWorker()).worstLoss())
+        .isEqualTo(0.001);
   }
 
   @Test
@@ -243,7 +244,7 @@ final class RunMonitorTest {
     assertThat(rewards.getLast().samples().getFirst().answer())
         .hasSizeLessThan(1100)
         .endsWith("42");
-    assertThat(monitor.workerLosses()).isNull();
+    assertThat(monitor.trainingLoss().byWorker()).isNull();
   }
 
   @Test

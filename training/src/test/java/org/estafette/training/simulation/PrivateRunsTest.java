@@ -72,7 +72,7 @@ class PrivateRunsTest {
       RunMonitor monitor = run(parts);
       assertThat(monitor.now().version()).isBetween(min, max);
       assertThat(monitor.now().epsilon()).isBetween(5.0, 8.0001);
-      assertThat(Objects.requireNonNull(monitor.workerLosses()).each()).hasSize(20);
+      assertThat(Objects.requireNonNull(monitor.trainingLoss().byWorker()).each()).hasSize(20);
     }
   }
 
@@ -212,7 +212,7 @@ class PrivateRunsTest {
   void personalTensorsShouldServeTheirWorkerAndNeverReachTheServer() throws Exception {
     double shared;
     try (RunParts parts = classes("[]")) {
-      shared = Objects.requireNonNull(run(parts).workerLosses()).worstLoss();
+      shared = Objects.requireNonNull(run(parts).trainingLoss().byWorker()).worstLoss();
     }
     try (RunParts parts = classes("[layers.1]")) {
       Float32Vector first = parts.model().initialParameters();
@@ -232,7 +232,7 @@ class PrivateRunsTest {
         }
         assertThat(moved).isTrue();
       }
-      assertThat(Objects.requireNonNull(monitor.workerLosses()).worstLoss())
+      assertThat(Objects.requireNonNull(monitor.trainingLoss().byWorker()).worstLoss())
           .isLessThan(0.8 * shared);
     }
   }

@@ -28,7 +28,7 @@ final class GuessingTest {
   private RunMonitor monitor(RunParts parts) {
     RunMonitor monitor = new RunMonitor(320, metrics::add);
     monitor.findings().keepIn(new RunFolder(dir));
-    monitor.compareWithGuessing(loss -> Guessing.judge(parts, loss));
+    monitor.untrainedReport().compareWithGuessing(loss -> Guessing.judge(parts, loss));
     return monitor;
   }
 

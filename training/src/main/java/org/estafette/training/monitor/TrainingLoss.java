@@ -1,0 +1,87 @@
+package org.estafette.training.monitor;
+
+import java.util.HashMap;
+import java.util.Map;
+import org.estafette.actor.record.WorkerLosses;
+import org.estafette.algorithm.Decision;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.RoundReport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the moving average of the training loss, for the run and for each worker. Fed by one
+ * thread; any thread may call {@link #byWorker}.
+ */
+public final class TrainingLoss {
+  private final WorkCounts work;
+  private final OpenRounds openRounds;
+  private final LossWatch lossWatch;
+
+  /** Moving averages of the training loss, by worker. */
+  private final Map<String, Double> losses = new HashMap<>();
+
+  private double loss = Double.NaN;
+  private double lossBeforeResume = Double.NaN;
+
+  TrainingLoss(WorkCounts work, OpenRounds openRounds, LossWatch lossWatch) {
+    this.work = work;
+    this.openRounds = openRounds;
+    this.lossWatch = lossWatch;
+  }
+
+  /** Sets the loss to show until a round of the resumed run is counted. */
+  void restore(double last) {
+    lossBeforeResume = last;
+  }
+
+  /** Call this before {@link OpenRounds#decided}, which forgets the steps of the round. */
+  void decided(Decision decision) {
+    switch (decision) {
+      case Decision.Applied a when a.header().sender().isRegion() -> {
+        // The region's workers report these losses themselves, so the region's mean is needed only
+        // while the first of their reports is still under way.
+        if (Double.isNaN(loss) && Double.isFinite(a.report().meanLoss())) {
+          loss = a.report().meanLoss();
+        }
+      }
+      case Decision.Applied a -> record(a.header().sender(), a.header().round(), a.report());
+      case Decision.Mixed m -> record(m.worker(), m.round(), m.report());
+      default -> {}
+    }
+  }
+
+  private void record(PeerId worker, long round, RoundReport report) {
+    long budgetTokens = work.budgetTokens();
+    double last = openRounds.finalLoss(worker, round, report, budgetTokens);
+    if (!Double.isFinite(last)) {
+      return; // The round diverged. It is counted, but would make the moving average NaN for ever.
+    }
+    loss = LossAverage.afterRound(loss, last, report.tokens(), budgetTokens);
+    lossWatch.trained(loss);
+    synchronized (losses) {
+      losses.merge(
+          worker.toString(),
+          last,
+          (average, newest) ->
+              LossAverage.afterRound(average, newest, report.tokens(), budgetTokens));
+    }
+  }
+
+  void forget(PeerId worker) {
+    synchronized (losses) {
+      losses.remove(worker.toString());
+    }
+  }
+
+  /** The average of the run; NaN before the first round. */
+  double average() {
+    return Double.isNaN(loss) ? lossBeforeResume : loss;
+  }
+
+  /** The training loss of each worker; null before the first round. */
+  public @Nullable WorkerLosses byWorker() {
+    synchronized (losses) {
+      return losses.isEmpty() ? null : WorkerLosses.of(losses);
+    }
+  }
+}

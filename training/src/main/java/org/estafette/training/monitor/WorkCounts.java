@@ -1,0 +1,138 @@
+package org.estafette.training.monitor;
+
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.RoundReport;
+
+/**
+ * Counts the steps and tokens that a run has trained, and keeps its budget. Fed by one thread; any
+ * thread may call the public getters.
+ */
+public final class WorkCounts {
+  private final WorkerMachines machines;
+  private final OtherDataSteps otherData = new OtherDataSteps();
+
+  /** The steps that have counted since the start or the last resume, by worker. */
+  private final Map<PeerId, Long> workerSteps = new ConcurrentHashMap<>();
+
+  private long budgetTokens;
+  private boolean budgetEstimated;
+  private volatile long plannedTokens;
+  private long tokens;
+  private long tokensBefore;
+  private long localSteps;
+  private long version;
+
+  WorkCounts(long budgetTokens, WorkerMachines machines) {
+    this.budgetTokens = budgetTokens;
+    this.plannedTokens = budgetTokens;
+    this.machines = machines;
+  }
+
+  /** Changes the length of the run. */
+  void budget(long newTokens) {
+    budgetTokens = newTokens;
+    plannedTokens = newTokens;
+  }
+
+  /** Says that the budget only estimates the tokens of the run's steps, so the end corrects it. */
+  public synchronized void budgetIsEstimated() {
+    budgetEstimated = true;
+  }
+
+  /** The run has finished after that many tokens, which replace an estimated budget. */
+  void finished(long finalTokens) {
+    budgetTokens = budgetEstimated ? finalTokens : budgetTokens;
+  }
+
+  /** Continues the counts of a resumed run. */
+  void resume(long tokens, long localSteps, long version) {
+    this.tokens = tokens;
+    this.localSteps = localSteps;
+    this.version = version;
+    this.tokensBefore = tokens;
+  }
+
+  /** Continues the {@link #otherDataSteps} of a resumed run. */
+  void restoreOtherData(Map<String, Long> saved) {
+    otherData.restore(saved);
+  }
+
+  /** Returns to the counts of an earlier version. */
+  void goBack(long toTokens, long toSteps, long toVersion) {
+    tokens = toTokens;
+    localSteps = toSteps;
+    version = toVersion;
+    tokensBefore = Math.min(tokensBefore, tokens);
+  }
+
+  /** Counts a round, which has led to that version of the model. */
+  void count(PeerId worker, RoundReport round, long newVersion) {
+    tokens += round.tokens();
+    localSteps += round.steps();
+    version = newVersion;
+    workerSteps.merge(worker, (long) round.steps(), Long::sum);
+    if (!worker.isRegion()) {
+      otherData.count(machines.machine(worker), round.steps());
+    }
+  }
+
+  /** Notes whose data a round in a region has used. Its steps count when the region pushes. */
+  void countInRegion(PeerId worker, RoundReport round) {
+    otherData.count(machines.machine(worker), round.steps());
+  }
+
+  /** Lists the worker in {@link #workerSteps}, even if none of its rounds ever counts. */
+  void joined(PeerId worker) {
+    workerSteps.putIfAbsent(worker, 0L);
+  }
+
+  void forget(PeerId worker) {
+    workerSteps.remove(worker);
+  }
+
+  long tokens() {
+    return tokens;
+  }
+
+  /** The tokens that were trained before the last resume. */
+  long tokensBefore() {
+    return tokensBefore;
+  }
+
+  long localSteps() {
+    return localSteps;
+  }
+
+  long version() {
+    return version;
+  }
+
+  long budgetTokens() {
+    return budgetTokens;
+  }
+
+  /** The length that the user was told, which the end of the run does not correct. */
+  public long plannedTokens() {
+    return plannedTokens;
+  }
+
+  /** The steps of each worker, or else of each region, since the start or the last resume. */
+  public Map<String, Long> workerSteps() {
+    boolean regions = workerSteps.keySet().stream().anyMatch(PeerId::isRegion);
+    Map<String, Long> named = new TreeMap<>(LiveRun.BY_SLOT);
+    workerSteps.forEach((worker, steps) -> {
+      if (worker.isRegion() == regions) {
+        named.put(worker.toString(), steps);
+      }
+    });
+    return named;
+  }
+
+  /** The steps of the whole run that were not on its data, by the name of their machine. */
+  public Map<String, Long> otherDataSteps() {
+    return otherData.byHost();
+  }
+}
