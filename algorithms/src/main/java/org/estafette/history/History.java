@@ -33,13 +33,13 @@ public final class History implements HistoryListener {
    * @param keepVectors whether each pseudo-gradient is kept, which a replay needs
    */
   public History(boolean keepVectors) {
-    this(keepVectors, false);
+    this(keepVectors, new AssignedSteps(false, 1));
   }
 
   /** The same for a run whose workers may share their steps. */
-  public History(boolean keepVectors, boolean byEpochs) {
+  public History(boolean keepVectors, AssignedSteps assigned) {
     this.keepVectors = keepVectors;
-    this.assigned = new AssignedSteps(byEpochs);
+    this.assigned = assigned;
   }
 
   @Override

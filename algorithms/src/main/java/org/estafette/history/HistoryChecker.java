@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.estafette.algorithm.data.StepNumbers;
 import org.estafette.history.Violation.Guarantee;
 
 /** Checks a history against the guarantees, in a single pass. */
@@ -61,11 +62,11 @@ public final class HistoryChecker {
   }
 
   /**
-   * The steps of a run by epochs that are in its model.
+   * The samples of a run by epochs that are in its model, in whole steps.
    *
-   * @param trained different steps; 0 for other runs
+   * @param trained different steps, rounded down; 0 for other runs
    * @param open earlier steps than the last trained one that are missing, as they may be until the
-   *     run ends
+   *     run ends; rounded up, so that a single sample shows
    */
   public record StepCount(long trained, long open) {}
 
@@ -77,25 +78,34 @@ public final class HistoryChecker {
   }
 
   private StepCount checkSteps() {
+    // A resumed run keeps its batch size, but an earlier release did not record it.
+    int batch = lineage.stream().mapToInt(f -> f.steps().batchSize()).max().orElse(1);
     List<HistoryEvent.Applied> pushes =
         lineage.stream()
             .filter(f -> f.steps().count() > 0)
-            .sorted(Comparator.comparingLong(f -> f.steps().first()))
+            .sorted(
+                Comparator.comparingLong(f -> StepNumbers.firstSample(f.steps().first(), batch)))
             .toList();
     long end = 0;
     long open = 0;
     for (HistoryEvent.Applied f : pushes) {
-      long first = f.steps().first();
+      HistoryEvent.Steps steps = f.steps();
+      long first = StepNumbers.firstSample(steps.first(), batch);
       if (first < end) {
         violation(
             Guarantee.EACH_STEP_ONCE,
             f.at(),
-            f.name() + " and another push have both trained on step " + first);
+            f.name()
+                + " and another push have both trained on "
+                + (first % batch == 0 ? "" : "sample " + first % batch + " of ")
+                + "step "
+                + first / batch);
       }
       open += Math.max(0, first - end);
-      end = Math.max(end, first + f.steps().count());
+      end =
+          Math.max(end, first + (long) steps.count() * steps.samples() * batch / steps.batchSize());
     }
-    return new StepCount(end - open, open);
+    return new StepCount((end - open) / batch, Math.ceilDiv(open, batch));
   }
 
   private void accept(HistoryEvent event) {

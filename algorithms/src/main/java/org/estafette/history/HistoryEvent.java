@@ -1,6 +1,7 @@
 package org.estafette.history;
 
 import org.estafette.algorithm.Refusal;
+import org.estafette.algorithm.data.StepNumbers;
 
 /** Something that happened to a push, or to the server. Times are seconds since the run began. */
 public sealed interface HistoryEvent {
@@ -43,10 +44,17 @@ public sealed interface HistoryEvent {
       double at, PushId name, long generation, long version, double weight, long turn, Steps steps)
       implements OfPush {}
 
-  /** Consecutive steps of a run by epochs, each of which stands for certain samples. */
-  record Steps(long first, int count) {
+  /**
+   * Consecutive steps of a run by epochs, each of which stands for certain samples.
+   *
+   * @param first where they begin; see {@link StepNumbers}
+   * @param samples of each step
+   * @param batchSize the samples of a whole step. Both are 1 in the histories of releases that took
+   *     only whole steps
+   */
+  record Steps(long first, int count, int samples, int batchSize) {
     /** For other runs, and the histories of earlier releases. */
-    public static final Steps NONE = new Steps(0, 0);
+    public static final Steps NONE = new Steps(0, 0, 1, 1);
   }
 
   /** The server refused the push. */

@@ -50,7 +50,10 @@ public record Violation(Guarantee guarantee, double at, String detail) {
     MEAN_CONSERVED,
     /** D² and gradient tracking without message loss: corrections sum to 0. */
     CORRECTIONS_CANCEL,
-    /** By epochs: no step is in the model twice, so no sample is used more often than asked. */
+    /**
+     * By epochs: no step or part of one is in the model twice, so no sample is used more often than
+     * asked.
+     */
     EACH_STEP_ONCE
   }
 }

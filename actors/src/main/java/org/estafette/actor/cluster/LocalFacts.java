@@ -21,8 +21,10 @@ public final class LocalFacts {
    * @param ownData whether it trains on data of its own
    */
   static NodeFacts of(RunParts parts, String route, boolean ownData) {
-    return new NodeFacts(
-        hostName(), hardware(parts.engine().gpus(parts.threads().workers())), route, ownData);
+    NodeFacts facts =
+        new NodeFacts(
+            hostName(), hardware(parts.engine().gpus(parts.threads().workers())), route, ownData);
+    return parts.engine().divides() ? facts.dividingSteps() : facts;
   }
 
   /** The same for a stage host. */

@@ -13,6 +13,8 @@ import org.estafette.training.record.PlainText;
  * @param validates whether the worker answers {@link WorkerMessage.ForScorer}; false from releases
  *     that do not say
  * @param takesDeals whether it understands {@link WorkerMessage.Deal}; likewise
+ * @param dividesSteps whether it trains on any samples that an order names, and not only on whole
+ *     steps; likewise
  */
 public record NodeFacts(
     String host,
@@ -20,10 +22,11 @@ public record NodeFacts(
     String route,
     boolean ownData,
     boolean validates,
-    boolean takesDeals) {
-  /** Of somebody who does not validate. */
+    boolean takesDeals,
+    boolean dividesSteps) {
+  /** Of somebody who does not validate, and takes only whole steps. */
   public NodeFacts(String host, String hardware, String route, boolean ownData) {
-    this(host, hardware, route, ownData, false, true);
+    this(host, hardware, route, ownData, false, true, false);
   }
 
   public NodeFacts {
@@ -34,11 +37,17 @@ public record NodeFacts(
 
   /** These facts with a remark after the route, such as the worker's region. */
   public NodeFacts noting(String remark) {
-    return new NodeFacts(host, hardware, route + ", " + remark, ownData, validates, takesDeals);
+    return new NodeFacts(
+        host, hardware, route + ", " + remark, ownData, validates, takesDeals, dividesSteps);
+  }
+
+  /** These facts for a worker that can take parts of steps. */
+  public NodeFacts dividingSteps() {
+    return new NodeFacts(host, hardware, route, ownData, validates, takesDeals, true);
   }
 
   /** These facts for the worker that validates if the coordinator cannot. */
   public NodeFacts validating() {
-    return new NodeFacts(host, hardware, route, ownData, true, takesDeals);
+    return new NodeFacts(host, hardware, route, ownData, true, takesDeals, dividesSteps);
   }
 }

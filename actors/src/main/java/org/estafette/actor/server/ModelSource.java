@@ -57,6 +57,9 @@ interface ModelSource extends AutoCloseable {
   /** Says whether a worker that is about to be welcomed trains on data of its own. */
   default void ownData(PeerId worker, boolean own) {}
 
+  /** Says whether a worker that is about to be welcomed can take parts of steps. */
+  default void dividesSteps(PeerId worker, boolean divides) {}
+
   /** Why the run goes on without that worker, and what would help; empty if it is of use. */
   default String whyUnused(PeerId worker) {
     return "";

@@ -503,6 +503,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     // A release that does not describe its nodes may have data of its own too.
     boolean ownData = m.facts() == null || m.facts().ownData();
     model.ownData(worker.id(), ownData);
+    model.dividesSteps(worker.id(), m.facts() != null && m.facts().dividesSteps());
     answers.ifPresent(a -> a.joined(worker, ownData));
     model.welcome(worker);
     pauses.tell(worker);

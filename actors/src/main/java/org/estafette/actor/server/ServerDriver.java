@@ -33,6 +33,7 @@ import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.server.WorkerRecord;
 import org.estafette.algorithm.train.TrainOrder;
+import org.estafette.history.AssignedSteps;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
@@ -158,7 +159,14 @@ final class ServerDriver implements ModelSource {
         .server(
             MemberMonitor.text(Cluster.get(context.getSystem()).selfMember().address()),
             generation);
-    setup.port().history().serving(generation, server.version(), setup.parts().budget().byEpochs());
+    setup
+        .port()
+        .history()
+        .serving(
+            generation,
+            server.version(),
+            new AssignedSteps(
+                setup.parts().budget().byEpochs(), setup.parts().config().model().stepBatch()));
     tell(new Event.Started(view(), now()));
   }
 
@@ -193,6 +201,11 @@ final class ServerDriver implements ModelSource {
   @Override
   public void ownData(PeerId worker, boolean own) {
     server.ownData(worker, own);
+  }
+
+  @Override
+  public void dividesSteps(PeerId worker, boolean divides) {
+    server.dividesSteps(worker, divides);
   }
 
   @Override

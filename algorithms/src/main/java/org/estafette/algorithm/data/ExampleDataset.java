@@ -190,7 +190,12 @@ public final class ExampleDataset
 
   /** The indices of the training samples with which {@link #fill} fills a batch of that size. */
   public int[] samples(int shard, long step, int batchSize) {
-    return shards[shard].samples(step, batchSize);
+    return samples(shard, step, batchSize, 0, batchSize);
+  }
+
+  /** The same for that batch's packs from {@code from} to just before {@code to}. */
+  public int[] samples(int shard, long step, int batchSize, int from, int to) {
+    return shards[shard].samples(step, batchSize, from, to);
   }
 
   /** The most tokens that examples take of a sequence; the rest of it is always padding. */

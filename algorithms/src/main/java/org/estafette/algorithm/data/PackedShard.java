@@ -72,10 +72,10 @@ final class PackedShard implements DataOrder.Samples {
     packs(epoch).fill(batch, (step - stepsOfEpochs(epoch, size)) * batch.size());
   }
 
-  synchronized int[] samples(long step, int size) {
+  synchronized int[] samples(long step, int size, int from, int to) {
     int epoch = epochOf(step, size);
     int first = (int) (step - stepsOfEpochs(epoch, size)) * size;
-    return packs(epoch).samples(first, first + (long) size);
+    return packs(epoch).samples(first + from, first + (long) to);
   }
 
   private int epochOf(long step, int size) {

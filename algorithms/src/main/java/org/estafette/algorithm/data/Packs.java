@@ -68,9 +68,10 @@ final class Packs {
     return tokens;
   }
 
-  /** The samples of those packs. */
+  /** The samples of those packs, as far as there are any. */
   int[] samples(int from, long to) {
-    return Arrays.copyOfRange(samples, starts[from], starts[(int) Math.min(to, count())]);
+    return Arrays.copyOfRange(
+        samples, starts[Math.min(from, count())], starts[(int) Math.min(to, count())]);
   }
 
   /** Fills a batch with the sequences from {@code first} on. Those beyond the last are padding. */

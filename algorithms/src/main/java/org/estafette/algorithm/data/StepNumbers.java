@@ -3,7 +3,8 @@ package org.estafette.algorithm.data;
 /**
  * Numbers the steps over a sequence of samples. Step s begins at sample s·B, for a batch of B.
  * After a slow worker has taken only a part of a batch, steps begin between those places; the upper
- * bits of the number then hold the offset. In both cases, the number of the next step is one more.
+ * bits of the number then hold the offset. In both cases, the step that begins B samples later has
+ * the next number.
  */
 public final class StepNumbers {
   private static final int OFFSET_SHIFT = 40;

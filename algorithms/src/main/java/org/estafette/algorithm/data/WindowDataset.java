@@ -70,14 +70,12 @@ abstract class WindowDataset implements CountedValidation, IndexedDataset {
    * Fills a batch with the next windows of passes over a shard, each in a new random order, so that
    * a pass has each token once. After the first pass the windows begin at a random offset and wrap
    * around, since a model learns more from a text that is not always cut at the same places.
-   *
-   * @param step see {@link StepNumbers}
    */
   final void fillInPasses(Batch batch, int shard, long step) {
     Batch.Tokens into = check(batch);
     long windows = samples(shard);
     long targets = shardTokens(shard) - 1;
-    long first = StepNumbers.firstSample(step, into.size());
+    long first = step * into.size();
     for (int row = 0; row < into.size(); row++) {
       long pass = (first + row) / windows;
       long key = CounterRandom.key(CounterRandom.key(seed, shard), pass);

@@ -65,8 +65,9 @@ public interface Model extends AutoCloseable {
   }
 
   /**
-   * Whether {@link #score} also takes batches with fewer samples or shorter sequences than the
-   * model was made for. Otherwise the end of a text that fills no sequence cannot be evaluated.
+   * Whether the model also takes batches with fewer samples or shorter sequences than it was made
+   * for. Otherwise the end of a text that fills no sequence cannot be evaluated, and a slow worker
+   * cannot train on a part of a batch.
    */
   default boolean acceptsSmallerBatches() {
     return false;

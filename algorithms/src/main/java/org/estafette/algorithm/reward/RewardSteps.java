@@ -1,6 +1,7 @@
 package org.estafette.algorithm.reward;
 
 import org.estafette.algorithm.model.Sampler;
+import org.estafette.algorithm.train.StepSamples;
 import org.estafette.algorithm.train.StepSource;
 
 /**
@@ -18,8 +19,8 @@ public record RewardSteps(Rollouts rollouts, Sampler model, Advantages advantage
   }
 
   @Override
-  public StepSource.Step<Turns> next(int shard, long step) {
-    Rollouts.Step collected = rollouts.collect(model, shard, step);
+  public StepSource.Step<Turns> next(StepSamples samples) {
+    Rollouts.Step collected = rollouts.collect(model, samples);
     int terms =
         collected.groups().stream()
             .filter(group -> loss.beta() > 0 || group.rewardsDiffer())

@@ -3,6 +3,7 @@ package org.estafette.algorithm.reward;
 import java.util.List;
 import java.util.Map;
 import org.estafette.algorithm.model.Sampler;
+import org.estafette.algorithm.train.StepSamples;
 
 /** Gives one worker the groups of its steps. */
 @FunctionalInterface
@@ -13,12 +14,14 @@ public interface Rollouts {
    */
   record Step(List<Group> groups, int tokens, Map<String, Double> figures) {}
 
-  /** The steps that follow are consecutive and end before that one, so one may be sampled early. */
+  /**
+   * The steps that follow are consecutive and end before that sample, so one may be sampled early.
+   */
   default void beginRound(long end) {}
 
   /**
    * Has the model answer the problems of a step, and rewards the answers. The same model gives the
-   * same answers in the same step.
+   * same answers to a sample, however the steps are divided.
    */
-  Step collect(Sampler model, int shard, long step);
+  Step collect(Sampler model, StepSamples samples);
 }

@@ -53,6 +53,11 @@ public class ForwardingServer implements Server {
   }
 
   @Override
+  public void dividesSteps(PeerId worker, boolean divides) {
+    to.dividesSteps(worker, divides);
+  }
+
+  @Override
   public void startedByCoordinator(PeerId worker) {
     to.startedByCoordinator(worker);
   }

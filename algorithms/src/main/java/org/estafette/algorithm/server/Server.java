@@ -41,6 +41,9 @@ public interface Server extends Participant {
   /** Says whether a worker has data of its own, so that no other can train in its place. */
   default void ownData(PeerId worker, boolean own) {}
 
+  /** Says whether a worker trains on any samples that an order names, or only on whole steps. */
+  default void dividesSteps(PeerId worker, boolean divides) {}
+
   /** Names a worker on the run's own machine, which is believed if only one other opposes it. */
   default void startedByCoordinator(PeerId worker) {}
 

@@ -3,6 +3,8 @@ package org.estafette.algorithm.train;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.BatchSource;
 import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.SampleBatches;
+import org.estafette.algorithm.data.StepNumbers;
 import org.estafette.algorithm.loss.LossModel;
 import org.estafette.algorithm.model.Model;
 import org.estafette.device.Device;
@@ -16,15 +18,19 @@ final class DeviceLosses implements Losses {
 
   private final Device device;
   private final Model model;
-  private final Batch batch;
+  private final Dataset dataset;
+  private final int batchSize;
+  private final Batch whole;
   private final DeviceVector parameters;
   private final DeviceVector gradient;
   private final boolean direct;
   private final double clipNorm;
   private BatchSource data;
 
-  /** The first samples of {@link #batch}, on which steps are taken. */
-  private Batch used;
+  /** The batch of this round's steps, which is {@link #whole} unless they are smaller. */
+  private Batch batch;
+
+  private int samples;
 
   private int shard;
   private long current;
@@ -36,6 +42,7 @@ final class DeviceLosses implements Losses {
   /**
    * For the batches that a trainer takes its steps on.
    *
+   * @param batch of {@code batchSize} samples
    * @param parameters on the device. If the host cannot access device memory, this and {@code
    *     gradient} serve as staging buffers, while the host optimizer holds the only valid values
    * @param clipNorm largest norm of a gradient; 0 for no limit
@@ -44,15 +51,19 @@ final class DeviceLosses implements Losses {
       Device device,
       Model model,
       Dataset data,
+      int batchSize,
       Batch batch,
       DeviceVector parameters,
       DeviceVector gradient,
       double clipNorm) {
     this.device = device;
     this.model = model;
-    this.data = data::fill;
+    this.dataset = data;
+    this.batchSize = batchSize;
+    this.data = new SampleBatches(data::fill, data, batchSize);
+    this.whole = batch;
     this.batch = batch;
-    this.used = batch;
+    this.samples = batchSize;
     this.parameters = parameters;
     this.gradient = gradient;
     this.direct = device.onHost(parameters) != null;
@@ -64,27 +75,20 @@ final class DeviceLosses implements Losses {
     data = batches;
   }
 
-  /** Starts a round at this batch, which is not filled yet. */
-  void begin(int ofShard, long number) {
-    shard = ofShard;
-    current = number;
+  /** Starts a round with this step, whose batch is not filled yet. */
+  void begin(StepSamples first) {
+    shard = first.shard();
+    current = StepNumbers.beginningAt(first.first(), batchSize);
     filled = NONE;
-  }
-
-  /** Takes the steps on that share of each batch, if the model can. */
-  void cutBatches(double share) {
-    int size = Math.clamp(Math.round(share * batch.size()), 1, batch.size());
-    if (size != used.size() && model.acceptsSmallerBatches() && batch instanceof Batch.Tokens all) {
-      used =
-          size == all.size()
-              ? all
-              : new Batch.Tokens(size, all.length(), all.inputs(), all.targets());
+    if (samples != first.count()) {
+      samples = first.count();
+      batch = samples == batchSize ? whole : dataset.newBatch(samples);
     }
   }
 
-  /** Starts the next step; its batch is filled lazily. */
-  void next(long number) {
-    current = number;
+  /** Starts the step that begins at this sample; its batch is filled lazily. */
+  void next(long sample) {
+    current = StepNumbers.beginningAt(sample, batchSize);
   }
 
   /** Sets the number of batches accumulated in the step's gradient. */
@@ -95,7 +99,7 @@ final class DeviceLosses implements Losses {
   /** The loss of the step's batch; its gradient is left in the trainer's. */
   double gradient() {
     fill(current);
-    return model.lossAndGradient(used, parameters, gradient);
+    return model.lossAndGradient(batch, parameters, gradient);
   }
 
   /** The batch that was evaluated last; that of the step if none was. */
@@ -103,7 +107,7 @@ final class DeviceLosses implements Losses {
     if (filled == NONE) {
       fill(current);
     }
-    return used;
+    return batch;
   }
 
   /** A batch of the shard, valid until another is needed. */

@@ -12,6 +12,7 @@ import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.BatchSource;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ExampleDataset;
+import org.estafette.algorithm.data.SampleBatches;
 import org.estafette.algorithm.loss.LossModel;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.Score;
@@ -43,6 +44,7 @@ public final class DeviceTrainer implements LocalTrainer {
   private final Model model;
   private final Dataset data;
   private final TrainerOptions options;
+  private final int batchSize;
   private final Batch batch;
   private final TrainerMemory memory;
   private final DeviceVector parameters;
@@ -66,6 +68,7 @@ public final class DeviceTrainer implements LocalTrainer {
   private int shard;
 
   private long shardStep;
+  private StepSamples firstStep = new StepSamples(0, 0, 1);
 
   /** Whether the gradient holds the answer to an exchange. */
   private boolean answered;
@@ -107,6 +110,7 @@ public final class DeviceTrainer implements LocalTrainer {
     this.model = model;
     this.data = data;
     this.options = options;
+    this.batchSize = batchSize;
     try {
       checkExamples(model, data);
       this.uncovered = new Uncovered(device, model);
@@ -122,7 +126,8 @@ public final class DeviceTrainer implements LocalTrainer {
     this.moments = memory.moments;
     this.transfer = memory.transfer;
     this.losses =
-        new DeviceLosses(device, model, data, batch, parameters, gradient, options.clipNorm());
+        new DeviceLosses(
+            device, model, data, batchSize, batch, parameters, gradient, options.clipNorm());
     this.step =
         options
             .optimizer()
@@ -156,6 +161,7 @@ public final class DeviceTrainer implements LocalTrainer {
   /**
    * Takes the training batches from another source than the dataset's own, and transforms them.
    *
+   * @param batches must be {@link SampleBatches} if orders name parts of steps
    * @param seed for the transform's random choices
    */
   public void trainOn(BatchSource batches, DataTransform transform, long seed) {
@@ -249,11 +255,10 @@ public final class DeviceTrainer implements LocalTrainer {
     gradientNorm = Double.NaN;
     tally.set(0, 0, Double.NaN, Double.NaN);
     figures.clear();
-    losses.begin(shard, shardStep);
-    losses.cutBatches(
-        step.estimates() || options.optimizer().choosesGradients() ? 1 : order.share());
+    firstStep = StepSamples.firstOf(dividesSteps() ? order : order.withShare(1), batchSize);
+    losses.begin(firstStep);
     if (source != null) {
-      source.beginRound(shardStep + order.steps());
+      source.beginRound(firstStep.firstAfter(order.steps()));
     }
     if (order.phase() == 0) {
       showStart(order, interrupted);
@@ -271,6 +276,15 @@ public final class DeviceTrainer implements LocalTrainer {
     return null;
   }
 
+  private boolean dividesSteps() {
+    return model.acceptsSmallerBatches() && allowsParts(options.optimizer());
+  }
+
+  /** Whether an optimizer can step on a part of a batch. One that reads batches itself cannot. */
+  public static boolean allowsParts(InnerOptimizer optimizer) {
+    return !optimizer.choosesGradients() && !(optimizer instanceof EstimatedGradients);
+  }
+
   /** Trains on the round's batches {@code from} … {@code to} − 1, which are whole steps. */
   TrainedRound takeSteps(TrainOrder order, int from, int to, BooleanSupplier interrupted) {
     double sum = 0;
@@ -283,7 +297,7 @@ public final class DeviceTrainer implements LocalTrainer {
     int since = from;
     long ofStep = 0;
     while (taken < to && !interrupted.getAsBoolean()) {
-      losses.next(shardStep + taken);
+      losses.next(firstStep.firstAfter(taken));
       double loss;
       int terms;
       if (source == null) {
@@ -293,7 +307,7 @@ public final class DeviceTrainer implements LocalTrainer {
         tokens += model.readsExamples() ? used.unpadded() : used.tokens();
         figures.add(model, terms);
       } else {
-        StepSource.Step<StepLoss> next = source.next(shard, shardStep + taken);
+        StepSource.Step<StepLoss> next = source.next(firstStep.after(taken));
         loss = next.input().lossAndGradient(parameters, gradient);
         terms = next.terms();
         tokens += next.tokens();

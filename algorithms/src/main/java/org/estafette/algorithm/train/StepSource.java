@@ -18,10 +18,10 @@ public interface StepSource<I> {
   record Step<I>(I input, int tokens, int terms, Map<String, Double> figures) {}
 
   /** May sample from the trainer's model, and wait for the network. */
-  Step<I> next(int shard, long step);
+  Step<I> next(StepSamples samples);
 
   /**
-   * The steps that follow are consecutive and end before that one, so one may be prepared early.
+   * The steps that follow are consecutive and end before that sample, so one may be prepared early.
    */
   default void beginRound(long end) {}
 
@@ -35,8 +35,8 @@ public interface StepSource<I> {
       }
 
       @Override
-      public Step<J> next(int shard, long step) {
-        Step<I> next = source.next(shard, step);
+      public Step<J> next(StepSamples samples) {
+        Step<I> next = source.next(samples);
         return new Step<>(convert.apply(next.input()), next.tokens(), next.terms(), next.figures());
       }
     };

@@ -7,12 +7,14 @@ import org.apiguardian.api.API;
  *
  * @param steps local steps H
  * @param shard the data shard
- * @param shardStep steps taken on that shard before, which is where the round starts in the data
+ * @param shardStep where the round starts in that shard: the steps taken on it before or, after
+ *     parts of steps, a number of {@code StepNumbers}
  * @param scheduleStep position of the first local step in the learning-rate schedule
  * @param scheduleStride how far one local step advances the schedule
  * @param stage the phase, for rounds of several exchanges: what the server has sent, see {@link
  *     RoundStages}; otherwise 0
- * @param share of a batch that a slow worker takes in its step, if its model can; usually 1
+ * @param share of a batch that each step takes, if the trainer can divide steps; usually 1. A step
+ *     begins at the sample after the last one of the step before
  */
 @API(status = API.Status.STABLE)
 public record TrainOrder(

@@ -46,7 +46,8 @@ class RewardStepsTest {
 
   /** Rewards the share of one token in an answer, times that factor. */
   private Rollouts rollouts(double factor) {
-    return (model, shard, step) -> {
+    return (model, samples) -> {
+      long step = samples.first();
       List<Sampler.Draw> draws =
           IntStream.range(0, 8).mapToObj(i -> new Sampler.Draw(PROMPT, 3, 8 * step + i)).toList();
       List<Completion> answers = model.sample(draws, TEMPERATURE, Set.of());

@@ -18,6 +18,7 @@ import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerWorker;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.fault.FaultEvent;
+import org.estafette.history.AssignedSteps;
 import org.estafette.history.History;
 import org.estafette.history.HistoryChecker;
 import org.estafette.history.Violation;
@@ -55,7 +56,7 @@ public final class ChaosRun {
 
   private ChaosRun(ChaosCase run, UnaryOperator<Server> mutation) {
     this.run = run;
-    this.history = new History(true, run.byEpochs());
+    this.history = new History(true, new AssignedSteps(run.byEpochs(), 1));
     this.mutation = mutation;
     this.pool = VectorPool.unbounded("chaos", run.precision(), run.dimension());
   }

@@ -4,8 +4,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.reward.RewardTask;
+import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.train.LocalScorer;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.memory.Footprint;
@@ -13,8 +15,14 @@ import org.estafette.notice.Notice;
 import org.estafette.training.feed.Feed;
 import org.estafette.training.machine.ProofModel;
 import org.estafette.training.machine.WorkerDevices;
+import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.model.ConfiguredModel;
 import org.estafette.training.model.RunSize;
+import org.estafette.training.plan.Choice;
+import org.estafette.training.plan.ExchangeKind;
+import org.estafette.training.plan.Objective;
+import org.estafette.training.plan.Privacy;
+import org.estafette.training.plan.Refinement;
 import org.estafette.training.plan.RunPlan;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +54,26 @@ public interface Engine extends AutoCloseable {
       RunSize size,
       boolean streamsBase,
       WorkerDevices devices,
-      Consumer<Notice> notices) {}
+      Consumer<Notice> notices) {
+    /**
+     * Whether the data and the methods allow steps on parts of batches. Another loss may rely on
+     * the size of its batches, the noise of privacy is chosen for whole ones, and the server of a
+     * region hands out only whole steps.
+     */
+    public boolean allowsParts() {
+      return feed.divisible()
+          && Stream.<Choice>of(
+                  Objective.OTHER,
+                  Refinement.GLOBAL_BATCH,
+                  Privacy.NOISE,
+                  Privacy.MASKS,
+                  ExchangeKind.REGIONS,
+                  Refinement.SIMULATED_REGIONS)
+              .noneMatch(plan::has)
+          && DeviceTrainer.allowsParts(
+              ConfiguredMethods.trainer(plan.config(), 1, null).optimizer());
+    }
+  }
 
   /** Where the vectors of a round lie. */
   enum Site {
@@ -81,6 +108,14 @@ public interface Engine extends AutoCloseable {
   /** The same in virtual time, where the workers take turns on the first device. */
   default LocalTrainer newSimulatedTrainer(int slot, @Nullable PushEncoder encoder) {
     return newTrainer(0, encoder);
+  }
+
+  /**
+   * Whether its trainers take exactly the {@linkplain org.estafette.algorithm.train.StepSamples
+   * samples} that an order names, down to one in a step. Otherwise they must be given whole steps.
+   */
+  default boolean divides() {
+    return false;
   }
 
   /** The work of that worker's mean step, where a step of the full model has 1. */

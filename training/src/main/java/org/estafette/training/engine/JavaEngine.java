@@ -38,6 +38,7 @@ import org.estafette.training.machine.WorkerDevices;
 import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.model.AnswerLimit;
 import org.estafette.training.model.ConfiguredModel;
+import org.estafette.training.plan.EngineKind;
 import org.estafette.training.plan.PlanRefusal;
 import org.estafette.training.plan.SharedModelKind;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,7 @@ public class JavaEngine implements Engine {
   private final Feed feed;
   private final WorkerDevices devices;
   private final JavaModels models;
+  private final boolean acceptsSmallerBatches;
 
   /**
    * @throws ConfigException if the model cannot be trained as configured
@@ -64,7 +66,10 @@ public class JavaEngine implements Engine {
     this.feed = setup.feed();
     this.devices = setup.devices();
     this.models = new JavaModels(setup);
-    models.inspect().close(); // A loss that does not suit the model says so before the run starts.
+    // A loss that does not suit the model says so before the run starts.
+    try (Model probe = models.inspect()) {
+      this.acceptsSmallerBatches = probe.acceptsSmallerBatches();
+    }
     checkGradients(config, models::inspect);
     feed.checkTransform(models::inspect);
   }
@@ -103,6 +108,12 @@ public class JavaEngine implements Engine {
   @Override
   public LocalTrainer newTrainer(int index, @Nullable PushEncoder encoder) {
     return newDeviceTrainer(index, encoder);
+  }
+
+  /** In a run with stages, this engine only validates. */
+  @Override
+  public final boolean divides() {
+    return acceptsSmallerBatches && setup.allowsParts() && !setup.plan().has(EngineKind.CHAIN);
   }
 
   /** A new trainer of the full model that belongs to no worker. */

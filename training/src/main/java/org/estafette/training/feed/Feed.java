@@ -13,6 +13,7 @@ import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.data.IndexedDataset;
 import org.estafette.algorithm.data.OrderedBatches;
+import org.estafette.algorithm.data.SampleBatches;
 import org.estafette.algorithm.data.ShuffledOrder;
 import org.estafette.algorithm.data.TokenDataset;
 import org.estafette.algorithm.model.Model;
@@ -209,10 +210,22 @@ public final class Feed {
     return !own && turns != null ? turns.step(shard, step) : step;
   }
 
-  /** The numbers of the examples in a step of that worker, for data that consists of examples. */
+  /**
+   * The numbers of the examples in a whole step of that worker, for data that consists of examples.
+   */
   public int[] examples(int index, int shard, long step) {
+    return examples(index, shard, step, 0, config.model().stepBatch());
+  }
+
+  /** The same for that step's samples from {@code from} to just before {@code to}. */
+  public int[] examples(int index, int shard, long step, int from, int to) {
     return ((ExampleDataset) dataset)
-        .samples(shardOfData(index, shard), stepOfData(shard, step), config.model().stepBatch());
+        .samples(
+            shardOfData(index, shard),
+            stepOfData(shard, step),
+            config.model().stepBatch(),
+            from,
+            to);
   }
 
   /** The tokens of one of those. */
@@ -230,19 +243,32 @@ public final class Feed {
     return ownData;
   }
 
+  /**
+   * Whether the data can be dealt in samples, and not only in whole steps. A curriculum and a
+   * transform work on whole batches, and nobody else knows the samples of a program, of a path or
+   * of a node's own data.
+   */
+  public boolean divisible() {
+    return (kind == FeedKind.SHARDS || kind == FeedKind.EPOCHS)
+        && !ownData
+        && curriculum == null
+        && !hasTransform();
+  }
+
   /** The length of the run in local steps. */
   public StepBudget budget() {
     return budget;
   }
 
   /**
-   * The batches of a worker.
+   * The batches of a worker. Without a curriculum, they are {@link SampleBatches}, so a batch may
+   * be smaller than a whole step and begin at any sample.
    *
    * @param index of the worker at this node
    */
   public BatchSource batches(int index) {
     return curriculum == null
-        ? source(index)
+        ? new SampleBatches(source(index), dataset, config.model().stepBatch())
         : new CurriculumBatches(
             curriculum,
             dataset,

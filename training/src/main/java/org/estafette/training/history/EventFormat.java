@@ -31,7 +31,9 @@ final class EventFormat {
               .put("weight", f.weight())
               .put("turn", f.turn())
               .put("first_step", f.steps().first())
-              .put("steps", f.steps().count());
+              .put("steps", f.steps().count())
+              .put("step_samples", f.steps().samples())
+              .put("batch", f.steps().batchSize());
       case HistoryEvent.Refused f -> named(o, "refused", f.name()).put("reason", f.reason().key());
       case HistoryEvent.Serving f ->
           o.put("fact", "serving").put("epoch", f.generation()).put("version", f.version());
@@ -73,13 +75,24 @@ final class EventFormat {
               number(o, "version").asLong(),
               number(o, "weight").asDouble(),
               number(o, "turn").asLong(),
-              new HistoryEvent.Steps(o.path("first_step").asLong(), o.path("steps").asInt()));
+              steps(o));
       case "refused" -> new HistoryEvent.Refused(at, name(o), refusal(o.path("reason").asText()));
       case "serving" ->
           new HistoryEvent.Serving(at, number(o, "epoch").asLong(), number(o, "version").asLong());
       case "server_gone" -> new HistoryEvent.ServerGone(at);
       default -> throw new IOException("fact=" + event + " (expected an event type of schema 1)");
     };
+  }
+
+  /** Earlier releases recorded no samples, and the earliest no steps either. */
+  private static HistoryEvent.Steps steps(JsonNode o) throws IOException {
+    int samples = o.path("step_samples").asInt(1);
+    int batch = o.path("batch").asInt(1);
+    if (samples < 1 || samples > batch) {
+      throw new IOException("step_samples=" + samples + " (expected 1 … batch=" + batch + ")");
+    }
+    return new HistoryEvent.Steps(
+        o.path("first_step").asLong(), o.path("steps").asInt(), samples, batch);
   }
 
   private static PushId name(JsonNode o) throws IOException {

@@ -29,7 +29,7 @@ public final class HistoryRecorder implements AutoCloseable {
   private final HistoryFile file;
   private final boolean vectors;
   private final Map<PushId, Integer> undecided = new LinkedHashMap<>();
-  private AssignedSteps assigned = new AssignedSteps(false);
+  private AssignedSteps assigned = new AssignedSteps(false, 1);
   private long turn;
   private double last;
 
@@ -154,8 +154,8 @@ public final class HistoryRecorder implements AutoCloseable {
   }
 
   /** Records that a server with this generation starts accepting pushes at this version. */
-  public synchronized void serving(double at, long generation, long version, boolean byEpochs) {
-    assigned = new AssignedSteps(byEpochs);
+  public synchronized void serving(double at, long generation, long version, AssignedSteps steps) {
+    assigned = steps;
     append(new HistoryEvent.Serving(at, generation, version));
   }
 

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.estafette.algorithm.data.StepNumbers;
 import org.estafette.algorithm.model.Completion;
 import org.estafette.algorithm.model.Sampler;
 import org.estafette.algorithm.random.CounterRandom;
@@ -15,6 +16,7 @@ import org.estafette.algorithm.reward.Group;
 import org.estafette.algorithm.reward.Redraws;
 import org.estafette.algorithm.reward.RewardFigures;
 import org.estafette.algorithm.reward.Rollouts;
+import org.estafette.algorithm.train.StepSamples;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.feed.Feed;
 import org.estafette.training.score.Problems;
@@ -79,16 +81,16 @@ final class WorkerRollouts implements Rollouts {
   }
 
   @Override
-  public Step collect(Sampler model, int shard, long step) {
+  public Step collect(Sampler model, StepSamples samples) {
     long began = System.nanoTime();
-    Sampled now = ahead != null ? ahead : sample(model, shard, step);
+    Sampled now = ahead != null ? ahead : sample(model, samples);
     long patience = (long) (PATIENCE * (System.nanoTime() - began));
     ahead = null;
-    if (step + 1 >= endOfRound) {
+    if (samples.firstAfter(1) >= endOfRound) {
       // Sampling ahead hides no more than it takes, so longer rounds would not save the rest.
       grader.idle(now.groups(), now.nanos());
     } else if (grader.isLate(now.groups(), patience)) {
-      ahead = sample(model, shard, step + 1);
+      ahead = sample(model, samples.after(1));
     }
     if (now.groups().isEmpty()) {
       return new Step(List.of(), 0, Map.of());
@@ -96,9 +98,13 @@ final class WorkerRollouts implements Rollouts {
     AnswerMonitor.Seen seen = monitor.add(now.groups(), now.answers(), grader.grade(now.groups()));
     int tokens = now.groups().stream().mapToInt(group -> feed.tokensOf(group.problem())).sum();
     Step first = new Step(seen.groups(), tokens, seen.figures());
+    long step = StepNumbers.beginningAt(samples.first(), config.model().stepBatch());
     return config.rewards().redraws()
         ? redrawn(
-            first, now.groups(), model, CounterRandom.key(BRANCHES_KEY, config.seed(), shard, step))
+            first,
+            now.groups(),
+            model,
+            CounterRandom.key(BRANCHES_KEY, config.seed(), samples.shard(), step))
         : first;
   }
 
@@ -143,20 +149,33 @@ final class WorkerRollouts implements Rollouts {
     return new Step(all, first.tokens(), figures);
   }
 
-  private Sampled sample(Sampler model, int shard, long step) {
+  private Sampled sample(Sampler model, StepSamples samples) {
+    int batch = config.model().stepBatch();
+    long step = samples.first() / batch;
+    int from = (int) (samples.first() % batch);
+    int to = from + samples.count();
+    List<Begun> begun = begin(samples.shard(), step, from, Math.min(to, batch));
+    if (to > batch) {
+      begun.addAll(begin(samples.shard(), step + 1, 0, to - batch));
+    }
+    return sample(model, begun, feed.ownData() ? step : step * feed.shards() + samples.shard());
+  }
+
+  /**
+   * The empty answers to some samples of a whole step. An answer's seed follows from its place in
+   * that step, so it does not depend on how the step is divided.
+   */
+  private List<Begun> begin(int shard, long step, int from, int to) {
     long seed = CounterRandom.key(ANSWERS_KEY, config.seed(), shard, step);
+    int before = feed.examples(worker, shard, step, 0, from).length * config.rewards().group();
     List<Begun> begun = new ArrayList<>();
-    for (int problem : feed.examples(worker, shard, step)) {
+    for (int problem : feed.examples(worker, shard, step, from, to)) {
       for (int answer = 0; answer < config.rewards().group(); answer++) {
-        begun.add(
-            new Begun(
-                problem,
-                NOTHING,
-                CounterRandom.key(seed, problem, begun.size()),
-                Sampler.Draw.NONE));
+        long key = CounterRandom.key(seed, problem, before + begun.size());
+        begun.add(new Begun(problem, NOTHING, key, Sampler.Draw.NONE));
       }
     }
-    return sample(model, begun, feed.ownData() ? step : step * feed.shards() + shard);
+    return begun;
   }
 
   /** Finishes whole groups of answers, and submits each group as soon as it can. */

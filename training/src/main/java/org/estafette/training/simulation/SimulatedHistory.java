@@ -7,6 +7,7 @@ import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Event;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Update;
+import org.estafette.history.AssignedSteps;
 import org.estafette.history.HistoryListener;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.history.HistoryRecorder;
@@ -18,6 +19,7 @@ import org.estafette.training.run.RunParts;
 public final class SimulatedHistory implements HistoryListener, AutoCloseable {
   private final HistoryRecorder recorder;
   private final boolean byEpochs;
+  private final int batchSize;
 
   /**
    * Creates the file; close it after the run.
@@ -28,6 +30,7 @@ public final class SimulatedHistory implements HistoryListener, AutoCloseable {
   public SimulatedHistory(RunParts parts, Path runFolder) {
     RunConfig config = parts.config();
     byEpochs = parts.budget().byEpochs();
+    batchSize = config.model().stepBatch();
     String given = config.output().history().folder();
     Path folder = given.isEmpty() ? runFolder.resolve("history") : Path.of(given);
     try {
@@ -87,7 +90,7 @@ public final class SimulatedHistory implements HistoryListener, AutoCloseable {
 
   @Override
   public void serverStarted(double at, long generation, long version) {
-    recorder.serving(at, generation, version, byEpochs);
+    recorder.serving(at, generation, version, new AssignedSteps(byEpochs, batchSize));
   }
 
   @Override

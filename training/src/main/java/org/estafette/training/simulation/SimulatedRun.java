@@ -199,6 +199,9 @@ public final class SimulatedRun implements AutoCloseable {
     IntStream.range(0, config.workers().count())
         .mapToObj(PeerId::worker)
         .forEach(server::startedByCoordinator);
+    for (int slot = 0; slot < trainers.length; slot++) {
+      server.dividesSteps(PeerId.worker(slot), slot >= chains.length && parts.engine().divides());
+    }
     return server;
   }
 

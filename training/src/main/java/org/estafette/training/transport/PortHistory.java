@@ -9,6 +9,7 @@ import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Update;
 import org.estafette.channel.FrameHeader;
+import org.estafette.history.AssignedSteps;
 import org.estafette.training.config.HistorySection;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.fault.FrameFaultListener;
@@ -96,10 +97,10 @@ public final class PortHistory implements FrameFaultListener, AutoCloseable {
   }
 
   /** The server at this node starts to accept pushes. */
-  public void serving(long generation, long version, boolean byEpochs) {
+  public void serving(long generation, long version, AssignedSteps steps) {
     HistoryRecorder r = recorder;
     if (r != null) {
-      r.serving(clock.getAsDouble(), generation, version, byEpochs);
+      r.serving(clock.getAsDouble(), generation, version, steps);
     }
   }
 

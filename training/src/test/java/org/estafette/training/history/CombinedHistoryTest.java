@@ -18,6 +18,7 @@ import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.channel.SendOutcome;
+import org.estafette.history.AssignedSteps;
 import org.estafette.history.HistoryChecker;
 import org.estafette.history.Violation;
 import org.estafette.history.Violation.Guarantee;
@@ -34,6 +35,10 @@ class CombinedHistoryTest {
 
   private HistoryRecorder process(String who) throws IOException {
     return new HistoryRecorder(dir.resolve("history"), who, 7, true, false);
+  }
+
+  private static AssignedSteps byEpochs() {
+    return new AssignedSteps(true, 4);
   }
 
   private static PseudoGradient push(int slot, long sequence) {
@@ -84,7 +89,7 @@ class CombinedHistoryTest {
     try (HistoryRecorder server = process("run");
         HistoryRecorder one = process("one");
         HistoryRecorder two = process("two")) {
-      server.serving(0, 1, 0, true);
+      server.serving(0, 1, 0, byEpochs());
       one.sent(900, push(0, 1)); // Clocks differ.
       two.sent(-5, push(1, 1));
       applies(server, push(1, 1), 1);
@@ -106,7 +111,7 @@ class CombinedHistoryTest {
   void aPushWhoseLinkBrokeShouldBeLostOnlyIfItDidNotArrive() throws IOException {
     try (HistoryRecorder server = process("run");
         HistoryRecorder one = process("one")) {
-      server.serving(0, 1, 0, true);
+      server.serving(0, 1, 0, byEpochs());
       one.sent(1, push(0, 1));
       one.notSent(1, push(0, 1).header(), SendOutcome.PEER_LOST.sentence());
       applies(server, push(0, 1), 1);
@@ -126,7 +131,7 @@ class CombinedHistoryTest {
   void aPushThatWasNeverQueuedShouldNotArrive() throws IOException {
     try (HistoryRecorder server = process("run");
         HistoryRecorder one = process("one")) {
-      server.serving(0, 1, 0, true);
+      server.serving(0, 1, 0, byEpochs());
       one.sent(1, push(0, 1));
       one.notSent(1, push(0, 1).header(), SendOutcome.QUEUE_FULL.sentence());
       applies(server, push(0, 1), 1);
@@ -139,7 +144,7 @@ class CombinedHistoryTest {
   void aSenderThatWasKilledMayLackItsLastLines() throws IOException {
     try (HistoryRecorder server = process("run");
         HistoryRecorder one = process("one")) {
-      server.serving(0, 1, 0, true);
+      server.serving(0, 1, 0, byEpochs());
       one.sent(0, push(0, 1));
       applies(server, push(0, 1), 1);
       applies(server, push(0, 2), 2); // Its file does not have it.
@@ -157,7 +162,7 @@ class CombinedHistoryTest {
   void aPushShouldCountAsMissingOnceANewerOneHasArrived() throws IOException {
     try (HistoryRecorder server = process("run");
         HistoryRecorder one = process("one")) {
-      server.serving(0, 1, 0, true);
+      server.serving(0, 1, 0, byEpochs());
       for (int i = 1; i <= 3; i++) {
         one.sent(i, push(0, i));
       }
@@ -184,11 +189,11 @@ class CombinedHistoryTest {
       for (int i = 1; i <= 3; i++) {
         one.sent(i, push(0, i));
       }
-      first.serving(0, 1, 0, true);
+      first.serving(0, 1, 0, byEpochs());
       applies(first, push(0, 1), 1);
       applies(first, push(0, 2), 2);
       first.received(3, push(0, 3)); // And then it is killed.
-      second.serving(0, 2, 1, true);
+      second.serving(0, 2, 1, byEpochs());
       one.sent(4, push(0, 3)); // Asked again.
       second.received(1, push(0, 3));
       second.decided(1, applied(header(0, 3, 2), 2));
@@ -208,7 +213,7 @@ class CombinedHistoryTest {
   void violationsShouldBeNoticed() throws IOException {
     try (HistoryRecorder server = process("run");
         HistoryRecorder one = process("one")) {
-      server.serving(0, 1, 0, true);
+      server.serving(0, 1, 0, byEpochs());
       one.sent(0, push(0, 1));
       applies(server, push(0, 1), 1);
       server.decided(1, applied(push(0, 1).header(), 3));
@@ -252,7 +257,7 @@ class CombinedHistoryTest {
   private void aWholeHistory() throws IOException {
     try (HistoryRecorder server = process("run");
         HistoryRecorder one = process("one")) {
-      server.serving(0, 1, 0, true);
+      server.serving(0, 1, 0, byEpochs());
       one.sent(0, push(0, 1));
       one.sent(1, push(0, 2));
       applies(server, push(0, 1), 1);
@@ -277,17 +282,17 @@ class CombinedHistoryTest {
   @Test
   void onlyARestartShouldAllowAStepToBeTrainedAgain() throws IOException {
     try (HistoryRecorder server = process("run")) {
-      server.serving(0, 1, 0, true);
+      server.serving(0, 1, 0, byEpochs());
       trains(server, 0, 1, 1);
       trains(server, 3, 1, 2);
       server.serverGone(1);
-      server.serving(1, 2, 1, true);
+      server.serving(1, 2, 1, byEpochs());
       trains(server, 3, 2, 2);
     }
     assertThat(broken()).isEmpty();
     assertThat(check().steps()).isEqualTo(new HistoryChecker.StepCount(2, 2));
     try (HistoryRecorder server = process("resumed")) {
-      server.serving(2, 3, 2, true);
+      server.serving(2, 3, 2, byEpochs());
       trains(server, 0, 3, 3);
     }
     assertThat(broken()).containsExactly(Guarantee.EACH_STEP_ONCE);
@@ -297,7 +302,7 @@ class CombinedHistoryTest {
   void aDuplicateMayDieWithItsSender() throws IOException {
     try (HistoryRecorder server = process("run");
         HistoryRecorder one = process("one")) {
-      server.serving(0, 1, 0, true);
+      server.serving(0, 1, 0, byEpochs());
       one.sent(1, push(0, 1));
       one.duplicated(1, header(0, 1, 1));
       one.sent(2, push(0, 2));

@@ -25,6 +25,7 @@ import org.estafette.algorithm.model.Completion;
 import org.estafette.algorithm.model.Sampler;
 import org.estafette.algorithm.reward.Rollouts;
 import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.algorithm.train.StepSamples;
 import org.estafette.device.Cancellation;
 import org.estafette.format.model.PretrainedModelsTest;
 import org.estafette.training.config.ConfigReader;
@@ -138,7 +139,7 @@ final class RunRewardsTest {
 
     /** The texts are repeated to fill the group; one that ends with a comma is cut off. */
     Rollouts.Step step(String... texts) {
-      return rewards.rollouts(0).collect(sampler(texts), 0, step++);
+      return rewards.rollouts(0).collect(sampler(texts), new StepSamples(0, step++, 1));
     }
 
     SampledGroup group(long id, String text) {
@@ -326,7 +327,7 @@ final class RunRewardsTest {
                 i, new Completion(next, new float[next.length], next[next.length - 1] == STOP));
           }
         };
-    Rollouts.Step step = run.rewards.rollouts(0).collect(model, 0, 0);
+    Rollouts.Step step = run.rewards.rollouts(0).collect(model, new StepSamples(0, 0, 1));
     assertThat(batches).containsExactly(4, 2);
     assertThat(step.groups().getFirst().rewards()).containsExactly(1, 1, 0, 0);
     assertThat(step.figures()).containsEntry("cut_off", 0.25);
@@ -357,7 +358,7 @@ final class RunRewardsTest {
             listener.finished(i, new Completion(tokens, logs, true));
           }
         };
-    Rollouts.Step step = node.rewards.rollouts(0).collect(model, 0, 0);
+    Rollouts.Step step = node.rewards.rollouts(0).collect(model, new StepSamples(0, 0, 1));
     assertThat(step.groups().getFirst().rewards()).startsWith(1).endsWith(0);
     assertThat(step.groups().getFirst().answers().getFirst().tokens()).isEqualTo(right);
 
@@ -442,16 +443,20 @@ final class RunRewardsTest {
     var graded = node.rewards.connect(0, sent::add);
     Rollouts rollouts = node.rewards.rollouts(0);
     rollouts.beginRound(3);
-    var first = CompletableFuture.supplyAsync(() -> rollouts.collect(node.sampler("a"), 0, 0));
+    var first =
+        CompletableFuture.supplyAsync(
+            () -> rollouts.collect(node.sampler("a"), new StepSamples(0, 0, 1)));
     assertThat(List.of(sent.take(), sent.take(), sent.take()))
         .extracting(SampledGroup::step)
         .containsExactly(0L, 1L, 0L);
     graded.accept(1L, Collections.nCopies(4, 6.0));
     graded.accept(0L, Collections.nCopies(4, 5.0));
     assertThat(first.get().figures()).containsEntry("reward", 5.0);
-    assertThat(rollouts.collect(node.sampler("a"), 0, 1).figures()).containsEntry("reward", 6.0);
-    assertThatThrownBy(
-            () -> Cancellation.run(() -> true, () -> rollouts.collect(node.sampler("a"), 0, 2)))
+    assertThat(rollouts.collect(node.sampler("a"), new StepSamples(0, 1, 1)).figures())
+        .containsEntry("reward", 6.0);
+    assertThatThrownBy(() ->
+            Cancellation.run(
+                () -> true, () -> rollouts.collect(node.sampler("a"), new StepSamples(0, 2, 1))))
         .isInstanceOf(CancellationException.class);
     assertThat(drawn).hasSize(3 * 4);
   }
@@ -463,7 +468,9 @@ final class RunRewardsTest {
     var graded = node.rewards.connect(0, sent::add);
     Rollouts rollouts = node.rewards.rollouts(0);
     rollouts.beginRound(1);
-    var step = CompletableFuture.supplyAsync(() -> rollouts.collect(node.sampler("a"), 0, 0));
+    var step =
+        CompletableFuture.supplyAsync(
+            () -> rollouts.collect(node.sampler("a"), new StepSamples(0, 0, 1)));
     assertThat(sent.take()).isEqualTo(sent.take());
     long untilRepeated = node.rewards.idleNanos(0);
     graded.accept(0L, Collections.nCopies(4, 5.0));

@@ -5,9 +5,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.estafette.algorithm.data.Batch;
+import org.estafette.algorithm.data.StepNumbers;
 import org.estafette.algorithm.data.TokenDataset;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.train.LocalTrainer;
+import org.estafette.algorithm.train.StepSamples;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.algorithm.train.TrainerState;
@@ -36,7 +38,7 @@ final class MarkingTrainer implements LocalTrainer {
 
   private final RunParts parts;
   private final List<Round> rounds;
-  private final Batch.Tokens batch;
+  private Batch.Tokens batch;
   private int number;
 
   /**
@@ -66,10 +68,16 @@ final class MarkingTrainer implements LocalTrainer {
     List<String> examples = new ArrayList<>();
     long tokens = 0;
     int steps = 0;
+    int whole = parts.config().model().stepBatch();
+    StepSamples first = StepSamples.firstOf(order, whole);
+    batch = (Batch.Tokens) parts.dataset().newBatch(first.count());
     for (; steps < order.steps() && !interrupted.getAsBoolean(); steps++) {
-      parts.feed().batches(0).fill(batch, order.shard(), order.shardStep() + steps);
+      parts
+          .feed()
+          .batches(0)
+          .fill(batch, order.shard(), StepNumbers.beginningAt(first.firstAfter(steps), whole));
       if (parts.dataset() instanceof TokenDataset) {
-        tokens += addWindows(examples, Math.max(1, Math.round(order.share() * batch.size())));
+        tokens += addWindows(examples);
       } else {
         tokens += batch.unpadded();
         addExamples(examples);
@@ -80,14 +88,14 @@ final class MarkingTrainer implements LocalTrainer {
     return new TrainedRound(steps, tokens, 1 + number * UNIT, 1, 0.1 * steps);
   }
 
-  /** Takes the batch's first windows, and returns their tokens. */
-  private long addWindows(List<String> windows, long count) {
+  /** Takes the batch's windows, and returns their tokens. */
+  private long addWindows(List<String> windows) {
     int length = batch.length();
-    for (int row = 0; row < count; row++) {
+    for (int row = 0; row < batch.size(); row++) {
       windows.add(
           Arrays.toString(Arrays.copyOfRange(batch.inputs(), row * length, (row + 1) * length)));
     }
-    return count * length;
+    return batch.tokens();
   }
 
   private void addExamples(List<String> examples) {

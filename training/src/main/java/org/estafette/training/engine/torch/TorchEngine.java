@@ -8,8 +8,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.codec.PushEncoder;
-import org.estafette.algorithm.data.Batch;
-import org.estafette.algorithm.data.BatchSource;
 import org.estafette.algorithm.train.AdamW;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.train.LocalScorer;
@@ -164,22 +162,17 @@ public final class TorchEngine implements Engine {
             .map(task ->
                 task.steps(index, replica.sampler(vocabulary).inBatchesOf(atOnce))
                     .<StepInput>map(StepInput.Answers::new))
-            .orElseGet(() -> stepsOnBatches(index));
-    TorchTrainer trainer = new TorchTrainer(replica, layout.length(), steps, options, cpu);
+            .orElseGet(() -> new BatchSteps(feed.batches(index), feed.dataset(), step, objective));
+    TorchTrainer trainer = new TorchTrainer(replica, layout.length(), steps, step, options, cpu);
     if (config.exchange().overlap() != ExchangeSection.Overlap.OFF) {
       trainer.expectOverlap();
     }
     return trainer;
   }
 
-  private StepSource<StepInput> stepsOnBatches(int worker) {
-    BatchSource batches = setup.feed().batches(worker);
-    Batch.Tokens batch = (Batch.Tokens) setup.feed().dataset().newBatch(config.model().stepBatch());
-    StepInput input = new StepInput.Examples(batch);
-    return (shard, step) -> {
-      batches.fill(batch, shard, step);
-      return new StepSource.Step<>(input, batch.unpadded(), objective.terms(batch), Map.of());
-    };
+  @Override
+  public boolean divides() {
+    return setup.allowsParts();
   }
 
   @Override

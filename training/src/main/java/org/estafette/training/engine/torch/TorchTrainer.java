@@ -9,6 +9,7 @@ import java.util.stream.IntStream;
 import org.estafette.algorithm.train.FigureTally;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.RoundTally;
+import org.estafette.algorithm.train.StepSamples;
 import org.estafette.algorithm.train.StepSource;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
@@ -33,6 +34,7 @@ final class TorchTrainer implements LocalTrainer {
   private final Replica replica;
   private final long dimension;
   private final StepSource<StepInput> source;
+  private final int batchSize;
   private final TrainerOptions options;
   private final Device cpu;
   private final RoundTally tally = new RoundTally();
@@ -63,16 +65,19 @@ final class TorchTrainer implements LocalTrainer {
 
   /**
    * @param replica has its optimizer, and is closed with this
+   * @param batchSize the samples of a whole step
    */
   TorchTrainer(
       Replica replica,
       long dimension,
       StepSource<StepInput> source,
+      int batchSize,
       TrainerOptions options,
       Device cpu) {
     this.replica = replica;
     this.dimension = dimension;
     this.source = source;
+    this.batchSize = batchSize;
     this.options = options;
     this.cpu = cpu;
   }
@@ -134,7 +139,8 @@ final class TorchTrainer implements LocalTrainer {
     startIsCurrent = false;
     tally.set(0, 0, Double.NaN, Double.NaN);
     figures.clear();
-    source.beginRound(shardStep + order.steps());
+    StepSamples first = StepSamples.firstOf(order, batchSize);
+    source.beginRound(first.firstAfter(order.steps()));
     IntStream.Builder termsOfSteps = IntStream.builder();
     int taken = 0;
     long tokens = 0;
@@ -143,7 +149,7 @@ final class TorchTrainer implements LocalTrainer {
     double rate = Double.NaN;
     double known = 0;
     for (; taken < order.steps() && !interrupted.getAsBoolean(); taken++) {
-      StepSource.Step<StepInput> step = source.next(shard, shardStep + taken);
+      StepSource.Step<StepInput> step = source.next(first.after(taken));
       figures.add(step.figures());
       rate = options.learningRate().at(order, taken);
       int terms = step.terms();
