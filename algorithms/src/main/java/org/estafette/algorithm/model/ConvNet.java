@@ -111,6 +111,11 @@ public final class ConvNet implements Classifier, InputGradients {
   }
 
   @Override
+  public boolean acceptsSmallerBatches() {
+    return true;
+  }
+
+  @Override
   public double loss(Batch batch, DeviceVector parameters) {
     return score(batch, parameters).loss();
   }

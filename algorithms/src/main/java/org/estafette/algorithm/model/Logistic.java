@@ -90,6 +90,11 @@ public final class Logistic implements Classifier, InputGradients {
   }
 
   @Override
+  public boolean acceptsSmallerBatches() {
+    return true;
+  }
+
+  @Override
   public double loss(Batch batch, DeviceVector parameters) {
     return score(batch, parameters).loss();
   }

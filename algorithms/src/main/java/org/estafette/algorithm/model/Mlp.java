@@ -176,6 +176,11 @@ public final class Mlp implements HasCore, Classifier, InputGradients {
   }
 
   @Override
+  public boolean acceptsSmallerBatches() {
+    return true;
+  }
+
+  @Override
   public double loss(Batch batch, DeviceVector parameters) {
     return score(batch, parameters).loss();
   }

@@ -38,6 +38,10 @@ final class ShareTracker {
     final MachineStatistics machine;
     AnswerRate rate = new AnswerRate();
     @Nullable Assignment round;
+
+    /** The share of a whole step that the steps of its latest round take. */
+    double share = 1;
+
     Role role = Role.TRAINS;
     String reason = "";
 
@@ -68,12 +72,18 @@ final class ShareTracker {
   synchronized void decided(double at, Decision decision) {
     switch (decision) {
       case Decision.Joined j -> present(j.worker());
-      case Decision.Assigned a -> worker(a.worker()).ifPresent(w -> w.round = a.assignment());
+      case Decision.Assigned a ->
+          worker(a.worker())
+              .ifPresent(w -> {
+                w.round = a.assignment();
+                w.share = a.assignment().order().share();
+              });
       case Decision.Applied a -> applied(at, a.header().sender(), a.report(), a.staleness());
       case Decision.Mixed m -> applied(at, m.worker(), m.report(), 0);
       case Decision.Refused r -> worker(r.header().sender()).ifPresent(w -> refused(at, w, r));
       case Decision.Wasted d ->
-          worker(d.worker()).ifPresent(w -> w.machine.drop(answers(d.steps()), "abandoned"));
+          worker(d.worker())
+              .ifPresent(w -> w.machine.drop(answers(d.steps(), w.share), "abandoned"));
       case Decision.Left l when !ended -> left(l.worker(), l.stepsLost());
       case Decision.Quarantined q -> quarantines.put(q.worker(), q.reason().key());
       case Decision.Released r -> quarantines.remove(r.worker());
@@ -108,7 +118,7 @@ final class ShareTracker {
   private void left(PeerId id, int stepsLost) {
     Worker worker = workers.remove(id);
     if (worker != null) {
-      worker.machine.drop(answers(stepsLost), "lost");
+      worker.machine.drop(answers(stepsLost, worker.share), "lost");
       worker.machine.left();
     }
   }
@@ -118,7 +128,7 @@ final class ShareTracker {
       return;
     }
     appliedAt = at;
-    long answers = answers(report.steps());
+    long answers = answers(report.steps(), worker(id).map(w -> w.share).orElse(1.0));
     machineOf(id).applied(answers, report.seconds(), staleness);
     worker(id)
         .ifPresent(w -> {
@@ -131,13 +141,13 @@ final class ShareTracker {
     Assignment round = worker.round;
     if (round != null && round.round() == push.header().round() && !STRAY.contains(push.reason())) {
       worker.round = null;
-      worker.machine.drop(answers(round.order().steps()), push.reason().key());
+      worker.machine.drop(answers(round.order().steps(), worker.share), push.reason().key());
       worker.rate.pushed(at, round.order().steps(), 0, 0);
     }
   }
 
-  private long answers(int steps) {
-    return (long) steps * answersPerStep;
+  private long answers(int steps, double share) {
+    return steps * Math.round(share * answersPerStep);
   }
 
   private Optional<Worker> worker(PeerId id) {

@@ -293,7 +293,8 @@ public final class RunJudge {
     long planned = monitor.plannedTokens();
     long more = end.tokens() - planned;
     // Steps of examples differ in size, so the last one may be larger than the mean.
-    long rounding = Math.max(2 * end.tokens() / Math.max(1, end.localSteps()), planned / 100);
+    long wholeSteps = parts.budget().wholeSteps(end.localSteps(), end.tokens());
+    long rounding = Math.max(2 * end.tokens() / Math.max(1, wholeSteps), planned / 100);
     // A run by epochs has counted its steps, so whatever is missing is a part of the data.
     boolean epochs = !config.epochs().off();
     if (more >= rounding || more < (epochs ? 0 : -rounding)) {

@@ -16,16 +16,21 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.RoundReport;
+import org.estafette.algorithm.data.StepNumbers;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.channel.SendOutcome;
 import org.estafette.history.AssignedSteps;
 import org.estafette.history.HistoryChecker;
+import org.estafette.history.HistoryEvent;
+import org.estafette.history.PushId;
 import org.estafette.history.Violation;
 import org.estafette.history.Violation.Guarantee;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Lease;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Histories of several processes that are killed, torn, tampered with, or intact. */
 class CombinedHistoryTest {
@@ -273,10 +278,58 @@ class CombinedHistoryTest {
   }
 
   private static void trains(HistoryRecorder server, long step, long generation, long version) {
+    trains(server, new TrainOrder(1, 0, step, 0, 1), generation, version);
+  }
+
+  /** Trains one step on so many samples, of which a whole step has four. */
+  private static void trainsPart(HistoryRecorder server, long first, int samples, long version) {
+    TrainOrder order = new TrainOrder(1, 0, StepNumbers.beginningAt(first, 4), 0, 1);
+    trains(server, order.withShare(samples / 4.0), 1, version);
+  }
+
+  private static void trains(
+      HistoryRecorder server, TrainOrder order, long generation, long version) {
     Header h = header(0, 10 * generation + version, generation);
-    Assignment round = new Assignment(h.round(), new TrainOrder(1, 0, step, 0, 1), "");
+    Assignment round = new Assignment(h.round(), order, "");
     server.decided(1, new Decision.Assigned(h.sender(), round, version - 1));
     applies(server, new PseudoGradient(h, Lease.unpooled(Float64Vector.of(1)), REPORT), version);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"6, 2, 0, false", "7, 2, 1, false", "5, 1, 0, true"})
+  void aGapOrARepeatOfOneSampleShouldShow(long first, long trained, long open, boolean repeats)
+      throws IOException {
+    try (HistoryRecorder server = process("run")) {
+      server.serving(0, 1, 0, byEpochs());
+      trainsPart(server, 2, 4, 1);
+      trainsPart(server, 0, 2, 2);
+      trainsPart(server, first, 2, 3);
+    }
+    assertThat(check().steps()).isEqualTo(new HistoryChecker.StepCount(trained, open));
+    assertThat(broken()).isEqualTo(repeats ? List.of(Guarantee.EACH_STEP_ONCE) : List.of());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"8, false", "7, true"})
+  void theStepsOfAnEarlierReleaseShouldCountAsWhole(long first, boolean repeats)
+      throws IOException {
+    HistoryEvent old =
+        EventFormat.read(
+            EventFormat.JSON.readTree(
+                """
+                {"at": 1, "fact": "applied", "run": 7, "slot": 0, "life": 1, "push": 1, "epoch": 1,
+                 "version": 1, "weight": 1, "turn": 1, "first_step": 0, "steps": 2}
+                """));
+    HistoryEvent.Steps steps = new HistoryEvent.Steps(StepNumbers.beginningAt(first, 4), 4, 3, 4);
+    List<HistoryEvent> events =
+        List.of(old, new HistoryEvent.Applied(2, new PushId(7, 0, 1, 2), 1, 2, 1, 2, steps));
+    assertThat(HistoryChecker.steps(List.of(old)).trained()).isEqualTo(2);
+    assertThat(HistoryChecker.steps(events))
+        .isEqualTo(new HistoryChecker.StepCount(repeats ? 4 : 5, 0));
+    assertThat(
+            HistoryChecker.check(events, true, List.of()).stream()
+                .anyMatch(v -> v.guarantee() == Guarantee.EACH_STEP_ONCE))
+        .isEqualTo(repeats);
   }
 
   @Test

@@ -437,6 +437,23 @@ final class RunRewardsTest {
   }
 
   @Test
+  void theAnswersToAProblemShouldNotDependOnHowStepsAreDivided() throws Exception {
+    Run run = new Run(SUM, "exact", "model.batch", "3");
+    Rollouts rollouts = run.rewards.rollouts(0);
+    List<List<String>> draws = new ArrayList<>();
+    for (int size : List.of(3, 2, 1)) {
+      drawn.clear();
+      for (int first = 0; first < 6; first += size) {
+        Rollouts.Step step = rollouts.collect(run.sampler("7"), new StepSamples(0, first, size));
+        assertThat(step.groups()).hasSize(size);
+      }
+      draws.add(drawn.stream().map(d -> d.seed() + Arrays.toString(d.prompt())).toList());
+    }
+    assertThat(draws.getFirst()).hasSize(6 * 4).doesNotHaveDuplicates();
+    assertThat(draws).containsOnly(draws.getFirst());
+  }
+
+  @Test
   void aNodeShouldSampleOneStepAheadAndRepeatWhatWasLost() throws Exception {
     Run node = new Run(new DataUse.Joined(), BARE, "my.py:ids", "rewards.functions", "[]");
     BlockingQueue<SampledGroup> sent = new LinkedBlockingQueue<>();
