@@ -157,7 +157,11 @@ final class ControlMessagesTest {
         new WorkerMessage.RegisterAgain(),
         new ServerMessage.Register("local-0", worker.getRef(), both, true),
         new ServerMessage.Register(
-            "a", worker.getRef(), both, false, new NodeFacts("pi", "4 cores", "TLS", true)),
+            "a",
+            worker.getRef(),
+            both,
+            false,
+            new NodeFacts("pi", "4 cores", "TLS", true).dividingSteps()),
         new ServerMessage.NodeFailed("pi-1", "pi", "no memory"),
         new ServerMessage.Register(
             "a", worker.getRef(), both, false, null, new RegionRole("eu", true)),

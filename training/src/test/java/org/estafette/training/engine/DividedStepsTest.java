@@ -29,6 +29,7 @@ import org.estafette.training.feed.DataUse;
 import org.estafette.training.run.RunBuilder;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.text.Json;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -120,6 +121,21 @@ final class DividedStepsTest {
     }
   }
 
+  @Test
+  void overlappedRoundsShouldEachTakeTheirOwnSamples() throws IOException {
+    try (RunParts parts = open(Data.CHATS, "");
+        LocalTrainer trainer = parts.engine().newTrainer(0, null)) {
+      trainer.load(parts.model().initialParameters());
+      int first = 0;
+      for (int size : List.of(3, 1, BATCH)) {
+        TrainedRound round = trainer.train(order(first, size, 2), () -> false);
+        assertThat(round.tokens()).isEqualTo(train(parts, first, 1, 2 * size).round.tokens());
+        trainer.startOverlap();
+        first += 2 * size;
+      }
+    }
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"CHATS", "PREFERENCES", "PROBLEMS"})
   void aPartWithOnlyPaddingShouldChangeNothing(Data data) throws IOException {
@@ -188,12 +204,15 @@ final class DividedStepsTest {
     return Math.sqrt(difference / length);
   }
 
-  private static Trained train(RunParts parts, long first, int size, int steps) {
+  private static TrainOrder order(long first, int size, int steps) {
     long start = StepNumbers.beginningAt(first, BATCH);
-    TrainOrder order = new TrainOrder(steps, 0, start, 0, 0).withShare((double) size / BATCH);
+    return new TrainOrder(steps, 0, start, 0, 0).withShare((double) size / BATCH);
+  }
+
+  private static Trained train(RunParts parts, long first, int size, int steps) {
     try (LocalTrainer trainer = parts.engine().newTrainer(0, null)) {
       trainer.load(parts.model().initialParameters());
-      TrainedRound round = trainer.train(order, () -> false);
+      TrainedRound round = trainer.train(order(first, size, steps), () -> false);
       Float32Vector delta = Float32Vector.allocate(trainer.dimension());
       trainer.pseudoGradient(delta);
       float[] values = new float[(int) delta.length()];
