@@ -16,15 +16,21 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.RoundReport;
+import org.estafette.algorithm.data.StepNumbers;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.channel.SendOutcome;
+import org.estafette.history.AssignedSteps;
 import org.estafette.history.HistoryChecker;
+import org.estafette.history.HistoryEvent;
+import org.estafette.history.PushId;
 import org.estafette.history.Violation;
 import org.estafette.history.Violation.Guarantee;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Lease;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Histories of several processes that are killed, torn, tampered with, or intact. */
 class CombinedHistoryTest {
@@ -34,6 +40,10 @@ class CombinedHistoryTest {
 
   private HistoryRecorder process(String who) throws IOException {
     return new HistoryRecorder(dir.resolve("history"), who, 7, true, false);
+  }
+
+  private static AssignedSteps byEpochs() {
+    return new AssignedSteps(true, 4);
   }
 
   private static PseudoGradient push(int slot, long sequence) {
@@ -84,7 +94,7 @@ class CombinedHistoryTest {
     try (HistoryRecorder server = process("run");
         HistoryRecorder one = process("one");
         HistoryRecorder two = process("two")) {
-      server.serving(0, 1, 0, true);
+      server.serving(0, 1, 0, byEpochs());
       one.sent(900, push(0, 1)); // Clocks differ.
       two.sent(-5, push(1, 1));
       applies(server, push(1, 1), 1);
@@ -106,7 +116,7 @@ class CombinedHistoryTest {
   void aPushWhoseLinkBrokeShouldBeLostOnlyIfItDidNotArrive() throws IOException {
     try (HistoryRecorder server = process("run");
         HistoryRecorder one = process("one")) {
-      server.serving(0, 1, 0, true);
+      server.serving(0, 1, 0, byEpochs());
       one.sent(1, push(0, 1));
       one.notSent(1, push(0, 1).header(), SendOutcome.PEER_LOST.sentence());
       applies(server, push(0, 1), 1);
@@ -126,7 +136,7 @@ class CombinedHistoryTest {
   void aPushThatWasNeverQueuedShouldNotArrive() throws IOException {
     try (HistoryRecorder server = process("run");
         HistoryRecorder one = process("one")) {
-      server.serving(0, 1, 0, true);
+      server.serving(0, 1, 0, byEpochs());
       one.sent(1, push(0, 1));
       one.notSent(1, push(0, 1).header(), SendOutcome.QUEUE_FULL.sentence());
       applies(server, push(0, 1), 1);
@@ -139,7 +149,7 @@ class CombinedHistoryTest {
   void aSenderThatWasKilledMayLackItsLastLines() throws IOException {
     try (HistoryRecorder server = process("run");
         HistoryRecorder one = process("one")) {
-      server.serving(0, 1, 0, true);
+      server.serving(0, 1, 0, byEpochs());
       one.sent(0, push(0, 1));
       applies(server, push(0, 1), 1);
       applies(server, push(0, 2), 2); // Its file does not have it.
@@ -157,7 +167,7 @@ class CombinedHistoryTest {
   void aPushShouldCountAsMissingOnceANewerOneHasArrived() throws IOException {
     try (HistoryRecorder server = process("run");
         HistoryRecorder one = process("one")) {
-      server.serving(0, 1, 0, true);
+      server.serving(0, 1, 0, byEpochs());
       for (int i = 1; i <= 3; i++) {
         one.sent(i, push(0, i));
       }
@@ -184,11 +194,11 @@ class CombinedHistoryTest {
       for (int i = 1; i <= 3; i++) {
         one.sent(i, push(0, i));
       }
-      first.serving(0, 1, 0, true);
+      first.serving(0, 1, 0, byEpochs());
       applies(first, push(0, 1), 1);
       applies(first, push(0, 2), 2);
       first.received(3, push(0, 3)); // And then it is killed.
-      second.serving(0, 2, 1, true);
+      second.serving(0, 2, 1, byEpochs());
       one.sent(4, push(0, 3)); // Asked again.
       second.received(1, push(0, 3));
       second.decided(1, applied(header(0, 3, 2), 2));
@@ -208,7 +218,7 @@ class CombinedHistoryTest {
   void violationsShouldBeNoticed() throws IOException {
     try (HistoryRecorder server = process("run");
         HistoryRecorder one = process("one")) {
-      server.serving(0, 1, 0, true);
+      server.serving(0, 1, 0, byEpochs());
       one.sent(0, push(0, 1));
       applies(server, push(0, 1), 1);
       server.decided(1, applied(push(0, 1).header(), 3));
@@ -252,7 +262,7 @@ class CombinedHistoryTest {
   private void aWholeHistory() throws IOException {
     try (HistoryRecorder server = process("run");
         HistoryRecorder one = process("one")) {
-      server.serving(0, 1, 0, true);
+      server.serving(0, 1, 0, byEpochs());
       one.sent(0, push(0, 1));
       one.sent(1, push(0, 2));
       applies(server, push(0, 1), 1);
@@ -268,26 +278,74 @@ class CombinedHistoryTest {
   }
 
   private static void trains(HistoryRecorder server, long step, long generation, long version) {
+    trains(server, new TrainOrder(1, 0, step, 0, 1), generation, version);
+  }
+
+  /** Trains one step on so many samples, of which a whole step has four. */
+  private static void trainsPart(HistoryRecorder server, long first, int samples, long version) {
+    TrainOrder order = new TrainOrder(1, 0, StepNumbers.beginningAt(first, 4), 0, 1);
+    trains(server, order.withShare(samples / 4.0), 1, version);
+  }
+
+  private static void trains(
+      HistoryRecorder server, TrainOrder order, long generation, long version) {
     Header h = header(0, 10 * generation + version, generation);
-    Assignment round = new Assignment(h.round(), new TrainOrder(1, 0, step, 0, 1), "");
+    Assignment round = new Assignment(h.round(), order, "");
     server.decided(1, new Decision.Assigned(h.sender(), round, version - 1));
     applies(server, new PseudoGradient(h, Lease.unpooled(Float64Vector.of(1)), REPORT), version);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"6, 2, 0, false", "7, 2, 1, false", "5, 1, 0, true"})
+  void aGapOrARepeatOfOneSampleShouldShow(long first, long trained, long open, boolean repeats)
+      throws IOException {
+    try (HistoryRecorder server = process("run")) {
+      server.serving(0, 1, 0, byEpochs());
+      trainsPart(server, 2, 4, 1);
+      trainsPart(server, 0, 2, 2);
+      trainsPart(server, first, 2, 3);
+    }
+    assertThat(check().steps()).isEqualTo(new HistoryChecker.StepCount(trained, open));
+    assertThat(broken()).isEqualTo(repeats ? List.of(Guarantee.EACH_STEP_ONCE) : List.of());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"8, false", "7, true"})
+  void theStepsOfAnEarlierReleaseShouldCountAsWhole(long first, boolean repeats)
+      throws IOException {
+    HistoryEvent old =
+        EventFormat.read(
+            EventFormat.JSON.readTree(
+                """
+                {"at": 1, "fact": "applied", "run": 7, "slot": 0, "life": 1, "push": 1, "epoch": 1,
+                 "version": 1, "weight": 1, "turn": 1, "first_step": 0, "steps": 2}
+                """));
+    HistoryEvent.Steps steps = new HistoryEvent.Steps(StepNumbers.beginningAt(first, 4), 4, 3, 4);
+    List<HistoryEvent> events =
+        List.of(old, new HistoryEvent.Applied(2, new PushId(7, 0, 1, 2), 1, 2, 1, 2, steps));
+    assertThat(HistoryChecker.steps(List.of(old)).trained()).isEqualTo(2);
+    assertThat(HistoryChecker.steps(events))
+        .isEqualTo(new HistoryChecker.StepCount(repeats ? 4 : 5, 0));
+    assertThat(
+            HistoryChecker.check(events, true, List.of()).stream()
+                .anyMatch(v -> v.guarantee() == Guarantee.EACH_STEP_ONCE))
+        .isEqualTo(repeats);
   }
 
   @Test
   void onlyARestartShouldAllowAStepToBeTrainedAgain() throws IOException {
     try (HistoryRecorder server = process("run")) {
-      server.serving(0, 1, 0, true);
+      server.serving(0, 1, 0, byEpochs());
       trains(server, 0, 1, 1);
       trains(server, 3, 1, 2);
       server.serverGone(1);
-      server.serving(1, 2, 1, true);
+      server.serving(1, 2, 1, byEpochs());
       trains(server, 3, 2, 2);
     }
     assertThat(broken()).isEmpty();
     assertThat(check().steps()).isEqualTo(new HistoryChecker.StepCount(2, 2));
     try (HistoryRecorder server = process("resumed")) {
-      server.serving(2, 3, 2, true);
+      server.serving(2, 3, 2, byEpochs());
       trains(server, 0, 3, 3);
     }
     assertThat(broken()).containsExactly(Guarantee.EACH_STEP_ONCE);
@@ -297,7 +355,7 @@ class CombinedHistoryTest {
   void aDuplicateMayDieWithItsSender() throws IOException {
     try (HistoryRecorder server = process("run");
         HistoryRecorder one = process("one")) {
-      server.serving(0, 1, 0, true);
+      server.serving(0, 1, 0, byEpochs());
       one.sent(1, push(0, 1));
       one.duplicated(1, header(0, 1, 1));
       one.sent(2, push(0, 2));
