@@ -151,6 +151,11 @@ final class MeanModel implements ModelSource {
   }
 
   @Override
+  public void dividesSteps(PeerId worker, boolean divides) {
+    coordinator.dividesSteps(worker, divides);
+  }
+
+  @Override
   public String whyUnused(PeerId worker) {
     return coordinator.whyUnused(worker);
   }

@@ -39,6 +39,7 @@ final class PeerCoordinator {
   private final PeerRoster roster;
   private final PeerGroup group;
   private final Set<PeerId> withOwnData = new HashSet<>();
+  private final Set<PeerId> dividing = new HashSet<>();
 
   /**
    * Workers that must join again to get the last mean. They wait here because the ledger and the
@@ -84,7 +85,7 @@ final class PeerCoordinator {
             setup.parts().peers());
     this.budgetSteps = setup.budget().steps();
     // A run that was killed during its last validation has no steps left to deal.
-    this.finished = setup.budget().byEpochs() && ledger.inMean().steps() >= budgetSteps;
+    this.finished = ledger.batchesDone().orElse(0) >= budgetSteps;
   }
 
   /** The group that welcomes workers, and tells them who is live. */
@@ -112,9 +113,22 @@ final class PeerCoordinator {
     }
   }
 
+  /** Says whether a worker that is about to join can train on parts of batches. */
+  void dividesSteps(PeerId worker, boolean divides) {
+    if (divides) {
+      dividing.add(worker);
+    } else {
+      dividing.remove(worker);
+    }
+  }
+
   void joined(RegisteredWorker worker) {
     roster.joined(
-        worker.id(), workers.takesDeals(worker), withOwnData.contains(worker.id()), Double.NaN);
+        worker.id(),
+        workers.takesDeals(worker),
+        withOwnData.contains(worker.id()),
+        dividing.contains(worker.id()),
+        Double.NaN);
     group.joined(worker);
   }
 
@@ -280,7 +294,10 @@ final class PeerCoordinator {
   }
 
   private long stepsDone() {
-    return setup.budget().wholeSteps(monitor.now().localSteps(), monitor.now().tokens());
+    return setup
+        .parts()
+        .peers()
+        .stepsDone(ledger, monitor.now().localSteps(), monitor.now().tokens());
   }
 
   // Decisions.

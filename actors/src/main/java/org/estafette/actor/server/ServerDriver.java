@@ -140,7 +140,7 @@ final class ServerDriver implements ModelSource {
     // A finished run continues if its budget has been raised.
     boolean finished =
         resume.finished()
-            && setup.budget().wholeSteps(resume.localSteps(), resume.tokens())
+            && setup.budget().wholeSteps(resume.localSteps(), resume.tokens(), resume.samples())
                 >= setup.budget().steps();
     try {
       int shards = setup.parts().dataset().shards();

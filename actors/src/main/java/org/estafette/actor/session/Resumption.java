@@ -59,7 +59,7 @@ public record Resumption(
     ServerState state = checkpoints.read(from);
     budget.measured(state.localSteps(), state.tokens());
     if (state.finished()
-        && budget.wholeSteps(state.localSteps(), state.tokens()) >= budget.steps()
+        && budget.wholeSteps(state.localSteps(), state.tokens(), state.samples()) >= budget.steps()
         && hasSummary(folder, state)) {
       return Optional.empty();
     }

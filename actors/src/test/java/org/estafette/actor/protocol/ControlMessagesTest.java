@@ -125,7 +125,7 @@ final class ControlMessagesTest {
             4,
             0.1,
             5,
-            new RoundReceipt(7, 8, Map.of(1, 9L), new byte[] {-3, 127}, Refusal.DIVERGED)),
+            new RoundReceipt(7, 8, Map.of(1, 9L), new byte[] {-3, 127}, Refusal.DIVERGED, 0.5)),
         new ServerMessage.WantsToLeave(3, 2, true, 8),
         new WorkerMessage.Deal(2, List.of(new DealtRound(7, 3, 40, 20, 160)), true),
         new WorkerMessage.MayLeave(),

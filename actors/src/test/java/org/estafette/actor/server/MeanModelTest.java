@@ -231,7 +231,7 @@ final class MeanModelTest {
               1,
               0,
               0,
-              new RoundReceipt(0, 0, Map.of(), new byte[0], null)));
+              new RoundReceipt(0, 0, Map.of(), new byte[0], null, 1)));
       runActor.tell(new ServerMessage.WantsToLeave(slot, 1, true, 0));
     }
     both.forEach(PlayedWorker::answers);

@@ -3,56 +3,83 @@ package org.estafette.algorithm.pace;
 import org.apiguardian.api.API;
 import org.estafette.algorithm.RoundReport;
 
-/** The samples of a step, each of which has so many tokens, and how a slow worker cuts them. */
+/**
+ * The samples of a whole step.
+ *
+ * @param sampleTokens the tokens of each; 0 if samples are not counted by their tokens
+ */
 @API(status = API.Status.STABLE)
 public record BatchSize(int samples, int sampleTokens) {
-  /** A batch that is never cut. */
+  /** A batch that is never divided. */
   public static final BatchSize INDIVISIBLE = new BatchSize(1, 1);
 
-  /** A worker that nearly finishes a batch in time is worth the wait, and keeps its speed known. */
-  private static final double NEARLY_WHOLE = 0.8;
-
-  /** Rounds between two in which a worker is tried on twice its share. */
-  private static final int TRIAL_PERIOD = 32;
+  /**
+   * The samples in a saved model.
+   *
+   * @param saved their number, if the checkpoint has it; otherwise 0
+   */
+  public long samplesIn(long steps, long tokens, long saved) {
+    if (saved > 0) {
+      return saved;
+    }
+    if (sampleTokens == 0 || equals(INDIVISIBLE)) {
+      return steps * samples;
+    }
+    return samples == 1 ? Math.min(steps, tokens / sampleTokens) : tokens / sampleTokens;
+  }
 
   /**
-   * The share, in whole samples, for a worker that computes so many batches in a round. Now and
-   * then it is doubled, or a machine whose time hardly depends on the batch would never recover
-   * from one slow step.
+   * The share of a batch for a worker that computes so many batches in a round.
+   *
+   * @deprecated the server's scheduler chooses it, and gives it as {@code TrainOrder.share}
    */
+  @Deprecated
   public double shareFor(double batches, long round) {
-    if (!(batches < NEARLY_WHOLE)) {
+    if (!(batches < 0.8)) {
       return 1;
     }
     double share = Math.max(1, Math.floor(batches * samples + 0.1)) / samples;
-    return round % TRIAL_PERIOD == TRIAL_PERIOD - 1 ? Math.min(1, 2 * share) : share;
+    return round % 32 == 31 ? Math.min(1, 2 * share) : share;
   }
 
-  /** The share that a round has really taken. Only single steps are cut. */
+  /**
+   * The share of a batch that a round of one step has taken.
+   *
+   * @deprecated a round takes its {@code TrainOrder.share}
+   */
+  @Deprecated
   public double shareOf(RoundReport report) {
-    return report.steps() > 1
+    return report.steps() > 1 || sampleTokens == 0
         ? 1
         : (double) Math.clamp(report.tokens() / sampleTokens, 1, samples) / samples;
   }
 
-  /** The samples that a share leaves out. */
+  /**
+   * The samples that a share leaves out.
+   *
+   * @deprecated use {@link #samplesIn}
+   */
+  @Deprecated
   public long lacking(double share) {
     return samples - Math.round(share * samples);
   }
 
-  /** The same for all steps of a run so far, whose batch may have been another. */
+  /**
+   * The samples that so many steps have left out.
+   *
+   * @deprecated use {@link #samplesIn}
+   */
+  @Deprecated
   public long lacking(long steps, long tokens) {
-    long lacking = equals(INDIVISIBLE) ? 0 : steps * samples - tokens / sampleTokens;
-    return samples == 1 ? Math.max(0, lacking) : lacking;
+    return steps * samples - samplesIn(steps, tokens, 0);
   }
 
   /**
-   * The seconds of a whole batch, after that share of one has taken so long. A part may take more
-   * than its part of the time. If that always made a worker seem slower, its batch would shrink
-   * without end.
+   * The seconds of a whole batch, after that share of one has taken so long.
    *
-   * @param before the estimate so far; NaN for none
+   * @deprecated the server's scheduler estimates them
    */
+  @Deprecated
   public static double secondsOfWhole(double before, double seconds, double share) {
     double most = seconds / share;
     return before < most ? Math.max(before, Math.max(seconds, most / 2)) : most;

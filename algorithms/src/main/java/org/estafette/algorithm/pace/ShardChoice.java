@@ -26,20 +26,9 @@ public interface ShardChoice {
 
   /**
    * All workers take their rounds from the only shard, and the server sees to it that each of its
-   * steps enters the model exactly once.
+   * samples enters the model exactly once.
    */
   record Shared() implements ShardChoice {
-    @Override
-    public int choose(int slot, long[] sizes, long[] progress, double uniform) {
-      return 0;
-    }
-  }
-
-  /**
-   * As {@link Shared}, for a run by tokens: a slow worker may take a part of a batch, and the last
-   * steps go to whoever asks first.
-   */
-  record Streamed() implements ShardChoice {
     @Override
     public int choose(int slot, long[] sizes, long[] progress, double uniform) {
       return 0;

@@ -17,7 +17,7 @@ import org.estafette.algorithm.Message;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.Update;
-import org.estafette.algorithm.pace.Sketcher;
+import org.estafette.algorithm.scheduler.Sketcher;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.memory.FlatVector;
@@ -25,8 +25,8 @@ import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes any {@link Peer} follow the {@link PeerLedger} of its run. By epochs it trains only on the
- * steps that are dealt to it, and once it is leaving it begins no further steps.
+ * Makes any {@link Peer} follow the {@link PeerLedger} of its run. On shared data it trains only on
+ * the samples that are dealt to it, and once it is leaving it begins no further steps.
  *
  * <p>Its neighbours may still wait for it, or lack its last work. So a worker without steps goes on
  * with empty rounds, which last as long as its last real one and are not reported.
@@ -38,7 +38,7 @@ public final class CoordinatedPeer implements Peer {
   private static final String EMPTY_ROUND = "empty-round";
   private static final double SHORTEST_EMPTY_SECONDS = 0.02;
 
-  /** In learning rates, at β₂ = 0.99. */
+  /** With β₂ = 0.99, a step of Adam moves no parameter by more than so many learning rates. */
   private static final double ADAMS_LONGEST_STEP = 10;
 
   private static final String TRIAL = "trial";
@@ -69,9 +69,14 @@ public final class CoordinatedPeer implements Peer {
   /** A round that is not averaged yet. */
   @SuppressWarnings("ArrayRecordComponent") // It is never compared.
   private record Trained(
-      boolean empty, long dealt, long sequence, byte[] sketch, @Nullable Refusal fault) {
+      boolean empty,
+      long dealt,
+      long sequence,
+      byte[] sketch,
+      @Nullable Refusal fault,
+      double share) {
     Trained(boolean empty, long sequence) {
-      this(empty, 0, sequence, new byte[0], null);
+      this(empty, 0, sequence, new byte[0], null, 1);
     }
   }
 
@@ -153,7 +158,8 @@ public final class CoordinatedPeer implements Peer {
                   dealtInTraining,
                   sequence,
                   sketcher.of(e.delta().vector()).clone(),
-                  fault));
+                  fault,
+                  lastOrder.share()));
           lastDealtDone = dealtInTraining;
           seconds = e.seconds();
           rate = e.result().rate();
@@ -287,7 +293,9 @@ public final class CoordinatedPeer implements Peer {
               next.shard(),
               next.start(),
               (double) next.position(),
-              pace == null ? shards : pace.stride());
+              pace == null ? shards : pace.stride(),
+              0,
+              next.share());
       effects.train(asked, lastOrder);
     } else if (open.isEmpty() && trainer == Trainer.AWAITS_STEPS) {
       trainer = Trainer.IN_EMPTY_ROUND;
@@ -417,7 +425,12 @@ public final class CoordinatedPeer implements Peer {
         }
         RoundReceipt receipt =
             new RoundReceipt(
-                done.dealt(), done.sequence(), Map.copyOf(averaged), done.sketch(), done.fault());
+                done.dealt(),
+                done.sequence(),
+                Map.copyOf(averaged),
+                done.sketch(),
+                done.fault(),
+                done.share());
         averaged.clear();
         reportedRound = round.round();
         if (done.dealt() != 0) {

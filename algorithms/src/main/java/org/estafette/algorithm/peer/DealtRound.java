@@ -1,15 +1,39 @@
 package org.estafette.algorithm.peer;
 
+import org.estafette.algorithm.scheduler.Samples;
+import org.estafette.algorithm.scheduler.Work;
+
 /**
- * Consecutive steps of a run by epochs, which one worker without a server is to take as a round.
+ * Consecutive samples of the shared data, which one worker without a server is to take as a round.
  *
  * @param number from 1, and never used twice by one coordinator
  * @param shard of n shards, whose step k is step k·n + shard of the data
- * @param start the first step, counted within the shard
+ * @param start the number of the first step, counted within the shard
  * @param position of that step in the learning-rate schedule
+ * @param share of a batch that each step has
  */
-public record DealtRound(long number, int shard, long start, int steps, long position) {
+public record DealtRound(
+    long number, int shard, long start, int steps, long position, double share) {
+  /** Rounds from a coordinator of an earlier release have no share. */
+  public DealtRound {
+    share = share > 0 && share < 1 ? share : 1;
+  }
+
+  /** Steps on whole batches. */
+  public DealtRound(long number, int shard, long start, int steps, long position) {
+    this(number, shard, start, steps, position, 1);
+  }
+
+  Samples samples(int batch) {
+    return Samples.of(start, new Work(steps, share), batch);
+  }
+
+  /** So many of its first steps. */
+  DealtRound first(int count) {
+    return new DealtRound(number, shard, start, count, position, share);
+  }
+
   DealtRound at(long other) {
-    return new DealtRound(number, shard, start, steps, other);
+    return new DealtRound(number, shard, start, steps, other, share);
   }
 }

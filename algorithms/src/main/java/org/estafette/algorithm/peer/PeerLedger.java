@@ -6,16 +6,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
+import org.estafette.algorithm.scheduler.Work;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The coordinator's account of a run without a server. It sees to it that the rounds that are
- * counted are in the mean of the workers' models, and by epochs that each step is taken once.
+ * counted are in the mean of the workers' models, and that each shared sample is taken once.
  *
  * <p>A worker may leave once a worker who stays has averaged its last model. If nobody stays, the
  * coordinator takes the mean first. When the last holder of the model is gone, the run goes back to
@@ -87,19 +89,23 @@ public final class PeerLedger {
   }
 
   /** For workers who each go through a shard of their own. */
-  public static PeerLedger byTokens(PeerProgress start, HandOver handOver, Workers workers) {
+  public static PeerLedger ofOwnShards(PeerProgress start, HandOver handOver, Workers workers) {
     return new PeerLedger(start, Optional.empty(), handOver, workers);
   }
 
-  /** For workers who share the first {@code budget} steps of the data. */
-  public static PeerLedger byEpochs(
+  /**
+   * For workers who share the first {@code budget} batches of the data, of {@code batch} samples
+   * each.
+   */
+  public static PeerLedger ofSharedData(
       PeerProgress start,
       PeerPlan plan,
       int shards,
+      int batch,
       long budget,
       HandOver handOver,
       Workers workers) {
-    StepDealer dealer = new StepDealer(plan, new ShardedSteps(shards, budget), workers);
+    StepDealer dealer = new StepDealer(plan, new ShardedSteps(shards, batch, budget), workers);
     return new PeerLedger(start, Optional.of(dealer), handOver, workers);
   }
 
@@ -306,6 +312,7 @@ public final class PeerLedger {
               rounds - later.size(),
               steps - later.stream().mapToLong(c -> c.round().report().steps()).sum(),
               tokens - later.stream().mapToLong(c -> c.round().report().tokens()).sum(),
+              dealer.map(d -> d.samplesDone(undone)).orElse(0L),
               dealer.map(d -> d.open(undone)).orElse(List.of()),
               holders.missingFrom(averaged.keySet()),
               dealer.map(StepDealer::irregular).orElse(0L));
@@ -318,9 +325,19 @@ public final class PeerLedger {
     return inMean;
   }
 
-  /** By epochs, the worker is dealt rounds of that pace from now on. */
+  /** The whole batches that count, if they are dealt. */
+  public OptionalLong batchesDone() {
+    return dealer.map(d -> OptionalLong.of(d.batchesDone())).orElse(OptionalLong.empty());
+  }
+
+  /** Says whether a worker that is about to join can train on parts of batches. */
+  void dividesSteps(PeerId worker, boolean divides) {
+    dealer.ifPresent(d -> d.dividesSteps(worker, divides));
+  }
+
+  /** If samples are dealt, the worker gets rounds of that pace from now on. */
   void pace(PeerId worker, RoundPace pace) {
-    dealer.ifPresent(d -> d.pace(worker, pace.steps()));
+    dealer.ifPresent(d -> d.pace(worker, new Work(pace.steps(), pace.share())));
   }
 
   /** The run has another length, in steps. */

@@ -1,102 +1,104 @@
 package org.estafette.algorithm.peer;
 
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.DoubleSummaryStatistics;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntToDoubleFunction;
+import java.util.stream.Stream;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
-import org.estafette.algorithm.pace.Agreement;
-import org.estafette.algorithm.pace.BatchSize;
-import org.estafette.algorithm.pace.CommonRounds;
-import org.estafette.algorithm.pace.CrowdLimit;
 import org.estafette.algorithm.pace.LocalSteps;
+import org.estafette.algorithm.scheduler.Contribution;
+import org.estafette.algorithm.scheduler.Pace;
+import org.estafette.algorithm.scheduler.RoundPlan;
+import org.estafette.algorithm.scheduler.Scheduler;
+import org.estafette.algorithm.scheduler.StepTimes;
+import org.estafette.algorithm.scheduler.Work;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses how many local steps each worker without a server takes in a round, from the speeds that
- * all of them report.
+ * Shows the {@link Scheduler} how fast the workers without a server are, and turns its work and
+ * weights into their paces.
  *
- * <p>Averages weight all workers equally. If some take fewer steps, the mean model would move less
- * than the fastest worker's; so every worker scales its pseudo-gradient by n·max(H)/ΣH. Then each
- * local step counts equally, and a round moves the model as far as the fastest worker alone would.
- * With {@link ByAgreement}, the factor is n times the weight that a server would give the update.
+ * <p>An average over n workers weighs them equally. So each multiplies its update by n times the
+ * weight that a server would give it.
  */
 public final class PeerPaces {
   /** Factors are rounded down to powers of this, so that they seldom change. */
   private static final double GRID = 1.05;
 
-  /** A pace takes a round or two to arrive. A worker that ignores it for longer cannot cut. */
-  private static final int MOST_UNCUT = 3;
+  /** A worker that is only just fast enough would come and go, so it must be faster to return. */
+  static final double MARGIN = 1.2;
 
   private static final int REMEMBERED_EXCHANGES = 5;
 
   /**
-   * The settings of weights by {@link Agreement}.
+   * What the graph and the run allow.
    *
    * @param longest by the number of workers, the largest factor, beyond which a worker would
    *     overshoot before its update spreads
    * @param together the most that all updates of a round weigh
-   * @param smallGraph whether the graph was chosen for a few workers, and would mix more of them
-   *     too slowly
-   * @param budget the local steps of the run
-   * @param peakRate see {@link Agreement#reach}
+   * @param batches of the whole run
+   * @param parts into which a batch can be divided
    * @param ownShards whether each worker has other data, so that all steps count alike
    */
-  public record ByAgreement(
-      IntToDoubleFunction longest,
-      double together,
-      boolean smallGraph,
-      long budget,
-      double peakRate,
-      boolean ownShards,
-      BatchSize batch) {}
+  public record Limits(
+      IntToDoubleFunction longest, double together, long batches, int parts, boolean ownShards) {}
 
-  private final LocalSteps schedule;
+  /**
+   * What a worker can do.
+   *
+   * @param divides whether it can train on parts of batches
+   * @param dispensable whether the others can take its samples
+   * @param ownData whether nobody else has its data
+   */
+  record Abilities(boolean divides, boolean dispensable, boolean ownData) {}
+
+  private static final class Measured {
+    final Abilities abilities;
+    final StepTimes times = new StepTimes();
+    long rounds;
+
+    /** When it reported its latest round; NaN if it is not in the graph, or has had none. */
+    double at = Double.NaN;
+
+    /** The seconds that this round took beyond its steps. */
+    double overhead;
+
+    @Nullable RoundPace pace;
+
+    Measured(Abilities abilities) {
+      this.abilities = abilities;
+    }
+  }
+
+  private final Scheduler scheduler;
   private final boolean runWideSchedule;
-  private final BatchSize batch;
-  private final @Nullable ByAgreement weights;
-  private final Agreement agreement = new Agreement();
-  private int untilChange;
-  private long turns;
-  private boolean company;
+  private final @Nullable Limits limits;
+  private final Map<PeerId, Measured> workers = new TreeMap<>();
 
   /** The seconds of an exchange in the latest rounds. */
   private final Deque<Double> exchanges = new ArrayDeque<>();
 
-  private final Map<PeerId, Reported> workers = new TreeMap<>();
-  private final Map<PeerId, RoundPace> assigned = new HashMap<>();
-  private final Set<PeerId> withOwnData = new HashSet<>();
+  private double exchange;
+  private double tokensOfStep = Double.NaN;
+  private int reported;
+  private int untilChange;
 
   /**
-   * A worker's latest round: seconds per whole step, end time, seconds spent outside steps, and the
-   * rounds in a row that took a whole batch in place of a part.
-   */
-  private record Reported(
-      double secondsPerStep, double at, double overhead, int uncut, long number) {}
-
-  private record Work(int steps, double share) {}
-
-  /**
-   * @param schedule chooses the steps; the others wait for the slowest worker
    * @param runWideSchedule whether the learning-rate schedule counts the steps of all workers, not
    *     of each
+   * @param limits null for a legacy scheduler, whose paces follow each report at once
    */
-  public PeerPaces(LocalSteps schedule, boolean runWideSchedule) {
-    this(schedule, runWideSchedule, null);
-  }
-
-  /** The same with weights by agreement, unless they are null. */
-  public PeerPaces(LocalSteps schedule, boolean runWideSchedule, @Nullable ByAgreement weights) {
-    this.weights = weights;
-    this.batch = weights == null ? BatchSize.INDIVISIBLE : weights.batch();
-    this.schedule = schedule;
+  public PeerPaces(Scheduler scheduler, boolean runWideSchedule, @Nullable Limits limits) {
+    this.scheduler = scheduler;
     this.runWideSchedule = runWideSchedule;
+    this.limits = limits;
   }
 
   /** Local steps of a round as long as no speed is known. */
@@ -106,190 +108,197 @@ public final class PeerPaces {
             Double.NaN, Double.NaN, Double.NaN, 0, 0, () -> LocalSteps.Share.WHOLE));
   }
 
+  /** A worker has joined; the time of its step is NaN if it is unknown. */
+  void joined(PeerId worker, Abilities abilities, double secondsPerStep) {
+    left(worker);
+    Measured measured = new Measured(abilities);
+    measured.times.set(secondsPerStep);
+    workers.put(worker, measured);
+  }
+
   /** Forgets a worker. */
-  public void left(PeerId worker) {
+  void left(PeerId worker) {
+    leftOut(worker);
     workers.remove(worker);
-    assigned.remove(worker);
-    withOwnData.remove(worker);
-    untilChange = 0;
   }
 
-  /** The run has had more than one worker. Until then it is plain training at the given rate. */
-  void hasCompany() {
-    company = true;
-  }
-
-  /** The worker has data that nobody else has. */
-  void ownData(PeerId worker) {
-    withOwnData.add(worker);
-  }
-
-  /** The whole batches per second of a worker that has finished a round. */
-  double speed(PeerId worker) {
-    return 1 / Objects.requireNonNull(workers.get(worker)).secondsPerStep;
-  }
-
-  /** See {@link CrowdLimit#leastSpeed}. */
-  double leastSpeed(double[] speeds) {
-    if (weights == null) {
-      return 0;
+  /** The worker stays in the run, but not in the graph. */
+  void leftOut(PeerId worker) {
+    Measured measured = workers.get(worker);
+    if (measured != null) {
+      reported -= Double.isNaN(measured.at) ? 0 : 1;
+      measured.at = Double.NaN;
+      measured.pace = null;
+      untilChange = 0;
     }
-    return weights.smallGraph()
-        ? CrowdLimit.ofFew(speeds)
-        : CrowdLimit.leastSpeed(speeds, parts(), weights.budget());
   }
 
-  /** Why a worker below that speed waits. */
-  String whySurplus() {
-    return weights != null && weights.smallGraph()
-        ? "the run's graph was chosen for a few workers, and takes only the "
-            + CrowdLimit.FEW
-            + " fastest; start it with --job, or with --nodes-only and the number of --workers"
-        : CrowdLimit.REASON;
+  private Measured of(PeerId worker) {
+    return Objects.requireNonNull(workers.get(worker));
   }
 
-  /** Into how many parts a batch can be cut. */
-  int parts() {
-    return batch.samples();
-  }
-
-  /** The same by that worker. */
-  int parts(PeerId worker) {
-    Reported last = workers.get(worker);
-    return last != null
-            && (last.uncut > MOST_UNCUT
-                || !CommonRounds.isTelling(last.secondsPerStep, last.number))
-        ? 1
-        : parts();
+  /** A step that does not count has shown the worker's speed. */
+  void tried(PeerId worker, double secondsPerStep) {
+    of(worker).times.set(secondsPerStep);
   }
 
   /** Takes in the direction of a worker's update. */
   void sketched(PeerId worker, byte[] sketch) {
-    RoundPace pace = assigned.get(worker);
-    agreement.add(worker.slot(), sketch, pace == null ? 1 : pace.length(), workers.size());
+    RoundPace pace = of(worker).pace;
+    scheduler.sketched(worker, sketch, pace == null ? 1 : pace.length());
   }
 
   /**
-   * Records a worker's finished round.
+   * Records a worker's finished round, and says whether it is time for new paces.
    *
-   * @param live number of live workers
+   * @param share of a batch that each of its steps had
+   * @param live the number of workers in the graph
    * @param at seconds since the run began
-   * @return the paces that changed; empty until every worker has finished a round
    */
-  public Map<PeerId, RoundPace> finished(PeerId worker, RoundReport report, int live, double at) {
-    Reported before = workers.get(worker);
+  boolean finished(PeerId worker, RoundReport report, double share, int live, double at) {
+    Measured measured = of(worker);
+    boolean first = Double.isNaN(measured.at);
     // The start time of a first round is unknown.
-    double overhead = before == null ? 0 : Math.max(0, at - before.at - report.seconds());
-    double share = batch.shareOf(report);
-    double step = report.secondsPerStep();
-    int uncut = 0;
-    if (before != null && share < 1) {
-      step = BatchSize.secondsOfWhole(before.secondsPerStep, step, share);
-    } else if (before != null) {
-      RoundPace pace = assigned.get(worker);
-      uncut =
-          before.uncut > MOST_UNCUT || (pace != null && pace.share() < 1) ? before.uncut + 1 : 0;
+    measured.overhead = first ? 0 : Math.max(0, at - measured.at - report.seconds());
+    measured.at = at;
+    measured.rounds++;
+    reported += first ? 1 : 0;
+    if (limits == null) {
+      measured.times.set(report.secondsPerStep());
+    } else if (share == 1 || report.tokens() > 0) { // The last part of an epoch may be empty.
+      measured.times.record(new Work(report.steps(), share), report.seconds());
+      tokensOfStep = report.tokens() / (share * report.steps());
     }
-    workers.put(
-        worker, new Reported(step, at, overhead, uncut, before == null ? 1 : before.number + 1));
-    if (workers.size() < live || --untilChange > 0) {
-      return Map.of();
+    if (reported < live || --untilChange > 0) {
+      return false;
     }
     // Once a round is enough, and all workers then change in the same one.
-    untilChange = weights == null ? 0 : live;
-    turns++;
-    return changes(report.tokens() / (share * report.steps()));
+    untilChange = limits == null ? 0 : live;
+    measureExchange();
+    return true;
   }
 
-  private Map<PeerId, RoundPace> changes(double tokensOfStep) {
-    double fastest = 0;
-    double slowest = Double.POSITIVE_INFINITY;
-    double exchange = Double.POSITIVE_INFINITY;
-    for (Map.Entry<PeerId, Reported> e : workers.entrySet()) {
-      Reported r = e.getValue();
-      fastest = Math.max(fastest, 1 / r.secondsPerStep);
-      slowest = Math.min(slowest, parts(e.getKey()) / r.secondsPerStep);
-      // The shortest wait is pure communication time.
-      exchange = Math.min(exchange, r.overhead);
-    }
-    if (weights != null) {
-      slowest = fastest / CommonRounds.steps(fastest, slowest);
-      exchange = usualExchange(exchange);
-    }
-    Map<PeerId, Integer> steps = new TreeMap<>();
-    int max = 0;
-    for (Map.Entry<PeerId, Reported> e : workers.entrySet()) {
-      int own =
-          schedule.steps(
-              new LocalSteps.Situation(
-                  1 / e.getValue().secondsPerStep,
-                  fastest,
-                  slowest,
-                  0,
-                  exchange,
-                  () -> LocalSteps.Share.WHOLE));
-      steps.put(e.getKey(), own);
-      max = Math.max(max, own);
-    }
-    Map<PeerId, Work> work = new TreeMap<>();
-    for (Map.Entry<PeerId, Integer> e : steps.entrySet()) {
-      boolean cuts = e.getValue() == 1 && parts(e.getKey()) > 1;
-      work.put(
-          e.getKey(),
-          new Work(
-              e.getValue(), cuts ? batch.shareFor(max * speed(e.getKey()) / fastest, turns) : 1));
-    }
-    return assign(work, max, tokensOfStep);
-  }
-
-  /** The median. When paces change, one worker arrives late and measures no exchange at all. */
-  private double usualExchange(double latest) {
-    exchanges.add(latest);
-    if (exchanges.size() > REMEMBERED_EXCHANGES) {
+  /**
+   * The shortest wait is pure communication time. When paces change, one worker arrives late and
+   * measures no exchange at all, so new runs take the median of several rounds.
+   */
+  private void measureExchange() {
+    exchanges.add(
+        workers.values().stream()
+            .filter(w -> !Double.isNaN(w.at))
+            .mapToDouble(w -> w.overhead)
+            .min()
+            .orElse(0));
+    if (exchanges.size() > (limits == null ? 1 : REMEMBERED_EXCHANGES)) {
       exchanges.remove();
     }
-    return exchanges.stream().sorted().toList().get(exchanges.size() / 2);
+    exchange = exchanges.stream().sorted().toList().get(exchanges.size() / 2);
   }
 
-  /** Returns the paces that have changed, where the fastest worker takes {@code most} steps. */
-  private Map<PeerId, RoundPace> assign(Map<PeerId, Work> work, int most, double tokensOfStep) {
-    double batches = 0;
-    double claims = 0;
-    double squares = 0;
-    for (Map.Entry<PeerId, Work> e : work.entrySet()) {
-      double claim = claim(e.getKey(), e.getValue(), most);
-      batches += e.getValue().steps * e.getValue().share;
-      claims += claim;
-      squares += claim * claim;
+  private Pace pace(PeerId worker) {
+    Measured measured = of(worker);
+    int parts = limits != null && measured.abilities.divides() ? limits.parts() : 1;
+    return measured.times.pace(
+        new StepTimes.Terms(parts, exchange, false, measured.abilities.dispensable()),
+        measured.rounds,
+        0);
+  }
+
+  private Pace paceToReturn(PeerId worker) {
+    Pace pace = pace(worker);
+    return pace.withStep(MARGIN * pace.step());
+  }
+
+  /** Has the scheduler plan for the sound workers in the graph, and those that could return. */
+  void replan(List<PeerId> inGraph, List<PeerId> leftOut) {
+    scheduler.replan(
+        () ->
+            Stream.concat(
+                    inGraph.stream().map(this::pace), leftOut.stream().map(this::paceToReturn))
+                .toList(),
+        limits == null ? Long.MAX_VALUE : limits.batches());
+  }
+
+  /** The whole batches that the worker trains in a second; NaN if that is unknown. */
+  double speed(PeerId worker) {
+    return 1 / of(worker).times.step();
+  }
+
+  /** Whether a worker in the graph should leave it. */
+  boolean isTooSlow(PeerId worker) {
+    return scheduler.plan().waits(pace(worker));
+  }
+
+  /** Why a worker that is left out is too slow to return; empty if it is not. */
+  String whyTooSlow(PeerId worker) {
+    RoundPlan plan = scheduler.plan();
+    Pace pace = paceToReturn(worker);
+    return plan.waits(pace) ? plan.whyWaits(plan.waits(pace(worker)) ? pace(worker) : pace) : "";
+  }
+
+  /** Whether the workers' first paces can be chosen before they have reported a round. */
+  boolean knowsSpeeds(List<PeerId> inGraph) {
+    return limits != null && inGraph.stream().allMatch(worker -> pace(worker).known());
+  }
+
+  /** The paces that have changed, of the workers in the graph whose speeds are known. */
+  Map<PeerId, RoundPace> changes(List<PeerId> inGraph) {
+    List<PeerId> known = inGraph.stream().filter(worker -> pace(worker).known()).toList();
+    if (known.isEmpty()) {
+      return Map.of();
     }
-    double factor = (double) work.size() * most / batches;
-    if (weights != null && company) {
-      double reach =
-          Agreement.reach(
-              squares * tokensOfStep, most, weights.budget() / batches * most, weights.peakRate());
-      double weight =
-          Math.min(weights.together() / claims, reach * agreement.weight(1, claims, squares));
-      double exact = Math.min(weights.longest().applyAsDouble(work.size()), work.size() * weight);
-      factor = Math.pow(GRID, Math.floor(Math.log(exact) / Math.log(GRID)));
-    }
+    DoubleSummaryStatistics speeds = known.stream().mapToDouble(this::speed).summaryStatistics();
+    List<Contribution> round = known.stream().map(worker -> contribution(worker, speeds)).toList();
+    double batches = round.stream().mapToDouble(part -> part.work().batches()).sum();
+    double[] weights = scheduler.weigh(round);
+    double factor = factor(weights);
     Map<PeerId, RoundPace> changed = new TreeMap<>();
-    for (Map.Entry<PeerId, Work> e : work.entrySet()) {
-      Work own = e.getValue();
+    for (int i = 0; i < weights.length; i++) {
+      Work work = round.get(i).work();
+      double length = limits == null ? factor * weights[i] : onGrid(factor * weights[i]);
       RoundPace pace =
           new RoundPace(
-              own.steps,
-              factor * claim(e.getKey(), own, most),
-              runWideSchedule ? batches / own.steps : 1,
-              own.share);
-      if (!pace.equals(assigned.put(e.getKey(), pace))) {
-        changed.put(e.getKey(), pace);
+              work.steps(), length, runWideSchedule ? batches / work.steps() : 1, work.share());
+      Measured measured = of(known.get(i));
+      if (!pace.equals(measured.pace)) {
+        measured.pace = pace;
+        changed.put(known.get(i), pace);
       }
     }
     return changed;
   }
 
-  private double claim(PeerId worker, Work work, int most) {
-    boolean alike = weights == null || weights.ownShards() || withOwnData.contains(worker);
-    return Agreement.claim(alike ? 1 : (double) work.steps / most, work.share);
+  private Contribution contribution(PeerId worker, DoubleSummaryStatistics speeds) {
+    Pace pace = pace(worker);
+    Work work = scheduler.sharedWork(pace, scheduler.plan().seconds());
+    if (work == null) {
+      work =
+          scheduler.ownWork(
+              pace,
+              new LocalSteps.Situation(
+                  speed(worker),
+                  speeds.getMax(),
+                  speeds.getMin(),
+                  0,
+                  exchange,
+                  () -> LocalSteps.Share.WHOLE));
+    }
+    boolean ownData = of(worker).abilities.ownData() || (limits != null && limits.ownShards());
+    return new Contribution(work, work.batches() * tokensOfStep, 1, ownData);
+  }
+
+  /** The factor on all weights, which is the number of workers unless the graph forbids that. */
+  private double factor(double[] weights) {
+    if (limits == null) {
+      return weights.length;
+    }
+    DoubleSummaryStatistics all = Arrays.stream(weights).summaryStatistics();
+    return Math.min(
+        weights.length * Math.min(1, limits.together() / all.getSum()),
+        limits.longest().applyAsDouble(weights.length) / all.getMax());
+  }
+
+  private static double onGrid(double factor) {
+    return Math.pow(GRID, Math.floor(Math.log(factor) / Math.log(GRID)));
   }
 }

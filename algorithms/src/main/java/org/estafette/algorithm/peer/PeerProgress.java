@@ -3,6 +3,7 @@ package org.estafette.algorithm.peer;
 import java.util.List;
 import java.util.Set;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.pace.BatchSize;
 import org.estafette.algorithm.server.OpenSteps;
 import org.estafette.algorithm.server.ServerState;
 import org.jspecify.annotations.Nullable;
@@ -11,23 +12,30 @@ import org.jspecify.annotations.Nullable;
  * The work that is in a mean of the workers' models.
  *
  * @param rounds of all workers together, which is the model's version
- * @param open by epochs, the steps that it lacks although it has later ones
+ * @param samples that are in it; they are only counted if they are dealt
+ * @param open the dealt samples that it lacks although it has later ones
  * @param lost workers whose last rounds are counted, but may be missing from it
- * @param irregularSteps by epochs, steps that were taken twice, or chosen by a worker itself
+ * @param irregularSteps dealt steps that were taken twice, or chosen by a worker itself
  */
 public record PeerProgress(
     long rounds,
     long steps,
     long tokens,
+    long samples,
     List<OpenSteps> open,
     Set<PeerId> lost,
     long irregularSteps) {
 
+  /** That of a new run. */
+  public static final PeerProgress NONE = new PeerProgress(0, 0, 0, 0, List.of(), Set.of(), 0);
+
   /** That of a checkpoint, or of a new run if it is null. */
-  public static PeerProgress of(@Nullable ServerState saved) {
-    return saved == null
-        ? new PeerProgress(0, 0, 0, List.of(), Set.of(), 0)
-        : new PeerProgress(
-            saved.version(), saved.localSteps(), saved.tokens(), saved.open(), Set.of(), 0);
+  public static PeerProgress of(@Nullable ServerState saved, BatchSize batch) {
+    if (saved == null) {
+      return NONE;
+    }
+    long samples = batch.samplesIn(saved.localSteps(), saved.tokens(), saved.samples());
+    return new PeerProgress(
+        saved.version(), saved.localSteps(), saved.tokens(), samples, saved.open(), Set.of(), 0);
   }
 }

@@ -1,35 +1,37 @@
 package org.estafette.algorithm.peer;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.guard.Outliers;
-import org.estafette.algorithm.pace.CommonRounds;
-import org.estafette.algorithm.pace.CrowdLimit;
-import org.estafette.algorithm.pace.Sketcher;
+import org.estafette.algorithm.scheduler.Sketcher;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Precision;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides who takes part in a run without a server. A worker is left out of the graph if its
- * updates are unusable, or if it is too slow for {@link CommonRounds}. Its trial steps show when it
- * can return.
+ * updates are unusable, or if it is too slow for the scheduler's rounds. Its trial steps show when
+ * it can return.
  */
 public final class PeerRoster {
   /**
    * So many rounds in a row decide on NaN, which may be bad luck, and on the end of a quarantine.
    */
   private static final int IN_A_ROW = 3;
-
-  /** A worker that is only just fast enough would come and go. */
-  private static final double MARGIN = 1.2;
 
   /** Carries the decisions out, and must not call the roster back. */
   public interface Workers {
@@ -55,43 +57,37 @@ public final class PeerRoster {
 
   private static final class Member {
     Place place = Place.IN;
-    int slot;
     boolean mayWait;
-    double speed;
-    int parts;
-    int rounds;
 
     /** Bad rounds while it is in, and good trials while it is quarantined. */
     int inARow;
-
-    /** Steps per second at its smallest batch. */
-    double pace() {
-      return speed * parts;
-    }
-
-    double ranked() {
-      return CrowdLimit.ranked(speed, slot);
-    }
   }
 
   private final PeerLedger ledger;
   private final PeerPaces paces;
   private final boolean usesAll;
+  private final int places;
   private final GuardPlan guard;
   private final Outliers outliers = new Outliers(Sketcher.MOST_COORDINATES, 0);
   private final FlatVector direction = Precision.FLOAT64.zeros(Sketcher.MOST_COORDINATES);
   private final Workers workers;
   private final Map<PeerId, Member> members = new TreeMap<>();
-  private double fastest;
-  private double leastPace;
-  private double leastSpeed;
-  private int sinceReview;
+
+  /** The workers for which the graph has no place. */
+  private Set<PeerId> surplus = Set.of();
 
   /**
    * @param usesAll whether no worker is too slow
+   * @param places the most workers that the graph mixes well
    */
   public PeerRoster(
-      PeerLedger ledger, PeerPaces paces, boolean usesAll, GuardPlan guard, Workers workers) {
+      PeerLedger ledger,
+      PeerPaces paces,
+      boolean usesAll,
+      int places,
+      GuardPlan guard,
+      Workers workers) {
+    this.places = places;
     this.guard = guard;
     this.ledger = ledger;
     this.paces = paces;
@@ -104,26 +100,29 @@ public final class PeerRoster {
    *
    * @param coordinated see {@link PeerLedger.Member}
    * @param ownData whether nobody else has its data
+   * @param divides whether it can train on parts of batches
    * @param secondsPerStep NaN if unknown
    */
-  public void joined(PeerId worker, boolean coordinated, boolean ownData, double secondsPerStep) {
+  public void joined(
+      PeerId worker, boolean coordinated, boolean ownData, boolean divides, double secondsPerStep) {
     Member member = new Member();
-    member.mayWait = coordinated && !ownData;
-    member.slot = worker.slot();
-    member.parts = paces.parts();
-    if (!members.isEmpty()) {
-      paces.hasCompany();
-    }
-    if (ownData) {
-      paces.ownData(worker);
-    }
-    member.speed = 1 / secondsPerStep;
+    member.mayWait = !usesAll && coordinated && !ownData;
     members.put(worker, member);
+    paces.joined(worker, new PeerPaces.Abilities(divides, member.mayWait, ownData), secondsPerStep);
+    ledger.dividesSteps(worker, divides);
+  }
+
+  /** Gives the first workers their paces before any round is dealt, if their speeds are known. */
+  public void starting() {
+    review();
+    List<PeerId> staying = inGraph().stream().filter(worker -> !mustWait(worker)).toList();
+    if (paces.knowsSpeeds(staying)) {
+      changePaces(staying);
+    }
   }
 
   /** Leaves out those of the first workers that are already known to be too slow. */
   public void started(double at) {
-    review();
     members.forEach((worker, member) -> leaveOutIfSlow(worker, member, at));
   }
 
@@ -147,9 +146,10 @@ public final class PeerRoster {
     if (fault != null && quarantines(round, member, fault, at)) {
       return false;
     }
+    double share = receipt == null ? 1 : receipt.share();
     if (ledger.isNewcomer(worker)) {
       // Once a round counts, the others would have to wait for it.
-      member.speed = 1 / round.report().secondsPerStep();
+      paces.tried(worker, round.report().secondsPerStep() / share);
       review();
       leaveOutIfSlow(worker, member, at);
     }
@@ -161,19 +161,9 @@ public final class PeerRoster {
       paces.sketched(worker, receipt.sketch());
       compare(worker, receipt.sketch());
     }
-    paces
-        .finished(worker, round.report(), ledger.size(), at)
-        .forEach((id, pace) -> {
-          ledger.pace(id, pace);
-          workers.pace(id, pace);
-        });
-    member.parts = paces.parts(worker);
-    // Speed is believed at once, and slowness only if it lasts.
-    double speed = paces.speed(worker);
-    member.speed = member.speed > speed ? Math.sqrt(member.speed * speed) : speed;
-    member.rounds++;
-    if (++sinceReview >= members.size()) {
+    if (paces.finished(worker, round.report(), share, ledger.size(), at)) {
       review();
+      changePaces(inGraph());
     }
     leaveOutIfSlow(worker, member, at);
     if (receipt != null) { // It may have been the first to get a slow neighbour's last round.
@@ -185,6 +175,30 @@ public final class PeerRoster {
       }
     }
     return true;
+  }
+
+  private List<PeerId> workersThat(Predicate<Member> condition) {
+    return members.entrySet().stream()
+        .filter(e -> condition.test(e.getValue()))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  private List<PeerId> inGraph() {
+    return workersThat(member -> member.place == Place.IN);
+  }
+
+  private void changePaces(List<PeerId> of) {
+    paces
+        .changes(of)
+        .forEach((worker, pace) -> {
+          ledger.pace(worker, pace);
+          workers.pace(worker, pace);
+        });
+  }
+
+  private boolean mustWait(PeerId worker) {
+    return paces.isTooSlow(worker) || surplus.contains(worker);
   }
 
   /** A worker that opposes the others is only named, as by a server: its data may just differ. */
@@ -230,8 +244,7 @@ public final class PeerRoster {
   private void leaveOutIfSlow(PeerId worker, Member member, double at) {
     if (member.place == Place.IN
         && member.mayWait
-        && (member.pace() < leastPace || member.ranked() < leastSpeed)
-        && CommonRounds.isTelling(1 / member.pace(), member.rounds)
+        && mustWait(worker)
         && ledger.passedOn(worker)
         && ledger.leaving().isEmpty()
         && ledger.hasHolderBesides(List.of(worker))) {
@@ -241,7 +254,7 @@ public final class PeerRoster {
 
   private void leaveOut(PeerId worker, Member member, Place place, double at) {
     member.place = place;
-    paces.left(worker);
+    paces.leftOut(worker);
     outliers.gone(worker.slot());
     member.inARow = 0;
     workers.leaveOut(worker);
@@ -254,7 +267,7 @@ public final class PeerRoster {
     if (member == null || member.place == Place.IN) {
       return;
     }
-    member.speed = 1 / secondsPerStep;
+    paces.tried(worker, secondsPerStep);
     member.inARow = sound ? member.inARow + 1 : 0;
     if (member.place == Place.QUARANTINED && member.inARow >= IN_A_ROW) {
       workers.decided(new Decision.Released(worker, IN_A_ROW, ""));
@@ -263,35 +276,35 @@ public final class PeerRoster {
     review();
   }
 
+  /** Plans anew, and calls those back that the plan has use for. */
   private void review() {
-    sinceReview = 0;
-    if (usesAll) {
-      return;
-    }
     // A fast worker whose updates are unusable must not displace the sound ones.
-    double[] speeds =
-        members.values().stream()
-            .filter(m -> m.place == Place.IN ? m.inARow == 0 : m.place != Place.QUARANTINED)
-            .mapToDouble(Member::ranked)
-            .filter(speed -> speed > 0 && Double.isFinite(speed))
-            .sorted()
-            .toArray();
-    fastest = speeds.length == 0 ? 0 : speeds[speeds.length - 1];
-    leastPace = speeds.length == 0 ? 0 : CommonRounds.leastPace(speeds, paces.parts());
-    leastSpeed = paces.leastSpeed(speeds);
-    long inside =
-        members.values().stream()
-            .filter(m -> m.place == Place.IN || m.place == Place.CALLED_BACK)
-            .count();
-    // An equal must be able to take a place that has become free.
-    double enough = inside < CrowdLimit.FEW ? leastSpeed : MARGIN * leastSpeed;
-    members.forEach((worker, member) -> {
-      if (member.place == Place.SLOW
-          && member.pace() >= MARGIN * leastPace
-          && member.ranked() >= enough) {
-        callBack(worker, member);
+    List<PeerId> sound =
+        workersThat(m -> m.place == Place.CALLED_BACK || (m.place == Place.IN && m.inARow == 0));
+    List<PeerId> slow = workersThat(m -> m.place == Place.SLOW);
+    surplus = surplusAmong(sound, slow);
+    paces.replan(
+        sound.stream().filter(worker -> !surplus.contains(worker)).toList(),
+        slow.stream().filter(worker -> !surplus.contains(worker)).toList());
+    for (PeerId worker : slow) {
+      if (!surplus.contains(worker) && paces.whyTooSlow(worker).isEmpty()) {
+        callBack(worker, Objects.requireNonNull(members.get(worker)));
       }
-    });
+    }
+  }
+
+  /** A worker that is outside must be clearly faster than one inside to take its place. */
+  private Set<PeerId> surplusAmong(List<PeerId> inside, List<PeerId> outside) {
+    if (inside.size() + outside.size() <= places) {
+      return Set.of();
+    }
+    ToDoubleFunction<PeerId> merit =
+        worker -> paces.speed(worker) / (outside.contains(worker) ? PeerPaces.MARGIN : 1);
+    return Stream.concat(inside.stream(), outside.stream())
+        .filter(worker -> paces.speed(worker) > 0)
+        .sorted(Comparator.comparingDouble(merit).reversed())
+        .skip(places)
+        .collect(Collectors.toSet());
   }
 
   private void callBack(PeerId worker, Member member) {
@@ -311,8 +324,10 @@ public final class PeerRoster {
     if (member == null || member.place != Place.SLOW) {
       return "";
     }
-    return member.pace() < leastPace || member.speed >= MARGIN * leastSpeed
-        ? CommonRounds.whyTooSlow(member.pace(), MARGIN * leastPace, fastest)
-        : paces.whySurplus();
+    return surplus.contains(worker)
+        ? "the run's graph was chosen for a few workers, and takes only the "
+            + places
+            + " fastest; start it with --job, or with --nodes-only and the number of --workers"
+        : paces.whyTooSlow(worker);
   }
 }

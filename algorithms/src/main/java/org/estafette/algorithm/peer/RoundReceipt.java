@@ -2,17 +2,18 @@ package org.estafette.algorithm.peer;
 
 import java.util.Map;
 import org.estafette.algorithm.Refusal;
-import org.estafette.algorithm.pace.Sketcher;
+import org.estafette.algorithm.scheduler.Sketcher;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What a worker without a server adds to the report of a round, for the {@link PeerLedger}.
  *
- * @param dealt the number of its {@link DealtRound}; 0 in a run by tokens
+ * @param dealt the number of its {@link DealtRound}; 0 if the worker has data of its own
  * @param sequence the worker's messages with a higher sequence number hold this round's work
  * @param averaged by slot, the sequence number of the newest message that the round has used
  * @param sketch the direction of its update, from a {@code Sketcher}
  * @param fault why the worker has discarded its update; null if it has not
+ * @param share of a batch that each of its steps had
  */
 @SuppressWarnings("ArrayRecordComponent") // Only the coordinator reads it.
 public record RoundReceipt(
@@ -20,9 +21,11 @@ public record RoundReceipt(
     long sequence,
     Map<Integer, Long> averaged,
     byte[] sketch,
-    @Nullable Refusal fault) {
+    @Nullable Refusal fault,
+    double share) {
   /** Nobody vouches for a guest's receipt. */
   public RoundReceipt {
     sketch = sketch == null || sketch.length > Sketcher.MOST_COORDINATES ? new byte[0] : sketch;
+    share = share > 0 && share < 1 ? share : 1; // Earlier releases send none.
   }
 }

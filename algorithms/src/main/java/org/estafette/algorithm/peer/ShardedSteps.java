@@ -1,23 +1,32 @@
 package org.estafette.algorithm.peer;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.estafette.algorithm.scheduler.SampleQueue;
+import org.estafette.algorithm.scheduler.Samples;
+import org.estafette.algorithm.scheduler.Work;
+import org.estafette.algorithm.server.OpenSamples;
 import org.estafette.algorithm.server.OpenSteps;
-import org.estafette.algorithm.server.StepQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps of a run by epochs that nobody has taken, in n shards: step k of shard s is step k·n +
- * s of the data. They are saved as a server's are, so a run can resume with other workers.
+ * The samples that no worker has taken, in n shards: step k of shard s is step k·n + s of the data.
+ * They are saved as a server's are, so a run can resume with other workers.
  */
 final class ShardedSteps {
-  private final List<StepQueue> shards;
+  private final List<SampleQueue> shards;
+  private final int batch;
   private long budget;
   private long taken;
   private long rounds;
 
-  ShardedSteps(int shards, long budget) {
-    this.shards = Stream.generate(StepQueue::new).limit(shards).toList();
+  /**
+   * @param budget the whole batches of the run
+   */
+  ShardedSteps(int shards, int batch, long budget) {
+    this.shards = Stream.generate(() -> new SampleQueue(batch)).limit(shards).toList();
+    this.batch = batch;
     this.budget = budget;
   }
 
@@ -25,44 +34,74 @@ final class ShardedSteps {
     return shards.size();
   }
 
-  void budget(long steps) {
-    budget = steps;
+  int batch() {
+    return batch;
   }
 
+  void budget(long batches) {
+    budget = batches;
+  }
+
+  /** The whole batches that have been taken. */
   long taken() {
-    return taken;
+    return taken / batch;
   }
 
+  /** The batches that are left, of which the last may be a part. */
   long left() {
-    return Math.max(0, budget - taken);
+    return Math.max(0, budget - taken());
   }
 
-  /** The shard with the earliest step that is left. */
-  int earliest() {
-    int first = 0;
-    for (int shard = 1; shard < shards(); shard++) {
-      first = shards.get(shard).next() < shards.get(first).next() ? shard : first;
+  private SampleQueue.Choice choice(int shard, boolean divides) {
+    return new SampleQueue.Choice(within(shard, budget) * batch, !divides, false);
+  }
+
+  /** The shard with the earliest sample that such a worker can take; −1 if there is none. */
+  int earliest(boolean divides) {
+    int first = -1;
+    for (int shard = 0; shard < shards(); shard++) {
+      SampleQueue queue = shards.get(shard);
+      if ((first < 0 || queue.next() / batch < shards.get(first).next() / batch)
+          && queue.left(choice(shard, divides)) > 0) {
+        first = shard;
+      }
     }
     return first;
   }
 
-  /** Up to that many consecutive steps; null if the shard has none left. */
-  @Nullable DealtRound take(int shard, int wanted) {
-    StepQueue queue = shards.get(shard);
-    long start = queue.next();
-    long most = Math.min(wanted, Math.min(left(), within(shard, budget) - start));
-    if (most <= 0) {
+  /** Consecutive samples for that work, or for less; null if the shard has none left. */
+  @Nullable DealtRound take(int shard, Work work, boolean divides) {
+    if (shard < 0 || left() == 0) {
       return null;
     }
-    int steps = queue.take(start, (int) most);
-    taken += steps;
-    return new DealtRound(++rounds, shard, start, steps, start * shards());
+    Work most = work.withSteps((int) Math.min(work.steps(), left() / work.share()));
+    Samples samples = shards.get(shard).take(most, choice(shard, divides));
+    if (samples == null) {
+      return null;
+    }
+    taken += samples.count();
+    return new DealtRound(
+        ++rounds,
+        shard,
+        samples.step(batch),
+        samples.steps(),
+        samples.first() / batch * shards(),
+        samples.work(batch).share());
+  }
+
+  /** See {@link SampleQueue#completeBatch}. */
+  long completeBatch() {
+    int shard = earliest(true);
+    long again = shard < 0 ? 0 : shards.get(shard).completeBatch();
+    taken -= again;
+    return again;
   }
 
   /** Takes back a round, except for its first {@code done} steps. */
   void giveBack(DealtRound round, int done) {
-    shards.get(round.shard()).giveBack(round.start() + done, round.steps() - done, false);
-    taken -= round.steps() - done;
+    Samples rest = round.samples(batch).after(done);
+    shards.get(round.shard()).giveBack(rest, false);
+    taken -= rest.count();
   }
 
   /** How many of the data's first steps are in the shard. */
@@ -71,16 +110,16 @@ final class ShardedSteps {
   }
 
   /**
-   * The steps of the data that are not done, although a later one is.
+   * The samples of the data that are not done, although a later one is.
    *
    * @param undone rounds that were taken, but do not count
    */
   List<OpenSteps> open(List<DealtRound> undone) {
-    ShardedSteps copy = new ShardedSteps(shards(), budget);
+    ShardedSteps copy = new ShardedSteps(shards(), batch, budget);
     for (int shard = 0; shard < shards(); shard++) {
-      StepQueue queue = copy.shards.get(shard);
-      queue.restore(shards.get(shard).nextFresh());
-      shards.get(shard).returned().forEach(r -> queue.giveBack(r.start(), r.steps(), false));
+      SampleQueue queue = copy.shards.get(shard);
+      queue.restore(shards.get(shard).fresh());
+      shards.get(shard).returned().forEach(range -> queue.giveBack(range, false));
     }
     undone.forEach(round -> copy.giveBack(round, 0));
     return copy.open();
@@ -89,35 +128,46 @@ final class ShardedSteps {
   private List<OpenSteps> open() {
     long end = 0;
     for (int shard = 0; shard < shards(); shard++) {
-      end = Math.max(end, (shards.get(shard).nextFresh() - 1) * shards() + shard + 1);
+      end =
+          Math.max(
+              end, (Math.ceilDiv(shards.get(shard).fresh(), batch) - 1) * shards() + shard + 1);
     }
-    StepQueue all = new StepQueue();
-    all.restore(end);
+    SampleQueue all = new SampleQueue(batch);
+    all.restore(end * batch);
     for (int shard = 0; shard < shards(); shard++) {
-      for (OpenSteps r : shards.get(shard).returned()) {
-        addTo(all, shard, r.start(), r.start() + r.steps());
+      List<SampleQueue.Range> gaps = new ArrayList<>(shards.get(shard).returned());
+      gaps.add(new SampleQueue.Range(shards.get(shard).fresh(), within(shard, end) * batch));
+      for (SampleQueue.Range gap : gaps) {
+        for (long step = gap.from() / batch; step * batch < gap.to(); step++) {
+          all.giveBack(moved(gap, step, step * shards() + shard), false);
+        }
       }
-      addTo(all, shard, shards.get(shard).nextFresh(), within(shard, end));
     }
-    return all.returned();
+    return all.returned().stream().map(range -> OpenSamples.of(range, batch)).toList();
   }
 
-  private void addTo(StepQueue all, int shard, long from, long to) {
-    for (long step = from; step < to; step++) {
-      all.giveBack(step * shards() + shard, 1, false);
-    }
+  /** The samples of a range that lie in one step, if that step had another number. */
+  private SampleQueue.Range moved(SampleQueue.Range range, long step, long to) {
+    long shift = (to - step) * batch;
+    return new SampleQueue.Range(
+        Math.max(range.from(), step * batch) + shift,
+        Math.min(range.to(), (step + 1) * batch) + shift);
   }
 
-  /** Begins anew after that many steps, among which the {@code open} ones are missing. */
+  /** Begins anew after that many samples, among which the {@code open} ones are missing. */
   void restore(long done, List<OpenSteps> open) {
     taken = done;
-    long end = done + open.stream().mapToLong(OpenSteps::steps).sum();
+    long handedOut = done + OpenSamples.count(open, batch);
+    long end = Math.ceilDiv(handedOut, batch);
     for (int shard = 0; shard < shards(); shard++) {
-      shards.get(shard).restore(within(shard, end));
+      shards.get(shard).restore(within(shard, end) * batch);
     }
-    for (OpenSteps gap : open) {
-      for (long step = gap.start(); step < gap.start() + gap.steps(); step++) {
-        shards.get((int) (step % shards())).giveBack(step / shards(), 1, false);
+    List<SampleQueue.Range> gaps = new ArrayList<>();
+    open.forEach(steps -> gaps.add(OpenSamples.range(steps, batch)));
+    gaps.add(new SampleQueue.Range(handedOut, end * batch));
+    for (SampleQueue.Range gap : gaps) {
+      for (long step = gap.from() / batch; step * batch < gap.to(); step++) {
+        shards.get((int) (step % shards())).giveBack(moved(gap, step, step / shards()), false);
       }
     }
   }

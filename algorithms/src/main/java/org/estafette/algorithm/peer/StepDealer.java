@@ -1,17 +1,22 @@
 package org.estafette.algorithm.peer;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
+import org.estafette.algorithm.scheduler.Work;
 import org.estafette.algorithm.server.OpenSteps;
 
 /**
- * Deals each step of a run by epochs once to the workers without a server, a few rounds ahead, so
+ * Deals each sample of the shared data once to the workers without a server, a few rounds ahead, so
  * that they need not wait for the coordinator.
  *
  * <p>While the configured workers are all there and take the same rounds, each gets the shard with
@@ -30,29 +35,35 @@ final class StepDealer {
   /** A worker is overdue after two timeouts and so many of the longest rounds. */
   private static final int OVERDUE_ROUNDS = 10;
 
-  private static final class Hand {
+  /** The rounds that one worker has been dealt. */
+  private static final class Holdings {
     final List<DealtRound> rounds = new ArrayList<>();
 
     /** Rounds that others have got because it was overdue. */
     final List<DealtRound> overdue = new ArrayList<>();
 
-    /** Steps per second; 0 before its first round. */
+    /** Batches per second; 0 before its first round. */
     double speed;
 
     double since;
-
-    /** Of a round, once the worker has been given a pace. */
-    int steps;
   }
 
   private final PeerPlan plan;
   private final ShardedSteps steps;
   private final PeerLedger.Workers workers;
-  private final Map<PeerId, Hand> hands = new TreeMap<>();
+  private final Map<PeerId, Holdings> holdings = new TreeMap<>();
+
+  /** The work of a round, for the workers that have been given a pace. */
+  private final Map<PeerId, Work> paces = new HashMap<>();
+
+  private final Set<PeerId> dividing = new HashSet<>();
   private boolean ownShards;
   private double speeds;
   private double longestRound;
   private long irregular;
+
+  /** The samples of the rounds that count. */
+  private long done;
 
   StepDealer(PeerPlan plan, ShardedSteps steps, PeerLedger.Workers workers) {
     this.plan = plan;
@@ -61,49 +72,60 @@ final class StepDealer {
     this.ownShards = plan.pace() != PeerPlan.Pace.ASYNCHRONOUS;
   }
 
+  /** Says whether a worker that is about to join can train on parts of batches. */
+  void dividesSteps(PeerId worker, boolean divides) {
+    if (divides) {
+      dividing.add(worker);
+    } else {
+      dividing.remove(worker);
+    }
+  }
+
   /** These workers have joined together. */
   void joined(List<PeerId> joined, double at) {
-    joined.forEach(worker -> hands.put(worker, new Hand()));
+    joined.forEach(worker -> holdings.put(worker, new Holdings()));
     ownShards &=
-        hands.size() == steps.shards() && joined.stream().allMatch(w -> w.slot() < steps.shards());
+        holdings.size() == steps.shards()
+            && joined.stream().allMatch(w -> w.slot() < steps.shards());
     joined.forEach(worker -> deal(worker, at));
   }
 
   /** The worker takes no more steps, so others get its rounds. */
   void left(PeerId worker, double at) {
-    Hand hand = hands.remove(worker);
-    if (hand != null) {
+    Holdings held = holdings.remove(worker);
+    paces.remove(worker);
+    if (held != null) {
       ownShards = false;
-      speeds -= hand.speed;
-      hand.rounds.forEach(round -> steps.giveBack(round, 0));
+      speeds -= held.speed;
+      held.rounds.forEach(round -> steps.giveBack(round, 0));
       dealToIdle(at);
     }
   }
 
   /** The steps that a report completes; none if it is a repetition, or comes too late. */
   List<DealtRound> finished(PeerId worker, long number, RoundReport report, double at) {
-    Hand hand = hands.get(worker);
-    if (hand == null) {
+    Holdings held = holdings.get(worker);
+    if (held == null) {
       return List.of();
     }
     DealtRound round =
-        hand.rounds.stream().filter(r -> r.number() == number).findAny().orElse(null);
+        held.rounds.stream().filter(r -> r.number() == number).findAny().orElse(null);
     if (round == null || report.steps() < 1 || report.steps() > round.steps()) {
-      irregular += hand.overdue.removeIf(r -> r.number() == number) ? report.steps() : 0;
+      irregular += held.overdue.removeIf(r -> r.number() == number) ? report.steps() : 0;
       return List.of();
     }
-    hand.rounds.remove(round);
-    hand.since = at;
+    held.rounds.remove(round);
+    held.since = at;
     steps.giveBack(round, report.steps());
     if (report.seconds() > 0 && Double.isFinite(report.seconds())) {
       longestRound = Math.max(report.seconds(), longestRound);
-      speeds -= hand.speed;
-      hand.speed = 1 / report.secondsPerStep();
-      speeds += hand.speed;
+      speeds -= held.speed;
+      held.speed = round.share() / report.secondsPerStep();
+      speeds += held.speed;
     }
+    done += round.first(report.steps()).samples(steps.batch()).count();
     deal(worker, at);
-    return List.of(
-        new DealtRound(number, round.shard(), round.start(), report.steps(), round.position()));
+    return List.of(round.first(report.steps()));
   }
 
   /** The steps in whose place a worker of an earlier release has taken some of its own choice. */
@@ -111,54 +133,75 @@ final class StepDealer {
     ownShards = false;
     irregular += count;
     List<DealtRound> rounds = new ArrayList<>();
-    for (int left = count; left > 0 && steps.left() > 0; left -= rounds.getLast().steps()) {
-      DealtRound own = steps.take(worker.slot() % steps.shards(), left);
-      rounds.add(own != null ? own : Objects.requireNonNull(steps.take(steps.earliest(), left)));
+    for (int left = count; left > 0; left -= rounds.getLast().steps()) {
+      DealtRound round = steps.take(worker.slot() % steps.shards(), Work.whole(left), false);
+      round = round != null ? round : steps.take(steps.earliest(false), Work.whole(left), false);
+      if (round == null) {
+        break;
+      }
+      rounds.add(round);
+      done += round.samples(steps.batch()).count();
     }
     return rounds;
   }
 
   private void deal(PeerId worker, double at) {
-    Hand hand = Objects.requireNonNull(hands.get(worker));
-    hand.since = hand.rounds.isEmpty() ? at : hand.since;
-    while (hand.rounds.isEmpty() || getsAnother(hand)) {
+    Holdings held = Objects.requireNonNull(holdings.get(worker));
+    held.since = held.rounds.isEmpty() ? at : held.since;
+    boolean divides = dividing.contains(worker);
+    if (!divides && nobodyCanTakeTheRest()) {
+      done -= steps.completeBatch();
+    }
+    Work work = workOf(worker, held);
+    while (held.rounds.isEmpty() || getsAnother(held, work)) {
       long position = steps.taken();
-      DealtRound round = steps.take(ownShards ? worker.slot() : steps.earliest(), stepsOf(hand));
+      DealtRound round =
+          steps.take(ownShards ? worker.slot() : steps.earliest(divides), work, divides);
       if (round == null) {
         break;
       }
-      hand.rounds.add(ownShards ? round : round.at(position));
+      held.rounds.add(ownShards ? round : round.at(position));
     }
-    workers.deal(worker, List.copyOf(hand.rounds), false);
+    workers.deal(worker, List.copyOf(held.rounds), false);
   }
 
-  /** The worker's further rounds have so many steps. */
-  void pace(PeerId worker, int count) {
-    Hand hand = hands.get(worker);
-    if (hand != null && plan.pace() != PeerPlan.Pace.ASYNCHRONOUS) {
-      hand.steps = count;
-      ownShards &= count == plan.steps();
+  /** Whether at most parts of batches are left, and nobody who could train on them. */
+  private boolean nobodyCanTakeTheRest() {
+    return holdings.values().stream().allMatch(held -> held.rounds.isEmpty())
+        && Collections.disjoint(dividing, holdings.keySet())
+        && steps.earliest(false) < 0;
+  }
+
+  /** The worker's further rounds have that work. */
+  void pace(PeerId worker, Work work) {
+    if (plan.pace() != PeerPlan.Pace.ASYNCHRONOUS) {
+      paces.put(worker, work);
+      ownShards &= work.equals(Work.whole(plan.steps()));
     }
   }
 
-  private int stepsOf(Hand hand) {
-    double own = (steps.taken() + steps.left()) * hand.speed / speeds;
-    return hand.steps == 0
-        ? plan.steps()
-        : Math.min(hand.steps, Math.max(plan.steps(), (int) (own / FEWEST_ROUNDS)));
+  private Work workOf(PeerId worker, Holdings held) {
+    Work work = paces.get(worker);
+    if (work == null) {
+      return Work.whole(plan.steps());
+    }
+    double own = (steps.taken() + steps.left()) * held.speed / speeds / work.share();
+    // Before a worker's first round, its share of the run is not known.
+    int most = held.speed > 0 ? (int) (own / FEWEST_ROUNDS) : work.steps();
+    return work.withSteps(Math.min(work.steps(), Math.max(plan.steps(), most)));
   }
 
   /** Towards the end, a slow worker must not hold steps that the others would take sooner. */
-  private boolean getsAnother(Hand hand) {
-    int ahead = hand.rounds.size() - 1;
+  private boolean getsAnother(Holdings held, Work work) {
+    int ahead = held.rounds.size() - 1;
     return ahead < MOST_ROUNDS_AHEAD
-        && (double) ahead * stepsOf(hand) < SECONDS_AHEAD * hand.speed
-        && (ownShards || steps.left() * hand.speed >= (ahead + 2.0) * stepsOf(hand) * speeds);
+        && ahead * work.batches() < SECONDS_AHEAD * held.speed
+        && (ownShards || steps.left() * held.speed >= (ahead + 2.0) * work.batches() * speeds);
   }
 
   /** Those that have been overdue come last, or two of them could pass a round back and forth. */
   private List<PeerId> idle() {
-    return hands.entrySet().stream()
+    return holdings.entrySet().stream()
         .filter(e -> e.getValue().rounds.isEmpty())
         .sorted(Comparator.comparingInt(e -> e.getValue().overdue.size()))
         .map(Map.Entry::getKey)
@@ -173,17 +216,17 @@ final class StepDealer {
   void tick(double at) {
     List<PeerId> idle = idle();
     double limit = 2 * plan.timeout() + OVERDUE_ROUNDS * longestRound;
-    hands.forEach((worker, hand) -> {
+    holdings.forEach((worker, held) -> {
       if (!idle.isEmpty()
           && longestRound > 0
-          && !hand.rounds.isEmpty()
-          && at - hand.since > limit) {
+          && !held.rounds.isEmpty()
+          && at - held.since > limit) {
         ownShards = false;
-        hand.rounds.forEach(round -> steps.giveBack(round, 0));
-        hand.overdue.addAll(hand.rounds);
-        hand.rounds.clear();
+        held.rounds.forEach(round -> steps.giveBack(round, 0));
+        held.overdue.addAll(held.rounds);
+        held.rounds.clear();
       }
-      workers.deal(worker, List.copyOf(hand.rounds), true);
+      workers.deal(worker, List.copyOf(held.rounds), true);
     });
     if (steps.left() > 0) {
       idle.forEach(worker -> deal(worker, at));
@@ -195,6 +238,16 @@ final class StepDealer {
     dealToIdle(at);
   }
 
+  /** The samples that count, without those of these rounds. */
+  long samplesDone(List<DealtRound> undone) {
+    return done - undone.stream().mapToLong(round -> round.samples(steps.batch()).count()).sum();
+  }
+
+  /** The same in whole batches, with all rounds. */
+  long batchesDone() {
+    return done / steps.batch();
+  }
+
   /** Steps that were taken twice, or chosen by a worker itself. */
   long irregular() {
     return irregular;
@@ -203,16 +256,18 @@ final class StepDealer {
   /** See {@link ShardedSteps#open}; the rounds that workers hold are not done either. */
   List<OpenSteps> open(List<DealtRound> undone) {
     List<DealtRound> all = new ArrayList<>(undone);
-    hands.values().forEach(hand -> all.addAll(hand.rounds));
+    holdings.values().forEach(held -> all.addAll(held.rounds));
     return steps.open(all);
   }
 
   /** Begins anew, without workers. */
   void restore(PeerProgress progress) {
-    hands.clear();
+    holdings.clear();
+    paces.clear();
+    done = progress.samples();
     speeds = 0;
     irregular = progress.irregularSteps();
-    ownShards &= progress.open().isEmpty();
-    steps.restore(progress.steps(), progress.open());
+    ownShards &= progress.open().isEmpty() && done % steps.batch() == 0;
+    steps.restore(done, progress.open());
   }
 }

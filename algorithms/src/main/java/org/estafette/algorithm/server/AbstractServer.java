@@ -25,6 +25,7 @@ import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.View;
 import org.estafette.algorithm.outer.PhasedOuter;
+import org.estafette.algorithm.scheduler.LongRoundMomentum;
 import org.estafette.algorithm.server.Activity.Voided;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
@@ -45,6 +46,7 @@ abstract class AbstractServer implements Server {
   final RoundScheduler scheduler;
   final AdmissionGuard guard;
   final WeighedWorkers crew;
+  final CommonRound common;
   private final StepSharing sharing;
 
   /** The outer optimizer, if a round takes several exchanges. */
@@ -68,10 +70,11 @@ abstract class AbstractServer implements Server {
     this.workers = policies.workers();
     this.budget = policies.budget();
     this.sharing = policies.sharing();
-    this.crew = new WeighedWorkers(workers, policies.weighting());
+    this.crew = new WeighedWorkers(workers, budget, policies.scheduler());
+    this.common = new CommonRound(policies.scheduler(), sharing.slowWorkers, plan.grace().share());
     this.model = model.apply(crew);
     this.phased = phased;
-    this.scheduler = new RoundScheduler(plan, policies, crew, this.model);
+    this.scheduler = new RoundScheduler(plan, policies, crew, this.model, common);
     this.guard =
         new AdmissionGuard(
             plan,
@@ -334,7 +337,8 @@ abstract class AbstractServer implements Server {
         model.vectors(),
         guard.state(),
         budget.openSteps(),
-        model.state());
+        model.state(),
+        budget.samplesToSave(tokens));
   }
 
   @Override
@@ -343,8 +347,8 @@ abstract class AbstractServer implements Server {
     present.keySet().removeIf(ParameterSnapshots::isKept);
     check(saved, present);
     model.restore(saved);
+    new SavedWorkers(workers).restore(saved, budget.batch);
     budget.restore(saved);
-    new SavedWorkers(workers).restore(saved);
     guard.restore(saved.guard(), scheduler::rateBefore);
 
     generation = saved.generation();
@@ -358,7 +362,7 @@ abstract class AbstractServer implements Server {
   @Override
   public final ServerState exactState() {
     ServerState state = state();
-    LongRoundMomentum momentum = crew.weighting().momentum();
+    LongRoundMomentum momentum = crew.scheduler().momentum();
     if (momentum == null) {
       return state;
     }
@@ -376,8 +380,9 @@ abstract class AbstractServer implements Server {
         longestRound,
         watchesLateRounds,
         budget.exactState(),
-        new SavedWorkers(workers).details(),
-        crew.weighting().state());
+        new SavedWorkers(workers).details(sharing.slowWorkers, common),
+        crew.scheduler().state(crew),
+        common.deadline());
   }
 
   void restoreSchedule(ScheduleState state) {
@@ -385,14 +390,20 @@ abstract class AbstractServer implements Server {
     new SavedWorkers(workers).restoreDetails(state.workers());
     budget.restoreExactly(state.steps());
     if (state.weights() != null) {
-      crew.weighting().restore(state.weights());
+      crew.scheduler().restore(state.weights(), crew);
     }
+    common.restore(state, workers);
   }
 
   @Override
   public final void ownData(PeerId worker, boolean own) {
     workers.ownData(worker, own);
     guard.forgetEvidence(worker); // It has just registered.
+  }
+
+  @Override
+  public final void dividesSteps(PeerId worker, boolean divides) {
+    workers.dividesSteps(worker, divides);
   }
 
   @Override
@@ -408,7 +419,7 @@ abstract class AbstractServer implements Server {
 
   /** Learns the speeds of the sender's steps and link from a push. */
   final void measure(KnownWorker sender, RoundReport report, double at) {
-    sender.timings.pushed(report, sender.round().share(), plan.batch().shareOf(report), at);
+    sender.timings.pushed(report, sender.round().share(), at);
     if (sender.training()) {
       sender.timings.measureLink(sender.round(), report.seconds());
     }

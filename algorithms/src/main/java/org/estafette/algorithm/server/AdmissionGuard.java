@@ -251,7 +251,9 @@ final class AdmissionGuard {
     }
     // Where batches can be cut, the tokens tell a resumed run how far it has come.
     long mostTokens = (long) push.report().steps() * batch.samples() * batch.sampleTokens();
-    if (batch.samples() > 1 && push.report().tokens() > MOST_OVERSIZE * mostTokens) {
+    if (batch.samples() > 1
+        && mostTokens > 0
+        && push.report().tokens() > MOST_OVERSIZE * mostTokens) {
       return new Outcome.Refused(
           Refusal.WRONG_SHAPE,
           "tokens=" + push.report().tokens() + " (expected about " + mostTokens + ")");

@@ -3,6 +3,8 @@ package org.estafette.algorithm.server;
 import java.util.List;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.pace.GraceWindow;
+import org.estafette.algorithm.scheduler.Round;
+import org.estafette.algorithm.scheduler.Work;
 
 /**
  * Shares steps among workers that do not wait for each other. Some of them run out of work while
@@ -40,11 +42,11 @@ abstract sealed class AsyncSharing extends StepSharing
   void afterEvent(IdleWorkers idle, double at, Effects effects) {}
 
   /**
-   * The idle worker that would repeat a round of so many steps.
+   * The idle worker that would repeat a round with that work.
    *
    * @param idle the fastest first
    */
-  abstract KnownWorker backupAmong(List<KnownWorker> idle, int steps);
+  abstract KnownWorker backupAmong(List<KnownWorker> idle, Work work);
 
   /** The time from which the backup should repeat the holder's round. */
   abstract double repeatAt(KnownWorker holder, KnownWorker backup, double now);
@@ -70,23 +72,13 @@ abstract sealed class AsyncSharing extends StepSharing
     double arrives = at + Math.abs(other.timings.expectedArrival(other.round()) - at);
     for (HeldAnswers.Answer answer : held) {
       KnownWorker w = answer.worker();
-      double spare = spareSeconds(w);
-      double round = Math.min(w.timings.cycle() + spare, w.timings.roundSeconds(steps));
+      double round = Math.min(w.timings.cycle(), w.timings.roundSeconds(steps));
       if (w.participation.active()
-          && arrives - w.timings.pushedAt() > spare + grace.seconds(round) + HeldAnswers.TIE) {
+          && arrives - w.timings.pushedAt() > grace.seconds(round) + HeldAnswers.TIE) {
         return false;
       }
     }
     return other.participation.active();
-  }
-
-  /**
-   * How much sooner than the fastest worker's step the worker's part of a batch was done. Waiting
-   * that long keeps the two in step, which gains more than the time is worth.
-   */
-  double spareSeconds(KnownWorker worker) {
-    double spare = 1 / workers.active.fastestSpeed() - worker.timings.cycle();
-    return limitsWaits && worker.round().share() < 1 && spare > 0 ? spare : 0;
   }
 
   /** Whether {@link #isAbsent} can ever be true. */
@@ -108,7 +100,7 @@ abstract sealed class AsyncSharing extends StepSharing
    */
   static double overdueAt(Round round, KnownWorker backup, Timings standard, Timings fallback) {
     Timings known = standard.speedKnown() ? standard : fallback;
-    double training = known.speedKnown() ? round.steps() * known.secondsPerStep() : 0;
+    double training = known.speedKnown() ? round.steps() * known.steps.step(round.share()) : 0;
     return round.assignedAt() + 2 * (training + Math.max(0, backup.timings.overhead())) + PATIENCE;
   }
 }

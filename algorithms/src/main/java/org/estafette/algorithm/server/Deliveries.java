@@ -1,6 +1,7 @@
 package org.estafette.algorithm.server;
 
 import java.util.function.IntToDoubleFunction;
+import org.estafette.algorithm.scheduler.Work;
 import org.estafette.algorithm.server.Activity.Voided;
 import org.estafette.algorithm.train.TrainOrder;
 
@@ -14,14 +15,17 @@ final class Deliveries {
 
   private final KnownWorkers workers;
 
-  Deliveries(KnownWorkers workers) {
+  private final StepBudget budget;
+
+  Deliveries(KnownWorkers workers, StepBudget budget) {
+    this.budget = budget;
     this.workers = workers;
   }
 
   /** When the push of the worker's round should arrive; NaN if its speed is unknown. */
   static double due(KnownWorker worker) {
     return worker.round().assignedAt()
-        + worker.timings.roundSeconds(worker.assignedSteps(), worker.round().prefetched());
+        + worker.timings.roundSeconds(worker.round().work(), worker.round().prefetched());
   }
 
   /**
@@ -32,29 +36,34 @@ final class Deliveries {
     TrainOrder overlapped = worker.overlapped();
     return overlapped == null
         ? pushed
-        : pushed + worker.timings.roundSeconds(overlapped.steps(), true);
+        : pushed
+            + worker.timings.roundSeconds(new Work(overlapped.steps(), overlapped.share()), true);
   }
 
   /**
-   * The most steps, up to {@code wanted}, of which the others would deliver none sooner. Of the
-   * workers that count, the one that would deliver first always gets a step.
+   * The most steps of the wanted work of which the others would deliver none sooner. Of the workers
+   * that count, the one that would deliver first always gets a step.
    *
-   * @param left steps that nobody has
+   * @param left batches that nobody has
    * @param prefetched whether they would follow the worker's current round without a wait
    */
-  int stepsFor(KnownWorker worker, int wanted, long left, boolean prefetched, double now) {
+  int stepsFor(KnownWorker worker, Work wanted, long left, boolean prefetched, double now) {
     IntToDoubleFunction delivered;
     if (!worker.timings.speedKnown()) {
       // Nothing speaks against it yet. If it turns out to be slow, its round is repeated.
       delivered = steps -> now + (steps + worker.assignedSteps()) / workers.active.fastestSpeed();
     } else {
       double begins = free(worker, now);
-      delivered = steps -> begins + worker.timings.roundSeconds(steps, prefetched);
+      delivered =
+          steps -> begins + worker.timings.roundSeconds(wanted.withSteps(steps), prefetched);
     }
     int fit = 0;
-    int most = (int) Math.clamp(left, 0, wanted);
+    int most = (int) Math.clamp(left / wanted.share(), 0, wanted.steps());
     for (int steps = most; fit < most; steps = (fit + most + 1) >>> 1) {
-      if (steps + othersBefore(delivered.applyAsDouble(steps), worker, now) <= left) {
+      if ((steps - 1) * wanted.share()
+              + 1
+              + othersBefore(delivered.applyAsDouble(steps), worker, now)
+          <= left) {
         fit = steps;
       } else {
         most = steps - 1;
@@ -63,11 +72,11 @@ final class Deliveries {
     return fit;
   }
 
-  /** The steps that all others could deliver before that time, beyond those that they have. */
+  /** The batches that all others could deliver before that time, beyond those that they have. */
   private double othersBefore(double time, KnownWorker worker, double now) {
     double steps = 0;
     for (KnownWorker other : workers.all()) {
-      if (other != worker && counts(other)) {
+      if (other != worker && counts(other) && budget.samplesFor(other, false) > 0) {
         double seconds = time - free(other, now) - other.timings.exchange();
         steps += seconds > 0 ? Math.floor(Math.max(0, seconds * other.timings.speed() - TIE)) : 0;
       }
@@ -80,10 +89,11 @@ final class Deliveries {
    * one.
    */
   boolean anotherIsSooner(KnownWorker idle, KnownWorker holder, double now) {
-    double own = now + idle.timings.roundSeconds(holder.assignedSteps());
+    double own = now + idle.timings.roundSeconds(holder.round().work(), false);
     return workers.all().stream()
         .filter(w -> w != holder && !w.waiting() && w.rival() == null && counts(w))
-        .anyMatch(w -> free(w, now) + w.timings.roundSeconds(holder.assignedSteps()) < own - TIE);
+        .anyMatch(
+            w -> free(w, now) + w.timings.roundSeconds(holder.round().work(), false) < own - TIE);
   }
 
   /** Whether steps can be left to this worker. When a void round ends, nobody knows. */

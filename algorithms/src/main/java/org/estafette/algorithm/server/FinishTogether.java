@@ -4,9 +4,11 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import org.estafette.algorithm.Effects;
+import org.estafette.algorithm.scheduler.Round;
+import org.estafette.algorithm.scheduler.Work;
 
 /**
- * Gives each step of a shared shard to whoever would deliver it first, so that all workers finish
+ * Gives each of the last steps to whoever would deliver it first, so that all workers finish
  * together. A slow worker may get none, and a round is repeated as soon as an idle worker can be
  * seen to be quicker.
  */
@@ -24,11 +26,11 @@ final class FinishTogether extends AsyncSharing {
   FinishTogether(
       ServerPlan plan,
       KnownWorkers workers,
-      SharedSteps budget,
+      StepBudget budget,
       SlowWorkers slowWorkers,
       double longestExchange) {
     super(plan, workers, budget, slowWorkers);
-    this.deliveries = new Deliveries(workers);
+    this.deliveries = new Deliveries(workers, budget);
 
     this.longestExchange = longestExchange;
   }
@@ -49,15 +51,17 @@ final class FinishTogether extends AsyncSharing {
   }
 
   @Override
-  int grant(KnownWorker worker, int wanted, double at) {
+  int grant(KnownWorker worker, Work wanted, double at) {
     int steps = super.grant(worker, wanted, at);
     // One slow round must not rule a worker out. If it stays slow, its steps are repeated.
-    boolean secondChance = worker.participation.aside() && !worker.rating.tried();
-    return secondChance ? steps : deliveries.stepsFor(worker, steps, leftFor(worker), false, at);
+    boolean secondChance = worker.participation.aside() && !slowWorkers.wasTried(worker);
+    return secondChance
+        ? steps
+        : deliveries.stepsFor(worker, wanted.withSteps(steps), leftFor(worker), false, at);
   }
 
   @Override
-  int grantOverlapped(KnownWorker worker, int wanted, double at) {
+  int grantOverlapped(KnownWorker worker, Work wanted, double at) {
     return worker.timings.predictable()
         ? deliveries.stepsFor(worker, wanted, leftFor(worker), true, at)
         : super.grantOverlapped(worker, wanted, at);
@@ -92,8 +96,9 @@ final class FinishTogether extends AsyncSharing {
   }
 
   @Override
-  KnownWorker backupAmong(List<KnownWorker> idle, int steps) {
-    return Collections.min(idle, Comparator.comparingDouble(w -> w.timings.roundSeconds(steps)));
+  KnownWorker backupAmong(List<KnownWorker> idle, Work work) {
+    return Collections.min(
+        idle, Comparator.comparingDouble(w -> w.timings.roundSeconds(work, false)));
   }
 
   @Override
@@ -105,7 +110,7 @@ final class FinishTogether extends AsyncSharing {
 
   private double lateAt(KnownWorker holder, KnownWorker backup, double now) {
     Round round = holder.round();
-    double again = MARGIN * backup.timings.roundSeconds(round.steps());
+    double again = MARGIN * backup.timings.roundSeconds(round.work(), false);
     if (now + again < Deliveries.due(holder)) {
       return now;
     }
@@ -119,7 +124,7 @@ final class FinishTogether extends AsyncSharing {
   double rank(KnownWorker worker) {
     return worker.participation.aside() || worker.standing.suspect()
         ? Double.NaN
-        : worker.timings.roundSeconds(1);
+        : worker.timings.roundSeconds(slowWorkers.pace(worker).smallest(), false);
   }
 
   @Override

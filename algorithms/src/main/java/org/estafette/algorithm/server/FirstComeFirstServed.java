@@ -2,6 +2,7 @@ package org.estafette.algorithm.server;
 
 import java.util.List;
 import org.estafette.algorithm.Effects;
+import org.estafette.algorithm.scheduler.Work;
 
 /**
  * Gives the last steps to whoever asks first. A worker that may have data of its own gets the time
@@ -15,39 +16,23 @@ final class FirstComeFirstServed extends AsyncSharing {
 
   @Override
   void onIdle(IdleWorkers idle, Effects effects) {
-    if (!idle.timerSet()
-        && !budget.exhausted()
-        && (budget.nearsItsEnd() || slowWorkers.anyAside())) {
+    if (!idle.timerSet() && !budget.exhausted() && budget.nearsItsEnd()) {
       idle.lookAgainIn(PATIENCE, effects);
-    }
-  }
-
-  /** Many slow workers may hold the last steps, and a timer would have one repeated at a time. */
-  @Override
-  void afterEvent(IdleWorkers idle, double at, Effects effects) {
-    if (slowWorkers.enabled && !budget.exhausted()) {
-      idle.repeatLateRounds(at, effects);
     }
   }
 
   @Override
   void employ(IdleWorkers idle, double at, Effects effects) {
-    if (slowWorkers.enabled) {
-      idle.wake(at, effects);
-    }
-    double untilLate = idle.repeatLateRounds(at, effects);
-    idle.lookAgainIn(slowWorkers.anyAside() ? PATIENCE : Math.max(PATIENCE, untilLate), effects);
+    idle.lookAgainIn(Math.max(PATIENCE, idle.repeatLateRounds(at, effects)), effects);
   }
 
   @Override
-  KnownWorker backupAmong(List<KnownWorker> idle, int steps) {
+  KnownWorker backupAmong(List<KnownWorker> idle, Work work) {
     return idle.getFirst();
   }
 
   @Override
   double repeatAt(KnownWorker holder, KnownWorker backup, double now) {
-    return slowWorkers.mayWait(holder)
-        ? overdueAt(holder.round(), backup, backup.timings, holder.timings)
-        : overdueAt(holder.round(), backup, holder.timings, backup.timings);
+    return overdueAt(holder.round(), backup, holder.timings, backup.timings);
   }
 }

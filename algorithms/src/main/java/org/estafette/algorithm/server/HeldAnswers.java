@@ -9,8 +9,8 @@ import org.estafette.algorithm.pace.GraceWindow;
 import org.estafette.algorithm.train.TrainOrder;
 
 /**
- * The answers to applied pushes, held until the {@link GraceWindow} closes, so that their workers
- * all continue from the same parameters.
+ * The answers to applied pushes, held until the {@link CommonRound} is over or the {@link
+ * GraceWindow} closes, so that their workers all continue from the same parameters.
  */
 final class HeldAnswers {
   static final String TIMER = "grace";
@@ -53,6 +53,21 @@ final class HeldAnswers {
     held.removeIf(answer -> answer.worker() == worker);
   }
 
+  boolean isEmpty() {
+    return held.isEmpty();
+  }
+
+  /** Keeps the answers of a common round's workers until its end, and returns the others. */
+  List<Answer> keepUntilEnd(CommonRound round, double at, Effects effects) {
+    List<Answer> others = held.stream().filter(a -> !round.holds(a.worker(), at)).toList();
+    held.removeAll(others);
+    if (!held.isEmpty() && Double.isNaN(windowEnds)) {
+      windowEnds = round.end();
+      effects.setTimer(TIMER, windowEnds - at);
+    }
+    return others;
+  }
+
   /** Opens or keeps the window, or returns true if the answers are due now. */
   boolean updateWindow(long version, double at, Effects effects) {
     if (held.isEmpty()) {
@@ -71,8 +86,7 @@ final class HeldAnswers {
       }
     }
     if (Double.isNaN(windowEnds)) {
-      double spare = sharing.spareSeconds(held.getFirst().worker());
-      double window = grace.slack() > 0 ? slack(at) : spare + grace.seconds(longestRound + spare);
+      double window = grace.slack() > 0 ? slack(at) : grace.seconds(longestRound);
       if (window == 0) {
         return true;
       }

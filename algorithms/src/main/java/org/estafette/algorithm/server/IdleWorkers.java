@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.Effects;
+import org.estafette.algorithm.scheduler.Work;
 
 /**
  * Finds work for the waiting workers of an asynchronous server: steps that have come back, or the
@@ -78,7 +79,7 @@ final class IdleWorkers {
             .sorted(
                 Comparator.comparingDouble(w -> w.timings.secondsPerStep() + w.timings.overhead()))
             .collect(Collectors.toCollection(ArrayList::new));
-    Map<Integer, KnownWorker> bySteps = new HashMap<>();
+    Map<Work, KnownWorker> byWork = new HashMap<>();
     double next = Double.POSITIVE_INFINITY;
     for (KnownWorker holder : server.workers.all()) {
       if (idle.isEmpty()) {
@@ -86,14 +87,16 @@ final class IdleWorkers {
       }
       if (holder.training() && holder.rival() == null) {
         KnownWorker backup =
-            bySteps.computeIfAbsent(
-                holder.assignedSteps(), steps -> sharing.backupAmong(idle, steps));
+            byWork.computeIfAbsent(holder.round().work(), work -> sharing.backupAmong(idle, work));
+        if (!server.budget.canRepeat(backup, holder.round())) {
+          continue;
+        }
         double repeatAt = sharing.repeatAt(holder, backup, now);
         if (repeatAt > now) {
           next = Math.min(next, repeatAt);
         } else {
           idle.remove(backup);
-          bySteps.clear();
+          byWork.clear();
           send(backup, server.scheduler.repeat(backup, holder, now), effects);
         }
       }

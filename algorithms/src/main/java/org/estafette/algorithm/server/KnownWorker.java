@@ -2,6 +2,9 @@ package org.estafette.algorithm.server;
 
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.guard.Standing;
+import org.estafette.algorithm.scheduler.InFlight;
+import org.estafette.algorithm.scheduler.Machine;
+import org.estafette.algorithm.scheduler.Round;
 import org.estafette.algorithm.server.Activity.Gone;
 import org.estafette.algorithm.server.Activity.Race;
 import org.estafette.algorithm.server.Activity.Training;
@@ -15,25 +18,26 @@ import org.jspecify.annotations.Nullable;
  * A worker as its server knows it: a state machine over {@link Activity}, with one method for each
  * transition. What is measured or judged of the worker is kept in parts that outlast any state.
  */
-final class KnownWorker implements Workers.Worker {
+final class KnownWorker implements Workers.Worker, Machine {
   private static final Activity UNANSWERED = new Unanswered(null);
   private static final Activity TRAINING = new Training(null, null);
 
   final Receipts receipts = new Receipts();
   final Timings timings;
   final Standing standing = new Standing();
-  final SlowWorkers.Rating rating = new SlowWorkers.Rating();
-  final Claim claim = new Claim();
   final ActiveWorkers.Entry participation;
 
   private final PeerId id;
+  private final KnownWorkers all;
+  private final InFlight inFlight = new InFlight();
   private Activity activity = new Gone(null);
   private Round round = Round.NONE;
   private long roundNumber;
 
-  KnownWorker(PeerId id, ActiveWorkers active, StepEstimate estimate) {
+  KnownWorker(PeerId id, KnownWorkers all, Timings.Estimate estimate) {
+    this.all = all;
     this.id = id;
-    this.participation = active.entryFor(this);
+    this.participation = all.active.entryFor(this);
     this.timings = new Timings(estimate, participation::speedChanged);
   }
 
@@ -154,8 +158,8 @@ final class KnownWorker implements Workers.Worker {
     return activity;
   }
 
-  /** The current round, or else the latest. */
-  Round round() {
+  @Override
+  public Round round() {
     return round;
   }
 
@@ -164,7 +168,8 @@ final class KnownWorker implements Workers.Worker {
     return roundNumber;
   }
 
-  boolean training() {
+  @Override
+  public boolean training() {
     return activity instanceof Training;
   }
 
@@ -227,8 +232,33 @@ final class KnownWorker implements Workers.Worker {
     return id.toString();
   }
 
-  /** Whether the worker is in quarantine, or has sent only bad pushes. */
-  boolean distrusted() {
+  @Override
+  public double speed() {
+    return timings.speed();
+  }
+
+  @Override
+  public InFlight inFlight() {
+    return inFlight;
+  }
+
+  @Override
+  public boolean active() {
+    return participation.active();
+  }
+
+  @Override
+  public boolean ownData() {
+    return all.hasOwnData(this) || all.haveOwnShards();
+  }
+
+  @Override
+  public double batchesOfAll() {
+    return all.active.stepsPerStepOf(this);
+  }
+
+  @Override
+  public boolean distrusted() {
     return standing.quarantined() || (standing.suspect() && !receipts.hasContributed());
   }
 }

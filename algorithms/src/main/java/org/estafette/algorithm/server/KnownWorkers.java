@@ -30,16 +30,22 @@ final class KnownWorkers {
   /** Announced before a worker's first pull, and so before it is known. */
   private final Set<PeerId> withOwnData = new HashSet<>();
 
+  private final BitSet dividing = new BitSet();
   private final BitSet ofCoordinator = new BitSet();
 
   /** The number of workers that cover only some of the parameters. */
   private int partial;
 
   final ActiveWorkers active = new ActiveWorkers(bySlot);
-  private final StepEstimate estimate;
+  private final Timings.Estimate estimate;
+  private final boolean ownShards;
 
-  KnownWorkers(StepEstimate estimate) {
+  /**
+   * @param ownShards whether each worker stays on data that the others do not see
+   */
+  KnownWorkers(Timings.Estimate estimate, boolean ownShards) {
     this.estimate = estimate;
+    this.ownShards = ownShards;
   }
 
   @Nullable KnownWorker find(PeerId id) {
@@ -48,7 +54,7 @@ final class KnownWorkers {
 
   /** Adds a worker that has yet to join. */
   KnownWorker add(PeerId id) {
-    KnownWorker worker = new KnownWorker(id, active, estimate);
+    KnownWorker worker = new KnownWorker(id, this, estimate);
     bySlot.add(-1 - Collections.binarySearch(bySlot, worker, BY_SLOT), worker);
     index.put(id.slot(), worker);
     return worker;
@@ -74,6 +80,19 @@ final class KnownWorkers {
     } else {
       withOwnData.remove(worker);
     }
+  }
+
+  boolean haveOwnShards() {
+    return ownShards;
+  }
+
+  /** See {@link Server#dividesSteps}. */
+  void dividesSteps(PeerId worker, boolean divides) {
+    dividing.set(worker.slot(), divides);
+  }
+
+  boolean divides(KnownWorker worker) {
+    return dividing.get(worker.id().slot());
   }
 
   void startedByCoordinator(PeerId worker) {

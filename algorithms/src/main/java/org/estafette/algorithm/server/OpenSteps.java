@@ -8,9 +8,15 @@ import org.apiguardian.api.API;
  * @param start the first of them
  * @param steps their number
  * @param slot the worker that has them as its round, or {@link #NOBODY}
+ * @param samples that they have together, if those are not whole batches; otherwise 0
  */
 @API(status = API.Status.STABLE)
-public record OpenSteps(long start, int steps, int slot) {
+public record OpenSteps(long start, int steps, int slot, long samples) {
+  /** Steps on whole batches. */
+  public OpenSteps(long start, int steps, int slot) {
+    this(start, steps, slot, 0);
+  }
+
   /** The steps wait to be handed out again. */
   public static final int NOBODY = -1;
 }

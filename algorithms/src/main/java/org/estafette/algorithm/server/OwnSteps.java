@@ -2,8 +2,11 @@ package org.estafette.algorithm.server;
 
 import java.util.List;
 import org.estafette.algorithm.pace.LocalSteps;
+import org.estafette.algorithm.scheduler.Round;
+import org.estafette.algorithm.scheduler.Samples;
+import org.estafette.algorithm.scheduler.Work;
 
-/** A budget that only counts steps: each round goes on where its shard has got to. */
+/** A budget that only counts: each round goes on where its shard has got to. */
 final class OwnSteps extends StepBudget {
   private final LocalSteps schedule;
 
@@ -12,25 +15,10 @@ final class OwnSteps extends StepBudget {
     this.schedule = plan.localSteps();
   }
 
+  /** The run's last round goes only to trusted workers. */
   @Override
-  long startOfNext(int shard, boolean standsBack) {
-    return shardProgress()[shard];
-  }
-
-  @Override
-  long startOfBackup(int shard, Round late) {
-    return shardProgress()[shard];
-  }
-
-  @Override
-  long startOfResent(Round round) {
-    return shardProgress()[round.shard()] - round.steps();
-  }
-
-  /** The run's last round. */
-  @Override
-  long keptForTrusted() {
-    return schedule.fastest();
+  long samplesFor(KnownWorker worker, boolean standsBack) {
+    return unassignedSamples() - (standsBack ? (long) schedule.fastest() * batch : 0);
   }
 
   @Override
@@ -39,12 +27,27 @@ final class OwnSteps extends StepBudget {
   }
 
   @Override
-  int take(long start, int wanted, double share) {
-    return wanted;
+  long nextStep(int shard) {
+    return shardProgress()[shard];
   }
 
   @Override
-  void putBack(long start, int steps, double share, boolean spoiled) {}
+  Samples take(KnownWorker worker, int shard, Work work, boolean standsBack) {
+    return Samples.of(nextStep(shard), work, batch);
+  }
+
+  @Override
+  long startOfBackup(int shard, Round late) {
+    return nextStep(shard);
+  }
+
+  @Override
+  long startOfResent(Round round) {
+    return nextStep(round.shard()) - round.steps();
+  }
+
+  @Override
+  void putBack(Samples samples, boolean spoiled) {}
 
   @Override
   List<OpenSteps> openSteps() {

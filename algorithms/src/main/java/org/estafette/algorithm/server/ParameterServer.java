@@ -15,21 +15,22 @@ import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.outer.PhasedOuter;
 import org.estafette.algorithm.path.PathModel;
+import org.estafette.algorithm.scheduler.Scheduler;
 import org.estafette.algorithm.server.Activity.Voided;
 import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server of asynchronous Local-SGD (arXiv 2401.09135, Algorithm 2). No worker waits for
- * another, unless a grace window is set.
+ * The server of asynchronous Local-SGD (arXiv 2401.09135, Algorithm 2). No worker waits for a
+ * slower one, or for one that fails.
  *
  * <pre>
  * when a worker pushes Δ, computed from version v:
  *     refuse Δ if it is unusable                     AdmissionGuard
- *     w ← weight · staleness(version − v) · clip     PushWeighting
+ *     w ← weight · staleness(version − v) · clip     Scheduler
  *     x ← outer(x, w·Δ);  version ← version + 1      SharedModel
  *     hold the answer                                HeldAnswers
- * when the grace window closes, or at once without one:
+ * when the common round or the grace window ends, or at once without them:
  *     send each held worker x and its next round     RoundScheduler
  * when a worker has no round:
  *     give it steps that came back, or are late      IdleWorkers
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 @API(status = API.Status.STABLE)
 public final class ParameterServer extends AbstractServer {
-  private final PushWeighting weighting;
+  private final Scheduler rules;
   private final AsyncSharing sharing;
   private final HeldAnswers held;
   private final IdleWorkers idle;
@@ -90,7 +91,7 @@ public final class ParameterServer extends AbstractServer {
       Policies<AsyncSharing> policies,
       Function<WeighedWorkers, SharedModel> model) {
     super(plan, policies, model, null);
-    this.weighting = policies.weighting();
+    this.rules = policies.scheduler();
     this.sharing = policies.sharing();
     this.held = new HeldAnswers(plan.grace(), workers, sharing);
     this.idle = new IdleWorkers(this, sharing);
@@ -119,7 +120,6 @@ public final class ParameterServer extends AbstractServer {
     }
     List<PseudoGradient> admitted = new ArrayList<>(pushes.size());
     List<RefusedPush> refused = new ArrayList<>();
-    PushWeighting.Weigher weigher = weighting.weigher();
     boolean overtook = false;
     for (PseudoGradient push : pushes) {
       long staleness = version + admitted.size() - push.header().version();
@@ -137,8 +137,8 @@ public final class ParameterServer extends AbstractServer {
       KnownWorker sender = crew.sender(push);
       sender.receipts.recordSeen(push.header());
       overtook |= overtakeRival(sender);
-      weighting.accepted(push, sender);
-      double weight = model.commonWeight(weigher.weigh(push, sender));
+      rules.accepted(push, sender, crew);
+      double weight = model.commonWeight(rules.weigh(push, sender, crew));
       weights[admitted.size()] =
           weight
               * discount
@@ -164,7 +164,7 @@ public final class ParameterServer extends AbstractServer {
       return new Outcome.Refused(Refusal.RUN_OVER, "version=" + version);
     }
     KnownWorker sender = crew.sender(push);
-    Outcome.Refused expired = weighting.expired(push, sender, at);
+    Outcome.Refused expired = rules.expired(push, sender, crew, at);
     if (expired != null) {
       measure(sender, push.report(), at); // Or its next round would expire too.
     }
@@ -213,12 +213,23 @@ public final class ParameterServer extends AbstractServer {
   }
 
   private void answerIfDue(double at, Effects effects) {
-    if (held.updateWindow(version, at, effects)) {
+    if (!common.exists()) {
+      if (held.updateWindow(version, at, effects)) {
+        closeWindow(at, effects);
+      }
+    } else if (!common.isOver(at)) {
+      for (HeldAnswers.Answer due : held.keepUntilEnd(common, at, effects)) {
+        reply(due.worker(), due.sequence(), due.outcome(), at, effects);
+      }
+    } else if (!held.isEmpty()) {
+      effects.cancelTimer(HeldAnswers.TIMER);
       closeWindow(at, effects);
     }
   }
 
   private void closeWindow(double at, Effects effects) {
+    common.begin(at);
+    reviewWorkers(at);
     for (HeldAnswers.Answer due : held.release()) {
       reply(due.worker(), due.sequence(), due.outcome(), at, effects);
     }
@@ -245,7 +256,7 @@ public final class ParameterServer extends AbstractServer {
       passOn(worker, at, effects);
     }
     worker.receipts.recordSeen(h);
-    reviewWorkers(at);
+    replan(at);
     // A worker asks again and again while it waits, and each answer would bring a whole model.
     if (!(worker.waiting() && worker.participation.aside())) {
       reply(worker, h.sequence(), outcome, at, effects);
@@ -270,7 +281,7 @@ public final class ParameterServer extends AbstractServer {
       passOn(worker, at, effects);
     }
     if (why.reason() == Refusal.EXPIRED) {
-      reviewWorkers(at); // Its link is known now, and longer rounds may make it useful.
+      replan(at); // Its link is known now, and longer rounds may make it useful.
     }
     worker.receipts.recordSeen(h);
     reply(worker, h.sequence(), worker.receipts.outcomeOfRefusal(h, why, generation), at, effects);
@@ -287,7 +298,7 @@ public final class ParameterServer extends AbstractServer {
 
   @Override
   void onWorkersChanged(double at, Effects effects) {
-    reviewWorkers(at);
+    replan(at);
     idle.wake(at, effects);
     sharing.onIdle(idle, effects);
     answerIfDue(at, effects);
@@ -300,9 +311,21 @@ public final class ParameterServer extends AbstractServer {
       closeWindow(at, effects);
       sharing.afterEvent(idle, at, effects);
     } else if (timer.equals(IdleWorkers.TIMER)) {
-      reviewWorkers(at);
+      replan(at);
       idle.onTimer(at, effects);
     }
+  }
+
+  /**
+   * Plans anew for other workers or speeds. A common round that is under way keeps its deadline.
+   */
+  private void replan(double at) {
+    if (held.isEmpty() && common.isOver(at)) {
+      common.begin(at);
+    } else {
+      sharing.slowWorkers.replan(at);
+    }
+    reviewWorkers(at);
   }
 
   /** Decides anew who is among the {@link ActiveWorkers}. */
@@ -310,14 +333,14 @@ public final class ParameterServer extends AbstractServer {
     if (reviewsWorkers()) {
       sharing.slowWorkers.review(at);
       for (KnownWorker w : workers.all()) {
-        w.participation.passOver(sharing.isAbsent(w) || weighting.isAbsent(w));
+        w.participation.passOver(sharing.isAbsent(w) || rules.isAbsent(w, crew));
       }
     }
   }
 
   /** A pass over thousands of workers at each event is worth saving if no policy needs it. */
   private boolean reviewsWorkers() {
-    return sharing.passesOverWorkers() || weighting.passesOverWorkers();
+    return sharing.passesOverWorkers() || rules.passesOverMachines();
   }
 
   @Override

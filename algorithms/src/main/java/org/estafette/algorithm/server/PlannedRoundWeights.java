@@ -4,12 +4,15 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.PseudoGradient;
+import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.guard.Clipping;
+import org.estafette.algorithm.scheduler.Contribution;
+import org.estafette.algorithm.scheduler.Work;
 
 /** The weights that a plan gives the pushes of a synchronous round. */
 record PlannedRoundWeights(
     ServerPlan plan,
-    PushWeighting weighting,
+    WeighedWorkers crew,
     RoundCoordinator.Averaging averaging,
     ToDoubleFunction<PseudoGradient> trust)
     implements RoundWeights {
@@ -17,7 +20,17 @@ record PlannedRoundWeights(
   public double[] of(List<PseudoGradient> pushes) {
     return pushes.isEmpty()
         ? new double[0]
-        : weighting.ofRound(pushes, plan.localSteps(), averaging);
+        : crew.scheduler().weigh(pushes.stream().map(this::contribution).toList());
+  }
+
+  private Contribution contribution(PseudoGradient push) {
+    KnownWorker sender = crew.sender(push);
+    RoundReport report = push.report();
+    return new Contribution(
+        new Work(report.steps(), sender.round().share()),
+        report.tokens(),
+        averaging.weight(report),
+        sender.ownData());
   }
 
   /** The limit of a push's norm is relative to the round's median. */

@@ -1,9 +1,12 @@
 package org.estafette.algorithm.server;
 
 import org.estafette.algorithm.guard.GuardPlan;
+import org.estafette.algorithm.legacy.LegacyScheduler;
 import org.estafette.algorithm.outer.PhasedOuter;
 import org.estafette.algorithm.pace.ShardChoice;
-import org.estafette.algorithm.server.SlowWorkers.Criterion;
+import org.estafette.algorithm.scheduler.SampleScheduler;
+import org.estafette.algorithm.scheduler.Scheduler;
+import org.estafette.algorithm.scheduler.Timing;
 import org.estafette.algorithm.train.ScaledRate;
 import org.jspecify.annotations.Nullable;
 
@@ -11,83 +14,46 @@ import org.jspecify.annotations.Nullable;
  * The policies of a server, and the workers that they look at. They are chosen here, once, so that
  * the server does not ask what kind of run it serves.
  *
- * @param budget which steps a round gets
- * @param sharing how many of the last steps each worker gets
- * @param weighting how much a push counts
+ * @param budget which samples a round gets
+ * @param sharing how many of the last ones each worker gets
+ * @param scheduler how much a worker does in a round, and how much its push counts
  */
 record Policies<S extends StepSharing>(
-    KnownWorkers workers, StepBudget budget, S sharing, PushWeighting weighting) {
+    KnownWorkers workers, StepBudget budget, S sharing, Scheduler scheduler) {
 
-  /** What the steps of a run learn from. */
-  private enum StepKind {
-    EXAMPLES(StepEstimate.LATEST, Double.POSITIVE_INFINITY),
-    /** Weights and batches follow the speeds, and should not jump with each measurement. */
-    EXAMPLES_BY_AGREEMENT(StepEstimate.SMOOTHED, Double.POSITIVE_INFINITY),
-    REWARDS(StepEstimate.SMOOTHED, RewardWeighting.FULL_WEIGHT_AGE);
-
-    final StepEstimate estimate;
-    final double longestExchange;
-
-    StepKind(StepEstimate estimate, double longestExchange) {
-      this.estimate = estimate;
-      this.longestExchange = longestExchange;
-    }
-
-    static StepKind of(ServerPlan plan) {
-      if (plan.guard().rewards() != null) {
-        return REWARDS;
-      }
-      return byAgreement(plan) ? EXAMPLES_BY_AGREEMENT : EXAMPLES;
-    }
-  }
+  /** With legacy weights for rewards, short rounds expire if an exchange lasts so many steps. */
+  private static final double LONGEST_EXCHANGE_WITH_REWARDS = 8;
 
   static Policies<AsyncSharing> asynchronous(ServerPlan plan) {
-    StepKind steps = StepKind.of(plan);
-    KnownWorkers workers = new KnownWorkers(steps.estimate);
+    KnownWorkers workers = workersOf(plan);
     StepBudget budget = budgetOf(plan, workers);
+    boolean sharesData = budget instanceof SharedSteps || plan.favoursTheFast();
+    boolean waits = sharesData && !plan.localSteps().usesAll();
+    Scheduler scheduler = asynchronousScheduler(plan, waits);
+    SlowWorkers slow = new SlowWorkers(plan, workers, budget, scheduler, waits);
+    double longestExchange =
+        hasRewards(plan) && !plan.byAgreement()
+            ? LONGEST_EXCHANGE_WITH_REWARDS
+            : Double.POSITIVE_INFINITY;
     AsyncSharing sharing =
-        switch (budget) {
-          case OwnSteps _, StreamedSteps _ ->
-              new FirstComeFirstServed(
-                  plan,
-                  workers,
-                  budget,
-                  new SlowWorkers(
-                      plan, workers, plan.favoursTheFast() ? Criterion.STALE : Criterion.NOBODY));
-          case SharedSteps shared ->
-              new FinishTogether(
-                  plan,
-                  workers,
-                  shared,
-                  new SlowWorkers(plan, workers, Criterion.ADDS_LITTLE),
-                  steps.longestExchange);
-        };
-    PushWeighting weighting = weightingOf(plan, workers, budget);
-    if (Double.isNaN(plan.weight()) && plan.rate() instanceof ScaledRate rate) {
-      weighting =
-          new PushWeighting.ByShareOfSteps(workers.active, budget, sharing.slowWorkers, rate);
-    } else if (weighting instanceof PushWeighting.BySteps && steps == StepKind.REWARDS) {
-      weighting = new RewardWeighting(workers.active, budget, sharing.slowWorkers);
-    }
-    return new Policies<>(workers, budget, sharing, weighting);
+        waits || (sharesData && !plan.ownShards())
+            ? new FinishTogether(plan, workers, budget, slow, longestExchange)
+            : new FirstComeFirstServed(plan, workers, budget, slow);
+    return new Policies<>(workers, budget, sharing, scheduler);
   }
 
   /**
    * @param phased the outer optimizer, if a round takes several exchanges
    */
   static Policies<SyncSharing> synchronous(ServerPlan plan, @Nullable PhasedOuter phased) {
-    KnownWorkers workers = new KnownWorkers(StepKind.of(plan).estimate);
+    KnownWorkers workers = workersOf(plan);
     StepBudget budget = budgetOf(plan, workers);
+    Scheduler scheduler =
+        plan.byAgreement() ? bySamples(plan, Timing.SYNCHRONOUS) : legacy(plan, false);
+    boolean waits = plan.byAgreement() && !plan.localSteps().usesAll();
+    SlowWorkers slow = new SlowWorkers(plan, workers, budget, scheduler, waits);
     return new Policies<>(
-        workers,
-        budget,
-        new SyncSharing(
-            workers,
-            budget,
-            new SlowWorkers(
-                plan, workers, byAgreement(plan) ? Criterion.HOLDS_UP_ROUNDS : Criterion.NOBODY),
-            phased),
-        weightingOf(plan, workers, budget));
+        workers, budget, new SyncSharing(workers, budget, slow, phased), scheduler);
   }
 
   /** For pushes of that length. */
@@ -98,28 +64,52 @@ record Policies<S extends StepSharing>(
         : new RewardedPushes(plan, rewards, workers, length);
   }
 
+  /** Published schedules follow the latest measurement, unless answers make the steps vary. */
+  private static KnownWorkers workersOf(ServerPlan plan) {
+    return new KnownWorkers(
+        plan.byAgreement() || hasRewards(plan)
+            ? Timings.Estimate.SMOOTHED
+            : Timings.Estimate.LATEST,
+        plan.ownShards());
+  }
+
   private static StepBudget budgetOf(ServerPlan plan, KnownWorkers workers) {
-    return switch (plan.shards()) {
-      case ShardChoice.Shared _ -> new SharedSteps(plan, workers);
-      case ShardChoice.Streamed _ -> new StreamedSteps(plan, workers);
-      default -> new OwnSteps(plan, workers);
-    };
+    return plan.shards() instanceof ShardChoice.Shared
+        ? new SharedSteps(plan, workers)
+        : new OwnSteps(plan, workers);
   }
 
-  private static boolean byAgreement(ServerPlan plan) {
-    return plan.weight() == ServerPlan.BY_AGREEMENT;
+  private static boolean hasRewards(ServerPlan plan) {
+    return plan.guard().rewards() != null;
   }
 
-  private static PushWeighting weightingOf(
-      ServerPlan plan, KnownWorkers workers, StepBudget budget) {
-    if (byAgreement(plan)) {
-      return new AgreementWeighting(plan, workers, budget);
+  private static Scheduler asynchronousScheduler(ServerPlan plan, boolean waits) {
+    if (plan.byAgreement()) {
+      // A window that the user has sized keeps its own meaning.
+      boolean deadline = plan.grace().share() > 0 && plan.grace().quorum() == 0;
+      return bySamples(plan, deadline ? Timing.DEADLINE : Timing.FREE);
     }
-    if (Double.compare(plan.weight(), ServerPlan.BY_SPEED) == 0) {
-      return new PushWeighting.BySpeed(workers.active);
+    if (Double.isNaN(plan.weight()) && plan.rate() instanceof ScaledRate rate) {
+      return LegacyScheduler.byShareOfSteps(plan.localSteps(), waits, rate);
+    }
+    return plan.weight() == ServerPlan.BY_STEPS && hasRewards(plan)
+        ? LegacyScheduler.byRewardSteps(plan.localSteps(), waits)
+        : legacy(plan, waits);
+  }
+
+  /** A step with rewards reports the tokens of its problems, but learns from their answers. */
+  private static Scheduler bySamples(ServerPlan plan, Timing timing) {
+    double peakRate =
+        hasRewards(plan) ? Double.NaN : plan.stepScale().peakRate(plan.rate(), plan.budget());
+    return new SampleScheduler(timing, plan.localSteps(), peakRate);
+  }
+
+  private static Scheduler legacy(ServerPlan plan, boolean waits) {
+    if (Double.isNaN(plan.weight())) {
+      return LegacyScheduler.bySpeed(plan.localSteps(), waits);
     }
     return plan.weight() == ServerPlan.BY_STEPS
-        ? new PushWeighting.BySteps(workers.active)
-        : new PushWeighting.Fixed(plan.weight());
+        ? LegacyScheduler.bySteps(plan.localSteps(), waits)
+        : LegacyScheduler.fixed(plan.localSteps(), waits, plan.weight());
   }
 }

@@ -147,8 +147,7 @@ public final class RoundCoordinator extends AbstractServer {
               + " pushed)");
     }
     this.sharing = policies.sharing();
-    this.roundWeights =
-        new PlannedRoundWeights(plan, policies.weighting(), averaging, guard::trust);
+    this.roundWeights = new PlannedRoundWeights(plan, crew, averaging, guard::trust);
     this.aggregation = aggregation;
     this.quorum = quorum;
     this.quorumTimeout = quorumTimeout;
@@ -253,7 +252,7 @@ public final class RoundCoordinator extends AbstractServer {
     KnownWorker worker = crew.sender(push);
     guard.recordAndWeigh(push, checked, worker, effects);
     worker.receipts.recordSeen(h);
-    crew.weighting().accepted(push, worker);
+    crew.scheduler().accepted(push, worker, crew);
     measure(worker, push.report(), at);
     budget.complete(worker, push.report());
     worker.startWaiting();
@@ -351,6 +350,7 @@ public final class RoundCoordinator extends AbstractServer {
     if (phased != null && !workers.any(this::takesPart)) {
       restartPhases();
     }
+    common.begin(at);
     sharing.slowWorkers.review(at);
     int candidates = (int) workers.all().stream().filter(this::takesPart).count();
     Set<KnownWorker> selected = new LinkedHashSet<>();
@@ -450,7 +450,7 @@ public final class RoundCoordinator extends AbstractServer {
 
   @Override
   @Nullable ScheduleState schedule() {
-    return crew.weighting().state() == null ? null : schedule(0, false);
+    return crew.scheduler().state(crew) == null ? null : schedule(0, false);
   }
 
   @Override

@@ -2,14 +2,18 @@ package org.estafette.algorithm.server;
 
 import java.util.SplittableRandom;
 import org.estafette.algorithm.Assignment;
+import org.estafette.algorithm.data.StepNumbers;
 import org.estafette.algorithm.pace.LocalSteps;
+import org.estafette.algorithm.scheduler.Round;
+import org.estafette.algorithm.scheduler.Samples;
+import org.estafette.algorithm.scheduler.Work;
 import org.estafette.algorithm.train.StepScale;
 import org.estafette.algorithm.train.TrainOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assigns rounds: number of steps, shard, and position in the learning-rate schedule. Every round
- * begins here, and ends in the {@link StepBudget}.
+ * Turns the work that the {@link Scheduler} chooses into orders: samples, shard, and position in
+ * the learning-rate schedule. Every round begins here, and ends in the {@link StepBudget}.
  */
 final class RoundScheduler {
   private static final long GOLDEN = 0x9E3779B97F4A7C15L;
@@ -22,7 +26,8 @@ final class RoundScheduler {
 
   /** How a worker comes by a round. */
   private enum Origin {
-    NEW,
+    COMMON,
+    OWN,
     PREFETCHED,
     BACKUP
   }
@@ -33,11 +38,20 @@ final class RoundScheduler {
   private final StepBudget budget;
   private final StepSharing sharing;
   private final SharedModel model;
+  private final CommonRound common;
+  private final LinkCosts links;
 
   /** Whether the size of the workers' steps follows the plan's learning rate. */
   private boolean knowsRate;
 
-  RoundScheduler(ServerPlan plan, Policies<?> policies, WeighedWorkers crew, SharedModel model) {
+  RoundScheduler(
+      ServerPlan plan,
+      Policies<?> policies,
+      WeighedWorkers crew,
+      SharedModel model,
+      CommonRound common) {
+    this.common = common;
+    this.links = new LinkCosts(plan, policies.workers().active, model);
     this.plan = plan;
     this.crew = crew;
     this.active = policies.workers().active;
@@ -58,37 +72,41 @@ final class RoundScheduler {
     if (!sharing.isEligible(worker, at)) {
       return null;
     }
-    TrainOrder first = firstStep(worker);
+    int shard = chooseShard(worker);
     // One step shows whether a slow worker has become faster.
-    int wanted = worker.participation.aside() ? 1 : scheduledSteps(worker, first, at);
+    boolean trial = worker.participation.aside();
+    Work shared = trial ? null : common.workFor(worker, at);
+    Work wanted =
+        trial
+            ? sharing.slowWorkers.pace(worker).smallest()
+            : shared != null ? shared : ownWork(worker, shard, at);
     int steps = sharing.grant(worker, wanted, at);
     if (steps == 0) {
       return null;
     }
     String reason =
-        steps < wanted
+        steps < wanted.steps()
             ? "the rest of the budget"
             : plan.localSteps().reason(worker.timings.speedKnown());
-    return assign(
-        worker, budget.reserve(sized(worker, first, wanted, at), steps), Origin.NEW, reason, at);
+    TrainOrder order = reserve(worker, shard, wanted.withSteps(steps));
+    return assign(worker, order, shared != null ? Origin.COMMON : Origin.OWN, reason, at);
   }
 
-  /** Cuts the batch of a worker whose single step would outlast the fastest worker's round. */
-  private TrainOrder sized(KnownWorker worker, TrainOrder first, int steps, double at) {
-    if (steps > 1 || sharing.slowWorkers.parts(worker) == 1) {
-      return first;
-    }
-    double fastest = active.fastestSpeed();
-    double batches = scheduledSteps(worker, fastest, first, at) * worker.timings.speed() / fastest;
-    return first.withShare(plan.batch().shareFor(batches, worker.roundNumber()));
+  private TrainOrder reserve(KnownWorker worker, int shard, Work work) {
+    Samples samples = budget.reserve(worker, shard, work, sharing.standsBack(worker));
+    return order(
+        worker, samples.work(budget.batch), shard, samples.step(budget.batch), heldBatches(worker));
+  }
+
+  private static double heldBatches(KnownWorker worker) {
+    return worker.assignedSteps() * worker.round().share();
   }
 
   /** Gives an idle worker the steps that another one is late with, or as many of its own shard. */
   Assignment repeat(KnownWorker worker, KnownWorker late, double at) {
     int shard = chooseShard(worker);
     long start = budget.startOfBackup(shard, late.round());
-    TrainOrder order =
-        order(worker, late.assignedSteps(), shard, start, 0).withShare(late.round().share());
+    TrainOrder order = order(worker, late.round().work(), shard, start, 0);
     budget.reserveBackup(order);
     Assignment assignment =
         assign(worker, order, Origin.BACKUP, "a round that another is late with", at);
@@ -105,20 +123,17 @@ final class RoundScheduler {
     Round round = worker.round();
     TrainOrder order = round.fixedOrder();
     if (order == null) {
-      order =
-          order(worker, round.steps(), round.shard(), budget.startOfResent(round), 0)
-              .withShare(round.share());
+      order = order(worker, round.work(), round.shard(), budget.startOfResent(round), 0);
     }
     return new Assignment(worker.roundNumber(), order, "the same round again", worker.overlapped());
   }
 
   private Assignment assign(
       KnownWorker worker, TrainOrder order, Origin origin, String reason, double at) {
-    SlowWorkers.getsRound(worker);
-    worker.participation.passOver(crew.weighting().isAbsent(worker));
-    // A round that was lengthened for the copies is too short for the rest of an exchange.
-    boolean overlaps =
-        shouldOverlap(worker, leastCost() > 0 ? plan.localSteps().fastest() : order.steps());
+    sharing.slowWorkers.getsRound(worker);
+    worker.participation.passOver(crew.scheduler().isAbsent(worker, crew));
+    boolean overlaps = links.overlaps(worker, order.steps());
+    common.assigned(worker, origin == Origin.COMMON && !overlaps);
     worker.begin(
         new Round(
             order.steps(),
@@ -132,7 +147,7 @@ final class RoundScheduler {
             origin == Origin.PREFETCHED,
             overlaps,
             overlaps || origin == Origin.BACKUP ? order : null));
-    crew.weighting().assigned(worker);
+    crew.scheduler().assigned(worker, crew);
     if (overlaps) {
       prefetch(worker, at);
     }
@@ -141,25 +156,18 @@ final class RoundScheduler {
 
   /** Adds the overlapped round, which follows the current one, if there are steps for it. */
   private void prefetch(KnownWorker worker, double at) {
-    TrainOrder first = firstStep(worker);
-    if (!model.sameParameters(first.shard(), worker.shard())) {
+    int shard = chooseShard(worker);
+    if (!model.sameParameters(shard, worker.shard())) {
       return; // Other parameters cannot start from this one's result.
     }
     if (worker.standing.quarantined() || worker.participation.aside()) {
       return; // Its current round is only a trial.
     }
-    int wanted = scheduledSteps(worker, first, at);
+    Work wanted = ownWork(worker, shard, at);
     int steps = sharing.grantOverlapped(worker, wanted, at);
     if (steps != 0) {
-      worker.prefetch(budget.reserve(sized(worker, first, wanted, at), steps));
+      worker.prefetch(reserve(worker, shard, wanted.withSteps(steps)));
     }
-  }
-
-  /** Chooses where the worker's next round begins. */
-  private TrainOrder firstStep(KnownWorker worker) {
-    int shard = chooseShard(worker);
-    long start = budget.startOfNext(shard, sharing.standsBack(worker));
-    return order(worker, 1, shard, start, worker.assignedSteps());
   }
 
   private int chooseShard(KnownWorker worker) {
@@ -183,40 +191,46 @@ final class RoundScheduler {
   /**
    * Places a round in the learning-rate schedule.
    *
-   * @param before steps that the worker takes before this round
+   * @param before batches that the worker trains before this round
    */
-  private TrainOrder order(KnownWorker worker, int steps, int shard, long start, int before) {
+  private TrainOrder order(KnownWorker worker, Work work, int shard, long start, double before) {
     return switch (plan.schedule()) {
-      case SHARD -> new TrainOrder(steps, shard, start, start, 1);
+      case SHARD -> {
+        long batches = StepNumbers.firstSample(start, budget.batch) / budget.batch;
+        yield new TrainOrder(
+            work.steps(), shard, start, (double) batches, work.share(), 0, work.share());
+      }
       case RUN -> {
-        double stride = active.stepsPerStepOf(worker);
-        yield new TrainOrder(steps, shard, start, budget.position() + before * stride, stride);
+        double ofAll = active.stepsPerStepOf(worker);
+        double stride = Math.max(1, ofAll * work.share());
+        yield new TrainOrder(
+            work.steps(),
+            shard,
+            start,
+            budget.position() + before * ofAll,
+            stride,
+            0,
+            work.share());
       }
     };
   }
 
-  /**
-   * Steps that the schedule gives a worker for its next round.
-   *
-   * @param first the round's first step
-   */
-  private int scheduledSteps(KnownWorker worker, TrainOrder first, double at) {
-    return scheduledSteps(worker, worker.timings.speed(), first, at);
-  }
-
-  private int scheduledSteps(KnownWorker worker, double speed, TrainOrder first, double at) {
+  /** The work of a round that the worker does not share with others. */
+  private Work ownWork(KnownWorker worker, int shard, double at) {
+    TrainOrder first =
+        order(worker, Work.whole(1), shard, budget.nextStep(shard), heldBatches(worker));
     LocalSteps.Situation situation =
         new LocalSteps.Situation(
-            speed,
+            worker.timings.speed(),
             active.fastestSpeed(),
             sharing.pace(),
             budget.assignedShare(),
-            exchangeCost(worker),
+            links.seconds(worker),
             () -> active.shareOf(worker),
             step -> plan.rate().at(first, step),
             Math.ceilDiv(Math.max(0, budget.unassigned()), Math.max(1, sharing.takers())));
-    return sharing.untilExchange(
-        Math.min(plan.localSteps().steps(situation), mostSteps(worker, at)));
+    Work work = crew.scheduler().ownWork(sharing.slowWorkers.pace(worker), situation);
+    return work.withSteps(sharing.untilExchange(Math.min(work.steps(), mostSteps(worker, at))));
   }
 
   /** Cuts a lone worker's round for the sake of checkpoints and newcomers. */
@@ -235,54 +249,6 @@ final class RoundScheduler {
     double exchange = Math.max(timings.exchange(), timings.overlap.cost());
     double seconds = Math.max(longest, EXCHANGES_OF_A_CUT_ROUND * exchange);
     return Math.max(plan.localSteps().fastest(), (int) (seconds * timings.speed()));
-  }
-
-  /** The seconds that an exchange costs the worker, or what they are worth if it overlaps. */
-  private double exchangeCost(KnownWorker worker) {
-    if (!shouldOverlap(worker, plan.localSteps().fastest())) {
-      return overhead(worker);
-    }
-    return Math.max(worker.timings.overlap.cost(), leastCost());
-  }
-
-  /** Until a link is measured, the copies alone spare a fast worker more rounds of one step. */
-  private double overhead(KnownWorker worker) {
-    double measured = crew.weighting().overhead(worker.timings);
-    return measured == 0
-            && !worker.timings.predictable()
-            && plan.overlaps()
-            && copies().seconds() > worker.timings.secondsPerStep()
-        ? copies().seconds()
-        : measured;
-  }
-
-  /**
-   * Whether the worker should overlap its exchanges with rounds of {@code steps} steps. Once it
-   * does, the hidden wait is no longer measured, so it never switches back.
-   */
-  private boolean shouldOverlap(KnownWorker worker, int steps) {
-    if (worker.round().overlaps() || plan.overlapAbove() == 0) {
-      return true;
-    }
-    return !(active.count() == 1 && plan.localSteps().longRoundsAlone())
-        && overhead(worker) > plan.overlapAbove() * steps * worker.timings.secondsPerStep();
-  }
-
-  /** The cost that keeps overlapped rounds long enough for the weights and a worker's copies. */
-  private double leastCost() {
-    double ofWeights = crew.weighting().leastOverlapCost() / active.fastestSpeed();
-    return ofWeights > costOfCopies() ? ofWeights : costOfCopies();
-  }
-
-  private double costOfCopies() {
-    if (active.count() == 1 && !plan.localSteps().longRoundsAlone()) {
-      return copies().alone();
-    }
-    return copies().amongSeveral(plan.budget() / active.fastestSpeed());
-  }
-
-  private CopyCost copies() {
-    return new CopyCost(model.parameters().length());
   }
 
   private double meanRate(TrainOrder order) {

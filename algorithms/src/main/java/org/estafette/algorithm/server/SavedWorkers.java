@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.scheduler.Round;
 import org.estafette.algorithm.server.Activity.Gone;
 import org.estafette.algorithm.server.Activity.Training;
 import org.estafette.algorithm.server.Activity.Unanswered;
@@ -15,6 +16,7 @@ import org.estafette.algorithm.server.Activity.Voided;
 import org.estafette.algorithm.server.Activity.Waiting;
 import org.estafette.memory.Coverage;
 import org.estafette.memory.CoverageBytes;
+import org.jspecify.annotations.Nullable;
 
 /** Translates between a server's workers and the flat records in which they are stored. */
 final class SavedWorkers {
@@ -54,14 +56,13 @@ final class SavedWorkers {
   }
 
   /** Replaces all workers by those of the state. */
-  void restore(ServerState saved) {
-    Map<Integer, Long> starts = new HashMap<>();
-    saved.open().forEach(open -> starts.put(open.slot(), open.start()));
+  void restore(ServerState saved, int batch) {
+    Map<Integer, OpenSteps> held = new HashMap<>();
+    saved.open().forEach(open -> held.put(open.slot(), open));
     workers.clear();
     for (WorkerRecord r : saved.workers()) {
       KnownWorker worker = workers.add(PeerId.worker(r.slot()));
-      worker.restore(
-          activityOf(r), roundOf(r, starts.getOrDefault(r.slot(), 0L), saved.localSteps()));
+      worker.restore(activityOf(r), roundOf(r, held.get(r.slot()), batch, saved.localSteps()));
       worker.skipRoundsTo(r.round());
       worker.receipts.restore(r);
       worker.timings.restore(r);
@@ -84,18 +85,32 @@ final class SavedWorkers {
     return r.waiting() ? new Waiting(null) : Voided.ON_PROBATION;
   }
 
-  private static Round roundOf(WorkerRecord r, long start, long done) {
+  private static Round roundOf(WorkerRecord r, @Nullable OpenSteps held, int batch, long done) {
+    long start = held == null ? 0 : held.start();
+    double share =
+        held == null || held.samples() == 0 ? 1 : (double) held.samples() / held.steps() / batch;
     int shard = r.round() > 0 || r.busySteps() > 0 ? r.busyShard() : Round.NO_SHARD;
     return new Round(
-        r.busySteps(), 1, shard, start, 1, Double.NaN, done, r.assignedAt(), false, false, null);
+        r.busySteps(),
+        share,
+        shard,
+        start,
+        1,
+        Double.NaN,
+        done,
+        r.assignedAt(),
+        false,
+        false,
+        null);
   }
 
   /** What a simulation needs beyond the {@link #records}. */
-  List<ScheduleState.Worker> details() {
-    return workers.all().stream().map(SavedWorkers::detailsOf).toList();
+  List<ScheduleState.Worker> details(SlowWorkers slow, CommonRound common) {
+    return workers.all().stream().map(w -> detailsOf(w, slow, common)).toList();
   }
 
-  private static ScheduleState.Worker detailsOf(KnownWorker w) {
+  private static ScheduleState.Worker detailsOf(
+      KnownWorker w, SlowWorkers slow, CommonRound common) {
     KnownWorker rival = w.rival();
     Round round = w.round();
     return new ScheduleState.Worker(
@@ -107,10 +122,8 @@ final class SavedWorkers {
         w.timings.overlap.seconds(),
         w.timings.exchange(),
         w.timings.predictable(),
-        w.rating.tried(),
-        w.rating.unused(),
-        w.rating.rate(),
-        w.rating.othersRate(),
+        slow.wasTried(w),
+        slow.isUnused(w),
         w.assignedSteps(),
         round.start(),
         round.stride(),
@@ -123,7 +136,9 @@ final class SavedWorkers {
         w.activity().voided() == Voided.ON_PROBATION,
         round.overlaps(),
         w.training() ? round.fixedOrder() : null,
-        round.share() == 1 ? null : round.share());
+        round.share() == 1 ? null : round.share(),
+        w.timings.steps.state(),
+        common.isMember(w));
   }
 
   /** Completes the workers that were just restored. */
@@ -147,7 +162,6 @@ final class SavedWorkers {
       worker.participation.setAside(d.aside());
       worker.participation.passOver(d.passedOver());
       worker.timings.restore(d);
-      worker.rating.restore(d);
     }
     for (ScheduleState.Worker d : details) {
       if (d.repeats()) {

@@ -1,12 +1,13 @@
 package org.estafette.algorithm.server;
 
 import java.util.List;
-import org.estafette.algorithm.pace.Agreement;
+import org.estafette.algorithm.scheduler.Scheduler;
+import org.estafette.algorithm.scheduler.StepTimes;
 import org.estafette.algorithm.train.TrainOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What decides who gets which steps and weights, beyond the {@link ServerState}. A server that
+ * What decides who gets which samples and weights, beyond the {@link ServerState}. A server that
  * takes over voids all rounds and measures anew, but a simulation must go on bit for bit. One that
  * has overlapped rounds is never resumed.
  *
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param steps those that are handed out
  * @param workers one for each of the state's workers
  * @param weights null unless they are by agreement
+ * @param deadline of the common round; null if there is none
  */
 public record ScheduleState(
     double reviewedAt,
@@ -23,7 +25,8 @@ public record ScheduleState(
     boolean watchesLateRounds,
     Steps steps,
     List<Worker> workers,
-    @Nullable Weights weights) {
+    Scheduler.@Nullable State weights,
+    @Nullable Double deadline) {
 
   /** That of the server; null if its policies keep nothing. */
   public static @Nullable ScheduleState of(Server server) {
@@ -38,10 +41,10 @@ public record ScheduleState(
   }
 
   /** The accounts of the {@link StepBudget}, with repeated rounds. */
-  record Steps(long outstanding, List<Long> shardProgress, long fresh, List<OpenSteps> returned) {}
+  public record Steps(List<Long> shardProgress, long fresh, List<OpenSteps> returned) {}
 
   /** What {@link SavedWorkers} stores of a worker beyond its {@link WorkerRecord}. */
-  record Worker(
+  public record Worker(
       int slot,
       int rival,
       boolean aside,
@@ -52,8 +55,6 @@ public record ScheduleState(
       boolean predictable,
       boolean tried,
       boolean unused,
-      double rate,
-      double othersRate,
       int busySteps,
       long busyStart,
       double busyStride,
@@ -66,9 +67,7 @@ public record ScheduleState(
       boolean quarantinedRound,
       boolean overlaps,
       @Nullable TrainOrder order,
-      @Nullable Double share) {}
-
-  /** The state of {@link AgreementWeighting}, with three numbers for each worker's claim. */
-  record Weights(
-      Agreement.State agreement, LongRoundMomentum.Turn turn, List<List<Double>> claims) {}
+      @Nullable Double share,
+      StepTimes.@Nullable State times,
+      boolean inCommonRound) {}
 }

@@ -33,7 +33,7 @@ import org.estafette.algorithm.train.StepScale;
  *     before its push is answered; 0 for always, infinite for never
  * @param rate the workers' learning rate, for schedules of local steps and the guard
  * @param stepScale how the size of the workers' steps depends on that rate
- * @param batch how far a slow worker's batch can be cut
+ * @param batch the samples of a whole step
  */
 @API(status = API.Status.STABLE)
 public record ServerPlan(
@@ -61,7 +61,7 @@ public record ServerPlan(
    */
   public static final double BY_SPEED = Double.NaN;
 
-  /** Stands for the weight that {@link StepWeight} gives each push. */
+  /** Stands for weights that add up a few simultaneous steps, and average many. */
   public static final double BY_STEPS = Double.POSITIVE_INFINITY;
 
   /**
@@ -265,10 +265,14 @@ public record ServerPlan(
     return shards instanceof ShardChoice.Own && shardSizes.length > 1;
   }
 
+  /** Whether the run has the scheduler of new runs, and not the rules of an earlier release. */
+  boolean byAgreement() {
+    return weight == BY_AGREEMENT;
+  }
+
   /** Whether weights follow the speeds, so that no fast worker need wait for a slow one. */
   boolean favoursTheFast() {
-    return weight == BY_AGREEMENT
-        || (Double.isNaN(weight) && rate instanceof ScaledRate && !ownShards());
+    return byAgreement() || (Double.isNaN(weight) && rate instanceof ScaledRate && !ownShards());
   }
 
   /** Whether rounds may be overlapped. */

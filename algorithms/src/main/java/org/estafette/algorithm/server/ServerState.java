@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  * @param model null unless the shared model keeps its state in another form than {@code vectors}.
  *     That of {@link Server#state} changes with the server, unless the caller {@linkplain
  *     ModelState#hold holds} it
+ * @param samples in the applied pushes, if steps on parts of batches keep {@code localSteps} and
+ *     {@code tokens} from telling their number; otherwise 0
  */
 @API(status = API.Status.STABLE)
 public record ServerState(
@@ -53,11 +55,50 @@ public record ServerState(
     SequencedMap<String, FlatVector> vectors,
     GuardState guard,
     List<OpenSteps> open,
-    @Nullable ModelState model) {
+    @Nullable ModelState model,
+    long samples) {
   /** States saved by releases without guard statistics or open steps have none. */
   public ServerState {
     guard = guard == null ? GuardState.NONE : guard;
     open = open == null ? List.of() : List.copyOf(open);
+  }
+
+  /** For a run whose samples follow from its steps and tokens. */
+  public ServerState(
+      int schema,
+      long epoch,
+      long version,
+      long counter,
+      long localSteps,
+      long tokens,
+      long sent,
+      boolean finished,
+      long[] shardProgress,
+      List<WorkerRecord> workers,
+      List<HeldAnswer> held,
+      double windowEnds,
+      SequencedMap<String, FlatVector> vectors,
+      GuardState guard,
+      List<OpenSteps> open,
+      @Nullable ModelState model) {
+    this(
+        schema,
+        epoch,
+        version,
+        counter,
+        localSteps,
+        tokens,
+        sent,
+        finished,
+        shardProgress,
+        workers,
+        held,
+        windowEnds,
+        vectors,
+        guard,
+        open,
+        model,
+        0);
   }
 
   /**
@@ -267,7 +308,8 @@ public record ServerState(
         vectors,
         guard,
         open,
-        other);
+        other,
+        samples);
   }
 
   /** This state, marked as finished or not. */
@@ -309,7 +351,8 @@ public record ServerState(
         other,
         guard,
         open,
-        model);
+        model,
+        samples);
   }
 
   /** The generation of the server or graph, which was released as {@link #epoch}. */

@@ -4,42 +4,59 @@ import java.util.Arrays;
 import java.util.List;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.pace.BatchSize;
+import org.estafette.algorithm.scheduler.Round;
+import org.estafette.algorithm.scheduler.Samples;
+import org.estafette.algorithm.scheduler.Work;
 import org.estafette.algorithm.server.Activity.Voided;
 import org.estafette.algorithm.train.TrainOrder;
 
 /**
- * The accounts of a run's local steps: each is unassigned, held by a worker, or done. Every round
- * ends here, so that the accounts and the worker's state change together. The subclasses say where
- * in the data a round's steps lie.
+ * The accounts of a run's samples: each is unassigned, held by a worker, or done. Every round ends
+ * here, so that the accounts and the worker's state change together. The subclasses say where in
+ * the data a round's samples lie.
  */
 abstract sealed class StepBudget permits OwnSteps, SharedSteps {
   final KnownWorkers workers;
 
+  /** The samples of a whole step; 1 if the data is only counted in steps. */
+  final int batch;
+
+  private final BatchSize batchSize;
   private long[] shardProgress;
-  private long total;
-  private long done;
-  private long outstanding;
+  private long totalSamples;
+  private long doneSamples;
+  private long heldSamples;
+  private long doneSteps;
   private boolean cutShort;
-  final BatchSize batch;
-
-  /** The samples that cut batches lack, which further steps make up for. */
-  private long lackingInDone;
-
-  private long lackingInHeld;
 
   StepBudget(ServerPlan plan, KnownWorkers workers) {
     this.workers = workers;
-    this.total = plan.budget();
-    this.batch = plan.batch();
+    this.batchSize = plan.batch();
+    this.batch = batchSize.samples();
+    this.totalSamples = samplesOf(plan.budget());
     this.shardProgress = new long[plan.shardSizes().length];
   }
 
+  /** A run without a limit has the largest budget that can be counted. */
+  private long samplesOf(long batches) {
+    return Math.min(batches, Long.MAX_VALUE / batch) * batch;
+  }
+
   /**
-   * Where a new round begins.
+   * The most samples of the unassigned ones that the worker can get.
    *
-   * @param standsBack whether its worker must leave the {@link #keptForTrusted} steps to others
+   * @param standsBack whether it must leave some to trusted workers
    */
-  abstract long startOfNext(int shard, boolean standsBack);
+  abstract long samplesFor(KnownWorker worker, boolean standsBack);
+
+  /** The most steps that the worker's next round may have. */
+  abstract long limitFor(KnownWorker worker);
+
+  /** About where a new round on that shard begins, in whole steps. */
+  abstract long nextStep(int shard);
+
+  /** Takes the samples for that work, or for less, of which {@link #samplesFor} has found some. */
+  abstract Samples take(KnownWorker worker, int shard, Work work, boolean standsBack);
 
   /** Where a round on that shard begins if it repeats a late one. */
   abstract long startOfBackup(int shard, Round late);
@@ -47,68 +64,68 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
   /** Where a round begins if it is sent again. */
   abstract long startOfResent(Round round);
 
-  /** The number of unassigned steps that a suspect worker does not get. */
-  abstract long keptForTrusted();
-
-  /** The most steps that the worker's next round may have. */
-  abstract long limitFor(KnownWorker worker);
-
   /**
-   * Takes up to {@code wanted} consecutive steps from the data, and says how many.
-   *
-   * @param share of a batch that each step takes
-   */
-  abstract int take(long start, int wanted, double share);
-
-  /**
-   * Returns steps to the data.
+   * Returns samples to the data.
    *
    * @param spoiled whether their push was unusable
    */
-  abstract void putBack(long start, int steps, double share, boolean spoiled);
+  abstract void putBack(Samples samples, boolean spoiled);
 
   /** See {@link ServerState#open}. */
   abstract List<OpenSteps> openSteps();
 
-  /** The steps that are in the model. */
+  /** The steps that are in the model, whatever their size. */
   final long done() {
-    return done;
+    return doneSteps;
   }
 
-  /** The same in samples, if batches can be cut. */
+  /** The samples that are in the model. */
   final long samplesDone() {
-    return done * batch.samples() - lackingInDone;
+    return doneSamples;
   }
 
-  /** The same in whole batches, which is the position in the budget and the schedule. */
+  /** See {@link ServerState#samples}. */
+  final long samplesToSave(long tokens) {
+    return doneSamples == batchSize.samplesIn(doneSteps, tokens, 0) ? 0 : doneSamples;
+  }
+
+  /** The whole batches that are in the model, which is the position in budget and schedule. */
   final long position() {
-    return done - Math.ceilDiv(lackingInDone, batch.samples());
+    return doneSamples / batch;
   }
 
   /** The whole batches of the run. */
   final long total() {
-    return total;
+    return Math.ceilDiv(totalSamples, batch);
   }
 
-  /** The steps that are not in the model yet. */
+  final long totalSamples() {
+    return totalSamples;
+  }
+
+  /** The batches that are not in the model yet. */
   final long remaining() {
-    return total - position();
+    return total() - position();
   }
 
-  /** The steps that are neither done nor held by a worker. */
+  /** The samples that are neither done nor held by a worker. */
+  final long unassignedSamples() {
+    return totalSamples - doneSamples - heldSamples;
+  }
+
+  /** The same in batches. */
   final long unassigned() {
-    return total
-        - (done + outstanding - Math.ceilDiv(lackingInDone + lackingInHeld, batch.samples()));
+    return Math.ceilDiv(unassignedSamples(), batch);
   }
 
   /** The part of the budget that is done or held, from 0 to 1. */
   final double assignedShare() {
-    return Math.min(1.0, (double) (total - unassigned()) / total);
+    return Math.min(1.0, (double) (doneSamples + heldSamples) / totalSamples);
   }
 
-  /** Whether unassigned steps are left. */
+  /** Whether unassigned samples are left. */
   final boolean available() {
-    return unassigned() > 0;
+    return unassignedSamples() > 0;
   }
 
   /** Whether the budget is all assigned, and was not cut short. */
@@ -117,7 +134,7 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
   }
 
   final boolean exhausted() {
-    return position() >= total;
+    return doneSamples >= totalSamples;
   }
 
   /** The steps that are done or held on each shard; only to be read. */
@@ -131,53 +148,53 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
       throw new IllegalArgumentException(
           "budget=" + localSteps + " local steps (expected more than the " + position() + " done)");
     }
-    total = localSteps;
+    totalSamples = samplesOf(localSteps);
     cutShort = false;
   }
 
   /** Cuts the budget down to what is assigned already. */
   final void end() {
-    total -= unassigned();
+    totalSamples -= unassignedSamples();
     cutShort = true;
   }
 
-  /** Takes up to {@code wanted} steps for a round that begins like {@code first}. */
-  final TrainOrder reserve(TrainOrder first, int wanted) {
-    // The budget may end with a part of a batch, which is a round of its own.
-    double last =
-        (double) Math.floorMod(lackingInDone + lackingInHeld, batch.samples()) / batch.samples();
-    boolean isLast = last > 0 && unassigned() == 1;
-    double share = isLast ? Math.min(last, first.share()) : first.share();
-    int steps =
-        take(first.shardStep(), last > 0 ? Math.clamp(unassigned() - 1, 1, wanted) : wanted, share);
-    hold(first.shard(), steps);
-    lackingInHeld += batch.lacking(share);
-    return new TrainOrder(
-        steps,
-        first.shard(),
-        first.shardStep(),
-        first.scheduleStep(),
-        first.scheduleStride(),
-        0,
-        share);
+  /** Takes so many samples out of the count of the model's, because they are trained again. */
+  final void repeat(long samples) {
+    doneSamples -= samples;
   }
 
-  /** Counts the steps of a late round twice, until one of its workers has pushed or lost it. */
+  /** Whether the worker can train on the samples of another's round. */
+  final boolean canRepeat(KnownWorker worker, Round round) {
+    return workers.divides(worker) || samplesOf(round).areWholeBatches(batch);
+  }
+
+  /** Holds the samples of a new round with that work, or with less if no more are left. */
+  final Samples reserve(KnownWorker worker, int shard, Work work, boolean standsBack) {
+    long left = unassignedSamples();
+    int ofStep =
+        (int) (workers.divides(worker) ? Math.min(left, work.samplesOfStep(batch)) : batch);
+    Work most = new Work(Math.clamp(left / ofStep, 1, work.steps()), (double) ofStep / batch);
+    Samples taken = take(worker, shard, most, standsBack);
+    hold(shard, taken, 1);
+    return taken;
+  }
+
+  /** Counts the samples of a late round twice, until one of its workers has pushed or lost it. */
   final void reserveBackup(TrainOrder order) {
-    hold(order.shard(), order.steps());
-    lackingInHeld += batch.lacking(order.share());
+    hold(order.shard(), samplesOf(order), 1);
   }
 
   /** Ends the worker's round with an accepted push. Any steps that it lacks go back. */
   final void complete(KnownWorker worker, RoundReport report) {
     int steps = report.steps();
-    lackingInHeld -= lacking(worker);
-    lackingInDone += batch.lacking(batch.shareOf(report));
-    int assigned = worker.assignedSteps();
-    hold(worker.shard(), -assigned);
-    putBack(worker.round().start() + steps, assigned - steps, worker.round().share(), false);
+    Samples assigned = held(worker);
+    hold(worker.shard(), assigned, -1);
+    if (steps < assigned.steps()) {
+      putBack(assigned.after(steps), false);
+    }
     shardProgress[worker.shard()] += steps;
-    done += steps;
+    doneSteps += steps;
+    doneSamples += (long) steps * assigned.ofStep();
     worker.completeRound();
   }
 
@@ -195,35 +212,43 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
     return lost;
   }
 
-  /** Takes the steps of a round back while its worker trains on. */
+  /** Takes the samples of a round back while its worker trains on. */
   final void voidRound(KnownWorker worker, Voided why) {
     // A round on probation is voided as it is sent, before its worker could spoil it.
     release(worker, why != Voided.ON_PROBATION && worker.standing.suspect());
     worker.voidRound(why);
   }
 
-  /** Takes back all steps that the worker holds. Steps that a rival has too stay with that one. */
+  /** Takes back all samples that the worker holds. Those that a rival has too stay with it. */
   private void release(KnownWorker worker, boolean spoiled) {
-    hold(worker.shard(), -worker.assignedSteps());
-    lackingInHeld -= lacking(worker);
+    hold(worker.shard(), held(worker), -1);
     if (worker.rival() == null) {
-      putBack(worker.round().start(), worker.assignedSteps(), worker.round().share(), spoiled);
+      putBack(held(worker), spoiled);
     }
     TrainOrder overlapped = worker.overlapped();
     if (overlapped != null) {
-      hold(overlapped.shard(), -overlapped.steps());
-      lackingInHeld -= batch.lacking(overlapped.share());
-      putBack(overlapped.shardStep(), overlapped.steps(), overlapped.share(), spoiled);
+      hold(overlapped.shard(), samplesOf(overlapped), -1);
+      putBack(samplesOf(overlapped), spoiled);
     }
   }
 
-  private long lacking(KnownWorker worker) {
-    return worker.training() ? batch.lacking(worker.round().share()) : 0;
+  /** The samples of the worker's current round; none unless it is training. */
+  final Samples held(KnownWorker worker) {
+    Round round = worker.round();
+    return Samples.of(round.start(), new Work(worker.assignedSteps(), round.share()), batch);
   }
 
-  private void hold(int shard, int steps) {
-    shardProgress[shard] += steps;
-    outstanding += steps;
+  private Samples samplesOf(Round round) {
+    return Samples.of(round.start(), round.work(), batch);
+  }
+
+  final Samples samplesOf(TrainOrder order) {
+    return Samples.of(order.shardStep(), new Work(order.steps(), order.share()), batch);
+  }
+
+  private void hold(int shard, Samples samples, int sign) {
+    shardProgress[shard] += sign * (long) samples.steps();
+    heldSamples += sign * samples.count();
   }
 
   /** The shards' progress without overlapped and repeated rounds, which a restored server lacks. */
@@ -239,6 +264,7 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
     return progress;
   }
 
+  /** Goes on from a saved state, whose workers have been restored. */
   void restore(ServerState saved) {
     long[] progress = saved.shardProgress();
     if (progress.length != shardProgress.length) {
@@ -249,22 +275,23 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
               + shardProgress.length
               + ", the dataset's shard count)");
     }
-    done = saved.localSteps();
-    lackingInDone = batch.lacking(done, saved.tokens());
-    lackingInHeld = 0;
-    outstanding = saved.workers().stream().mapToLong(WorkerRecord::busySteps).sum();
+    doneSteps = saved.localSteps();
+    doneSamples = batchSize.samplesIn(doneSteps, saved.tokens(), saved.samples());
     shardProgress = progress.clone();
+    countHeld();
+  }
+
+  private void countHeld() {
+    heldSamples = workers.all().stream().mapToLong(w -> held(w).count()).sum();
   }
 
   /** The accounts as they are. Unlike {@link #progressToSave}, this takes no round back. */
   ScheduleState.Steps exactState() {
-    return new ScheduleState.Steps(
-        outstanding, Arrays.stream(shardProgress).boxed().toList(), 0, List.of());
+    return new ScheduleState.Steps(Arrays.stream(shardProgress).boxed().toList(), 0, List.of());
   }
 
   void restoreExactly(ScheduleState.Steps saved) {
-    outstanding = saved.outstanding();
-    lackingInHeld = workers.all().stream().mapToLong(this::lacking).sum();
+    countHeld();
     Arrays.setAll(shardProgress, saved.shardProgress()::get);
   }
 }

@@ -1,5 +1,7 @@
 package org.estafette.algorithm.server;
 
+import org.estafette.algorithm.scheduler.Work;
+
 /**
  * The policy by which workers share the steps that are left. While there are many, a worker gets
  * the round that its schedule wants, so the policies differ mostly at the end of a run.
@@ -21,9 +23,9 @@ abstract sealed class StepSharing permits AsyncSharing, SyncSharing {
    */
   abstract boolean standsBack(KnownWorker worker);
 
-  /** The unassigned steps that the worker may get. */
+  /** The unassigned batches that the worker may get, of which the last may be a part. */
   final long leftFor(KnownWorker worker) {
-    return budget.unassigned() - (standsBack(worker) ? budget.keptForTrusted() : 0);
+    return Math.ceilDiv(budget.samplesFor(worker, standsBack(worker)), budget.batch);
   }
 
   /** Whether the worker is considered for a round now. */
@@ -31,17 +33,18 @@ abstract sealed class StepSharing permits AsyncSharing, SyncSharing {
     return leftFor(worker) > 0 && !slowWorkers.waits(worker, at);
   }
 
-  /** The steps that an eligible worker gets if its schedule wants so many; 0 for no round. */
-  int grant(KnownWorker worker, int wanted, double at) {
-    return (int) Math.min(wanted, Math.min(leftFor(worker), budget.limitFor(worker)));
+  /** The steps of the wanted work that an eligible worker gets; 0 for no round. */
+  int grant(KnownWorker worker, Work wanted, double at) {
+    long batches = Math.min(leftFor(worker), budget.limitFor(worker));
+    return (int) Math.min(wanted.steps(), batches / wanted.share());
   }
 
   /**
    * The steps of the overlapped round after the worker's current one; 0 for none. Near the end, no
    * worker should hold two rounds while another has none, so a round must be left for each.
    */
-  int grantOverlapped(KnownWorker worker, int wanted, double at) {
-    return leftFor(worker) < (long) wanted * workers.active.count() ? 0 : wanted;
+  int grantOverlapped(KnownWorker worker, Work wanted, double at) {
+    return leftFor(worker) < (long) wanted.steps() * workers.active.count() ? 0 : wanted.steps();
   }
 
   /** The number of workers among which the unassigned steps are divided. */
@@ -61,7 +64,6 @@ abstract sealed class StepSharing permits AsyncSharing, SyncSharing {
 
   /** Called when a new incarnation has taken the worker's slot. */
   void onRestart(KnownWorker worker) {
-    worker.timings.mayCutBatches();
     if (slowWorkers.enabled) {
       slowWorkers.startsAnew(worker);
     }

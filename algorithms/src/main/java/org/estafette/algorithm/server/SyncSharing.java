@@ -3,6 +3,7 @@ package org.estafette.algorithm.server;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.estafette.algorithm.outer.PhasedOuter;
+import org.estafette.algorithm.scheduler.Work;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +47,7 @@ final class SyncSharing extends StepSharing {
   }
 
   @Override
-  int grant(KnownWorker worker, int wanted, double at) {
+  int grant(KnownWorker worker, Work wanted, double at) {
     int steps = super.grant(worker, wanted, at);
     int sharers = Math.max(1, unserved);
     unserved = sharers - 1;
@@ -66,7 +67,7 @@ final class SyncSharing extends StepSharing {
 
   @Override
   double pace() {
-    return slowWorkers.slowestPace();
+    return workers.active.slowestSpeed();
   }
 
   @Override

@@ -3,27 +3,36 @@ package org.estafette.algorithm.server;
 import java.util.function.DoubleConsumer;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.RoundReport;
-import org.estafette.algorithm.pace.BatchSize;
+import org.estafette.algorithm.scheduler.Round;
+import org.estafette.algorithm.scheduler.StepTimes;
+import org.estafette.algorithm.scheduler.Work;
 
 /** What a server has measured of one worker's steps and link. All times are in seconds. */
 final class Timings {
-  final OverlapEstimator overlap = new OverlapEstimator();
+  /** How the time of a worker's next step is expected from those before. */
+  enum Estimate {
+    /** It is that of the latest round, as in the published schedules. */
+    LATEST,
+    /** It is a mean, so that work and weights do not jump with each measurement. */
+    SMOOTHED
+  }
 
-  private final StepEstimate estimate;
+  final OverlapEstimator overlap = new OverlapEstimator();
+  final StepTimes steps = new StepTimes();
+
+  private final Estimate estimate;
   private final DoubleConsumer speedChanged;
-  private double secondsPerStep = Double.NaN;
   private double overhead;
   private double exchange;
   private double sentAt;
   private double pushedAt;
   private boolean predictable;
   private boolean warmingUp;
-  private boolean cutsBatches = true;
 
   /**
    * @param speedChanged is given the former speed after each change
    */
-  Timings(StepEstimate estimate, DoubleConsumer speedChanged) {
+  Timings(Estimate estimate, DoubleConsumer speedChanged) {
     this.estimate = estimate;
     this.speedChanged = speedChanged;
   }
@@ -47,29 +56,16 @@ final class Timings {
     sentAt = at;
   }
 
-  /**
-   * Records a sound push.
-   *
-   * @param ordered the share of a batch that the worker was to take
-   * @param taken the share that it took
-   */
-  void pushed(RoundReport report, double ordered, double taken, double at) {
-    cutsBatches &= ordered == 1 || taken < 1;
-    measuredStep(
-        taken < 1
-            ? BatchSize.secondsOfWhole(secondsPerStep, report.seconds(), taken)
-            : estimate.after(secondsPerStep, report));
+  /** Records a sound push, whose steps had that share of a batch. */
+  void pushed(RoundReport report, double share, double at) {
     pushedAt = at;
-  }
-
-  /** Another machine has taken the slot. */
-  void mayCutBatches() {
-    cutsBatches = true;
-  }
-
-  /** False for a worker that has taken a whole batch in place of a part, as earlier releases do. */
-  boolean cutsBatches() {
-    return cutsBatches;
+    if (estimate == Estimate.LATEST) {
+      measuredStep(report.secondsPerStep());
+    } else if (share == 1 || report.tokens() > 0) { // The last part of an epoch may be empty.
+      double before = speed();
+      steps.record(new Work(report.steps(), share), report.seconds());
+      speedChanged.accept(before);
+    }
   }
 
   /** Measures the link by the round that was just pushed, whose steps took {@code training}. */
@@ -93,40 +89,46 @@ final class Timings {
   /** Forgets the speeds of steps and link. */
   void forget() {
     changeStep(Double.NaN);
+    steps.forget();
     overhead = 0;
     exchange = 0;
     overlap.restore(0, 0);
   }
 
   private void measuredStep(double seconds) {
-    if (seconds > 0 && seconds != secondsPerStep) {
+    if (seconds > 0 && seconds != steps.step()) {
       changeStep(seconds);
     }
   }
 
   private void changeStep(double seconds) {
     double before = speed();
-    secondsPerStep = seconds;
+    steps.set(seconds);
     speedChanged.accept(before);
   }
 
   boolean speedKnown() {
-    return !Double.isNaN(secondsPerStep);
+    return !Double.isNaN(steps.step());
   }
 
   /** The time of a step; NaN if it is unknown, as are all speeds and forecasts then. */
   double secondsPerStep() {
-    return secondsPerStep;
+    return steps.step();
   }
 
   /** Steps per second. */
   double speed() {
-    return 1 / secondsPerStep;
+    return 1 / steps.step();
   }
 
   /** What the latest round took beyond its steps; negative if the worker began it early. */
   double overhead() {
     return overhead;
+  }
+
+  /** The same, but a single slow exchange does not count. */
+  double usualOverhead() {
+    return Math.min(overhead, overlap.seconds());
   }
 
   /** What an exchange adds to a round that does not hide it. */
@@ -162,16 +164,16 @@ final class Timings {
 
   /** When the push of the round that was last sent should arrive. */
   double expectedArrival(Round round) {
-    return sentAt + round.steps() * round.share() * secondsPerStep + overhead;
+    return sentAt + round.steps() * steps.step(round.share()) + overhead;
   }
 
   /** The time from the assignment of so many steps to their push, with a wait for the exchange. */
-  double roundSeconds(int steps) {
-    return roundSeconds(steps, false);
+  double roundSeconds(int count) {
+    return roundSeconds(Work.whole(count), false);
   }
 
-  double roundSeconds(int steps, boolean overlapping) {
-    double training = steps * secondsPerStep;
+  double roundSeconds(Work work, boolean overlapping) {
+    double training = work.steps() * steps.step(work.share());
     return overlapping ? Math.max(training, exchange) : training + exchange;
   }
 
@@ -189,5 +191,8 @@ final class Timings {
     exchange = saved.exchange();
     pushedAt = saved.pushedAt();
     predictable = saved.predictable();
+    if (saved.times() != null) {
+      steps.restore(saved.times());
+    }
   }
 }

@@ -4,9 +4,13 @@ import java.util.Collection;
 import java.util.Objects;
 import java.util.function.Predicate;
 import org.estafette.algorithm.PseudoGradient;
+import org.estafette.algorithm.scheduler.Crowd;
+import org.estafette.algorithm.scheduler.Scheduler;
 
-/** A server's workers, with the weights of their asynchronous pushes. */
-record WeighedWorkers(KnownWorkers known, PushWeighting weighting) implements Workers {
+/** A server's workers, as its scheduler and its shared model see them. */
+record WeighedWorkers(KnownWorkers known, StepBudget budget, Scheduler scheduler)
+    implements Workers, Crowd {
+
   @Override
   public Collection<KnownWorker> all() {
     return known.all();
@@ -19,6 +23,26 @@ record WeighedWorkers(KnownWorkers known, PushWeighting weighting) implements Wo
 
   @Override
   public double weightAmong(Predicate<Worker> group, PseudoGradient push) {
-    return weighting.among(known.all().stream().filter(group).toList(), push, sender(push));
+    return scheduler.weighAmong(known.all().stream().filter(group).toList(), push, sender(push));
+  }
+
+  @Override
+  public int count() {
+    return known.active.count();
+  }
+
+  @Override
+  public double fastestSpeed() {
+    return known.active.fastestSpeed();
+  }
+
+  @Override
+  public double shareOfFastest() {
+    return known.active.shareOfFastest();
+  }
+
+  @Override
+  public long stepsDone() {
+    return budget.done();
   }
 }

@@ -16,6 +16,7 @@ import org.estafette.algorithm.outer.PhasedOuter;
 import org.estafette.algorithm.robust.Aggregation;
 import org.estafette.algorithm.robust.Mean;
 import org.estafette.algorithm.robust.RobustBuffer;
+import org.estafette.algorithm.scheduler.LongRoundMomentum;
 import org.estafette.memory.Coverage;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
@@ -50,7 +51,7 @@ final class WholeModel implements SharedModel {
     this.crew = crew;
     this.parameters = new GlobalParameters(parameters);
     this.outer = outer;
-    this.momentum = crew.weighting().momentum();
+    this.momentum = crew.scheduler().momentum();
     this.aggregation = aggregation;
     this.parts = new CoverageParts(parameters.length());
     this.snapshots =
@@ -198,7 +199,7 @@ final class WholeModel implements SharedModel {
         parts.of(live.stream().flatMap(w -> Stream.ofNullable(known.coverage(w))).toList())) {
       if (CoverageParts.has(own, part)) {
         List<KnownWorker> covering = live.stream().filter(w -> known.mayCover(w, part)).toList();
-        double factor = crew.weighting().boost(covering, live, push, sender);
+        double factor = crew.scheduler().boost(covering, live, push, sender);
         CoverageParts.weightedSum(part, weighed, delta, new double[] {factor});
       }
     }

@@ -22,10 +22,11 @@ final class PeerLedgerTest implements PeerLedger.Workers {
   private final Map<PeerId, List<DealtRound>> hands = new HashMap<>();
   private final List<String> told = new ArrayList<>();
   private final PeerLedger ledger =
-      PeerLedger.byEpochs(
-          PeerProgress.of(null),
+      PeerLedger.ofSharedData(
+          PeerProgress.NONE,
           PeerPlan.of(1, 2, 100).withTimeout(10),
           2,
+          1,
           8,
           PeerLedger.HandOver.TO_NEIGHBOUR,
           this);
@@ -56,7 +57,9 @@ final class PeerLedgerTest implements PeerLedger.Workers {
   private boolean report(PeerId worker, long round, @Nullable DealtRound dealt) {
     return ledger.finished(
         new Decision.Mixed(worker, new RoundReport(2, 20, 1, 1, 0), round, 0, 0, 1, 0),
-        dealt == null ? null : new RoundReceipt(dealt.number(), round, Map.of(), new byte[0], null),
+        dealt == null
+            ? null
+            : new RoundReceipt(dealt.number(), round, Map.of(), new byte[0], null, 1),
         round);
   }
 
@@ -106,7 +109,7 @@ final class PeerLedgerTest implements PeerLedger.Workers {
     train(A, 4);
 
     assertThat(report(B, 1, stuck)).isFalse();
-    assertThat(mean(4, 1)).isEqualTo(new PeerProgress(4, 8, 80, List.of(), Set.of(), 2));
+    assertThat(mean(4, 1)).isEqualTo(new PeerProgress(4, 8, 80, 8, List.of(), Set.of(), 2));
   }
 
   @Test

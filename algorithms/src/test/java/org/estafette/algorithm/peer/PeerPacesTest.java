@@ -3,9 +3,11 @@ package org.estafette.algorithm.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import java.util.List;
 import java.util.Map;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
+import org.estafette.algorithm.legacy.LegacyScheduler;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.train.TrainOrder;
 import org.junit.jupiter.api.Test;
@@ -18,36 +20,50 @@ class PeerPacesTest {
     return new RoundReport(steps, 10, seconds, 1, 0);
   }
 
+  private static PeerPaces bySpeed(LocalSteps schedule) {
+    PeerPaces paces = new PeerPaces(LegacyScheduler.bySpeed(schedule, false), true, null);
+    paces.joined(FAST, new PeerPaces.Abilities(false, false, false), Double.NaN);
+    paces.joined(SLOW, new PeerPaces.Abilities(false, false, false), Double.NaN);
+    return paces;
+  }
+
+  private static Map<PeerId, RoundPace> finished(
+      PeerPaces paces, PeerId worker, RoundReport report, int live, double at) {
+    return paces.finished(worker, report, 1, live, at)
+        ? paces.changes(List.of(FAST, SLOW).subList(0, live))
+        : Map.of();
+  }
+
   @Test
   void fasterWorkersShouldTakeMoreStepsInTheSameTime() {
-    PeerPaces paces = new PeerPaces(new LocalSteps.ByCost(2, 0.3), true);
-    assertThat(paces.finished(FAST, report(1, 1), 2, 4)).as("one speed is unknown").isEmpty();
-    Map<PeerId, RoundPace> told = paces.finished(SLOW, report(1, 4), 2, 4);
+    PeerPaces paces = bySpeed(new LocalSteps.ByCost(2, 0.3));
+    assertThat(finished(paces, FAST, report(1, 1), 2, 4)).as("one speed is unknown").isEmpty();
+    Map<PeerId, RoundPace> told = finished(paces, SLOW, report(1, 4), 2, 4);
     // Together 5 steps; the model moves as far as by the fastest worker's 4.
     assertThat(told)
         .containsExactlyInAnyOrderEntriesOf(
             Map.of(FAST, new RoundPace(4, 2 * 4 / 5.0, 5 / 4.0), SLOW, new RoundPace(1, 1.6, 5)));
-    assertThat(paces.finished(FAST, report(4, 4), 2, 8)).as("nothing has changed").isEmpty();
+    assertThat(finished(paces, FAST, report(4, 4), 2, 8)).as("nothing has changed").isEmpty();
     paces.left(SLOW);
-    assertThat(paces.finished(FAST, report(4, 4), 1, 12)).containsOnlyKeys(FAST);
+    assertThat(finished(paces, FAST, report(4, 4), 1, 12)).containsOnlyKeys(FAST);
   }
 
   @Test
   void roundsShouldBeLongerWhenMessagesTakeLong() {
-    PeerPaces paces = new PeerPaces(new LocalSteps.ByCost(2, 0.3), true);
-    paces.finished(FAST, report(2, 2), 2, 3);
-    paces.finished(SLOW, report(2, 2), 2, 3);
-    paces.finished(FAST, report(2, 2), 2, 6);
-    assertThat(paces.finished(SLOW, report(2, 2), 2, 6).get(SLOW))
+    PeerPaces paces = bySpeed(new LocalSteps.ByCost(2, 0.3));
+    finished(paces, FAST, report(2, 2), 2, 3);
+    finished(paces, SLOW, report(2, 2), 2, 3);
+    finished(paces, FAST, report(2, 2), 2, 6);
+    assertThat(finished(paces, SLOW, report(2, 2), 2, 6).get(SLOW))
         .as("1 s of 3 s is too much")
         .isEqualTo(new RoundPace(4, 1, 2));
   }
 
   @Test
   void equalStepsShouldBeThoseOfThePlan() {
-    PeerPaces paces = new PeerPaces(new LocalSteps.Fixed(5), true);
-    paces.finished(FAST, report(5, 1), 2, 30);
-    assertThat(paces.finished(SLOW, report(5, 30), 2, 30))
+    PeerPaces paces = bySpeed(new LocalSteps.Fixed(5));
+    finished(paces, FAST, report(5, 1), 2, 30);
+    assertThat(finished(paces, SLOW, report(5, 30), 2, 30))
         .containsEntry(FAST, new RoundPace(5, 1, 2))
         .containsEntry(SLOW, new RoundPace(5, 1, 2));
   }

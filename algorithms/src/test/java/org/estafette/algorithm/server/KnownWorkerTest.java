@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import java.util.function.Consumer;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.scheduler.Round;
 import org.estafette.algorithm.server.Activity.Gone;
 import org.estafette.algorithm.server.Activity.Training;
 import org.estafette.algorithm.server.Activity.Unanswered;
@@ -21,7 +22,7 @@ class KnownWorkerTest {
   private static final Round ROUND = new Round(4, 1, 0, 0, 1, 0.1, 0, 0, false, false, null);
   private static final TrainOrder NEXT = new TrainOrder(2, 0, 4, 4, 1);
 
-  private final KnownWorkers workers = new KnownWorkers(StepEstimate.LATEST);
+  private final KnownWorkers workers = new KnownWorkers(Timings.Estimate.LATEST, false);
 
   private KnownWorker training(int slot) {
     KnownWorker worker = workers.add(PeerId.worker(slot));

@@ -18,6 +18,7 @@ import org.estafette.algorithm.outer.StalenessPolicy;
 import org.estafette.algorithm.pace.GraceWindow;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.pace.ShardChoice;
+import org.estafette.algorithm.scheduler.Work;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Precision;
 import org.estafette.testing.ServerRig;
@@ -115,14 +116,14 @@ class LateRoundsTest {
     Policies<AsyncSharing> policies = Policies.asynchronous(TwoWorkers.plan(BUDGET, true));
     KnownWorker near = measured(policies.workers(), 0, 1, 0);
     KnownWorker fast = measured(policies.workers(), 1, 0.5, 1);
-    assertThat(policies.sharing().backupAmong(List.of(near, fast), 1)).isSameAs(near);
-    assertThat(policies.sharing().backupAmong(List.of(near, fast), 8)).isSameAs(fast);
+    assertThat(policies.sharing().backupAmong(List.of(near, fast), Work.whole(1))).isSameAs(near);
+    assertThat(policies.sharing().backupAmong(List.of(near, fast), Work.whole(8))).isSameAs(fast);
   }
 
   private static KnownWorker measured(
       KnownWorkers workers, int slot, double step, double exchange) {
     KnownWorker worker = workers.add(PeerId.worker(slot));
-    worker.timings.pushed(new RoundReport(1, 1, step, 1, 0), 1, 1, step + exchange);
+    worker.timings.pushed(new RoundReport(1, 1, step, 1, 0), 1, step + exchange);
     worker.timings.measureLink(worker.round(), step);
     return worker;
   }

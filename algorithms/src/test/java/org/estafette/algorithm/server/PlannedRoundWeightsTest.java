@@ -14,10 +14,11 @@ class PlannedRoundWeightsTest {
   private final ServerPlan plan =
       ServerRig.bySteps(10, new LocalSteps.Fixed(1))
           .with(new GuardPlan(20, 8, 3, new Clipping(2, 5), 2, 4, 2, false));
+  private final Policies<?> policies = Policies.synchronous(plan, null);
   private final RoundWeights weights =
       new PlannedRoundWeights(
           plan,
-          Policies.synchronous(plan, null).weighting(),
+          new WeighedWorkers(policies.workers(), policies.budget(), policies.scheduler()),
           RoundCoordinator.Averaging.UNIFORM,
           _ -> 1);
 

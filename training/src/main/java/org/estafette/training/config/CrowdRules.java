@@ -5,18 +5,14 @@ import static org.estafette.training.config.Rule.choose;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.estafette.algorithm.pace.CommonRounds;
 
 /**
  * Tuning's choices for any number of unequal workers: weights by agreement, and what goes with
  * them. A run whose user has a say in the merging keeps the other {@link TuningRules}.
  *
- * <p>The rest is decided while the run goes on. {@code Agreement} gives the weights, and lowers
- * them if the rate is too high for the crowd's batch. {@code SlowWorkers}, {@code CommonRounds} and
- * {@code CrowdLimit} say who waits, and {@code LongRoundMomentum} adds outer momentum, which begins
- * anew after a resume. {@code BatchSize} cuts a slow worker's batch, but not by epochs, which must
- * leave no sample out. An asynchronous worker whose exchanges cost more than 0.6 steps overlaps
- * them with rounds of four steps or more.
+ * <p>The rest is decided while the run goes on, by the package {@code algorithm.scheduler}. An
+ * asynchronous worker whose exchanges cost more than 0.6 steps overlaps them with rounds of four
+ * steps or more.
  *
  * <p>If more than eight workers, and more than two for each core, share one computer, their
  * measured times mean nothing. They then count as equal, and exchange after every step.
@@ -106,6 +102,8 @@ final class CrowdRules {
   private static boolean hasTooFewSteps(Draft run) {
     return run.isNew()
         && run.workers() > SMALL_CROWD
+        && !isScript(run)
+        && !RewardRules.hasRewards(run)
         && Tuning.isOn(run)
         && (run.isOpen("model.batch") || run.source("model.batch") == Source.RULE)
         && run.hasDefault("model.accumulate")
@@ -136,7 +134,7 @@ final class CrowdRules {
     WorkersSection workers = WorkersSection.read(run.values());
     return IntStream.range(0, workers.count())
         .mapToDouble(workers::speed)
-        .filter(speed -> speed * CommonRounds.MOST_STEPS > 1)
+        .filter(speed -> speed * SMALL_CROWD > 1)
         .sum();
   }
 
@@ -148,25 +146,24 @@ final class CrowdRules {
     return run.is(WEIGHT, BY_AGREEMENT);
   }
 
-  /**
-   * The others have weights of their own, or pushes that cannot be compared. An asynchronous
-   * fine-tune is too short to gain from measured agreement.
-   */
+  /** The others have weights of their own, or pushes that cannot be compared. */
   static boolean suits(Draft run) {
     SectionReader v = run.values();
-    return TuningRules.countsTokens(run)
+    return (TuningRules.countsTokens(run) || isScript(run))
         && (run.hasServer() ? TuningRules.choosesMerging(run) : hasUsualPeers(run))
-        && !(TuningRules.isFineTuning(run) && run.hasStrategy("async"))
         && (run.hasStrategy("async") || hasUsualRounds(run))
         && run.isOpen("schedule.scaling")
         && Stream.of("rate", "momentum", "period", "spread")
             .allMatch(key -> run.isOpen("outer.options." + key))
-        && !RewardRules.hasRewards(run)
         && !RegionsSection.read(v, run.workers()).servers()
         && !PathsSection.read(v).enabled()
         && StagesSection.count(v) <= 1
         && Stream.of("privacy.epsilon", "core.width", "core.layers", "schedule.scope")
             .allMatch(run::hasDefault);
+  }
+
+  private static boolean isScript(Draft run) {
+    return run.is("model.kind", "process");
   }
 
   private static boolean takesTurns(Draft run) {
@@ -209,7 +206,7 @@ final class CrowdRules {
   }
 
   private static boolean hasLikeShards(Draft run) {
-    return !takesTurns(run) && hasUsualData(run);
+    return !takesTurns(run) && (isScript(run) ? run.isOpen("shards.choice") : hasUsualData(run));
   }
 
   private static boolean hasUsualData(Draft run) {

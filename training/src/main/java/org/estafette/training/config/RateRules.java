@@ -101,7 +101,7 @@ final class RateRules {
   }
 
   /**
-   * What weights by agreement do for the other runs whose workers may not add up to a usual batch.
+   * Lowers the rate for tiny steps in runs whose weights do not do that, as those by agreement do.
    */
   static double shareOfSmallSteps(Draft run) {
     long tokens = TuningRules.stepTokens(run);
@@ -110,6 +110,7 @@ final class RateRules {
             && run.workers() > 1
             && Tuning.isOn(run)
             && TuningRules.scalesRate(run)
+            && !CrowdRules.suits(run)
             && run.isOpen("schedule.scaling")
             && !run.source(RATE).isUser();
     return applies ? Math.sqrt(tokens / (2.0 * TuningRules.SMALL_STEP)) : 1;

@@ -123,8 +123,9 @@ final class TuningRules {
           choose(
                   "inner.weight-decay",
                   0.03,
-                  TuningRules::crowdTakesSmallSteps,
-                  "so many small steps would otherwise forget too soon")
+                  run -> tunesMuon(run) && CrowdRules.isCrowd(run),
+                  "every worker's update decays the weights, and together they would forget too"
+                      + " soon")
               .detail(),
           choose(
                   "inner.momentum",
@@ -191,7 +192,7 @@ final class TuningRules {
               .listed(),
           keep(
                   "grace.window",
-                  RewardRules::hasRewards,
+                  run -> RewardRules.hasRewards(run) && !CrowdRules.byAgreement(run),
                   "GRPO steps vary too much in duration for workers to wait for each other")
               .detail(),
           choose(
@@ -289,7 +290,11 @@ final class TuningRules {
               .detail(),
           compute(
                   "schedule.scaling",
-                  run -> scalesRate(run) || (isFineTuning(run) && CrowdRules.byAgreement(run)),
+                  run ->
+                      scalesRate(run)
+                          || (isFineTuning(run)
+                              && CrowdRules.byAgreement(run)
+                              && !RewardRules.hasRewards(run)),
                   run -> Math.round(2 / RateRules.shareOfSmallSteps(run)),
                   "the learning rate grows with the number of workers, whose updates are"
                       + " averaged")

@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntToDoubleFunction;
 import org.estafette.algorithm.guard.GuardState;
-import org.estafette.algorithm.pace.Agreement;
+import org.estafette.algorithm.legacy.LegacyScheduler;
+import org.estafette.algorithm.pace.BatchSize;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.peer.CoordinatedPeer;
 import org.estafette.algorithm.peer.PeerLedger;
@@ -14,6 +15,9 @@ import org.estafette.algorithm.peer.PeerPaces;
 import org.estafette.algorithm.peer.PeerProgress;
 import org.estafette.algorithm.peer.PeerRoster;
 import org.estafette.algorithm.random.CounterRandom;
+import org.estafette.algorithm.scheduler.Agreement;
+import org.estafette.algorithm.scheduler.SampleScheduler;
+import org.estafette.algorithm.scheduler.Timing;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.server.WorkerRecord;
 import org.estafette.algorithm.train.TrainOrder;
@@ -37,6 +41,9 @@ public final class DecentralizedExchange extends Exchange {
 
   /** The largest factor on an update with few neighbours, which several rounds spread. */
   private static final int SMALL_GRAPH = 4;
+
+  /** A graph that was chosen for a few workers would mix more than these too slowly. */
+  private static final int PLACES_OF_SMALL_GRAPH = 8;
 
   /** An elastic graph may grow to any size, and a port makes only the vectors that it needs. */
   private static final int LARGE_GRAPH = 1024;
@@ -70,7 +77,7 @@ public final class DecentralizedExchange extends Exchange {
       CoordinatedPeer.Reports reports) {
     return new CoordinatedPeer(
         ConfiguredPeers.worker(config, run, setup().model().trained(), first, joins),
-        coordinated && byEpochs()
+        coordinated && deals()
             ? new CoordinatedPeer.Steps.Dealt(setup().feed().shards())
             : new CoordinatedPeer.Steps.Own(order -> inRun(order, stepsBefore)),
         longestStep,
@@ -81,7 +88,7 @@ public final class DecentralizedExchange extends Exchange {
     Feed feed = setup().feed();
     long shard = order.shard();
     long first = feed.firstStepOfPeer(order.shard());
-    if (!byEpochs() && !feed.streams() && feed.shards() > 1 && !ownShards()) {
+    if (!deals() && feed.shards() > 1 && !ownShards()) {
       // It goes through all shards, on steps that no other worker takes.
       shard += CounterRandom.bits(0, order.shardStep()) >>> 2;
       first = order.shard() * feed.budget().steps();
@@ -98,7 +105,7 @@ public final class DecentralizedExchange extends Exchange {
 
   /** With other weights, runs without a server have always ignored {@code shards.choice}. */
   private boolean ownShards() {
-    return !byEpochs()
+    return !deals()
         && setup().feed().shards() > 1
         && (!config.server().outer().byAgreement()
             || config.shards().choice().name().equals("own"));
@@ -109,24 +116,27 @@ public final class DecentralizedExchange extends Exchange {
     return steps * (config.schedule().perShard() ? 1.0 : config.workers().count());
   }
 
-  private boolean byEpochs() {
-    return setup().plan().feed() == FeedKind.EPOCHS;
+  /** Whether the coordinator deals the samples, so that each is taken once. */
+  public boolean deals() {
+    return setup().feed().shared();
   }
 
   /** The coordinator's account of a run that goes on from that state, or is new if it is null. */
   public PeerLedger newLedger(@Nullable ServerState resume, PeerLedger.Workers workers) {
-    PeerProgress start = PeerProgress.of(resume);
-    PeerLedger.HandOver handOver = ConfiguredPeers.handOver(config);
     Feed feed = setup().feed();
-    return byEpochs()
-        ? PeerLedger.byEpochs(
+    BatchSize batch = feed.budget().batch();
+    PeerProgress start = PeerProgress.of(resume, batch);
+    PeerLedger.HandOver handOver = ConfiguredPeers.handOver(config);
+    return deals()
+        ? PeerLedger.ofSharedData(
             start,
             ConfiguredPeers.plan(config, 0),
             feed.shards(),
+            batch.samples(),
             feed.budget().steps(),
             handOver,
             workers)
-        : PeerLedger.byTokens(start, handOver, workers);
+        : PeerLedger.ofOwnShards(start, handOver, workers);
   }
 
   /**
@@ -164,7 +174,15 @@ public final class DecentralizedExchange extends Exchange {
         Double.NaN,
         new LinkedHashMap<>(Map.of(ServerState.PARAMETERS, mean)),
         GuardState.NONE,
-        progress.open());
+        progress.open(),
+        null,
+        samplesToSave(progress));
+  }
+
+  private long samplesToSave(PeerProgress progress) {
+    long implied =
+        setup().feed().budget().batch().samplesIn(progress.steps(), progress.tokens(), 0);
+    return deals() && progress.samples() != implied ? progress.samples() : 0;
   }
 
   /** The steps that each worker is taken to have behind it in a run that goes on from a mean. */
@@ -173,7 +191,17 @@ public final class DecentralizedExchange extends Exchange {
   }
 
   private long wholeSteps(PeerProgress progress) {
-    return setup().feed().budget().wholeSteps(progress.steps(), progress.tokens());
+    return setup()
+        .feed()
+        .budget()
+        .wholeSteps(progress.steps(), progress.tokens(), deals() ? progress.samples() : 0);
+  }
+
+  /** The steps of the budget that are done, when so many steps and tokens have been counted. */
+  public long stepsDone(PeerLedger ledger, long steps, long tokens) {
+    return ledger
+        .batchesDone()
+        .orElseGet(() -> setup().feed().budget().wholeSteps(steps, tokens, 0));
   }
 
   private PeerPaces newPaces() {
@@ -181,9 +209,11 @@ public final class DecentralizedExchange extends Exchange {
     boolean runWide = !config.schedule().perShard();
     if (!config.server().outer().byAgreement()) {
       // Such runs by epochs have always had equal rounds.
-      return new PeerPaces(
-          byEpochs() ? new LocalSteps.Fixed(ConfiguredPeers.plan(config, 0).steps()) : schedule,
-          runWide);
+      LocalSteps steps =
+          setup().plan().feed() == FeedKind.EPOCHS
+              ? new LocalSteps.Fixed(ConfiguredPeers.plan(config, 0).steps())
+              : schedule;
+      return new PeerPaces(LegacyScheduler.bySpeed(steps, false), runWide, null);
     }
     int neighbours = ConfiguredPeers.maxNeighbours(config);
     IntToDoubleFunction longest =
@@ -193,21 +223,20 @@ public final class DecentralizedExchange extends Exchange {
                 : Math.max(
                     SMALL_GRAPH,
                     1 + Math.max(neighbours, isElastic() ? elasticNeighbours(workers) : 0));
-    boolean smallGraph = !isElastic() && config.workers().count() <= SMALL_GRAPH;
     // A scaled rate has taken most of the gain, and peers learn of an overshoot rounds later.
     double together = config.hasDefault("schedule.scaling") ? Agreement.MOST_WEIGHT : 1.5;
     StepBudget budget = setup().feed().budget();
+    // A step with rewards reports the tokens of its problems, but learns from their answers.
+    double peakRate = config.rewards().enabled() ? Double.NaN : peakRate();
     return new PeerPaces(
-        schedule,
+        new SampleScheduler(Timing.SYNCHRONOUS, schedule, peakRate),
         runWide,
-        new PeerPaces.ByAgreement(
-            longest,
-            together,
-            smallGraph,
-            budget.steps(),
-            peakRate(),
-            ownShards(),
-            budget.batch()));
+        new PeerPaces.Limits(
+            longest, together, budget.steps(), budget.batch().samples(), hasUnlikeShards()));
+  }
+
+  private boolean hasUnlikeShards() {
+    return ownShards() && !ServerPlans.scriptHasLikeShards(setup().plan());
   }
 
   private boolean isElastic() {
@@ -224,10 +253,12 @@ public final class DecentralizedExchange extends Exchange {
 
     boolean needsAll =
         ConfiguredMethods.localSteps(config).usesAll()
-            || ownShards()
+            || hasUnlikeShards()
             || !config.server().outer().byAgreement()
             || ConfiguredPeers.asynchronous(config);
-    return new PeerRoster(ledger, newPaces(), needsAll, config.server().guard(), workers);
+    boolean smallGraph = !needsAll && !isElastic() && config.workers().count() <= SMALL_GRAPH;
+    int places = smallGraph ? PLACES_OF_SMALL_GRAPH : Integer.MAX_VALUE;
+    return new PeerRoster(ledger, newPaces(), needsAll, places, config.server().guard(), workers);
   }
 
   /**

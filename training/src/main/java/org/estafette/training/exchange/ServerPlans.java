@@ -40,14 +40,29 @@ public final class ServerPlans {
   static ServerPlan of(RunPlan plan, long run, Feed feed) {
     long[] sizes = new long[feed.dataset().shards()];
     Arrays.setAll(sizes, feed.dataset()::shardTokens);
-    ShardChoice choice = feed.streams() ? new ShardChoice.Streamed() : shardChoice(plan);
+    ShardChoice choice = feed.shared() ? new ShardChoice.Shared() : shardChoice(plan);
     return of(plan, run, feed.budget().steps(), sizes, feed.budget().batch(), choice);
   }
 
   private static ShardChoice shardChoice(RunPlan plan) {
+    if (scriptHasLikeShards(plan)) {
+      return (slot, sizes, _, _) -> slot % sizes.length;
+    }
     return plan.feed() == FeedKind.EPOCHS
         ? new ShardChoice.Shared()
         : ConfiguredMethods.shardChoice(plan.config());
+  }
+
+  /**
+   * A script keeps its shard, because it may have read only that one. The shards are taken to be
+   * alike if a slow worker may wait, so its data need not count in full.
+   */
+  static boolean scriptHasLikeShards(RunPlan plan) {
+    RunConfig config = plan.config();
+    return plan.feed() == FeedKind.PROGRAMS_OWN
+        && config.server().outer().byAgreement()
+        && config.hasDefault("shards.choice")
+        && !ConfiguredMethods.localSteps(config).usesAll();
   }
 
   private static ServerPlan of(

@@ -40,8 +40,8 @@ public final class Feed {
   private final boolean ownData;
   private final boolean own;
 
-  /** Null unless workers without a server take the steps of the only shard in turn. */
-  private final @Nullable Turns turns;
+  /** Whether workers without a server take the steps of the only shard in turn. */
+  private final boolean inTurns;
 
   private final StepBudget budget;
   private final Supplier<DataTransform> transforms;
@@ -60,7 +60,7 @@ public final class Feed {
     this.own = ownData && kind != FeedKind.ROUTED; // A round names its path, whoever has the data.
     this.config = plan.config();
     this.dataset = dataset;
-    this.turns = config.withoutServer() && (shared() || streams()) ? turns() : null;
+    this.inTurns = config.withoutServer() && shared();
     DataOrder order = ConfiguredMethods.order(config);
     this.curriculum = order instanceof Curriculum chosen ? chosen : null;
 
@@ -83,14 +83,14 @@ public final class Feed {
     transform(); // A transform that does not suit the data is refused before anything is started.
     if (dataset instanceof CountedEpochs epochs) {
       this.counted = epochs;
-    } else if (dataset instanceof IndexedDataset indexed && (arranged || shared())) {
+    } else if (dataset instanceof IndexedDataset indexed && (arranged || byEpochs())) {
       this.counted = new OrderedBatches(indexed, order, config.seed());
     } else {
       this.counted = null;
     }
     this.budget =
         run == null
-            ? new StepBudget(config, dataset, shared() ? counted : null)
+            ? new StepBudget(config, dataset, byEpochs() ? counted : null, divisible())
             : new StepBudget(config, run);
   }
 
@@ -161,8 +161,12 @@ public final class Feed {
     }
   }
 
-  /** Whether the workers share the dataset's only shard, and take each of its steps once. */
-  private boolean shared() {
+  /** Whether the workers share the dataset's only shard, and take each of its samples once. */
+  public boolean shared() {
+    return byEpochs() || streams();
+  }
+
+  private boolean byEpochs() {
     return kind == FeedKind.EPOCHS;
   }
 
@@ -170,7 +174,7 @@ public final class Feed {
    * Whether a run by tokens goes through one shard of text in passes, so that its workers can take
    * each sample once.
    */
-  public boolean streams() {
+  private boolean streams() {
     return kind == FeedKind.SHARDS && !own && streams(config, dataset);
   }
 
@@ -182,17 +186,9 @@ public final class Feed {
         && !config.schedule().perShard();
   }
 
-  private Turns turns() {
-    int workers = config.workers().count();
-    long size = dataset.shardTokens(0);
-    return streams() && config.tokens() < size
-        ? Turns.withinPass(workers, size / config.model().stepBatch() / config.model().context())
-        : Turns.inOrder(workers);
-  }
-
   /** The shards that rounds can name. */
   public int shards() {
-    return turns != null ? config.workers().count() : dataset.shards();
+    return inTurns ? config.workers().count() : dataset.shards();
   }
 
   private BatchSource source(int index) {
@@ -202,12 +198,12 @@ public final class Feed {
   }
 
   private int shardOfData(int index, int shard) {
-    return own ? index % dataset.shards() : shared() || turns != null ? 0 : shard;
+    return own ? index % dataset.shards() : byEpochs() || inTurns ? 0 : shard;
   }
 
   /** The steps of a shared shard are dealt in turn. */
   private long stepOfData(int shard, long step) {
-    return !own && turns != null ? turns.step(shard, step) : step;
+    return !own && inTurns ? step * config.workers().count() + shard : step;
   }
 
   /**

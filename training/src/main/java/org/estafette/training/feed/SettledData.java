@@ -28,16 +28,6 @@ import org.jspecify.annotations.Nullable;
  * @param run null unless a node has brought other data than the run's
  */
 public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData run) {
-  /**
-   * Without a server, only a run by epochs hands out its steps, so a run by tokens of about this
-   * length becomes one. In a shorter run, a worker repeats nothing unless it is more than twice as
-   * fast as the mean. In a longer one, the others see most of what a slow worker has missed. Other
-   * runs stay as they are, since a run by epochs cannot cut the batches of slow workers.
-   */
-  private static final double FEWEST_DEALT_PASSES = 0.5;
-
-  private static final double MOST_DEALT_PASSES = 2;
-
   private static final String GOES_BY_TOKENS = "the run goes by tokens";
   private static final Settings BY_TOKENS =
       Settings.NONE
@@ -231,15 +221,6 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
       return sized(size)
           .withDerived(
               "epochs", (double) config.tokens() / size, "the tokens, as passes over the examples");
-    }
-    double passes = (double) config.tokens() / size;
-    if (epochs.off()
-        && counts
-        && config.withoutServer()
-        && Feed.streams(config, data)
-        && passes >= FEWEST_DEALT_PASSES
-        && passes <= MOST_DEALT_PASSES) {
-      return sized(size).withDerived("epochs", passes, "the tokens, as passes over the text");
     }
     if (epochs.off()) {
       return overridden ? BY_TOKENS : Settings.NONE;

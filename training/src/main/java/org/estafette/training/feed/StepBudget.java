@@ -53,24 +53,23 @@ public final class StepBudget {
 
   /**
    * @param shared the steps that all workers share; null if each has a shard of its own
+   * @param bySamples see {@link Feed#divisible}
    */
-  StepBudget(RunConfig config, Dataset dataset, @Nullable CountedEpochs shared) {
+  StepBudget(RunConfig config, Dataset dataset, @Nullable CountedEpochs shared, boolean bySamples) {
     this.tokens = config.tokens();
     this.measuresTokens = config.data().kind().name().equals(ProcessModel.KIND);
     this.batchSize = config.model().stepBatch();
     this.shared = shared;
 
     this.padded = dataset instanceof ExampleDataset;
-    // The rest of a cut batch goes to others, or is not missed among windows drawn at random.
     boolean windows =
         shared == null && (dataset instanceof TextDataset || dataset instanceof TokenDataset);
     this.mayHaveCut = windows && config.tuned();
+    // On a shard of its own, the rest of a cut batch is lost, which only windows can afford.
     this.divisible =
-        windows
+        bySamples
+            && (shared != null || windows)
             && config.server().outer().byAgreement()
-            && config.hasDefault("data.order")
-            && config.hasDefault("data.transform")
-            && config.localSteps().schedule().name().equals("by-cost")
             && batchSize > 1;
     this.size = shared == null ? 0 : Feed.size(config, dataset);
     if (!measuresTokens) {
@@ -203,14 +202,20 @@ public final class StepBudget {
         : Math.max(tokens, steps * tokensPerStep());
   }
 
-  /** How many of the budget's steps are done after these, some of which may have been cut. */
-  public long wholeSteps(long steps, long tokens) {
-    long whole = tokens / tokensPerStep();
-    return divisible || (mayHaveCut && whole < steps) ? whole : steps;
+  /**
+   * How many of the budget's steps are done after these, some of which may have been cut.
+   *
+   * @param samples see {@link org.estafette.algorithm.server.ServerState#samples}
+   */
+  public long wholeSteps(long steps, long tokens, long samples) {
+    return batch().samplesIn(steps, tokens, samples) / batch().samples();
   }
 
-  /** How far a slow worker's batch can be cut. */
+  /** The samples in which the budget is counted. */
   public BatchSize batch() {
+    if (shared != null) {
+      return new BatchSize(batchSize, 0);
+    }
     int parts = divisible ? batchSize : 1;
     return divisible || mayHaveCut
         ? new BatchSize(parts, tokensPerStep() / parts)

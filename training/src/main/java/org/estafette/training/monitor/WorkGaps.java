@@ -32,7 +32,7 @@ public final class WorkGaps {
   private final Set<PeerId> diverged = new HashSet<>();
   private final List<List<PeerId>> awaited = new ArrayList<>();
   private Lasting before = Lasting.NONE;
-  private PeerProgress mean = PeerProgress.of(null);
+  private PeerProgress mean = PeerProgress.NONE;
   private long divergedSteps;
   private int absentNodes;
   private OptionalLong savedSteps = OptionalLong.empty();

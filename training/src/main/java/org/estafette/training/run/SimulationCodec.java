@@ -1,5 +1,6 @@
 package org.estafette.training.run;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
@@ -63,6 +64,9 @@ final class SimulationCodec {
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     List<OpenSteps> open();
 
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+    long samples();
+
     /** They have files of their own. */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     @Nullable ModelState model();
@@ -82,6 +86,16 @@ final class SimulationCodec {
     @JsonInclude(JsonInclude.Include.NON_NULL)
     @Nullable String coverage();
   }
+
+  /** The same for steps on whole batches. */
+  interface SavedSamples {
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+    long samples();
+  }
+
+  /** Earlier releases saved these figures of a schedule, which now follow from the others. */
+  @JsonIgnoreProperties({"outstanding", "rate", "othersRate"})
+  interface SavedSchedule {}
 
   /** The same for a server that needs no schedule. */
   interface SavedSimulation {
@@ -178,6 +192,9 @@ final class SimulationCodec {
     mapper.addMixIn(RoundReport.class, SavedRound.class);
     mapper.addMixIn(TrainedRound.class, SavedRound.class);
     mapper.addMixIn(WorkerRecord.class, SavedWorker.class);
+    mapper.addMixIn(OpenSteps.class, SavedSamples.class);
+    mapper.addMixIn(ScheduleState.Steps.class, SavedSchedule.class);
+    mapper.addMixIn(ScheduleState.Worker.class, SavedSchedule.class);
     kinds(mapper, ScheduledEvent.What.class);
     kinds(mapper, Message.class);
     kinds(mapper, Outcome.class);

@@ -65,7 +65,9 @@ public final class StateCheckpoints {
   private static final String DIGESTS = "digests";
   private static final String GENERATION = "epoch";
   private static final ObjectMapper JSON =
-      new ObjectMapper().addMixIn(WorkerRecord.class, SimulationCodec.SavedWorker.class);
+      new ObjectMapper()
+          .addMixIn(WorkerRecord.class, SimulationCodec.SavedWorker.class)
+          .addMixIn(OpenSteps.class, SimulationCodec.SavedSamples.class);
 
   private final CheckpointStore store;
   private final Layout layout;
@@ -103,7 +105,8 @@ public final class StateCheckpoints {
       long[] shardProgress,
       List<WorkerRecord> workers,
       @Nullable GuardState guard,
-      @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable List<OpenSteps> open) {}
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable List<OpenSteps> open,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) long samples) {}
 
   StateCheckpoints(Path folder, int keep, String run, RunParts parts) throws IOException {
     this.store = new CheckpointStore(folder, keep);
@@ -415,7 +418,8 @@ public final class StateCheckpoints {
                 state.shardProgress(),
                 state.workers(),
                 guard,
-                state.open())));
+                state.open(),
+                state.samples())));
     b.attribute("tokens", state.tokens()).attribute("local_steps", state.localSteps());
     b.attribute("vectors", new ArrayList<>(state.vectors().keySet()));
     b.attribute(DIGESTS, VectorDigests.of(state.vectors()));
@@ -486,7 +490,8 @@ public final class StateCheckpoints {
         vectors,
         s.guard() == null ? GuardState.NONE : s.guard(),
         s.open() == null ? List.of() : s.open(),
-        modules);
+        modules,
+        s.samples());
   }
 
   /**

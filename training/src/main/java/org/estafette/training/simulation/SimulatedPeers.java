@@ -91,7 +91,7 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, Pe
                 new Reports(id));
     peers.put(id, peer);
     monitor.present(id);
-    roster.joined(id, true, false, secondsPerStep);
+    roster.joined(id, true, false, parts.engine().divides(), secondsPerStep);
     if (started) {
       enter(List.of(new PeerLedger.Member(id, !fetches, true)));
     }
@@ -101,13 +101,14 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, Pe
   /** The first workers have all started. */
   void started() {
     started = true;
+    roster.starting();
     enter(peers.keySet().stream().map(id -> new PeerLedger.Member(id, true, true)).toList());
     roster.started(now());
   }
 
   private void enter(List<PeerLedger.Member> members) {
     ledger.joined(members, now());
-    if (!ticking && parts.budget().byEpochs()) {
+    if (!ticking && parts.peers().deals()) {
       scheduleTick();
     }
   }
@@ -185,7 +186,7 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, Pe
 
   /** The steps of the budget that are done. */
   long position() {
-    return parts.budget().wholeSteps(monitor.now().localSteps(), monitor.now().tokens());
+    return parts.peers().stepsDone(ledger, monitor.now().localSteps(), monitor.now().tokens());
   }
 
   String whyUnused(PeerId worker) {

@@ -293,7 +293,7 @@ public final class RunJudge {
     long planned = monitor.work().plannedTokens();
     long more = end.tokens() - planned;
     // Steps of examples differ in size, so the last one may be larger than the mean.
-    long wholeSteps = parts.budget().wholeSteps(end.localSteps(), end.tokens());
+    long wholeSteps = parts.budget().wholeSteps(end.localSteps(), end.tokens(), 0);
     long rounding = Math.max(2 * end.tokens() / Math.max(1, wholeSteps), planned / 100);
     // A run by epochs has counted its steps, so whatever is missing is a part of the data.
     boolean epochs = !config.epochs().off();

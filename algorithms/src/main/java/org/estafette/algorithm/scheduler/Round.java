@@ -1,10 +1,10 @@
-package org.estafette.algorithm.server;
+package org.estafette.algorithm.scheduler;
 
 import org.estafette.algorithm.train.TrainOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A worker's round, as the server has assigned it.
+ * A machine's round, as a server has assigned it.
  *
  * @param share see {@link TrainOrder#share}
  * @param start where the steps begin in the shard
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param fixedOrder what a worker that asks again gets; null if the round may then move to the
  *     schedule's current position
  */
-record Round(
+public record Round(
     int steps,
     double share,
     int shard,
@@ -29,12 +29,20 @@ record Round(
     boolean prefetched,
     boolean overlaps,
     @Nullable TrainOrder fixedOrder) {
-  static final int NO_SHARD = -1;
+  /** The shard of a worker that has had no round. */
+  public static final int NO_SHARD = -1;
 
   /** Stands for the latest round of a worker that has had none. */
-  static final Round NONE = new Round(0, 1, NO_SHARD, 0, 1, Double.NaN, 0, 0, false, false, null);
+  public static final Round NONE =
+      new Round(0, 1, NO_SHARD, 0, 1, Double.NaN, 0, 0, false, false, null);
 
-  Round withoutRate() {
+  /** Its steps and their size. */
+  public Work work() {
+    return new Work(steps, share);
+  }
+
+  /** This round, if the size of its push need not follow the learning rate. */
+  public Round withoutRate() {
     return new Round(
         steps,
         share,

@@ -1,4 +1,4 @@
-package org.estafette.algorithm.pace;
+package org.estafette.algorithm.scheduler;
 
 import org.estafette.algorithm.guard.CoordinateSample;
 import org.estafette.memory.FlatVector;

@@ -1,4 +1,4 @@
-package org.estafette.algorithm.server;
+package org.estafette.algorithm.scheduler;
 
 import java.util.Map;
 import org.estafette.memory.FlatVector;
@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
  * rounds get none, because the workers' own momentum spans them, and they need no vectors.
  *
  * <p>The paper refreshes the momentum after N pushes. Here workers come and go and count unequally,
- * so it is refreshed after each turn, in which the pushes' shares of all claims add up to 1.
+ * so it is refreshed after each turn, in which the pushes' shares of all weights add up to 1.
  */
-final class LongRoundMomentum {
+public final class LongRoundMomentum {
   private static final String MOMENTUM = "long-round-momentum";
   private static final String START = "long-round-start";
 
@@ -24,7 +24,7 @@ final class LongRoundMomentum {
   private static final double WHOLE = 1 - 1e-6;
 
   /** What a simulation saves besides the vectors. */
-  record Turn(double shares, double steps, double squares, double decay) {}
+  public record Turn(double shares, double steps, double squares, double decay) {}
 
   private double shares;
   private double steps;
@@ -35,7 +35,7 @@ final class LongRoundMomentum {
   /** The parameters with which the turn began. */
   private @Nullable FlatVector start;
 
-  /** Counts a push that has this share of all claims. */
+  /** Counts a push that has this share of all weights. */
   void pushed(int localSteps, double share) {
     shares += share;
     steps += share * localSteps;
@@ -48,14 +48,14 @@ final class LongRoundMomentum {
   }
 
   /** Follows each outer step of an asynchronous server. */
-  void afterPushes(FlatVector x) {
+  public void afterPushes(FlatVector x) {
     if (shares >= WHOLE) {
       endTurn(x);
     }
   }
 
   /** Follows the outer step of a synchronous round. */
-  void endTurn(FlatVector x) {
+  public void endTurn(FlatVector x) {
     if (decay > 0 && momentum != null && start != null) {
       start.axpy(-1, x);
       momentum.scale(decay);
@@ -81,19 +81,20 @@ final class LongRoundMomentum {
   }
 
   /** Whether a state may have a vector of this name or lack it. */
-  static boolean owns(String name) {
+  public static boolean owns(String name) {
     return name.equals(MOMENTUM) || name.equals(START);
   }
 
   /** Adds the vectors that are in use. */
-  void addTo(Map<String, FlatVector> vectors) {
+  public void addTo(Map<String, FlatVector> vectors) {
     if (decay > 0 && momentum != null && start != null) {
       vectors.put(MOMENTUM, momentum);
       vectors.put(START, start);
     }
   }
 
-  void restore(Map<String, FlatVector> vectors) {
+  /** Takes copies of the vectors that were saved. */
+  public void restore(Map<String, FlatVector> vectors) {
     momentum = copy(vectors.get(MOMENTUM));
     start = copy(vectors.get(START));
   }

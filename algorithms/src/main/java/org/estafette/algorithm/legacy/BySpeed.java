@@ -1,0 +1,35 @@
+package org.estafette.algorithm.legacy;
+
+import java.util.IntSummaryStatistics;
+import java.util.List;
+import org.estafette.algorithm.PseudoGradient;
+import org.estafette.algorithm.pace.LocalSteps;
+import org.estafette.algorithm.scheduler.Contribution;
+import org.estafette.algorithm.scheduler.Crowd;
+import org.estafette.algorithm.scheduler.Machine;
+
+/**
+ * Every push weighs the fastest machine's share of the total speed. Each local step then counts
+ * equally, and a round moves the model as far as the fastest machine alone would.
+ */
+class BySpeed extends LegacyScheduler {
+  BySpeed(LocalSteps schedule, boolean waits) {
+    super(schedule, waits);
+  }
+
+  @Override
+  public double weigh(PseudoGradient push, Machine sender, Crowd crowd) {
+    return crowd.shareOfFastest();
+  }
+
+  @Override
+  public final double[] weigh(List<Contribution> round) {
+    // A push grows with its steps, so equal factors weight all steps equally, unless all machines
+    // take the same number of optimizer steps.
+    if (schedule.updates() != 0) {
+      return proportional(round, part -> part.work().steps());
+    }
+    IntSummaryStatistics steps = steps(round);
+    return equal(round, (double) steps.getMax() / steps.getSum());
+  }
+}

@@ -1,0 +1,93 @@
+package org.estafette.algorithm.scheduler;
+
+import java.util.Base64;
+
+/**
+ * How far the updates of different workers point the same way, and the weights that follow from it.
+ *
+ * <p>Updates of length 1 with a mean cosine ρ and weights w add up to a length of √(ρ·(Σw)² + (1 −
+ * ρ)·Σw²). The weights keep that at 1 or less, so that all workers together move the model no
+ * farther than one of them would. Updates that agree are thus averaged, and n that are mostly noise
+ * weigh 1/√n each. If the model overshoots, all workers push back the same way, and the weights
+ * fall.
+ */
+public final class Agreement {
+  /** The most that all updates in flight weigh together. */
+  public static final double MOST_WEIGHT = 8;
+
+  /** The least ρ, which keeps that limit. Less could not be told from the error of the sketches. */
+  private static final double LEAST = 1 / (MOST_WEIGHT * MOST_WEIGHT);
+
+  /** The fewest cosines that the estimate averages. */
+  private static final int LEAST_MEMORY = 16;
+
+  /** What a simulation saves. The sketch is in Base64. */
+  public record State(double cosines, double pairs, int slot, double claim, String sketch) {}
+
+  // Workers are taken to agree until they are seen not to.
+  private double cosines = 1;
+  private double pairs = 1;
+  private int lastSlot;
+  private double lastWeight;
+  private byte[] last = {};
+
+  /**
+   * Compares an update with the one before it, if that was another worker's.
+   *
+   * @param sketch from a {@link Sketcher}
+   * @param relative the weight of the update, relative to the others
+   * @param workers that train at present
+   */
+  void add(int slot, byte[] sketch, double relative, int workers) {
+    if (sketch.length != last.length) {
+      last = new byte[sketch.length];
+    }
+    double cosine = slot == lastSlot ? Double.NaN : cosine(sketch, last);
+    if (!Double.isNaN(cosine)) {
+      double kept = 1 - 1.0 / Math.max(LEAST_MEMORY, workers);
+      double weight = Math.sqrt(relative * lastWeight);
+      cosines = kept * cosines + weight * cosine;
+      pairs = kept * pairs + weight;
+    }
+    System.arraycopy(sketch, 0, last, 0, sketch.length);
+    lastSlot = slot;
+    lastWeight = relative;
+  }
+
+  private static double cosine(byte[] a, byte[] b) {
+    int product = 0;
+    int squaresOfA = 0;
+    int squaresOfB = 0;
+    for (int i = 0; i < a.length; i++) {
+      product += a[i] * b[i];
+      squaresOfA += a[i] * a[i];
+      squaresOfB += b[i] * b[i];
+    }
+    return product / Math.sqrt((double) squaresOfA * squaresOfB);
+  }
+
+  /** ρ, from 1/64 to 1. */
+  double value() {
+    return Math.clamp(cosines / pairs, LEAST, 1);
+  }
+
+  /** Scales one relative weight among those with that sum and sum of squares. */
+  double weight(double relative, double sum, double squares) {
+    return relative / Math.sqrt(squares + value() * (sum * sum - squares));
+  }
+
+  /** The state to save. */
+  State state() {
+    return new State(
+        cosines, pairs, lastSlot, lastWeight, Base64.getEncoder().encodeToString(last));
+  }
+
+  /** Goes on from a saved state. */
+  void restore(State saved) {
+    cosines = saved.cosines();
+    pairs = saved.pairs();
+    lastSlot = saved.slot();
+    lastWeight = saved.claim();
+    last = Base64.getDecoder().decode(saved.sketch());
+  }
+}

@@ -1,0 +1,28 @@
+package org.estafette.algorithm.scheduler;
+
+/** A worker of an asynchronous server, as far as the weight of its push depends on it. */
+public interface Machine {
+  /** Its steps on whole batches per second; NaN if that is not known. */
+  double speed();
+
+  /** Its current round, or else its latest. */
+  Round round();
+
+  /** The share of the weights that this round has. */
+  InFlight inFlight();
+
+  /** Whether that round is still out. */
+  boolean training();
+
+  /** Whether it is in the run, and is expected to add to the model. */
+  boolean active();
+
+  /** Whether it is in quarantine, or has sent only bad pushes. */
+  boolean distrusted();
+
+  /** Whether nobody else has its data. */
+  boolean ownData();
+
+  /** The whole batches that all active machines train while this one trains one. */
+  double batchesOfAll();
+}

@@ -1,0 +1,55 @@
+package org.estafette.algorithm.scheduler;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the scheduler knows of a machine. Times are in seconds.
+ *
+ * @param step the time of a step on a whole batch; NaN if it is not known yet
+ * @param fixedShare the share of that time that a smaller batch does not save
+ * @param parts into which the machine can divide a batch; 1 if it takes only whole ones
+ * @param exchange what sending an update and receiving the answer add to a round
+ * @param punctual whether its update arrives when it is expected. That is not so if its steps vary
+ *     widely, or if it trains while its update travels
+ * @param mayWait whether the run can do without it, and its speed is measured well enough to say so
+ */
+public record Pace(
+    double step, double fixedShare, int parts, double exchange, boolean punctual, boolean mayWait) {
+  /** Keeps rounding errors from dropping a sample that fits exactly. */
+  private static final double TIE = 1e-6;
+
+  /** Whether the machine's speed has been measured or announced. */
+  public boolean known() {
+    return !Double.isNaN(step);
+  }
+
+  /** The least that the machine can do in a round. */
+  public Work smallest() {
+    return new Work(1, 1.0 / parts);
+  }
+
+  /** The time that its steps take for that work. */
+  public double seconds(Work work) {
+    return work.steps() * step * (fixedShare + (1 - fixedShare) * work.share());
+  }
+
+  /** The most work that it can do in that time; null if even the smallest takes longer. */
+  public @Nullable Work fit(double seconds) {
+    double steps = Math.min(seconds / step + TIE, Integer.MAX_VALUE - 1);
+    if (!(steps > 0)) {
+      return null;
+    }
+    int whole = (int) steps;
+    // One more step on smaller batches may use the rest of the time.
+    int samples = (int) ((steps / (whole + 1) - fixedShare) / (1 - fixedShare) * parts);
+    if ((long) samples * (whole + 1) > (long) whole * parts) {
+      return new Work(whole + 1, (double) samples / parts);
+    }
+    return whole == 0 ? null : Work.whole(whole);
+  }
+
+  /** The same machine with another time for a step. */
+  public Pace withStep(double other) {
+    return new Pace(other, fixedShare, parts, exchange, punctual, mayWait);
+  }
+}

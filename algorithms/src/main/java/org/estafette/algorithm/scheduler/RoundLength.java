@@ -1,0 +1,140 @@
+package org.estafette.algorithm.scheduler;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.estafette.algorithm.pace.LocalSteps;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses how long a common round lasts. A longer one wastes less time on rounding and exchanges,
+ * and has room for slower machines. In a shorter one, each sample teaches more. This class tries
+ * the few lengths that are worth trying, and takes the one in which the run learns fastest.
+ */
+final class RoundLength {
+  /** No round is made longer than so many of the fastest machine's steps, except by a link. */
+  static final int MOST_STEPS = 8;
+
+  /** The limit for the sake of a machine that the run cannot do without. */
+  private static final int MOST_STEPS_FOR_ALL = 100;
+
+  /**
+   * A sample's worth falls with this power of the round's steps, so by 11 % if they double. Small
+   * GPTs lost 7 to 12 % with Muon, and less with AdamW.
+   */
+  private static final double COST_OF_LENGTH = 1.0 / 6;
+
+  /** The worth of a sample whose update misses the round in which it began. */
+  private static final double WORTH_IF_LATE = 0.5;
+
+  /** No two machines are alike, so the fastest may idle for up to these parts of a step. */
+  private static final double[] SLACKS = {0, 0.1, 0.25};
+
+  /** Measured times vary, so another length must be this much better than the present one. */
+  private static final double INERTIA = 1.05;
+
+  /** A length, and the useful batches that all machines train in a second with it. */
+  private record Candidate(int steps, double seconds, double worth) {}
+
+  private final Timing timing;
+  private final LocalSteps schedule;
+
+  RoundLength(Timing timing, LocalSteps schedule) {
+    this.timing = timing;
+    this.schedule = schedule;
+  }
+
+  /** The plan that follows {@code before}, for a run of so many batches. */
+  RoundPlan plan(List<Pace> all, long batches, RoundPlan before) {
+    RoundPlan free = RoundPlan.free(all, batches);
+    List<Pace> paces =
+        all.stream()
+            .filter(pace -> pace.known() && (timing == Timing.SYNCHRONOUS || !free.waits(pace)))
+            .toList();
+    Pace fastest = paces.stream().min(Comparator.comparingDouble(Pace::step)).orElse(null);
+    if (fastest == null
+        || timing == Timing.FREE
+        || (timing == Timing.DEADLINE && (paces.size() == 1 || !fastest.punctual()))) {
+      return free;
+    }
+    Candidate best = new Candidate(0, 0, 0);
+    for (int steps : stepsToTry(paces, fastest, free.runSteps())) {
+      for (double slack : SLACKS) {
+        Candidate tried = rate(paces, fastest, steps, slack);
+        double worth = tried.worth() * (steps == before.steps() ? INERTIA : 1);
+        if (worth > best.worth()) {
+          best = new Candidate(steps, tried.seconds(), worth);
+        }
+      }
+    }
+    return free.withRound(timing, best.steps(), best.seconds());
+  }
+
+  /**
+   * The fewest steps of the fastest machine that make an exchange over this machine's link worth
+   * its time. This is the only place where the cost of a link enters a common round's length.
+   */
+  private int stepsForLink(Pace pace, Pace fastest) {
+    double speed = 1 / fastest.step();
+    return schedule.steps(
+        new LocalSteps.Situation(
+            speed, speed, speed, 0, pace.exchange(), () -> LocalSteps.Share.WHOLE));
+  }
+
+  private Set<Integer> stepsToTry(List<Pace> paces, Pace fastest, double runSteps) {
+    int fewest = stepsForLink(fastest, fastest);
+    Set<Integer> steps = new TreeSet<>(List.of(fewest));
+    for (int more = fewest + 1;
+        more <= Math.min(MOST_STEPS, runSteps / RoundPlan.FEWEST_ROUNDS);
+        more++) {
+      steps.add(more);
+    }
+    if (timing == Timing.SYNCHRONOUS) {
+      steps.add(
+          stepsForLink(
+              Collections.max(paces, Comparator.comparingDouble(Pace::exchange)), fastest));
+      double needed =
+          paces.stream()
+              .filter(pace -> !pace.mayWait())
+              .mapToDouble(pace -> pace.seconds(pace.smallest()) / fastest.step())
+              .max()
+              .orElse(0);
+      steps.add(Math.max(fewest, (int) Math.min(needed + 0.75, MOST_STEPS_FOR_ALL)));
+    }
+    return steps;
+  }
+
+  private Candidate rate(List<Pace> paces, Pace fastest, int steps, double slack) {
+    double limit = (steps + slack) * fastest.step() + fastest.exchange();
+    double seconds = 0;
+    double inRound = 0;
+    double outside = 0;
+    for (Pace pace : paces) {
+      double freshness = Weights.freshness(fastest.step() / pace.seconds(pace.smallest()));
+      Work work = timing == Timing.DEADLINE ? sharedWork(pace, limit) : workOrWait(pace, limit);
+      if (work != null) {
+        seconds = Math.max(seconds, pace.seconds(work) + pace.exchange());
+        inRound += freshness * work.batches();
+      } else if (timing == Timing.DEADLINE) {
+        outside += freshness * WORTH_IF_LATE / pace.step();
+      }
+    }
+    double length = Math.max(1, (seconds - fastest.exchange()) / fastest.step());
+    return new Candidate(
+        steps, seconds, (inRound / seconds + outside) * Math.pow(length, -COST_OF_LENGTH));
+  }
+
+  /** Null if the machine would wait. One that must not wait holds up the round instead. */
+  private static @Nullable Work workOrWait(Pace pace, double seconds) {
+    Work work = pace.fit(seconds - pace.exchange());
+    return work != null || pace.mayWait() ? work : pace.smallest();
+  }
+
+  /** A machine's work in a round with a deadline; null if rounds of its own are worth more. */
+  static @Nullable Work sharedWork(Pace pace, double seconds) {
+    Work work = pace.punctual() ? pace.fit(seconds - pace.exchange()) : null;
+    return work != null && work.batches() * pace.step() >= WORTH_IF_LATE * seconds ? work : null;
+  }
+}

@@ -1,0 +1,159 @@
+package org.estafette.algorithm.scheduler;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hands out each sample of a sequence once. Samples that come back, because their round was lost,
+ * refused or cut short, are handed out again before any new ones.
+ */
+public final class SampleQueue {
+  /** The samples from {@code from} to just before {@code to}. */
+  public record Range(long from, long to) {
+    /** Their number. */
+    public long count() {
+      return to - from;
+    }
+  }
+
+  /** Which samples a machine can get. */
+  public record Choice(long end, boolean wholeBatches, boolean onlyFresh) {}
+
+  private final int batch;
+
+  /** The ends of the ranges that came back, by their beginnings. */
+  private final TreeMap<Long, Long> returned = new TreeMap<>();
+
+  /** The first sample that was never handed out. */
+  private long fresh;
+
+  /**
+   * @param batch the samples of a whole step
+   */
+  public SampleQueue(int batch) {
+    this.batch = batch;
+  }
+
+  /** The earliest sample that nobody has. */
+  public long next() {
+    return returned.isEmpty() ? fresh : returned.firstKey();
+  }
+
+  /** The first sample that was never handed out. */
+  public long fresh() {
+    return fresh;
+  }
+
+  /** The samples that came back, and wait to be handed out again. */
+  public List<Range> returned() {
+    return returned.entrySet().stream().map(e -> new Range(e.getKey(), e.getValue())).toList();
+  }
+
+  /** The number of samples that are left for that choice. */
+  public long left(Choice choice) {
+    long left = usable(fresh, choice.end(), choice).count();
+    if (!choice.onlyFresh()) {
+      for (Map.Entry<Long, Long> e : returned.entrySet()) {
+        left += usable(e.getKey(), e.getValue(), choice).count();
+      }
+    }
+    return left;
+  }
+
+  /** Takes the earliest consecutive samples for that work, or for less; null if there are none. */
+  public @Nullable Samples take(Work work, Choice choice) {
+    Range range = usable(fresh, choice.end(), choice);
+    if (!choice.onlyFresh()) {
+      for (Map.Entry<Long, Long> e : returned.entrySet()) {
+        Range back = usable(e.getKey(), e.getValue(), choice);
+        if (back.count() > 0) {
+          range = back;
+          break;
+        }
+      }
+    }
+    if (range.count() == 0) {
+      return null;
+    }
+    int ofStep = (int) Math.min(work.samplesOfStep(batch), range.count());
+    Samples taken =
+        new Samples(range.from(), (int) Math.min(work.steps(), range.count() / ofStep), ofStep);
+    remove(taken.first(), taken.first() + taken.count());
+    return taken;
+  }
+
+  private Range usable(long from, long to, Choice choice) {
+    int unit = choice.wholeBatches() ? batch : 1;
+    long first = Math.ceilDiv(from, unit) * unit;
+    return new Range(first, Math.max(first, Math.min(to, choice.end()) / unit * unit));
+  }
+
+  /** The samples must lie in one range that came back, or be fresh. */
+  private void remove(long from, long to) {
+    if (from >= fresh) {
+      long skipped = fresh;
+      fresh = to;
+      giveBack(new Range(skipped, from), false);
+      return;
+    }
+    Map.Entry<Long, Long> around = Objects.requireNonNull(returned.floorEntry(from));
+    Range range = new Range(around.getKey(), around.getValue());
+    returned.remove(range.from());
+    giveBack(new Range(range.from(), from), true);
+    giveBack(new Range(to, range.to()), false);
+  }
+
+  /**
+   * Completes the earliest batch of which only parts are left, for a run in which nobody can divide
+   * one any more. No machine may have the rest of it.
+   *
+   * @return the number of samples that will thus be trained twice
+   */
+  public long completeBatch() {
+    long from = next() / batch * batch;
+    Choice parts = new Choice(from + batch, false, false);
+    long again = batch - left(parts);
+    while (left(parts) > 0) {
+      take(Work.whole(1), parts);
+    }
+    giveBack(new Range(from, from + batch), false);
+    return again;
+  }
+
+  /** Takes back the samples of a round; see {@link #giveBack(Range, boolean)}. */
+  public void giveBack(Samples samples, boolean apart) {
+    giveBack(new Range(samples.first(), samples.first() + samples.count()), apart);
+  }
+
+  /**
+   * Takes samples back, and joins them with their neighbours, so that rounds stay long.
+   *
+   * @param apart whether they must stay apart from those that were never handed out
+   */
+  public void giveBack(Range range, boolean apart) {
+    if (range.count() == 0) {
+      return;
+    }
+    long from = range.from();
+    Map.Entry<Long, Long> before = returned.lowerEntry(from);
+    if (before != null && before.getValue() == from) {
+      from = before.getKey();
+      returned.remove(from);
+    }
+    long to = Objects.requireNonNullElse(returned.remove(range.to()), range.to());
+    if (to == fresh && !apart) {
+      fresh = from;
+    } else {
+      returned.put(from, to);
+    }
+  }
+
+  /** Begins anew, with that many first samples handed out. */
+  public void restore(long handedOut) {
+    returned.clear();
+    fresh = handedOut;
+  }
+}

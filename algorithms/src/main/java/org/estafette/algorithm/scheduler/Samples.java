@@ -1,0 +1,43 @@
+package org.estafette.algorithm.scheduler;
+
+import org.estafette.algorithm.data.StepNumbers;
+
+/**
+ * The consecutive samples of one round.
+ *
+ * @param first the number of the first one
+ * @param steps into which they are divided
+ * @param ofStep the samples of each step
+ */
+public record Samples(long first, int steps, int ofStep) {
+  /** Those of work that begins at a step with that {@linkplain StepNumbers number}. */
+  public static Samples of(long step, Work work, int batch) {
+    return new Samples(
+        StepNumbers.firstSample(step, batch), work.steps(), work.samplesOfStep(batch));
+  }
+
+  /** Their number. */
+  public long count() {
+    return (long) steps * ofStep;
+  }
+
+  /** The number of the step with which they begin. */
+  public long step(int batch) {
+    return StepNumbers.beginningAt(first, batch);
+  }
+
+  /** The work of training on them. */
+  public Work work(int batch) {
+    return new Work(steps, (double) ofStep / batch);
+  }
+
+  /** Whether a trainer that cannot divide a batch can take them. */
+  public boolean areWholeBatches(int batch) {
+    return ofStep == batch && first % batch == 0;
+  }
+
+  /** Those that are left after so many steps. */
+  public Samples after(int done) {
+    return new Samples(first + (long) done * ofStep, steps - done, ofStep);
+  }
+}

@@ -1,0 +1,111 @@
+package org.estafette.algorithm.scheduler;
+
+import java.util.List;
+import java.util.function.Supplier;
+import org.estafette.algorithm.Outcome;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.PseudoGradient;
+import org.estafette.algorithm.pace.LocalSteps;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides how much each machine does in a round, who waits, and how much an update counts. {@link
+ * SampleScheduler} does so for new runs, and the package {@code legacy} for released settings.
+ */
+public interface Scheduler {
+  /** The factor by which a round may be late without counting as stale: pushes come in bursts. */
+  double TOLERATED_DELAY = 4;
+
+  // Work.
+
+  /**
+   * Plans the rounds from now on.
+   *
+   * @param paces of the machines whose updates are usable; they are fetched only if they matter
+   * @param batches of the whole run
+   */
+  void replan(Supplier<List<Pace>> paces, long batches);
+
+  /** The latest plan. */
+  RoundPlan plan();
+
+  /** A machine's work if it joins the common round with so many seconds left; null if it cannot. */
+  @Nullable Work sharedWork(Pace pace, double seconds);
+
+  /** A machine's work in a round of its own. */
+  Work ownWork(Pace pace, LocalSteps.Situation situation);
+
+  // Weights.
+
+  /** The weights of the updates of a synchronous round. */
+  double[] weigh(List<Contribution> round);
+
+  /** The weight of an asynchronous push, before staleness and clipping lower it. */
+  double weigh(PseudoGradient push, Machine sender, Crowd crowd);
+
+  /** The weight that an asynchronous push would have if only this group were in the run. */
+  default double weighAmong(List<? extends Machine> group, PseudoGradient push, Machine sender) {
+    return Crowd.shareOfFastest(group);
+  }
+
+  /** How many times as much a push weighs on parameters that only some live machines cover. */
+  default double boost(
+      List<? extends Machine> covering,
+      List<? extends Machine> live,
+      PseudoGradient push,
+      Machine sender) {
+    return weighAmong(covering, push, sender) / weighAmong(live, push, sender);
+  }
+
+  /** Called when a server's machine has begun a round. */
+  default void assigned(Machine machine, Crowd crowd) {}
+
+  /** Called once for each push that a server will apply, before it is weighed. */
+  default void accepted(PseudoGradient push, Machine sender, Crowd crowd) {}
+
+  /** Called in a run without a server with the {@linkplain Sketcher sketch} of each update. */
+  default void sketched(PeerId machine, byte[] sketch, double weight) {}
+
+  /** The refusal of a push that is too late to have any weight; otherwise null. */
+  default Outcome.@Nullable Refused expired(
+      PseudoGradient push, Machine sender, Crowd crowd, double at) {
+    return null;
+  }
+
+  /** Whether {@link #isAbsent} can ever be true. */
+  default boolean passesOverMachines() {
+    return false;
+  }
+
+  /** Whether the machine would have a share in the weights without adding to the model. */
+  default boolean isAbsent(Machine machine, Crowd crowd) {
+    return passesOverMachines() && machine.distrusted();
+  }
+
+  /** The outer momentum for which the weights leave room; null for none. */
+  default @Nullable LongRoundMomentum momentum() {
+    return null;
+  }
+
+  // Saved simulations.
+
+  /**
+   * What a simulation must save to go on bit for bit.
+   *
+   * @param claims three numbers of each machine's {@link InFlight}, under their released name
+   * @param plan null in the states of earlier releases
+   */
+  record State(
+      Agreement.State agreement,
+      LongRoundMomentum.Turn turn,
+      List<List<Double>> claims,
+      @Nullable RoundPlan plan) {}
+
+  /** Null if nothing needs to be saved. */
+  default @Nullable State state(Crowd crowd) {
+    return null;
+  }
+
+  /** Goes on from a saved state. */
+  default void restore(State saved, Crowd crowd) {}
+}

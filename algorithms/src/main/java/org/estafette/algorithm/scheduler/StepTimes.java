@@ -1,0 +1,150 @@
+package org.estafette.algorithm.scheduler;
+
+/**
+ * Estimates from a machine's past rounds how long its next step will take, on a batch of any size.
+ * A step has a fixed cost and a cost for each sample.
+ */
+public final class StepTimes {
+  /** The earlier rounds together count as so many steps. */
+  private static final double REMEMBERED_STEPS = 4;
+
+  /** A larger change is a cold start or a pause, and replaces the estimate. */
+  private static final double USUAL_FACTOR = 3;
+
+  /** Batches must differ by this factor for their times to tell the fixed cost. */
+  private static final double OTHER_SIZE = 1.3;
+
+  /** Whole batches say nothing about the fixed cost, so it fades until a part is tried again. */
+  private static final double FADING = 0.98;
+
+  /** A machine whose rounds are usually off by more than this share would hold up the others. */
+  private static final double PUNCTUAL = 0.2;
+
+  /** A shorter step may only have waited for a core, so it does not prove a machine slow. */
+  private static final double BRIEF_SECONDS = 0.1;
+
+  /** A step may take this long in the first rounds, while the worker's code is compiled. */
+  private static final double COLD_SECONDS = 4;
+
+  private static final int COLD_ROUNDS = 3;
+
+  /** What a simulation saves besides {@link #step}. */
+  public record State(double fixedShare, double error, double lastShare, double lastSeconds) {}
+
+  private double step = Double.NaN;
+  private double fixedShare;
+
+  /** The usual error of the estimate, as a share of it. */
+  private double error;
+
+  /** The step with which one on a batch of another size is compared. */
+  private double lastShare = 1;
+
+  private double lastSeconds;
+
+  /** The seconds of a step on a whole batch; NaN if they are not known. */
+  public double step() {
+    return step;
+  }
+
+  /** The seconds of a step on that share of a batch. */
+  public double step(double share) {
+    return step * (fixedShare + (1 - fixedShare) * share);
+  }
+
+  /** Replaces the estimate of a whole step. */
+  public void set(double seconds) {
+    step = seconds;
+  }
+
+  /** Takes in a round whose steps took so many seconds together. */
+  public void record(Work work, double total) {
+    double seconds = total / work.steps();
+    if (!(seconds > 0 && Double.isFinite(seconds))) {
+      return;
+    }
+    double expected = step(work.share());
+    if (expected > 0) {
+      // One pause must not make a machine look unpunctual.
+      double off = Math.min(Math.abs(Math.log(seconds / expected)), 3 * PUNCTUAL);
+      error += (off - error) / (1 + REMEMBERED_STEPS);
+    }
+    updateFixedShare(work.share(), seconds);
+    double whole = seconds / (fixedShare + (1 - fixedShare) * work.share());
+    boolean usual = whole < USUAL_FACTOR * step && step < USUAL_FACTOR * whole;
+    step = usual ? step + (whole - step) * work.steps() / (work.steps() + REMEMBERED_STEPS) : whole;
+  }
+
+  /**
+   * Without this, a GPU whose time hardly depends on the batch would look slower with each smaller
+   * batch, until it was left with one sample.
+   */
+  private void updateFixedShare(double share, double seconds) {
+    boolean otherSize = share > OTHER_SIZE * lastShare || lastShare > OTHER_SIZE * share;
+    if (otherSize && lastSeconds > 0) {
+      double ofSamples = (seconds - lastSeconds) / (share - lastShare);
+      double fixed = seconds - ofSamples * share;
+      double measured = ofSamples > 0 ? Math.clamp(fixed / (fixed + ofSamples), 0, 1) : 1;
+      fixedShare = (fixedShare + measured) / 2;
+    } else if (share == 1) {
+      fixedShare *= FADING;
+    }
+    if (otherSize || share == lastShare || lastSeconds == 0) {
+      lastShare = share;
+      lastSeconds = seconds;
+    }
+  }
+
+  /**
+   * The machine's pace. Until its steps prove it slow, it keeps whole batches and does not wait.
+   *
+   * @param terms what the run knows of the machine besides its times
+   * @param rounds that it has begun so far
+   * @param leastStep what a whole step must take, since its round is not back yet; otherwise 0
+   */
+  public Pace pace(Terms terms, long rounds, double leastStep) {
+    double whole = leastStep > 0 && !(step > leastStep) ? leastStep : step;
+    int parts = provesSlow(whole, rounds) ? terms.parts() : 1;
+    return new Pace(
+        whole,
+        fixedShare,
+        parts,
+        terms.exchange(),
+        !terms.overlaps() && error < PUNCTUAL,
+        terms.dispensable() && provesSlow(whole * (fixedShare + (1 - fixedShare) / parts), rounds));
+  }
+
+  /**
+   * The conditions under which a machine works.
+   *
+   * @param parts into which its trainer can divide a batch
+   * @param exchange seconds that an exchange adds to its round
+   * @param overlaps whether it trains while its update travels
+   * @param dispensable whether the others can take its samples
+   */
+  public record Terms(int parts, double exchange, boolean overlaps, boolean dispensable) {}
+
+  /** Whether a step of so many seconds, after so many rounds, is proof that its machine is slow. */
+  private static boolean provesSlow(double seconds, long rounds) {
+    return seconds > (rounds < COLD_ROUNDS ? COLD_SECONDS : BRIEF_SECONDS);
+  }
+
+  /** The state to save. */
+  public State state() {
+    return new State(fixedShare, error, lastShare, lastSeconds);
+  }
+
+  /** Goes on from a saved state. */
+  public void restore(State saved) {
+    fixedShare = saved.fixedShare();
+    error = saved.error();
+    lastShare = saved.lastShare();
+    lastSeconds = saved.lastSeconds();
+  }
+
+  /** Forgets everything, because another machine has taken this one's place. */
+  public void forget() {
+    step = Double.NaN;
+    restore(new State(0, 0, 1, 0));
+  }
+}

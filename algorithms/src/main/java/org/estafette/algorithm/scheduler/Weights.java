@@ -1,0 +1,156 @@
+package org.estafette.algorithm.scheduler;
+
+import java.util.List;
+import org.estafette.algorithm.PseudoGradient;
+import org.estafette.algorithm.RoundReport;
+import org.estafette.memory.FlatVector;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The one rule for the weight of an update. It is the product of three factors:
+ *
+ * <ol>
+ *   <li>The update's {@linkplain #relative(double, double) relative weight} follows its samples,
+ *       and falls if its steps were slow.
+ *   <li>The {@link Agreement} scales all relative weights in flight, so that together they move the
+ *       model no farther than one update would.
+ *   <li>The {@linkplain #outerRate outer rate} is below 1 if the crowd's batch is too small for the
+ *       learning rate.
+ * </ol>
+ */
+final class Weights {
+  /** A step is stale if the fastest machine takes more steps meanwhile. */
+  static final double FRESH_STEPS = 4;
+
+  /** Many newcomers must not throttle the others while they turn out to be slow. */
+  private static final double UNKNOWN_PACE = 0.125;
+
+  /**
+   * Times √(tokens of a round / rounds of the run), this is about the best rate for steps like
+   * Adam's. The square roots are those of arXiv 2205.10287; the factor was measured on small GPTs.
+   */
+  private static final double RATE_OF_NOISE = 0.03;
+
+  /** The smallest step for which the default learning rates are meant. */
+  private static final double USUAL_STEP_TOKENS = 256;
+
+  private static final double LEAST_OUTER_RATE = 0.2;
+
+  final Agreement agreement = new Agreement();
+  final LongRoundMomentum momentum = new LongRoundMomentum();
+
+  private final double peakRate;
+  private @Nullable Sketcher sketcher;
+
+  Weights(double peakRate) {
+    this.peakRate = peakRate;
+  }
+
+  /**
+   * An update's weight relative to that of the fastest machine. An optimizer like Adam takes a step
+   * of the same length on any batch, whose signal grows with the root of its samples. A machine
+   * that takes fewer steps has older momentum, and counts less.
+   *
+   * @param pace the machine's steps during one of the fastest machine's
+   * @param share of a whole batch that each of them has
+   */
+  static double relative(double pace, double share) {
+    double steps = Math.clamp(pace, 1e-3, 1);
+    return steps * Math.pow(freshness(steps), 1.5) * Math.sqrt(share);
+  }
+
+  /** What a sample is worth in steps of that pace, from 0 to 1. */
+  static double freshness(double pace) {
+    return Math.min(1, FRESH_STEPS * pace);
+  }
+
+  /** Data that nobody else has must not be forgotten because its machine is slow. */
+  static double relative(Machine machine, Crowd crowd) {
+    double share = machine.round().share();
+    double pace = machine.speed() / share / crowd.fastestSpeed();
+    if (machine.distrusted()) {
+      pace = UNKNOWN_PACE;
+    } else if (machine.ownData() || Double.isNaN(crowd.fastestSpeed())) {
+      pace = 1;
+    }
+    return relative(Double.isNaN(pace) ? UNKNOWN_PACE : pace, share);
+  }
+
+  /** Measures the agreement by a push that a server will apply. */
+  void accepted(PseudoGradient push, InFlight flight, int machines) {
+    FlatVector delta = push.delta().vector();
+    if (sketcher == null) {
+      sketcher = new Sketcher(delta.length());
+    }
+    if (!flight.known()) {
+      flight.set(1, Math.max(1, machines), Math.max(1, machines));
+    }
+    agreement.add(push.header().sender().slot(), sketcher.of(delta), flight.own(), machines);
+    momentum.pushed(push.report().steps(), flight.own() / flight.sum());
+  }
+
+  /** The weight of an asynchronous push. It falls in proportion if the push is far too late. */
+  double ofPush(RoundReport report, Machine sender, Crowd crowd, RoundPlan plan) {
+    Round round = sender.round();
+    double planned = round.steps() * sender.batchesOfAll() + crowd.count();
+    double promptness =
+        Scheduler.TOLERATED_DELAY * planned / (crowd.stepsDone() - round.doneBefore());
+    int longest = 1;
+    double squares = 0;
+    for (Machine machine : crowd.all()) {
+      if (machine.active()) {
+        longest = Math.max(longest, machine.round().steps());
+        squares += machine.inFlight().own() * machine.inFlight().own();
+      }
+    }
+    InFlight flight = sender.inFlight();
+    double tokensOfStep = report.tokens() / (report.steps() * round.share());
+    return agreement.weight(flight.own(), flight.sum(), flight.squares())
+        * Math.min(1, promptness)
+        * outerRate(squares * tokensOfStep, longest, plan);
+  }
+
+  /** The weights of the updates of a synchronous round. */
+  double[] ofRound(List<Contribution> round, RoundPlan plan) {
+    int most = round.stream().mapToInt(part -> part.work().steps()).max().orElseThrow();
+    double[] weights = new double[round.size()];
+    double sum = 0;
+    double squares = 0;
+    double tokens = 0;
+    double batches = 0;
+    for (int j = 0; j < weights.length; j++) {
+      Contribution part = round.get(j);
+      Work work = part.work();
+      weights[j] = relative(part.ownData() ? 1 : (double) work.steps() / most, work.share());
+      sum += weights[j];
+      squares += weights[j] * weights[j];
+      tokens += part.tokens();
+      batches += work.batches();
+    }
+    double rate = outerRate(squares * tokens / batches, most, plan);
+    for (int j = 0; j < weights.length; j++) {
+      weights[j] = rate * agreement.weight(weights[j], sum, squares);
+    }
+    return weights;
+  }
+
+  /**
+   * How far the crowd should move, where one machine's round is 1. Small steps, and short rounds in
+   * a long run, are mostly noise, which shorter steps average out. A machine that is alone in its
+   * run trains as it would without us.
+   *
+   * @param stepTokens of all machines during a step of the fastest, each weighed as its update is
+   * @param steps of the fastest machine in a round
+   */
+  private double outerRate(double stepTokens, int steps, RoundPlan plan) {
+    if (plan.machines() <= 1) {
+      return 1;
+    }
+    // The best rate grows with the root of the batch, and then levels off (arXiv 1812.06162).
+    double ofNoise = RATE_OF_NOISE * steps * Math.sqrt(stepTokens / plan.runSteps()) / peakRate;
+    double byLength = ofNoise / Math.hypot(1, ofNoise);
+    // The steps of a long round have already undone part of each other's noise.
+    double rate = Math.min(byLength, Math.sqrt(stepTokens * Math.sqrt(steps) / USUAL_STEP_TOKENS));
+    return momentum.rate() * (rate > 0 ? Math.max(rate, LEAST_OUTER_RATE) : 1);
+  }
+}

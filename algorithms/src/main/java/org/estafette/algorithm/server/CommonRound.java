@@ -1,0 +1,98 @@
+package org.estafette.algorithm.server;
+
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.scheduler.RoundPlan;
+import org.estafette.algorithm.scheduler.Scheduler;
+import org.estafette.algorithm.scheduler.Work;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The round that a server's workers share at present: its deadline, and who has work that ends by
+ * then. An asynchronous server answers them together, so that they go on from one model. It gives
+ * up on those that are late, and so a worker that fails costs the others a part of one round.
+ */
+final class CommonRound {
+  private final Scheduler scheduler;
+  private final SlowWorkers slowWorkers;
+
+  /** The share of a round for which a late push is awaited. */
+  private final double patience;
+
+  private final Set<KnownWorker> members = new HashSet<>();
+  private double deadline = Double.NaN;
+
+  CommonRound(Scheduler scheduler, SlowWorkers slowWorkers, double patience) {
+    this.scheduler = scheduler;
+    this.slowWorkers = slowWorkers;
+    this.patience = patience;
+  }
+
+  /** Plans anew, and begins a common round if the plan has one. */
+  void begin(double now) {
+    slowWorkers.replan(now);
+    members.clear();
+    RoundPlan plan = scheduler.plan();
+    deadline = plan.common() ? now + plan.seconds() : Double.NaN;
+  }
+
+  /** Whether a round has begun, even if it {@linkplain #isOver is over}. */
+  boolean exists() {
+    return !Double.isNaN(deadline);
+  }
+
+  /** The work with which the worker can join the round now; null if it cannot. */
+  @Nullable Work workFor(KnownWorker worker, double now) {
+    return exists() ? scheduler.sharedWork(slowWorkers.pace(worker), deadline - now) : null;
+  }
+
+  /** Records whether the work that a worker has just begun belongs to this round. */
+  void assigned(KnownWorker worker, boolean member) {
+    if (member) {
+      members.add(worker);
+    } else {
+      members.remove(worker);
+    }
+  }
+
+  boolean isMember(KnownWorker worker) {
+    return members.contains(worker);
+  }
+
+  /** The time after which nobody is awaited. */
+  double end() {
+    return deadline + patience * scheduler.plan().seconds();
+  }
+
+  /** Whether no further push is awaited. */
+  boolean isOver(double now) {
+    return !(now < end()) || members.stream().noneMatch(KnownWorker::training);
+  }
+
+  /**
+   * Whether a worker that has just pushed is answered only when the round is over. One that has
+   * missed the round before catches up if more than half of this one is left.
+   */
+  boolean holds(KnownWorker worker, double now) {
+    RoundPlan plan = scheduler.plan();
+    return isMember(worker)
+        || (plan.includes(slowWorkers.pace(worker))
+            && (2 * (deadline - now) < plan.seconds() || workFor(worker, now) == null));
+  }
+
+  /** Null if no round has begun. */
+  @Nullable Double deadline() {
+    return exists() ? deadline : null;
+  }
+
+  /** Goes on from a saved simulation, whose workers have been restored. */
+  void restore(ScheduleState saved, KnownWorkers workers) {
+    deadline = Objects.requireNonNullElse(saved.deadline(), Double.NaN);
+    members.clear();
+    saved.workers().stream()
+        .filter(ScheduleState.Worker::inCommonRound)
+        .forEach(w -> members.add(Objects.requireNonNull(workers.find(PeerId.worker(w.slot())))));
+  }
+}

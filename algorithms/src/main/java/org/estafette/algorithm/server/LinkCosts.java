@@ -1,0 +1,70 @@
+package org.estafette.algorithm.server;
+
+/** What a worker's link costs it in each round, and whether it hides that by overlapping. */
+final class LinkCosts {
+  /** Overlapped rounds of fewer than four steps overshoot, since they are a whole round late. */
+  private static final double LEAST_OVERLAP_STEPS = 1;
+
+  private final ServerPlan plan;
+  private final ActiveWorkers active;
+  private final SharedModel model;
+
+  LinkCosts(ServerPlan plan, ActiveWorkers active, SharedModel model) {
+    this.plan = plan;
+    this.active = active;
+    this.model = model;
+  }
+
+  /** The seconds that an exchange costs the worker, or what they are worth if it overlaps. */
+  double seconds(KnownWorker worker) {
+    if (!shouldOverlap(worker, plan.localSteps().fastest())) {
+      return overhead(worker);
+    }
+    return Math.max(worker.timings.overlap.cost(), leastCost());
+  }
+
+  /** Whether the worker overlaps its exchanges from a round of so many steps on. */
+  boolean overlaps(KnownWorker worker, int steps) {
+    // A round that was lengthened for the copies is too short for the rest of an exchange.
+    return shouldOverlap(worker, leastCost() > 0 ? plan.localSteps().fastest() : steps);
+  }
+
+  /** Until a link is measured, the copies alone spare a fast worker more rounds of one step. */
+  private double overhead(KnownWorker worker) {
+    // Overlap is never switched off again, so one slow exchange must not switch it on.
+    double measured =
+        plan.byAgreement() ? worker.timings.usualOverhead() : worker.timings.overhead();
+    return measured == 0
+            && !worker.timings.predictable()
+            && plan.overlaps()
+            && copies().seconds() > worker.timings.secondsPerStep()
+        ? copies().seconds()
+        : measured;
+  }
+
+  /** Once a worker overlaps, the hidden wait is no longer measured, so it never switches back. */
+  private boolean shouldOverlap(KnownWorker worker, int steps) {
+    if (worker.round().overlaps() || plan.overlapAbove() == 0) {
+      return true;
+    }
+    return !(active.count() == 1 && plan.localSteps().longRoundsAlone())
+        && overhead(worker) > plan.overlapAbove() * steps * worker.timings.secondsPerStep();
+  }
+
+  /** The cost that keeps overlapped rounds long enough for the weights and a worker's copies. */
+  private double leastCost() {
+    double ofWeights = plan.byAgreement() ? LEAST_OVERLAP_STEPS / active.fastestSpeed() : 0;
+    return ofWeights > costOfCopies() ? ofWeights : costOfCopies();
+  }
+
+  private double costOfCopies() {
+    if (active.count() == 1 && !plan.localSteps().longRoundsAlone()) {
+      return copies().alone();
+    }
+    return copies().amongSeveral(plan.budget() / active.fastestSpeed());
+  }
+
+  private CopyCost copies() {
+    return new CopyCost(model.parameters().length());
+  }
+}

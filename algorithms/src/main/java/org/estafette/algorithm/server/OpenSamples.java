@@ -1,0 +1,41 @@
+package org.estafette.algorithm.server;
+
+import java.util.List;
+import org.estafette.algorithm.data.StepNumbers;
+import org.estafette.algorithm.scheduler.SampleQueue;
+import org.estafette.algorithm.scheduler.Samples;
+
+/** Translates between samples and the {@link OpenSteps} in which a checkpoint stores them. */
+public final class OpenSamples {
+  private OpenSamples() {}
+
+  /** The samples of a round that the worker in that slot has. */
+  static OpenSteps of(Samples samples, int batch, int slot) {
+    return new OpenSteps(
+        samples.step(batch),
+        samples.steps(),
+        slot,
+        samples.ofStep() == batch ? 0 : samples.count());
+  }
+
+  /** Samples that nobody has. */
+  public static OpenSteps of(SampleQueue.Range range, int batch) {
+    return new OpenSteps(
+        StepNumbers.beginningAt(range.from(), batch),
+        Math.toIntExact(Math.ceilDiv(range.count(), batch)),
+        OpenSteps.NOBODY,
+        range.count() % batch == 0 ? 0 : range.count());
+  }
+
+  /** The samples of stored steps. */
+  public static SampleQueue.Range range(OpenSteps open, int batch) {
+    long first = StepNumbers.firstSample(open.start(), batch);
+    return new SampleQueue.Range(
+        first, first + (open.samples() > 0 ? open.samples() : (long) open.steps() * batch));
+  }
+
+  /** The number of samples in all of them. */
+  public static long count(List<OpenSteps> open, int batch) {
+    return open.stream().mapToLong(steps -> range(steps, batch).count()).sum();
+  }
+}
