@@ -159,9 +159,10 @@ final class SimulatedNode<P extends Participant> implements Effects {
 
   private double seconds(long round, TrainOrder order, double begins) {
     double slowness = simulator.activeFaults.slowness(simulator.now, id);
+    double fixed = setup().stepTime().fixedShare();
     return setup().stepTime() instanceof ChainTime chain
         ? stageFaults.seconds(chain, round, order, begins, slowness)
-        : setup().stepTime().seconds(round, order.steps()) * order.share() * slowness;
+        : setup().stepTime().seconds(round, order.steps()) * (fixed + (1 - fixed) * order.share()) * slowness;
   }
 
   /** Moves the end of a round, if a stage has been held up since it began; returns whether. */

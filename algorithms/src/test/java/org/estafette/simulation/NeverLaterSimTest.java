@@ -103,7 +103,7 @@ class NeverLaterSimTest {
 
   @ParameterizedTest
   @CsvSource({
-    "0.05, 0.2, it would add only 5.\\d %.*a GPU or more free cores would help",
+    "0.05, 0.2, its step takes 20.0 times .*a GPU or more free cores would help",
     "0.003, 0.2, its round is not back after .*",
     "1, 45, the others will be done .*a faster link would help"
   })

@@ -60,7 +60,7 @@ class RewardMachinesSimTest {
     ToyFineTune run = run().with(0.04, 0);
     assertThat(run.seconds()).isEqualTo(200);
     assertThat(expired(run)).isBetween(1L, 2L);
-    assertThat(run.whyUnused).anyMatch(why -> why.contains("only 4.0 %"));
+    assertThat(run.whyUnused).anyMatch(why -> why.contains("25.0 times as long"));
   }
 
   @ParameterizedTest

@@ -31,7 +31,7 @@ final class ByRewardSteps extends BySpeed {
   }
 
   @Override
-  public double weigh(PseudoGradient push, Machine sender, Crowd crowd) {
+  public double weigh(PseudoGradient push, Machine sender, Crowd crowd, double at) {
     double steps = push.report().steps() * sender.batchesOfAll();
     double weight = StepWeight.withRewards(steps, crowd.shareOfFastest());
     return weight * Math.min(1, FULL_WEIGHT_AGE / age(push, sender, crowd));

@@ -30,7 +30,7 @@ final class ByShareOfSteps extends BySpeed {
   }
 
   @Override
-  public double weigh(PseudoGradient push, Machine sender, Crowd crowd) {
+  public double weigh(PseudoGradient push, Machine sender, Crowd crowd, double at) {
     Round round = sender.round();
     double stride = plannedStride(sender);
     if (!Double.isNaN(round.rate())) {

@@ -18,7 +18,7 @@ class BySpeed extends LegacyScheduler {
   }
 
   @Override
-  public double weigh(PseudoGradient push, Machine sender, Crowd crowd) {
+  public double weigh(PseudoGradient push, Machine sender, Crowd crowd, double at) {
     return crowd.shareOfFastest();
   }
 

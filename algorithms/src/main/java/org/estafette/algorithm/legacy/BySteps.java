@@ -22,7 +22,7 @@ final class BySteps extends LegacyScheduler {
   }
 
   @Override
-  public double weigh(PseudoGradient push, Machine sender, Crowd crowd) {
+  public double weigh(PseudoGradient push, Machine sender, Crowd crowd, double at) {
     return weight(push, sender, crowd.count(), sender.batchesOfAll(), crowd.shareOfFastest());
   }
 

@@ -17,7 +17,7 @@ final class FixedWeight extends LegacyScheduler {
   }
 
   @Override
-  public double weigh(PseudoGradient push, Machine sender, Crowd crowd) {
+  public double weigh(PseudoGradient push, Machine sender, Crowd crowd, double at) {
     return weight;
   }
 

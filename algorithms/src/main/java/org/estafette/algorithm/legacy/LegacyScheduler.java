@@ -75,6 +75,11 @@ public abstract class LegacyScheduler implements Scheduler {
     return Work.whole(schedule.steps(situation));
   }
 
+  @Override
+  public final void restore(RoundPlan saved) {
+    plan = saved;
+  }
+
   static IntSummaryStatistics steps(List<Contribution> round) {
     return round.stream().mapToInt(part -> part.work().steps()).summaryStatistics();
   }

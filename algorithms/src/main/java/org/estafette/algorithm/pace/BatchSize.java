@@ -7,9 +7,16 @@ import org.estafette.algorithm.RoundReport;
  * The samples of a whole step.
  *
  * @param sampleTokens the tokens of each; 0 if samples are not counted by their tokens
+ * @param leastOfFastest the samples that the fastest machine takes at least, if a crowd shares
+ *     one batch; {@code samples} if each machine has its own
  */
 @API(status = API.Status.STABLE)
-public record BatchSize(int samples, int sampleTokens) {
+public record BatchSize(int samples, int sampleTokens, int leastOfFastest) {
+  /** With a batch for each machine. */
+  public BatchSize(int samples, int sampleTokens) {
+    this(samples, sampleTokens, samples);
+  }
+
   /** A batch that is never divided. */
   public static final BatchSize INDIVISIBLE = new BatchSize(1, 1);
 

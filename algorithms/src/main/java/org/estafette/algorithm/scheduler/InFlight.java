@@ -29,6 +29,10 @@ public final class InFlight {
     }
   }
 
+  void lowerTo(double most) {
+    own = Math.min(own, most);
+  }
+
   void set(double relative, double total, double totalOfSquares) {
     own = relative;
     sum = total;

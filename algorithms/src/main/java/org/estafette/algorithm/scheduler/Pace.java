@@ -48,6 +48,16 @@ public record Pace(
     return whole == 0 ? null : Work.whole(whole);
   }
 
+  /** The same machine if its usual step had only that share of a batch, as far as it can. */
+  Pace withBatch(double share) {
+    int fewer = Math.clamp(Math.round(share * parts), 1, parts);
+    if (fewer == parts) {
+      return this;
+    }
+    double seconds = seconds(new Work(1, (double) fewer / parts));
+    return new Pace(seconds, fixedShare * step / seconds, fewer, exchange, punctual, mayWait);
+  }
+
   /** The same machine with another time for a step. */
   public Pace withStep(double other) {
     return new Pace(other, fixedShare, parts, exchange, punctual, mayWait);

@@ -12,6 +12,7 @@ import java.util.Locale;
  * @param limit a machine whose smallest work takes more seconds than this waits
  * @param runSteps that the fastest machine takes in the whole run
  * @param machines in the run, including those that wait
+ * @param share of a batch that the fastest machine takes in a step
  */
 public record RoundPlan(
     Timing timing,
@@ -20,11 +21,12 @@ public record RoundPlan(
     double fastestStep,
     double limit,
     double runSteps,
-    int machines) {
+    int machines,
+    double share) {
 
   /** The plan of a run that knows no machine, or lets all of them train as they please. */
   public static final RoundPlan NONE =
-      new RoundPlan(Timing.FREE, 0, 0, Double.NaN, Double.POSITIVE_INFINITY, Double.NaN, 0);
+      new RoundPlan(Timing.FREE, 0, 0, Double.NaN, Double.POSITIVE_INFINITY, Double.NaN, 0, 1);
 
   /** A step that outlasts more of the fastest machine's teaches next to nothing. */
   private static final double MOST_LATE_STEPS = 10;
@@ -47,13 +49,17 @@ public record RoundPlan(
     }
     double runSteps = batches / (speeds * fastest);
     double late = Math.clamp(runSteps / FEWEST_ROUNDS, Weights.FRESH_STEPS, MOST_LATE_STEPS);
-    return new RoundPlan(Timing.FREE, 0, 0, fastest, late * fastest, runSteps, paces.size());
+    return new RoundPlan(Timing.FREE, 0, 0, fastest, late * fastest, runSteps, paces.size(), 1);
   }
 
   /** This plan with a common round. */
   RoundPlan withRound(Timing other, int ofFastest, double length) {
     double most = other == Timing.SYNCHRONOUS ? length : limit;
-    return new RoundPlan(other, ofFastest, length, fastestStep, most, runSteps, machines);
+    return new RoundPlan(other, ofFastest, length, fastestStep, most, runSteps, machines, share);
+  }
+
+  RoundPlan withShare(double other) {
+    return new RoundPlan(timing, steps, seconds, fastestStep, limit, runSteps, machines, other);
   }
 
   /** Whether machines share a round. */
@@ -65,7 +71,7 @@ public record RoundPlan(
   public boolean includes(Pace pace) {
     return common()
         && pace.known()
-        && (timing == Timing.SYNCHRONOUS || RoundLength.sharedWork(pace, seconds) != null);
+        && (timing == Timing.SYNCHRONOUS || RoundLength.sharedWork(pace.withBatch(share), seconds) != null);
   }
 
   /** Whether even the machine's smallest work would do the run more harm than good. */

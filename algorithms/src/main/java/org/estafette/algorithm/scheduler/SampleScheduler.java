@@ -1,5 +1,6 @@
 package org.estafette.algorithm.scheduler;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -16,11 +17,15 @@ public final class SampleScheduler implements Scheduler {
   /** A cut step may end so many of the fastest machine's steps late in a round of its own. */
   private static final double SLACK = 0.25;
 
+  /** A machine whose time mostly does not depend on the batch gains nothing from a smaller one. */
+  private static final double MOST_FIXED_SHARE = 0.5;
+
   private final LocalSteps schedule;
 
   /** False if the user has chosen the steps of a round, so that only the weights are left. */
   private final boolean choosesWork;
 
+  private final double leastShare;
   private final RoundLength length;
   private final Weights weights;
   private RoundPlan plan = RoundPlan.NONE;
@@ -29,8 +34,11 @@ public final class SampleScheduler implements Scheduler {
    * @param schedule gives the fewest steps for a link, or all steps unless it is by cost
    * @param peakRate of the run; NaN unless a step moves each parameter by about that rate, and
    *     learns from the tokens that it reports
+   * @param leastShare 1 if each machine has a batch of its own. Otherwise the crowd shares one
+   *     batch, of which the fastest machine takes at least this much
    */
-  public SampleScheduler(Timing timing, LocalSteps schedule, double peakRate) {
+  public SampleScheduler(Timing timing, LocalSteps schedule, double peakRate, double leastShare) {
+    this.leastShare = leastShare;
     this.schedule = schedule;
     this.choosesWork = schedule instanceof LocalSteps.ByCost;
     this.length = new RoundLength(choosesWork ? timing : Timing.FREE, schedule);
@@ -39,7 +47,23 @@ public final class SampleScheduler implements Scheduler {
 
   @Override
   public void replan(Supplier<List<Pace>> paces, long batches) {
-    plan = length.plan(paces.get(), batches, plan);
+    List<Pace> all = paces.get();
+    double share = choosesWork && leastShare < 1 ? shareOfFastest(all, batches) : 1;
+    List<Pace> usual = all.stream().map(pace -> pace.withBatch(share)).toList();
+    plan = length.plan(usual, (long) (batches / share), plan).withShare(share);
+  }
+
+  /** The part of the shared batch that the fastest machine takes, in whole samples. */
+  private double shareOfFastest(List<Pace> paces, long batches) {
+    RoundPlan free = RoundPlan.free(paces, batches);
+    List<Pace> useful = paces.stream().filter(pace -> pace.known() && !free.waits(pace)).toList();
+    Pace fastest = useful.stream().min(Comparator.comparingDouble(Pace::step)).orElse(null);
+    if (fastest == null || fastest.fixedShare() > MOST_FIXED_SHARE) {
+      return 1;
+    }
+    double together = useful.stream().mapToDouble(pace -> fastest.step() / pace.step()).sum();
+    double parts = fastest.parts();
+    return Math.max(1, Math.round(Math.max(leastShare, 1 / together) * parts)) / parts;
   }
 
   @Override
@@ -48,41 +72,53 @@ public final class SampleScheduler implements Scheduler {
   }
 
   @Override
-  public @Nullable Work sharedWork(Pace pace, double seconds) {
-    if (!plan.includes(pace)) {
+  public @Nullable Work sharedWork(Pace machine, double seconds) {
+    if (!plan.includes(machine)) {
       return null;
     }
-    Work work = pace.fit(seconds - pace.exchange());
+    Pace pace = machine.withBatch(plan.share());
+    double training = seconds - pace.exchange();
     if (plan.timing() != Timing.SYNCHRONOUS) {
-      return work;
+      Work work = pace.fit(training);
+      return work == null ? null : inWholeBatches(work, pace, machine);
     }
-    // A machine that holds up the round must not make the others' rounds long without limit.
-    double most = (plan.steps() + 1) * plan.fastestStep();
-    work = seconds - pace.exchange() > most ? pace.fit(plan.steps() * plan.fastestStep()) : work;
-    return work == null ? pace.smallest() : work;
+    // A machine that holds up the round must not make the others' work longer than planned.
+    boolean heldUp = training > (plan.steps() + 1) * plan.fastestStep();
+    Work work = pace.fit(heldUp ? plan.steps() * plan.fastestStep() : training);
+    return inWholeBatches(work == null ? pace.smallest() : work, pace, machine);
   }
 
   @Override
-  public Work ownWork(Pace pace, LocalSteps.Situation situation) {
-    int steps = schedule.steps(situation);
-    double fastest = situation.fastestSpeed();
-    if (!choosesWork || steps > 1 || pace.parts() == 1 || Double.isNaN(fastest)) {
-      return Work.whole(steps);
+  public Work ownWork(Pace machine, LocalSteps.Situation situation) {
+    Pace pace = machine.withBatch(plan.share());
+    double fastest = situation.fastestSpeed() / plan.share();
+    double speed = situation.speed() * machine.parts() / pace.parts();
+    Work work = Work.whole(schedule.steps(withSpeeds(situation, speed, fastest)));
+    if (choosesWork && work.steps() == 1 && pace.parts() > 1 && pace.known() && fastest > 0) {
+      // The batch is cut if one step would outlast the fastest machine's round over the same link.
+      int ofFastest = schedule.steps(withSpeeds(situation, fastest, fastest));
+      Work cut = pace.fit(Math.min(pace.step(), (ofFastest + SLACK) / fastest));
+      work = cut == null ? pace.smallest() : cut;
     }
-    // The batch is cut if one step would outlast the fastest machine's round over the same link.
-    int ofFastest =
-        schedule.steps(
-            new LocalSteps.Situation(
-                fastest,
-                fastest,
-                situation.slowestAwaited(),
-                situation.done(),
-                situation.exchange(),
-                situation.share(),
-                situation.rate(),
-                situation.left()));
-    Work work = pace.fit(Math.min(pace.step(), (ofFastest + SLACK) / fastest));
-    return work == null ? pace.smallest() : work;
+    return inWholeBatches(work, pace, machine);
+  }
+
+  /** Counts work on the smaller batches of {@code usual} in those of the machine. */
+  private static Work inWholeBatches(Work work, Pace usual, Pace machine) {
+    return new Work(work.steps(), work.share() * usual.parts() / machine.parts());
+  }
+
+  private static LocalSteps.Situation withSpeeds(
+      LocalSteps.Situation now, double speed, double fastest) {
+    return new LocalSteps.Situation(
+        speed,
+        fastest,
+        now.slowestAwaited(),
+        now.done(),
+        now.exchange(),
+        now.share(),
+        now.rate(),
+        now.left());
   }
 
   @Override
@@ -91,13 +127,13 @@ public final class SampleScheduler implements Scheduler {
   }
 
   @Override
-  public double weigh(PseudoGradient push, Machine sender, Crowd crowd) {
-    return weights.ofPush(push.report(), sender, crowd, plan);
+  public double weigh(PseudoGradient push, Machine sender, Crowd crowd, double at) {
+    return weights.ofPush(push.report(), sender, crowd, plan, at);
   }
 
   @Override
   public void assigned(Machine machine, Crowd crowd) {
-    InFlight.begin(machine, Weights.relative(machine, crowd), crowd);
+    Weights.assigned(machine, crowd, plan);
   }
 
   @Override
@@ -132,14 +168,18 @@ public final class SampleScheduler implements Scheduler {
             .map(Machine::inFlight)
             .map(flight -> List.of(flight.own(), flight.sum(), flight.squares()))
             .toList();
-    return new State(weights.agreement.state(), weights.momentum.state(), flights, plan);
+    return new State(weights.agreement.state(), weights.momentum.state(), flights);
+  }
+
+  @Override
+  public void restore(RoundPlan saved) {
+    plan = saved;
   }
 
   @Override
   public void restore(State saved, Crowd crowd) {
     weights.agreement.restore(saved.agreement());
     weights.momentum.restore(saved.turn());
-    plan = Objects.requireNonNullElse(saved.plan(), RoundPlan.NONE);
     int next = 0;
     for (Machine machine : crowd.all()) {
       List<Double> flight = saved.claims().get(next++);

@@ -41,7 +41,7 @@ public interface Scheduler {
   double[] weigh(List<Contribution> round);
 
   /** The weight of an asynchronous push, before staleness and clipping lower it. */
-  double weigh(PseudoGradient push, Machine sender, Crowd crowd);
+  double weigh(PseudoGradient push, Machine sender, Crowd crowd, double at);
 
   /** The weight that an asynchronous push would have if only this group were in the run. */
   default double weighAmong(List<? extends Machine> group, PseudoGradient push, Machine sender) {
@@ -93,18 +93,19 @@ public interface Scheduler {
    * What a simulation must save to go on bit for bit.
    *
    * @param claims three numbers of each machine's {@link InFlight}, under their released name
-   * @param plan null in the states of earlier releases
    */
   record State(
       Agreement.State agreement,
       LongRoundMomentum.Turn turn,
-      List<List<Double>> claims,
-      @Nullable RoundPlan plan) {}
+      List<List<Double>> claims) {}
 
   /** Null if nothing needs to be saved. */
   default @Nullable State state(Crowd crowd) {
     return null;
   }
+
+  /** Goes on with a saved plan. */
+  void restore(RoundPlan saved);
 
   /** Goes on from a saved state. */
   default void restore(State saved, Crowd crowd) {}

@@ -64,16 +64,39 @@ final class Weights {
     return Math.min(1, FRESH_STEPS * pace);
   }
 
-  /** Data that nobody else has must not be forgotten because its machine is slow. */
-  static double relative(Machine machine, Crowd crowd) {
+  /** Gives the round that a machine has just begun its relative weight. */
+  static void assigned(Machine machine, Crowd crowd, RoundPlan plan) {
+    for (Machine other : crowd.all()) {
+      if (other.training() && other != machine) {
+        discountIfLate(other, crowd, plan, machine.round().assignedAt());
+      }
+    }
     double share = machine.round().share();
-    double pace = machine.speed() / share / crowd.fastestSpeed();
+    double pace = machine.speed() / share / (crowd.fastestSpeed() / plan.share());
     if (machine.distrusted()) {
       pace = UNKNOWN_PACE;
     } else if (machine.ownData() || Double.isNaN(crowd.fastestSpeed())) {
-      pace = 1;
+      pace = 1; // Data that nobody else has must not be forgotten because its machine is slow.
     }
-    return relative(Double.isNaN(pace) ? UNKNOWN_PACE : pace, share);
+    InFlight.begin(machine, relative(Double.isNaN(pace) ? UNKNOWN_PACE : pace, share), crowd);
+  }
+
+  /**
+   * A round that is still out cannot have a higher pace than its age allows. Lowering its weight
+   * at once leaves the others more, so a machine that hangs does not throttle them. The age is the
+   * smaller of two measures, because time alone would count a pause of the whole run.
+   */
+  private static void discountIfLate(Machine machine, Crowd crowd, RoundPlan plan, double now) {
+    Round round = machine.round();
+    double age =
+        Math.min(
+            (now - round.assignedAt()) * crowd.fastestSpeed() / plan.share(),
+            crowd.stepsDone() - round.doneBefore());
+    double tolerance = Double.isNaN(machine.speed()) ? 1 : Scheduler.TOLERATED_DELAY;
+    double pace = tolerance * round.steps() / age;
+    if (pace < 1 && !machine.ownData()) {
+      machine.inFlight().lowerTo(relative(pace, round.share()));
+    }
   }
 
   /** Measures the agreement by a push that a server will apply. */
@@ -89,12 +112,10 @@ final class Weights {
     momentum.pushed(push.report().steps(), flight.own() / flight.sum());
   }
 
-  /** The weight of an asynchronous push. It falls in proportion if the push is far too late. */
-  double ofPush(RoundReport report, Machine sender, Crowd crowd, RoundPlan plan) {
+  /** The weight of an asynchronous push. */
+  double ofPush(RoundReport report, Machine sender, Crowd crowd, RoundPlan plan, double now) {
     Round round = sender.round();
-    double planned = round.steps() * sender.batchesOfAll() + crowd.count();
-    double promptness =
-        Scheduler.TOLERATED_DELAY * planned / (crowd.stepsDone() - round.doneBefore());
+    discountIfLate(sender, crowd, plan, now);
     int longest = 1;
     double squares = 0;
     for (Machine machine : crowd.all()) {
@@ -106,7 +127,6 @@ final class Weights {
     InFlight flight = sender.inFlight();
     double tokensOfStep = report.tokens() / (report.steps() * round.share());
     return agreement.weight(flight.own(), flight.sum(), flight.squares())
-        * Math.min(1, promptness)
         * outerRate(squares * tokensOfStep, longest, plan);
   }
 

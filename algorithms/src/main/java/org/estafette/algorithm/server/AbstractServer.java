@@ -1,5 +1,6 @@
 package org.estafette.algorithm.server;
 
+import org.estafette.algorithm.scheduler.RoundPlan;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -380,8 +381,9 @@ abstract class AbstractServer implements Server {
         longestRound,
         watchesLateRounds,
         budget.exactState(),
-        new SavedWorkers(workers).details(sharing.slowWorkers, common),
+        new SavedWorkers(workers).details(common),
         crew.scheduler().state(crew),
+        crew.scheduler().plan(),
         common.deadline());
   }
 
@@ -392,6 +394,7 @@ abstract class AbstractServer implements Server {
     if (state.weights() != null) {
       crew.scheduler().restore(state.weights(), crew);
     }
+    crew.scheduler().restore(Objects.requireNonNullElse(state.plan(), RoundPlan.NONE));
     common.restore(state, workers);
   }
 

@@ -54,7 +54,7 @@ final class FinishTogether extends AsyncSharing {
   int grant(KnownWorker worker, Work wanted, double at) {
     int steps = super.grant(worker, wanted, at);
     // One slow round must not rule a worker out. If it stays slow, its steps are repeated.
-    boolean secondChance = worker.participation.aside() && !slowWorkers.wasTried(worker);
+    boolean secondChance = worker.participation.aside() && !worker.rating.tried;
     return secondChance
         ? steps
         : deliveries.stepsFor(worker, wanted.withSteps(steps), leftFor(worker), false, at);

@@ -25,6 +25,7 @@ final class KnownWorker implements Workers.Worker, Machine {
   final Receipts receipts = new Receipts();
   final Timings timings;
   final Standing standing = new Standing();
+  final SlowWorkers.Rating rating = new SlowWorkers.Rating();
   final ActiveWorkers.Entry participation;
 
   private final PeerId id;

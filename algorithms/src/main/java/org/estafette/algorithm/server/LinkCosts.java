@@ -1,5 +1,6 @@
 package org.estafette.algorithm.server;
 
+import org.estafette.algorithm.scheduler.Scheduler;
 /** What a worker's link costs it in each round, and whether it hides that by overlapping. */
 final class LinkCosts {
   /** Overlapped rounds of fewer than four steps overshoot, since they are a whole round late. */
@@ -8,8 +9,10 @@ final class LinkCosts {
   private final ServerPlan plan;
   private final ActiveWorkers active;
   private final SharedModel model;
+  private final Scheduler scheduler;
 
-  LinkCosts(ServerPlan plan, ActiveWorkers active, SharedModel model) {
+  LinkCosts(ServerPlan plan, ActiveWorkers active, SharedModel model, Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.plan = plan;
     this.active = active;
     this.model = model;
@@ -48,12 +51,16 @@ final class LinkCosts {
       return true;
     }
     return !(active.count() == 1 && plan.localSteps().longRoundsAlone())
-        && overhead(worker) > plan.overlapAbove() * steps * worker.timings.secondsPerStep();
+        && overhead(worker) > plan.overlapAbove() * steps * worker.timings.steps.step(usualShare());
+  }
+
+  private double usualShare() {
+    return scheduler.plan().share();
   }
 
   /** The cost that keeps overlapped rounds long enough for the weights and a worker's copies. */
   private double leastCost() {
-    double ofWeights = plan.byAgreement() ? LEAST_OVERLAP_STEPS / active.fastestSpeed() : 0;
+    double ofWeights = plan.byAgreement() ? LEAST_OVERLAP_STEPS * usualShare() / active.fastestSpeed() : 0;
     return ofWeights > costOfCopies() ? ofWeights : costOfCopies();
   }
 

@@ -138,7 +138,7 @@ public final class ParameterServer extends AbstractServer {
       sender.receipts.recordSeen(push.header());
       overtook |= overtakeRival(sender);
       rules.accepted(push, sender, crew);
-      double weight = model.commonWeight(rules.weigh(push, sender, crew));
+      double weight = model.commonWeight(rules.weigh(push, sender, crew, at));
       weights[admitted.size()] =
           weight
               * discount

@@ -101,7 +101,7 @@ record Policies<S extends StepSharing>(
   private static Scheduler bySamples(ServerPlan plan, Timing timing) {
     double peakRate =
         hasRewards(plan) ? Double.NaN : plan.stepScale().peakRate(plan.rate(), plan.budget());
-    return new SampleScheduler(timing, plan.localSteps(), peakRate);
+    return new SampleScheduler(timing, plan.localSteps(), peakRate, (double) plan.batch().leastOfFastest() / plan.batch().samples());
   }
 
   private static Scheduler legacy(ServerPlan plan, boolean waits) {

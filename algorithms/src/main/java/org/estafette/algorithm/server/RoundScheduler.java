@@ -51,7 +51,7 @@ final class RoundScheduler {
       SharedModel model,
       CommonRound common) {
     this.common = common;
-    this.links = new LinkCosts(plan, policies.workers().active, model);
+    this.links = new LinkCosts(plan, policies.workers().active, model, policies.scheduler());
     this.plan = plan;
     this.crew = crew;
     this.active = policies.workers().active;
@@ -130,7 +130,7 @@ final class RoundScheduler {
 
   private Assignment assign(
       KnownWorker worker, TrainOrder order, Origin origin, String reason, double at) {
-    sharing.slowWorkers.getsRound(worker);
+    SlowWorkers.getsRound(worker);
     worker.participation.passOver(crew.scheduler().isAbsent(worker, crew));
     boolean overlaps = links.overlaps(worker, order.steps());
     common.assigned(worker, origin == Origin.COMMON && !overlaps);

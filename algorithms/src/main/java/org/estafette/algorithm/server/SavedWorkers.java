@@ -105,12 +105,12 @@ final class SavedWorkers {
   }
 
   /** What a simulation needs beyond the {@link #records}. */
-  List<ScheduleState.Worker> details(SlowWorkers slow, CommonRound common) {
-    return workers.all().stream().map(w -> detailsOf(w, slow, common)).toList();
+  List<ScheduleState.Worker> details(CommonRound common) {
+    return workers.all().stream().map(w -> detailsOf(w, common)).toList();
   }
 
   private static ScheduleState.Worker detailsOf(
-      KnownWorker w, SlowWorkers slow, CommonRound common) {
+      KnownWorker w, CommonRound common) {
     KnownWorker rival = w.rival();
     Round round = w.round();
     return new ScheduleState.Worker(
@@ -122,8 +122,9 @@ final class SavedWorkers {
         w.timings.overlap.seconds(),
         w.timings.exchange(),
         w.timings.predictable(),
-        slow.wasTried(w),
-        slow.isUnused(w),
+        w.rating.tried,
+        w.rating.unused,
+        w.rating.slowAt,
         w.assignedSteps(),
         round.start(),
         round.stride(),
@@ -162,6 +163,9 @@ final class SavedWorkers {
       worker.participation.setAside(d.aside());
       worker.participation.passOver(d.passedOver());
       worker.timings.restore(d);
+      worker.rating.tried = d.tried();
+      worker.rating.unused = d.unused();
+      worker.rating.slowAt = d.slowAt();
     }
     for (ScheduleState.Worker d : details) {
       if (d.repeats()) {

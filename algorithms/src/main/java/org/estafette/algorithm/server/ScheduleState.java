@@ -1,5 +1,6 @@
 package org.estafette.algorithm.server;
 
+import org.estafette.algorithm.scheduler.RoundPlan;
 import java.util.List;
 import org.estafette.algorithm.scheduler.Scheduler;
 import org.estafette.algorithm.scheduler.StepTimes;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param steps those that are handed out
  * @param workers one for each of the state's workers
  * @param weights null unless they are by agreement
+ * @param plan null in the states of earlier releases
  * @param deadline of the common round; null if there is none
  */
 public record ScheduleState(
@@ -26,6 +28,7 @@ public record ScheduleState(
     Steps steps,
     List<Worker> workers,
     Scheduler.@Nullable State weights,
+    @Nullable RoundPlan plan,
     @Nullable Double deadline) {
 
   /** That of the server; null if its policies keep nothing. */
@@ -55,6 +58,7 @@ public record ScheduleState(
       boolean predictable,
       boolean tried,
       boolean unused,
+      double slowAt,
       int busySteps,
       long busyStart,
       double busyStride,

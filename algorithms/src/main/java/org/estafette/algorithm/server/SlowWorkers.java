@@ -24,6 +24,18 @@ final class SlowWorkers {
   /** A wait or a round that is shorter may be a cold start or the end, and is not worth a word. */
   private static final double NOTABLE_SECONDS = 30;
 
+  /** What the reviews have found of one worker. */
+  static final class Rating {
+    /** Whether it was set aside when it got its latest round. */
+    boolean tried;
+
+    /** Whether it has been out of use for more than a moment. */
+    boolean unused;
+
+    /** When the plan last found it too slow. */
+    double slowAt;
+  }
+
   /** Whether any worker may have to wait. */
   final boolean enabled;
 
@@ -31,12 +43,6 @@ final class SlowWorkers {
   private final StepBudget budget;
   private final Scheduler scheduler;
   private final int parts;
-
-  /** The workers that were set aside when they got their latest round. */
-  private final Set<KnownWorker> tried = new HashSet<>();
-
-  /** The workers that have been out of use for more than a moment. */
-  private final Set<KnownWorker> unused = new HashSet<>();
 
   private double reviewedAt;
 
@@ -102,17 +108,28 @@ final class SlowWorkers {
       return;
     }
     for (KnownWorker w : workers.all()) {
-      boolean aside = w.live() && scheduler.plan().waits(paceAt(w, now));
+      boolean aside = w.live() && isTooSlow(w, now);
       w.participation.setAside(aside);
       if (w.participation.active()) {
-        if (!w.waiting() && w.activity() != Voided.OVERTAKEN) {
-          unused.remove(w);
-        }
-      } else if ((aside && w.waiting()) || roundSeconds(w, now) > NOTABLE_SECONDS) {
-        unused.add(w);
+        w.rating.unused &= w.waiting() || w.activity() == Voided.OVERTAKEN;
+      } else {
+        w.rating.unused |= (aside && w.waiting()) || roundSeconds(w, now) > NOTABLE_SECONDS;
       }
     }
     reviewedAt = now;
+  }
+
+  /** One slow step of the fastest worker must not end a wait, so it lasts for a step longer. */
+  private boolean isTooSlow(KnownWorker worker, double now) {
+    Pace pace = paceAt(worker, now);
+    RoundPlan plan = scheduler.plan();
+    if (plan.waits(pace)) {
+      worker.rating.slowAt = now;
+      return true;
+    }
+    return worker.participation.aside()
+        && pace.step() > 2 * plan.fastestStep()
+        && now < worker.rating.slowAt + pace.seconds(pace.smallest());
   }
 
   private static double roundSeconds(KnownWorker worker, double now) {
@@ -121,7 +138,7 @@ final class SlowWorkers {
 
   /** Whether the worker gets no round now. One slow round may be a cold start or a pause. */
   boolean waits(KnownWorker worker, double now) {
-    if (!worker.participation.aside() || !(wasTried(worker) || worker.roundNumber() == 0)) {
+    if (!worker.participation.aside() || !(worker.rating.tried || worker.roundNumber() == 0)) {
       return false;
     }
     Pace pace = pace(worker);
@@ -130,20 +147,8 @@ final class SlowWorkers {
   }
 
   /** Records that the worker gets a round, which is its trial if it is set aside. */
-  void getsRound(KnownWorker worker) {
-    if (worker.participation.aside()) {
-      tried.add(worker);
-    } else {
-      tried.remove(worker);
-    }
-  }
-
-  boolean wasTried(KnownWorker worker) {
-    return tried.contains(worker);
-  }
-
-  boolean isUnused(KnownWorker worker) {
-    return unused.contains(worker);
+  static void getsRound(KnownWorker worker) {
+    worker.rating.tried = worker.participation.aside();
   }
 
   /**
@@ -155,19 +160,19 @@ final class SlowWorkers {
     if (workers.any(w -> 2 * w.timings.roundSeconds(1) < step)) {
       worker.timings.forget();
     }
-    tried.remove(worker);
+    worker.rating.tried = false;
   }
 
   /** See {@link Server#whyUnused}. */
   String whyUnused(KnownWorker worker) {
-    if (!isUnused(worker) || !worker.live()) {
+    if (!worker.rating.unused || !worker.live()) {
       return "";
     }
     RoundPlan plan = scheduler.plan();
-    if (plan.waits(pace(worker))) {
-      return plan.whyWaits(pace(worker));
+    if (worker.participation.aside() && (!worker.training() || plan.waits(pace(worker)))) {
+      return plan.waits(pace(worker)) ? plan.whyWaits(pace(worker)) : "";
     }
-    if (worker.training() && worker.participation.aside()) {
+    if (worker.participation.aside()) {
       return String.format(
           Locale.ROOT,
           "its round is not back after %.0f s, in which the others have taken %,d steps; a faster"
@@ -185,17 +190,7 @@ final class SlowWorkers {
     return reviewedAt;
   }
 
-  /** Goes on from a saved simulation, whose workers have been restored. */
   void restore(ScheduleState saved) {
     reviewedAt = saved.reviewedAt();
-    for (ScheduleState.Worker state : saved.workers()) {
-      KnownWorker worker = Objects.requireNonNull(workers.find(PeerId.worker(state.slot())));
-      if (state.tried()) {
-        tried.add(worker);
-      }
-      if (state.unused()) {
-        unused.add(worker);
-      }
-    }
   }
 }

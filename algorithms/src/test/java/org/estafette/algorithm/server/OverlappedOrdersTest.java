@@ -218,10 +218,10 @@ class OverlappedOrdersTest {
         new ServerRig(
             new ParameterServer(plan, Float64Vector.zeros(ServerRig.DIMENSION), outer()))) {
       rig.start(2);
-      rig.now = 0.51;
+      rig.now = 5.01; // Until then, the newcomer may only be compiling its code.
       pushQuickly(rig, 0, 2);
 
-      assertThat(of(rig, 0).order().steps()).as("seven exchanges").isEqualTo(350);
+      assertThat(of(rig, 0).order().steps()).as("seven exchanges").isEqualTo(3500);
     }
   }
 

@@ -20,7 +20,7 @@ public final class ConfigWriter {
 
   /** The keys and sections added since release 0.4.0, whose standby refuses a folder with them. */
   private static final List<String> RECENT =
-      List.of(ROOT + "rewards", ROOT + "data.problems", ROOT + "evaluation.answer-tokens");
+      List.of(ROOT + "rewards", ROOT + "data.problems", ROOT + "evaluation.answer-tokens", ROOT + "simulation.fixed-share");
 
   private ConfigWriter() {}
 

@@ -89,7 +89,10 @@ final class RewardRules {
     return !scores(run).isEmpty();
   }
 
-  /** Several CPUs make a larger batch together. */
+  /**
+   * Several CPUs make a larger batch together. Machines that may join do not count, since they may
+   * never come, and slow ones take a part of the batch.
+   */
   private static int batchOfMachine(Draft run) {
     if (!redraws(run)
         || !run.hasData()
@@ -99,7 +102,7 @@ final class RewardRules {
       return SMALL_BATCH;
     }
     boolean gpu = run.hasMachine() && run.machine().samplesOnGpu();
-    boolean alone = Membership.of(run).isLoneWorker() && run.hasDefault("simulation.nodes");
+    boolean alone = run.workers() == 1;
     double epochs = Epochs.read(run.values()).count();
     long problems = Math.round(run.data().samples() * (epochs > 0 ? epochs : 1));
     boolean isLong = problems >= STEPS_OF_LONG_RUN * LARGE_BATCH;

@@ -14,6 +14,7 @@ public record SimulationSection(
     double bandwidth,
     double serverSeconds,
     double jitter,
+    double fixedShare,
     List<SimulationPlan.Death> deaths,
     List<Node> nodes,
     SimulatedStagesSection stages) {
@@ -38,6 +39,12 @@ public record SimulationSection(
           0,
           Range.within(0, 10),
           "Standard deviation of the logarithm of step times.");
+  private static final Option<Double> FIXED_SHARE =
+      Option.number(
+          "simulation.fixed-share",
+          0,
+          Range.within(0, 1),
+          "Share of a step's time that a smaller batch does not save.");
   private static final Option<List<SimulationPlan.Death>> DEATHS =
       Option.list(
           "simulation.deaths",
@@ -57,7 +64,7 @@ public record SimulationSection(
   static final Keys KEYS =
       new Keys()
           .section("simulation", "In virtual time.")
-          .add(LATENCY, BANDWIDTH, SERVER_SECONDS, JITTER, DEATHS, NODES)
+          .add(LATENCY, BANDWIDTH, SERVER_SECONDS, JITTER, FIXED_SHARE, DEATHS, NODES)
           .include(RegionsSection.SIMULATED_KEYS)
           .include(SimulatedStagesSection.KEYS);
 
@@ -72,6 +79,7 @@ public record SimulationSection(
         v.get(BANDWIDTH),
         v.get(SERVER_SECONDS),
         v.get(JITTER),
+        v.get(FIXED_SHARE),
         deaths,
         nodes,
         SimulatedStagesSection.read(v, workers, v.get(BANDWIDTH), v.get(LATENCY)));

@@ -226,13 +226,14 @@ public final class DecentralizedExchange extends Exchange {
     // A scaled rate has taken most of the gain, and peers learn of an overshoot rounds later.
     double together = config.hasDefault("schedule.scaling") ? Agreement.MOST_WEIGHT : 1.5;
     StepBudget budget = setup().feed().budget();
+    BatchSize batch = budget.batch();
     // A step with rewards reports the tokens of its problems, but learns from their answers.
     double peakRate = config.rewards().enabled() ? Double.NaN : peakRate();
     return new PeerPaces(
-        new SampleScheduler(Timing.SYNCHRONOUS, schedule, peakRate),
+        new SampleScheduler(Timing.SYNCHRONOUS, schedule, peakRate, (double) batch.leastOfFastest() / batch.samples()),
         runWide,
         new PeerPaces.Limits(
-            longest, together, budget.steps(), budget.batch().samples(), hasUnlikeShards()));
+            longest, together, budget.steps(), batch.samples(), hasUnlikeShards()));
   }
 
   private boolean hasUnlikeShards() {

@@ -1,5 +1,6 @@
 package org.estafette.training.feed;
 
+import org.estafette.training.config.Source;
 import java.util.Locale;
 import java.util.Objects;
 import org.estafette.actor.config.ConfigException;
@@ -26,6 +27,9 @@ public final class StepBudget {
   /** About the least that a sampled answer takes, with its text and its probabilities. */
   private static final long INTS_OF_ANSWER = 64;
 
+  /** A step on fewer problems with rewards too often has nothing to learn. */
+  private static final int FEWEST_PROBLEMS = 2;
+
   private final long tokens;
   private final boolean measuresTokens;
   private final int batchSize;
@@ -33,7 +37,13 @@ public final class StepBudget {
   /** Whether a slow worker may take a part of a batch. */
   private final boolean divisible;
 
-  /** Whether that may have been so before the run was resumed with other settings. */
+  /**
+   * Whether machines that join share the batch that was chosen for one. With rewards, a larger one
+   * would teach little more in a step.
+   */
+  private final boolean sharesBatch;
+
+  /** Whether batches may have been cut before the run was resumed with other settings. */
   private final boolean mayHaveCut;
 
   /** The steps that all workers share; null if each has a shard of its own. */
@@ -71,6 +81,11 @@ public final class StepBudget {
             && (shared != null || windows)
             && config.server().outer().byAgreement()
             && batchSize > 1;
+    this.sharesBatch =
+        divisible
+            && config.rewards().enabled()
+            && config.workers().count() == 1
+            && config.settings().givenBy("model.batch") == Source.RULE;
     this.size = shared == null ? 0 : Feed.size(config, dataset);
     if (!measuresTokens) {
       checkSize(config, dataset.newBatch(1));
@@ -89,6 +104,7 @@ public final class StepBudget {
 
     this.padded = true;
     this.divisible = false;
+    this.sharesBatch = false;
     this.mayHaveCut = false;
     this.size = 0;
     this.tokensPerStep = Math.nextUp((double) tokens / run.steps()); // Steps are rounded up.
@@ -214,7 +230,7 @@ public final class StepBudget {
   /** The samples in which the budget is counted. */
   public BatchSize batch() {
     if (shared != null) {
-      return new BatchSize(batchSize, 0);
+      return new BatchSize(batchSize, 0, sharesBatch ? Math.min(batchSize, FEWEST_PROBLEMS) : batchSize);
     }
     int parts = divisible ? batchSize : 1;
     return divisible || mayHaveCut

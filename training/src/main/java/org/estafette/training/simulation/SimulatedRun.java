@@ -437,6 +437,10 @@ public final class SimulatedRun implements AutoCloseable {
 
   /** A constant duration, or one drawn for each round from a log-normal distribution. */
   private StepTime stepTime(int slot, int incarnation) {
+    return wholeSteps(slot, incarnation).withFixedShare(config.simulation().fixedShare());
+  }
+
+  private StepTime wholeSteps(int slot, int incarnation) {
     double seconds = stepSeconds(slot);
     double jitter = config.simulation().jitter();
     if (jitter == 0) {
