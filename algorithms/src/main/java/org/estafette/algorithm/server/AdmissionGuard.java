@@ -312,8 +312,9 @@ final class AdmissionGuard {
     int slot = worker.id().slot();
     PushSize size =
         new PushSize(slot, wholeNorm(push, squared), honest.steps(push), worker.round().rate());
-    Checked measured = new Checked(null, size, honest.isInconclusive(push));
-    String missing = honest.missingGradient(push, worker);
+    boolean empty = isEmptyPart(push, worker);
+    Checked measured = new Checked(null, size, empty || honest.isInconclusive(push));
+    String missing = empty ? null : honest.missingGradient(push, worker);
     if (missing != null && workers.anyTrusted(other -> other != worker)) {
       return measured.refused(Refusal.ONLY_ZEROS, missing);
     }
@@ -325,10 +326,15 @@ final class AdmissionGuard {
     if (tooLarge != null) {
       return measured.refused(Refusal.NORM_TOO_LARGE, tooLarge);
     }
-    String opposing = honest.opposition(push, worker);
+    String opposing = empty ? null : honest.opposition(push, worker);
     return opposing != null && workers.anyTrusted(other -> other != worker)
         ? measured.refused(Refusal.WRONG_DIRECTION, opposing)
         : measured;
+  }
+
+  /** At the end of an epoch, a part of a batch may hold nothing but padding. */
+  private static boolean isEmptyPart(PseudoGradient push, KnownWorker worker) {
+    return push.report().tokens() == 0 && worker.round().share() < 1;
   }
 
   /** Whether a push leaves a probation as it is. The last worker must be able to end it. */
@@ -375,7 +381,9 @@ final class AdmissionGuard {
     worker.standing.accepted();
     accepted++;
     acceptedBeforeRefusals.merge(worker.id(), 1L, Long::sum);
-    report(worker, honest.accepted(push, worker), effects);
+    if (!isEmptyPart(push, worker)) {
+      report(worker, honest.accepted(push, worker), effects);
+    }
     if (checked.inconclusive()) {
       return factor; // It holds at most what rounding has left, which is no norm to go by.
     }

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * <p>All workers draw from the same problems, so chance alone should decide whose steps have a
  * gradient. Fisher's exact test says how likely it is that the others got all of them. A round does
  * not tell how many of its steps had one, so the test assumes what favours the worker.
+ *
+ * <p>A step with fewer problems lacks a gradient more often. So the test divides all steps into
+ * trials of the size of the smallest one.
  */
 final class MissingGradients {
   /** Low, because every round without a gradient is tested. */
@@ -25,19 +28,25 @@ final class MissingGradients {
   private static final class Streak {
     final long firstVersion;
     long rounds;
-    long otherSteps;
     long otherGradients;
+
+    /** The problems of one step of each of the rounds, counted in whole batches. */
+    double ownBatches;
+
+    double otherBatches;
+    double smallestShare = 1;
 
     Streak(long firstVersion) {
       this.firstVersion = firstVersion;
     }
 
     boolean isSignificant() {
-      // Many more rounds than the others' steps may have come after the task was learned.
-      long own = Math.min(rounds, otherSteps);
+      double others = otherBatches / smallestShare;
+      // Many more trials than the others' may have come after the task was learned.
+      double own = Math.min(ownBatches / smallestShare, others);
       double chance = 1;
       for (long i = 0; i < otherGradients && chance >= SIGNIFICANCE; i++) {
-        chance *= (double) (otherSteps - i) / (otherSteps + own - i);
+        chance *= (others - i) / (others + own - i);
       }
       return chance < SIGNIFICANCE;
     }
@@ -47,14 +56,20 @@ final class MissingGradients {
     streaks.remove(worker);
   }
 
-  /** Records a round, and says why it should have had a gradient; null if it need not. */
-  @Nullable String check(Header push, RoundReport report) {
+  /**
+   * Records a round, and says why it should have had a gradient; null if it need not.
+   *
+   * @param share of a whole batch that each of its steps had
+   */
+  @Nullable String check(Header push, RoundReport report, double share) {
     if (!report.withoutGradient()) {
       streaks.remove(push.sender());
       return null;
     }
     Streak streak = streaks.computeIfAbsent(push.sender(), _ -> new Streak(push.version()));
     streak.rounds++;
+    streak.ownBatches += share;
+    streak.smallestShare = Math.min(streak.smallestShare, share);
     return streak.isSignificant()
         ? "its answers had equal rewards in "
             + streak.rounds
@@ -65,12 +80,13 @@ final class MissingGradients {
   }
 
   /** Records a round with which the other workers are compared. */
-  void accepted(Header push, RoundReport report) {
+  void accepted(Header push, RoundReport report, double share) {
     for (Map.Entry<PeerId, Streak> entry : streaks.entrySet()) {
       Streak streak = entry.getValue();
       // An older model may have had more to learn.
       if (!entry.getKey().equals(push.sender()) && push.version() >= streak.firstVersion) {
-        streak.otherSteps += report.steps();
+        streak.otherBatches += report.steps() * share;
+        streak.smallestShare = Math.min(streak.smallestShare, share);
         streak.otherGradients += report.withoutGradient() ? 0 : 1;
       }
     }

@@ -85,7 +85,9 @@ final class RewardedPushes implements HonestPushes {
 
   @Override
   public @Nullable String missingGradient(PseudoGradient push, KnownWorker worker) {
-    return sharesProblems(worker) ? missing.check(push.header(), push.report()) : null;
+    return sharesProblems(worker)
+        ? missing.check(push.header(), push.report(), worker.round().share())
+        : null;
   }
 
   @Override
@@ -98,7 +100,7 @@ final class RewardedPushes implements HonestPushes {
   @Override
   public Outliers.@Nullable Finding accepted(PseudoGradient push, KnownWorker worker) {
     if (sharesProblems(worker)) {
-      missing.accepted(push.header(), push.report());
+      missing.accepted(push.header(), push.report(), worker.round().share());
     }
     return sharesGradient(push, worker)
         ? opposing.accepted(worker.id().slot(), push.delta().vector())

@@ -70,6 +70,12 @@ final class TwoWorkers implements AutoCloseable {
             push.header(), push.delta(), new RoundReport(1, 10, 1, Double.NaN, 0, counted)));
   }
 
+  /** The same with that report. */
+  Refusal push(int slot, double value, RoundReport report) {
+    PseudoGradient push = rig.push(slot, ++sequence[slot], value);
+    return give(new PseudoGradient(push.header(), push.delta(), report));
+  }
+
   private Refusal give(PseudoGradient push) {
     int before = rig.effects.decisions(Decision.Refused.class).size();
     rig.give(push);
