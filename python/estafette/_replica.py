@@ -21,6 +21,7 @@ class Replica:
     def __init__(self, model: Any, buffers: bool) -> None:
         self.model = model
         self.tensors = dict(tensors_of(model, buffers))
+        self.damping = 1.0  # The share of a round's change that the buffers keep.
         self._vectors: list[list[Values]] = []
         self._pinned: Optional[int] = None
 
@@ -54,6 +55,8 @@ class Replica:
         part = slice(first, first + command["count"] if "count" in command else None)
         tensors = list(self.tensors.values())[part]
         for tensor, values in zip(tensors, self._vectors[command["vector"]][part]):
+            if what == "write":
+                tensor.damp(self.damping)
             getattr(tensor, what)(values)
         await_copies(tensors)
 

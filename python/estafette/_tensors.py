@@ -30,6 +30,9 @@ class Tensor:
     def on_gpu(self) -> bool:
         return bool(getattr(self.original, "is_cuda", False))
 
+    def damp(self, factor: float) -> None:
+        """Only buffers keep less than the whole change of a round."""
+
     def read(self, values: Values) -> None:
         raise NotImplementedError
 
@@ -80,10 +83,9 @@ class _Array(Tensor):
 class _TorchTensor(Tensor):
     """A torch tensor on any device. Only copies to and from CUDA are asynchronous."""
 
-    def __init__(self, original: Any, variance: bool = False) -> None:
+    def __init__(self, original: Any) -> None:
         super().__init__(original)
         self.torch: Any = sys.modules["torch"]
-        self.variance = variance
 
     def read(self, values: Values) -> None:
         self._set(self.torch.from_numpy(values))
@@ -92,8 +94,6 @@ class _TorchTensor(Tensor):
         with self.torch.no_grad():
             value = self.value
             value.copy_(wanted, non_blocking=self.on_gpu)
-            if self.variance:
-                value.clamp_(min=0)  # Outer momentum may overshoot.
             if value.dtype not in (self.torch.float32, self.torch.float64):
                 self.residual = wanted.to(value.device) - value.float()
 
@@ -121,6 +121,45 @@ class _TorchTensor(Tensor):
         return bool(self.value.isfinite().all())
 
 
+class _Buffer(_TorchTensor):
+    """A module's buffer, which remembers the value from which its round has started."""
+
+    def __init__(self, original: Any, variance: bool) -> None:
+        super().__init__(original)
+        self.variance = variance
+        self.start = self._now()
+
+    def _now(self) -> Any:
+        return self._exact().detach().to(self.torch.float32, copy=True)
+
+    def _set(self, wanted: Any) -> None:
+        super()._set(wanted)
+        if self.variance:
+            self.value.detach().clamp_(min=0)  # Outer momentum may overshoot.
+
+    def read(self, values: Values) -> None:
+        super().read(values)
+        self.start = self._now()
+
+    def add(self, values: Values) -> None:
+        super().add(values)
+        self.start = self.start + self.torch.from_numpy(values).to(self.start.device)
+
+    def damp(self, factor: float) -> None:
+        now = self._now()
+        if factor < 1:
+            now = self.start.to(now.device).lerp(now, factor)
+            self._set(now)
+        self.start = now
+
+    def copy(self) -> Any:
+        return super().copy(), self.start
+
+    def restore(self, copy: Any) -> None:
+        super().restore(copy[0])
+        self.start = copy[1]
+
+
 def as_real(value: Any) -> Any:
     """The tensor or array itself or, if it is complex, a view with a last axis for both parts."""
     if isinstance(value, np.ndarray):
@@ -142,7 +181,7 @@ def tensors_of(model: Any, buffers: bool) -> Iterator[tuple[str, Tensor]]:
         for name, buffer in model.named_buffers():
             inexact = buffer.is_floating_point() or buffer.is_complex()
             if name in saved and inexact and buffer.numel() > 0:
-                yield plain(name), _TorchTensor(buffer, name.endswith("running_var"))
+                yield plain(name), _Buffer(buffer, name.endswith("running_var"))
 
 
 def plain(name: str) -> str:

@@ -53,7 +53,7 @@ def join(
     optimizer: a torch optimizer, reset when training produces NaN or infinity. Without one the
         process exits instead and is replaced.
     buffers: whether the module's floating-point buffers, such as batch norm's statistics, are
-        averaged like parameters.
+        averaged too.
     tokenizer: a tokenizer or processor of transformers, to be saved in each checkpoint.
     launch: for notebooks, which no command starts: "node --join HOST:PORT", or "train --workers 1"
         for a new run. Estafette then starts as a child process.
@@ -281,6 +281,7 @@ class Worker:
             self._dealer.move(place)
         self._shard, self.shards, self.position = place
         self.learning_rate_scale = command.get("rate", 1.0)
+        self._replica.damping = command.get("buffers", 1.0)
 
     def _ended(self, reason: str) -> None:
         self._end = reason

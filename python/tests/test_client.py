@@ -204,6 +204,57 @@ class TorchTest(unittest.TestCase):
         self.assertFalse((model[0].weight == -1).any())
         self.assertEqual(model[1].running_var.tolist(), [0, 0, 0])
 
+    def test_damped_buffers_settle_under_weights_that_add_up_to_four(self) -> None:
+        norm = torch.nn.BatchNorm1d(1, affine=False, momentum=1.0)  # As after a long round.
+        seen: list[list[float]] = []
+
+        def sixteen_alike(worker: Worker) -> None:
+            model = np.array([0, 1], "float32")
+            for _ in range(5):
+                worker.vectors[IN] = model
+                worker.ask("read", vector=IN)
+                worker.ask("step", buffers=0.25)
+                worker.vectors[EVALUATED] = 9
+                worker.ask("evaluate", vector=EVALUATED)
+                worker.ask("write", vector=OUT)
+                model -= 4 * (model - worker.vectors[OUT])
+                seen.append(model.tolist())
+
+        worker = Worker(sixteen_alike)
+        client = worker.join(norm, buffers=True)
+        client.evaluate(lambda: 0.0)
+        while not client.should_stop:
+            norm(torch.tensor([[2.9], [3.1]]))
+            client.step(0)
+        worker.check()
+        np.testing.assert_allclose(seen, [[3, 0.02]] * 5, rtol=1e-4)
+
+    def test_an_overlapped_round_damps_only_its_own_change_of_the_buffers(self) -> None:
+        model = torch.nn.Module()
+        model.weight = torch.nn.Parameter(torch.zeros(1))
+        model.register_buffer("count", torch.zeros(1))
+        seen: list[list[float]] = []
+
+        def overlap(worker: Worker) -> None:
+            worker.ask("read", vector=IN)
+            worker.ask("step", buffers=0.5)
+            worker.ask("write", vector=OUT)
+            seen.append(worker.vectors[OUT].tolist())
+            worker.ask("step", buffers=0.5)
+            worker.vectors[IN] = 10
+            worker.ask("add", vector=IN)
+            worker.ask("write", vector=OUT)
+            seen.append(worker.vectors[OUT].tolist())
+
+        worker = Worker(overlap)
+        client = worker.join(model, buffers=True)
+        while not client.should_stop:
+            model.weight.data += 2
+            model.count += 2
+            client.step(0)
+        worker.check()
+        self.assertEqual(seen, [[2, 1], [14, 12]])
+
     def test_bfloat16_keeps_its_rounding_residual(self) -> None:
         def exchange(worker: Worker) -> None:
             worker.vectors[IN] = 1.001

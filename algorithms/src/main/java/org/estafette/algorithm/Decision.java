@@ -90,6 +90,7 @@ public sealed interface Decision {
    * @param held neighbours for which an older message, or none, was used
    * @param mass weight of the average: in RelaySum, the number of workers whose models are in it
    * @param spread root mean square distance to the neighbours' models received; NaN if none was
+   * @param share of a whole batch that each step had; only the run's coordinator fills it in
    */
   record Mixed(
       PeerId worker,
@@ -98,8 +99,26 @@ public sealed interface Decision {
       int fresh,
       int held,
       double mass,
-      double spread)
-      implements Decision {}
+      double spread,
+      double share)
+      implements Decision {
+    /** A round of steps on whole batches. */
+    public Mixed(
+        PeerId worker,
+        RoundReport report,
+        long round,
+        int fresh,
+        int held,
+        double mass,
+        double spread) {
+      this(worker, report, round, fresh, held, mass, spread, 1);
+    }
+
+    /** This round, with steps on that share of a batch. */
+    public Mixed withShare(double ofBatch) {
+      return new Mixed(worker, report, round, fresh, held, mass, spread, ofBatch);
+    }
+  }
 
   /** A worker's neighbours changed: {@code neighbours} are those in the graph of {@code epoch}. */
   record Rewired(PeerId worker, long epoch, List<PeerId> neighbours) implements Decision {

@@ -195,22 +195,26 @@ final class SummaryPrinter {
     out.println(Notice.of(Label.MACHINES, ShareText.lines(shares, whole)).aligned().indented());
   }
 
-  /** Prints each worker's share of the steps; of many workers, the largest and the smallest. */
+  /** Prints each worker's share of the samples; of many workers, the largest and the smallest. */
   private static void sharesOfSteps(PrintStream out, Summary s) {
-    List<Map.Entry<String, Long>> each = new ArrayList<>(s.workerSteps().entrySet());
-    long all = each.stream().mapToLong(Map.Entry::getValue).sum();
+    List<Map.Entry<String, Double>> each = new ArrayList<>();
+    s.workerSteps()
+        .forEach((worker, steps) ->
+            each.add(Map.entry(worker, s.workerBatches().getOrDefault(worker, (double) steps))));
+    double batches = each.stream().mapToDouble(Map.Entry::getValue).sum();
+    long all = s.workerSteps().values().stream().mapToLong(Long::longValue).sum();
     if (each.size() < 2 || all == 0) {
       return;
     }
     boolean many = each.size() > LISTED_WORKERS;
     if (many) {
       each.sort(Map.Entry.comparingByValue());
-      each = List.of(each.getFirst(), each.getLast());
+      each.subList(1, each.size() - 1).clear();
     }
     Long steps = s.steps();
     out.println(
         each.stream()
-            .map(w -> w.getKey() + " " + NumberFormats.percent((double) w.getValue() / all))
+            .map(w -> w.getKey() + " " + NumberFormats.percent(w.getValue() / batches))
             .collect(
                 Collectors.joining(
                     many ? " … " : ", ",

@@ -239,7 +239,7 @@ final class RunEndTest {
       }
       Resumption from = Resumption.read(folder, checkpoints, parts.budget(), _ -> {});
       try (RecordedRun run = RecordedRun.open(folder, parts, checkpoints, from, _ -> {}, _ -> {})) {
-        run.monitor().resume(96, 3, 1);
+        run.monitor().resume(96, 3, 3, 1);
         push(run.monitor(), 0, "mini", false, 15);
         push(run.monitor(), 1, "laptop", true, 2);
         run.finish(null, RunEnd.INTERRUPTED);

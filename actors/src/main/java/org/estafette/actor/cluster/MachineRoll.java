@@ -138,7 +138,7 @@ final class MachineRoll {
       }
       List<WorkerStatus> own =
           workers.stream().filter(w -> w.live() && Gateway.isKeyOf(node, w.key())).toList();
-      double speed = own.stream().mapToDouble(w -> tokensPerSecond(w.work())).sum();
+      double speed = own.stream().mapToDouble(w -> w.work().tokensPerSecond()).sum();
       WorkerMachine machine = own.isEmpty() ? null : own.getFirst().machine();
       saw(
           id,
@@ -155,11 +155,6 @@ final class MachineRoll {
     });
     linked = now;
     now.stream().distinct().forEach(this::checkTwins);
-  }
-
-  private static double tokensPerSecond(WorkerStatus.Work work) {
-    Double steps = work.stepsPerSecond();
-    return steps == null || work.localSteps() == 0 ? 0 : steps * work.tokens() / work.localSteps();
   }
 
   private void saw(String id, PairedMachines.Seen seen) {

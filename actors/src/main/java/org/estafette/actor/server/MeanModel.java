@@ -342,7 +342,7 @@ final class MeanModel implements ModelSource {
   }
 
   private void endWith(PeerProgress progress, RunEnd end) {
-    monitor.goBackToMean(now(), progress);
+    monitor.goBackToMean(now(), progress, setup.parts().peers().batches(progress));
     if (setup.parts().engine().scores()) {
       workers.dismiss(end.reason());
     }

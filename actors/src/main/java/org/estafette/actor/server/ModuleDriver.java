@@ -279,7 +279,11 @@ final class ModuleDriver implements ModelSource {
         .log()
         .monitor()
         .goBack(
-            setup.log().clock().getAsDouble(), tokens, to == null ? 0 : to.localSteps(), version);
+            setup.log().clock().getAsDouble(),
+            tokens,
+            to == null ? 0 : to.localSteps(),
+            to == null ? 0 : setup.budget().batches(to),
+            version);
     run.wentBack();
     return next;
   }

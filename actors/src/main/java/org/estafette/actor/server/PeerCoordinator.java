@@ -23,6 +23,7 @@ import org.estafette.algorithm.peer.PeerLedger;
 import org.estafette.algorithm.peer.PeerProgress;
 import org.estafette.algorithm.peer.PeerRoster;
 import org.estafette.algorithm.peer.RoundPace;
+import org.estafette.algorithm.peer.RoundReceipt;
 import org.estafette.training.monitor.RunMonitor;
 
 /**
@@ -207,8 +208,16 @@ final class PeerCoordinator {
   private static Decision.Mixed round(ServerMessage.Mixed m) {
     RoundReport report =
         new RoundReport(m.steps(), m.tokens(), m.seconds(), m.meanLoss(), m.shard());
+    RoundReceipt receipt = m.receipt();
     return new Decision.Mixed(
-        PeerId.worker(m.slot()), report, m.round(), m.fresh(), m.held(), m.mass(), m.spread());
+        PeerId.worker(m.slot()),
+        report,
+        m.round(),
+        m.fresh(),
+        m.held(),
+        m.mass(),
+        m.spread(),
+        receipt == null ? 1 : receipt.share());
   }
 
   /** A worker that is left out has taken a trial step. */
@@ -363,7 +372,7 @@ final class PeerCoordinator {
     @Override
     public void goBack(PeerProgress to, List<PeerId> joining) {
       backAtMean.run();
-      if (monitor.goBackToMean(now(), to)) {
+      if (monitor.goBackToMean(now(), to, setup.parts().peers().batches(to))) {
         run.wentBack();
       }
       joining.stream().map(workers::find).filter(Objects::nonNull).forEach(rejoining::add);

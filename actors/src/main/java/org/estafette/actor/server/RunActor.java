@@ -191,7 +191,8 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     boolean withoutServer = setup.parts().exchange() instanceof DecentralizedExchange;
     ServerState resume = setup.start().resume();
     if (resume != null) {
-      monitor.resume(resume.tokens(), resume.localSteps(), resume.version());
+      monitor.resume(
+          resume.tokens(), resume.localSteps(), setup.budget().batches(resume), resume.version());
     }
     this.workers =
         new WorkerRegistry(

@@ -264,7 +264,8 @@ public final class RecordedRun implements AutoCloseable {
             doubts,
             monitor.work().workerSteps(),
             monitor.work().otherDataSteps(),
-            RunJudge.judge(parts, monitor, why.whyStopped(), checkpoint != null));
+            RunJudge.judge(parts, monitor, why.whyStopped(), checkpoint != null),
+            monitor.work().workerBatches());
     folder.writeSummary(summary);
     Report.write(folder);
     return summary;

@@ -14,6 +14,7 @@ import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.bench.Benchmarks;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
+import org.estafette.training.process.BufferDamping;
 import org.estafette.training.process.ProcessShare;
 import org.estafette.training.process.Processes;
 import org.estafette.training.process.TrainerPlan;
@@ -56,6 +57,7 @@ public final class ProcessBench {
             1,
             1,
             false,
+            BufferDamping.NONE,
             null,
             60,
             (steps, tokens) -> {});

@@ -40,7 +40,7 @@ record TimeToScore(boolean reached, double seconds, double answers) {
     RunConfig config = plan.withDefaults(FineTuneOutcome.LEAST_VALIDATION).config();
     RunMonitor monitor = new RunMonitor(config.tokens(), _ -> {});
     long perStep = (long) config.model().stepBatch() * config.rewards().group();
-    LongSupplier answers = () -> perStep * monitor.now().localSteps();
+    LongSupplier answers = () -> Math.round(perStep * monitor.now().batches());
     Thread thread = Thread.currentThread();
     try (RunParts parts = RunBuilder.open(config, ReadProgress.NONE, _ -> {});
         SimulatedRun run = new SimulatedRun(parts, monitor);

@@ -47,6 +47,7 @@ final class ProcessTrainerTest {
         0.5,
         2,
         skipsRounds,
+        BufferDamping.NONE,
         null,
         timeout,
         (steps, tokens) -> {});

@@ -55,9 +55,11 @@ import org.jspecify.annotations.Nullable;
  * @param doubts the workers that may have harmed the run
  * @param workerSteps the local steps of each worker since the start or the last resume; empty if an
  *     earlier release wrote the summary
- * @param otherDataSteps the local steps of the whole run that nodes took on data of their own, by
+ * @param otherDataSteps the whole batches of the run that nodes took from data of their own, by
  *     host name; empty if there were none, or if an earlier release wrote the summary
  * @param verdict on the run; null if an earlier release wrote the summary
+ * @param workerBatches the samples of {@code workerSteps}, counted in whole batches; empty if every
+ *     step had a whole one
  */
 @API(status = API.Status.STABLE)
 public record Summary(
@@ -95,7 +97,8 @@ public record Summary(
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<WorkerDoubt> doubts,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Long> workerSteps,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Long> otherDataSteps,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Verdict verdict) {
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Verdict verdict,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Double> workerBatches) {
   /** For a run from scratch. */
   public Summary(
       String strategy,
@@ -370,6 +373,82 @@ public record Summary(
         null);
   }
 
+  /** Without the workers' batches. */
+  public Summary(
+      String strategy,
+      int workers,
+      int localSteps,
+      long tokens,
+      double seconds,
+      double tokensPerSecond,
+      double finalLoss,
+      @Nullable Double validationLoss,
+      @Nullable Double validationAccuracy,
+      Pushes pushes,
+      Staleness staleness,
+      double gain,
+      @Nullable String checkpoint,
+      long seed,
+      long modelVersion,
+      int workerRestarts,
+      @Nullable Exchanges exchanges,
+      @Nullable DiscardedWork wasted,
+      @Nullable WorkerLosses workerLosses,
+      @Nullable PrivacySpent privacy,
+      SortedMap<String, String> versions,
+      String jdk,
+      MachineInfo machine,
+      @Nullable FineTuneResult fineTune,
+      @Nullable Long estimatedMemoryBytes,
+      @Nullable Long peakMemoryBytes,
+      @Nullable Map<String, WorkerLink> links,
+      @Nullable Double coreLoss,
+      @Nullable Double coreAccuracy,
+      @Nullable Long plannedTokens,
+      @Nullable Long steps,
+      List<WorkerDoubt> doubts,
+      Map<String, Long> workerSteps,
+      Map<String, Long> otherDataSteps,
+      @Nullable Verdict verdict) {
+    this(
+        strategy,
+        workers,
+        localSteps,
+        tokens,
+        seconds,
+        tokensPerSecond,
+        finalLoss,
+        validationLoss,
+        validationAccuracy,
+        pushes,
+        staleness,
+        gain,
+        checkpoint,
+        seed,
+        modelVersion,
+        workerRestarts,
+        exchanges,
+        wasted,
+        workerLosses,
+        privacy,
+        versions,
+        jdk,
+        machine,
+        fineTune,
+        estimatedMemoryBytes,
+        peakMemoryBytes,
+        links,
+        coreLoss,
+        coreAccuracy,
+        plannedTokens,
+        steps,
+        doubts,
+        workerSteps,
+        otherDataSteps,
+        verdict,
+        Map.of());
+  }
+
   /** Copies the map, and drops the ε that earlier releases wrote for runs without a server. */
   public Summary {
     privacy = exchanges == null ? privacy : null;
@@ -378,6 +457,10 @@ public record Summary(
         workerSteps == null
             ? Map.of()
             : Collections.unmodifiableMap(new LinkedHashMap<>(workerSteps));
+    workerBatches =
+        workerBatches == null
+            ? Map.of()
+            : Collections.unmodifiableMap(new LinkedHashMap<>(workerBatches));
     otherDataSteps =
         otherDataSteps == null
             ? Map.of()

@@ -11,6 +11,7 @@ import org.estafette.training.config.RunConfig;
 import org.estafette.training.feed.StepBudget;
 import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.plan.ExchangeKind;
+import org.estafette.training.process.BufferDamping;
 import org.estafette.training.process.Processes;
 import org.estafette.training.process.TrainerPlan;
 import org.jspecify.annotations.Nullable;
@@ -49,9 +50,17 @@ public final class ScriptEngine implements Engine {
             config.inner().rate(),
             setup.feed().dataset().shards(),
             setup.plan().exchange() == ExchangeKind.PEERS,
+            bufferDamping(config),
             encoder,
             config.workers().timeout().toNanos() / 1e9,
             budget::measured));
+  }
+
+  private static BufferDamping bufferDamping(RunConfig config) {
+    if (!config.server().outer().byAgreement()) {
+      return BufferDamping.NONE;
+    }
+    return config.schedule().perShard() ? BufferDamping.FOR_ANY_CROWD : BufferDamping.BY_STRIDE;
   }
 
   @Override

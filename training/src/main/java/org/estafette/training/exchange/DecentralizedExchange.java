@@ -191,10 +191,15 @@ public final class DecentralizedExchange extends Exchange {
   }
 
   private long wholeSteps(PeerProgress progress) {
+    return (long) batches(progress);
+  }
+
+  /** The samples in a mean, counted in whole batches. */
+  public double batches(PeerProgress progress) {
     return setup()
         .feed()
         .budget()
-        .wholeSteps(progress.steps(), progress.tokens(), deals() ? progress.samples() : 0);
+        .batches(progress.steps(), progress.tokens(), deals() ? progress.samples() : 0);
   }
 
   /** The steps of the budget that are done, when so many steps and tokens have been counted. */

@@ -11,6 +11,7 @@ import org.estafette.algorithm.data.TextDataset;
 import org.estafette.algorithm.data.TokenDataset;
 import org.estafette.algorithm.model.ProcessModel;
 import org.estafette.algorithm.pace.BatchSize;
+import org.estafette.algorithm.server.ServerState;
 import org.estafette.training.config.Epochs;
 import org.estafette.training.config.RunConfig;
 import org.jspecify.annotations.Nullable;
@@ -205,10 +206,20 @@ public final class StepBudget {
   /**
    * How many of the budget's steps are done after these, some of which may have been cut.
    *
-   * @param samples see {@link org.estafette.algorithm.server.ServerState#samples}
+   * @param samples see {@link ServerState#samples}
    */
   public long wholeSteps(long steps, long tokens, long samples) {
     return batch().samplesIn(steps, tokens, samples) / batch().samples();
+  }
+
+  /** The same with the fraction of a batch that is left over. */
+  public double batches(long steps, long tokens, long samples) {
+    return (double) batch().samplesIn(steps, tokens, samples) / batch().samples();
+  }
+
+  /** The samples in a saved model, counted in whole batches. */
+  public double batches(ServerState saved) {
+    return batches(saved.localSteps(), saved.tokens(), saved.samples());
   }
 
   /** The samples in which the budget is counted. */

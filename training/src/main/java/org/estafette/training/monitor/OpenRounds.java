@@ -24,7 +24,7 @@ final class OpenRounds {
    */
   private record Report(UnpushedSteps steps, double loss) {
     UnpushedSteps shown() {
-      return new UnpushedSteps(steps.steps(), steps.tokens(), loss, steps.at());
+      return new UnpushedSteps(steps.steps(), steps.tokens(), loss, steps.at(), 0, steps.batches());
     }
   }
 

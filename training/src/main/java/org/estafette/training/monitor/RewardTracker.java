@@ -34,11 +34,11 @@ final class RewardTracker {
    *
    * @param result null if the point has no validation
    */
-  RewardProgress point(long steps, @Nullable Validation result) {
-    List<RewardedAnswer> own = steps == 0 ? List.of() : latest.get();
+  RewardProgress point(double batches, @Nullable Validation result) {
+    List<RewardedAnswer> own = batches == 0 ? List.of() : latest.get();
     List<RewardedAnswer> shown = own.isEmpty() && result != null ? result.answers() : own;
     return new RewardProgress(
-        steps * answersPerStep,
+        now().answers(batches),
         result == null ? null : result.heldOut(),
         shown.stream()
             .map(a ->

@@ -45,6 +45,7 @@ public final class RunMonitor {
   private final ParticipantTracker participants = new ParticipantTracker();
   private final TelemetryCollector telemetry = new TelemetryCollector();
   private final OpenRounds openRounds = new OpenRounds();
+  private final RoundShares roundShares = new RoundShares();
   private final WorkerMachines machines = new WorkerMachines();
   private final WorkGaps gaps = new WorkGaps();
   private final LossWatch lossWatch = new LossWatch();
@@ -76,6 +77,7 @@ public final class RunMonitor {
    * A run's counts at one moment.
    *
    * @param seconds of the newest decision, since the run began, without pauses
+   * @param batches the samples of the local steps, counted in whole batches
    * @param trainLoss moving average over rounds; NaN before the first
    * @param workers live workers
    * @param restarts workers that have returned after a loss
@@ -89,6 +91,7 @@ public final class RunMonitor {
       long tokens,
       long budgetTokens,
       long localSteps,
+      double batches,
       double trainLoss,
       Validated validated,
       long version,
@@ -129,14 +132,17 @@ public final class RunMonitor {
      *
      * @param heldOut the newest score; null before the first
      */
-    public record Rewarded(int answersPerStep, @Nullable TaskScore heldOut) {}
+    public record Rewarded(int answersPerStep, @Nullable TaskScore heldOut) {
+      /** The answers in so many whole batches. */
+      long answers(double batches) {
+        return Math.round(batches * answersPerStep);
+      }
+    }
 
     /** The answers so far, with the newest score; null without rewards. */
     public @Nullable RewardProgress rewards() {
       Rewarded r = validated.rewarded();
-      return r == null
-          ? null
-          : new RewardProgress(localSteps * r.answersPerStep(), r.heldOut(), List.of());
+      return r == null ? null : new RewardProgress(r.answers(batches), r.heldOut(), List.of());
     }
 
     /**
@@ -161,6 +167,7 @@ public final class RunMonitor {
               tokens + unpushed.tokens(),
               budgetTokens,
               localSteps + unpushed.steps(),
+              batches + unpushed.batches(),
               validated.rewarded() != null
                   ? Double.NaN
                   : LossAverage.afterRound(
@@ -271,7 +278,7 @@ public final class RunMonitor {
    */
   public void reportRewards(int answersPerStep, Supplier<List<RewardedAnswer>> latest) {
     rewards = new RewardTracker(answersPerStep, latest);
-    shares = Optional.of(new ShareTracker(answersPerStep, machines));
+    shares = Optional.of(new ShareTracker(answersPerStep, machines, roundShares));
     metrics.omitLosses();
     forecast.expectSpeedUp();
     snapshot = takeSnapshot(snapshot.seconds());
@@ -365,20 +372,25 @@ public final class RunMonitor {
             event.met()));
   }
 
+  /** A restored simulation goes on with this worker's round, on that share of each batch. */
+  public void resumeRound(PeerId worker, double share) {
+    roundShares.set(worker, share);
+  }
+
   /** Continues the progress of a resumed run. */
-  public void resume(long tokens, long localSteps, long version) {
-    work.resume(tokens, localSteps, version);
+  public void resume(long tokens, long localSteps, double batches, long version) {
+    work.resume(tokens, localSteps, batches, version);
     points.resumed();
     snapshot = takeSnapshot(startsAt);
   }
 
   /** The run continues from an earlier version, and the training since then is wasted. */
-  public void goBack(double at, long toTokens, long toSteps, long toVersion) {
+  public void goBack(double at, long toTokens, long toSteps, double toBatches, long toVersion) {
     if (toSteps < work.localSteps()) {
       counts.wasted(
           Math.clamp(work.localSteps() - toSteps, 0, Integer.MAX_VALUE), work.tokens() - toTokens);
     }
-    work.goBack(toTokens, toSteps, toVersion);
+    work.goBack(toTokens, toSteps, toBatches, toVersion);
     points.wentBack();
     snapshot = takeSnapshot(at);
   }
@@ -386,8 +398,10 @@ public final class RunMonitor {
   /**
    * Takes a run without a server back to its last mean if that lacks rounds; returns whether it
    * does.
+   *
+   * @param batches the samples in the mean, counted in whole batches
    */
-  public boolean goBackToMean(double at, PeerProgress mean) {
+  public boolean goBackToMean(double at, PeerProgress mean, double batches) {
     long lost = work.localSteps() - mean.steps();
     if (lost > 0) {
       event(
@@ -400,7 +414,7 @@ public final class RunMonitor {
                       + " step %,d to step %,d",
                   work.localSteps(),
                   mean.steps())));
-      goBack(at, mean.tokens(), mean.steps(), mean.rounds());
+      goBack(at, mean.tokens(), mean.steps(), batches, mean.rounds());
     }
     return lost > 0;
   }
@@ -417,6 +431,7 @@ public final class RunMonitor {
     warnIfDiverging(at);
     gaps.decided(decision);
     openRounds.decided(decision);
+    roundShares.decided(decision);
     doubts.decided(decision);
     shares.ifPresent(s -> s.decided(at, decision));
     switch (decision) {
@@ -470,12 +485,13 @@ public final class RunMonitor {
     work.countInRegion(a.header().sender(), a.report());
     doubts.appliedInRegion(a.header().sender(), work.version());
     diverged.applied();
-    metrics.write(DecisionMetrics.of(at, a));
+    write(DecisionMetrics.of(at, a), 1);
   }
 
   private void forget(PeerId worker) {
     participants.forget(worker);
     machines.forget(worker);
+    roundShares.forget(worker);
     doubts.forget(worker);
     shares.ifPresent(s -> s.forget(worker));
     exchanges.forget(worker);
@@ -485,10 +501,11 @@ public final class RunMonitor {
   }
 
   private void applied(double at, Decision.Applied a) {
-    count(at, a.header().sender(), a.report(), a.version());
+    double share = roundShares.of(a.header().sender(), a.header().round());
+    count(at, a.header().sender(), a.report(), share, a.version());
     diverged.applied();
     counts.applied(a.staleness(), a.merged());
-    metrics.write(DecisionMetrics.of(at, a));
+    write(DecisionMetrics.of(at, a), share);
     if (points.isDue(work.tokens())) {
       point(at);
     }
@@ -498,17 +515,23 @@ public final class RunMonitor {
    * A worker's round in a run without a server, where the version counts the rounds of all workers.
    */
   private void mixed(double at, Decision.Mixed m) {
-    count(at, m.worker(), m.report(), work.version() + 1);
+    count(at, m.worker(), m.report(), m.share(), work.version() + 1);
     counts.applied(0, false);
     exchanges.mixed(m);
-    metrics.write(DecisionMetrics.of(at, m));
+    write(DecisionMetrics.of(at, m), m.share());
     if (points.isDue(work.tokens())) {
       point(at);
     }
   }
 
-  private void count(double at, PeerId worker, RoundReport round, long version) {
-    work.count(worker, round, version);
+  private void write(Metric.PushRecord push, double share) {
+    metrics.write(
+        push.withSize(
+            share, rewards == null ? null : (Long) rewards.now().answers(push.steps() * share)));
+  }
+
+  private void count(double at, PeerId worker, RoundReport round, double share, long version) {
+    work.count(worker, round, share, version);
     forecast.trained(at, worker, round.tokens(), openRounds.tokens(worker));
   }
 
@@ -582,7 +605,8 @@ public final class RunMonitor {
 
   /** A worker reports all steps so far of a round that it has not pushed yet. */
   public void stepped(PeerId worker, long round, UnpushedSteps steps) {
-    openRounds.reported(worker, round, steps, work.budgetTokens());
+    openRounds.reported(
+        worker, round, steps.withShare(roundShares.of(worker, round)), work.budgetTokens());
     forecast.trained(steps.at(), worker, 0, openRounds.tokens(worker));
     snapshot = takeSnapshot(snapshot.seconds());
     // Much of a run's learning from rewards may happen within one round.
@@ -743,7 +767,7 @@ public final class RunMonitor {
   /** Writes a progress line, with a validation if there is a new one. */
   private void point(double at, @Nullable Validation result) {
     Snapshot now = rewards == null ? takeSnapshot(at) : takeSnapshot(at).withUnpushed();
-    points.write(now, at, result, rewards == null ? null : rewards.point(now.localSteps(), result));
+    points.write(now, at, result, rewards == null ? null : rewards.point(now.batches(), result));
   }
 
   private static @Nullable Double loss(@Nullable Score score) {
@@ -761,6 +785,7 @@ public final class RunMonitor {
         work.tokens(),
         work.budgetTokens(),
         work.localSteps(),
+        work.batches(),
         trainingLoss.average(),
         new Snapshot.Validated(
             loss(validation), accuracy(validation), ofCore, rewards == null ? null : rewards.now()),

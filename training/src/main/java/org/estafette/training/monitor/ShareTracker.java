@@ -39,9 +39,6 @@ final class ShareTracker {
     AnswerRate rate = new AnswerRate();
     @Nullable Assignment round;
 
-    /** The share of a whole step that the steps of its latest round take. */
-    double share = 1;
-
     Role role = Role.TRAINS;
     String reason = "";
 
@@ -52,6 +49,7 @@ final class ShareTracker {
 
   private final int answersPerStep;
   private final WorkerMachines hosts;
+  private final RoundShares roundShares;
   private final Map<String, MachineStatistics> machines = new TreeMap<>(LiveRun.BY_SLOT);
   private final Map<PeerId, Worker> workers = new TreeMap<>();
 
@@ -64,7 +62,8 @@ final class ShareTracker {
   private double appliedAt;
   private boolean ended;
 
-  ShareTracker(int answersPerStep, WorkerMachines hosts) {
+  ShareTracker(int answersPerStep, WorkerMachines hosts, RoundShares roundShares) {
+    this.roundShares = roundShares;
     this.answersPerStep = answersPerStep;
     this.hosts = hosts;
   }
@@ -72,18 +71,16 @@ final class ShareTracker {
   synchronized void decided(double at, Decision decision) {
     switch (decision) {
       case Decision.Joined j -> present(j.worker());
-      case Decision.Assigned a ->
-          worker(a.worker())
-              .ifPresent(w -> {
-                w.round = a.assignment();
-                w.share = a.assignment().order().share();
-              });
-      case Decision.Applied a -> applied(at, a.header().sender(), a.report(), a.staleness());
-      case Decision.Mixed m -> applied(at, m.worker(), m.report(), 0);
+      case Decision.Assigned a -> worker(a.worker()).ifPresent(w -> w.round = a.assignment());
+      case Decision.Applied a ->
+          applied(at, a.header().sender(), a.header().round(), a.report(), a.staleness());
+      case Decision.Mixed m -> applied(at, m.worker(), m.round(), m.report(), 0);
       case Decision.Refused r -> worker(r.header().sender()).ifPresent(w -> refused(at, w, r));
       case Decision.Wasted d ->
           worker(d.worker())
-              .ifPresent(w -> w.machine.drop(answers(d.steps(), w.share), "abandoned"));
+              .ifPresent(w ->
+                  w.machine.drop(
+                      answers(d.steps(), roundShares.of(d.worker(), d.round())), "abandoned"));
       case Decision.Left l when !ended -> left(l.worker(), l.stepsLost());
       case Decision.Quarantined q -> quarantines.put(q.worker(), q.reason().key());
       case Decision.Released r -> quarantines.remove(r.worker());
@@ -118,17 +115,17 @@ final class ShareTracker {
   private void left(PeerId id, int stepsLost) {
     Worker worker = workers.remove(id);
     if (worker != null) {
-      worker.machine.drop(answers(stepsLost, worker.share), "lost");
+      worker.machine.drop(answers(stepsLost, roundShares.latest(id)), "lost");
       worker.machine.left();
     }
   }
 
-  private void applied(double at, PeerId id, RoundReport report, long staleness) {
+  private void applied(double at, PeerId id, long round, RoundReport report, long staleness) {
     if (id.isRegion()) {
       return;
     }
     appliedAt = at;
-    long answers = answers(report.steps(), worker(id).map(w -> w.share).orElse(1.0));
+    long answers = answers(report.steps(), roundShares.of(id, round));
     machineOf(id).applied(answers, report.seconds(), staleness);
     worker(id)
         .ifPresent(w -> {
@@ -141,7 +138,8 @@ final class ShareTracker {
     Assignment round = worker.round;
     if (round != null && round.round() == push.header().round() && !STRAY.contains(push.reason())) {
       worker.round = null;
-      worker.machine.drop(answers(round.order().steps(), worker.share), push.reason().key());
+      worker.machine.drop(
+          answers(round.order().steps(), round.order().share()), push.reason().key());
       worker.rate.pushed(at, round.order().steps(), 0, 0);
     }
   }

@@ -6,11 +6,23 @@ package org.estafette.training.monitor;
  * @param meanLoss NaN if unknown
  * @param at seconds of the run when the newest of them was reported
  * @param counted tokens over which the mean is taken; 0 if unknown
+ * @param batches their samples, counted in whole batches
  */
-public record UnpushedSteps(long steps, long tokens, double meanLoss, double at, long counted) {
+public record UnpushedSteps(
+    long steps, long tokens, double meanLoss, double at, long counted, double batches) {
+  /** Steps on whole batches. */
+  public UnpushedSteps(long steps, long tokens, double meanLoss, double at, long counted) {
+    this(steps, tokens, meanLoss, at, counted, (double) steps);
+  }
+
   /** Without the counted tokens. */
   public UnpushedSteps(long steps, long tokens, double meanLoss, double at) {
     this(steps, tokens, meanLoss, at, 0);
+  }
+
+  /** These steps, if each has that share of a whole batch. */
+  UnpushedSteps withShare(double share) {
+    return new UnpushedSteps(steps, tokens, meanLoss, at, counted, steps * share);
   }
 
   UnpushedSteps plus(UnpushedSteps other) {
@@ -19,6 +31,7 @@ public record UnpushedSteps(long steps, long tokens, double meanLoss, double at,
     if (!Double.isFinite(loss)) {
       loss = Double.isFinite(meanLoss) ? meanLoss : other.meanLoss;
     }
-    return new UnpushedSteps(both, tokens + other.tokens, loss, Math.max(at, other.at));
+    return new UnpushedSteps(
+        both, tokens + other.tokens, loss, Math.max(at, other.at), 0, batches + other.batches);
   }
 }

@@ -17,12 +17,16 @@ public final class WorkCounts {
   /** The steps that have counted since the start or the last resume, by worker. */
   private final Map<PeerId, Long> workerSteps = new ConcurrentHashMap<>();
 
+  /** Their samples, counted in whole batches. */
+  private final Map<PeerId, Double> workerBatches = new ConcurrentHashMap<>();
+
   private long budgetTokens;
   private boolean budgetEstimated;
   private volatile long plannedTokens;
   private long tokens;
   private long tokensBefore;
   private long localSteps;
+  private double batches;
   private long version;
 
   WorkCounts(long budgetTokens, WorkerMachines machines) {
@@ -48,7 +52,8 @@ public final class WorkCounts {
   }
 
   /** Continues the counts of a resumed run. */
-  void resume(long tokens, long localSteps, long version) {
+  void resume(long tokens, long localSteps, double batches, long version) {
+    this.batches = batches;
     this.tokens = tokens;
     this.localSteps = localSteps;
     this.version = version;
@@ -61,21 +66,28 @@ public final class WorkCounts {
   }
 
   /** Returns to the counts of an earlier version. */
-  void goBack(long toTokens, long toSteps, long toVersion) {
+  void goBack(long toTokens, long toSteps, double toBatches, long toVersion) {
+    batches = toBatches;
     tokens = toTokens;
     localSteps = toSteps;
     version = toVersion;
     tokensBefore = Math.min(tokensBefore, tokens);
   }
 
-  /** Counts a round, which has led to that version of the model. */
-  void count(PeerId worker, RoundReport round, long newVersion) {
+  /**
+   * Counts a round, which has led to that version of the model.
+   *
+   * @param share of a whole batch that each of its steps had
+   */
+  void count(PeerId worker, RoundReport round, double share, long newVersion) {
     tokens += round.tokens();
     localSteps += round.steps();
+    batches += round.steps() * share;
     version = newVersion;
     workerSteps.merge(worker, (long) round.steps(), Long::sum);
+    workerBatches.merge(worker, round.steps() * share, Double::sum);
     if (!worker.isRegion()) {
-      otherData.count(machines.machine(worker), round.steps());
+      otherData.count(machines.machine(worker), round.steps() * share);
     }
   }
 
@@ -87,10 +99,12 @@ public final class WorkCounts {
   /** Lists the worker in {@link #workerSteps}, even if none of its rounds ever counts. */
   void joined(PeerId worker) {
     workerSteps.putIfAbsent(worker, 0L);
+    workerBatches.putIfAbsent(worker, 0.0);
   }
 
   void forget(PeerId worker) {
     workerSteps.remove(worker);
+    workerBatches.remove(worker);
   }
 
   long tokens() {
@@ -104,6 +118,11 @@ public final class WorkCounts {
 
   long localSteps() {
     return localSteps;
+  }
+
+  /** The samples of the local steps, counted in whole batches. */
+  double batches() {
+    return batches;
   }
 
   long version() {
@@ -121,17 +140,29 @@ public final class WorkCounts {
 
   /** The steps of each worker, or else of each region, since the start or the last resume. */
   public Map<String, Long> workerSteps() {
-    boolean regions = workerSteps.keySet().stream().anyMatch(PeerId::isRegion);
-    Map<String, Long> named = new TreeMap<>(LiveRun.BY_SLOT);
-    workerSteps.forEach((worker, steps) -> {
+    return named(workerSteps);
+  }
+
+  /** The samples of those steps, counted in whole batches; empty if every step had a whole one. */
+  public Map<String, Double> workerBatches() {
+    boolean parts =
+        workerBatches.entrySet().stream()
+            .anyMatch(e -> e.getValue() < workerSteps.getOrDefault(e.getKey(), 0L).doubleValue());
+    return parts ? named(workerBatches) : Map.of();
+  }
+
+  private static <T> Map<String, T> named(Map<PeerId, T> counts) {
+    boolean regions = counts.keySet().stream().anyMatch(PeerId::isRegion);
+    Map<String, T> named = new TreeMap<>(LiveRun.BY_SLOT);
+    counts.forEach((worker, count) -> {
       if (worker.isRegion() == regions) {
-        named.put(worker.toString(), steps);
+        named.put(worker.toString(), count);
       }
     });
     return named;
   }
 
-  /** The steps of the whole run that were not on its data, by the name of their machine. */
+  /** The whole batches of the run that were not of its data, by the name of their machine. */
   public Map<String, Long> otherDataSteps() {
     return otherData.byHost();
   }

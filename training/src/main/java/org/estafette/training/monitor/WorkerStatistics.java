@@ -24,6 +24,7 @@ final class WorkerStatistics {
   private String outlier = "";
   private long rounds;
   private long localSteps;
+  private double batches;
   private long tokens;
   private double weightedSteps;
   private double longestRound;
@@ -62,12 +63,14 @@ final class WorkerStatistics {
     }
     rounds++;
     localSteps += push.steps();
+    batches += push.batches();
     tokens += push.tokens();
     weightedSteps += push.weight() * push.steps();
     loss = Double.isNaN(push.loss()) ? null : (Double) push.loss();
     longestRound = Math.max(push.roundSeconds(), longestRound / 2);
-    if (push.roundSeconds() > 0) {
-      stepsPerSecond = push.steps() / push.roundSeconds();
+    // The last part of an epoch may be empty, and then takes no time.
+    if (push.roundSeconds() > 0 && (push.batchShare() == null || push.tokens() > 0)) {
+      stepsPerSecond = push.batches() / push.roundSeconds();
     }
     counts.applied(push.staleness(), push.outcome() == Metric.PushStatus.MERGED);
     completeRestart(push.seconds());
@@ -184,7 +187,8 @@ final class WorkerStatistics {
             rounds,
             localSteps,
             tokens,
-            rewarded == null ? null : (Long) (localSteps * rewarded.answersPerStep())),
+            rewarded == null ? null : (Long) rewarded.answers(batches),
+            batches < (double) localSteps ? (Double) batches : null),
         new WorkerStatus.Outcomes(
             pushes.accepted(),
             pushes.merged(),

@@ -42,11 +42,12 @@ public record WorkerStatus(
   /**
    * What it has trained.
    *
-   * @param stepsPerSecond local steps per second in its newest round; null before its first
+   * @param stepsPerSecond whole batches per second in its newest round; null before its first
    * @param rounds completed
    * @param localSteps of those rounds
    * @param tokens of those rounds
    * @param answers of those rounds; null without rewards
+   * @param batches their samples, counted in whole batches; null if every step had a whole one
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Work(
@@ -54,7 +55,24 @@ public record WorkerStatus(
       long rounds,
       long localSteps,
       long tokens,
-      @Nullable Long answers) {}
+      @Nullable Long answers,
+      @Nullable Double batches) {
+    /** For steps on whole batches. */
+    public Work(
+        @Nullable Double stepsPerSecond,
+        long rounds,
+        long localSteps,
+        long tokens,
+        @Nullable Long answers) {
+      this(stepsPerSecond, rounds, localSteps, tokens, answers, null);
+    }
+
+    /** Its speed in the newest round, with batches of its mean size; 0 before its first round. */
+    public double tokensPerSecond() {
+      double whole = batches == null ? (double) localSteps : batches;
+      return stepsPerSecond == null || whole == 0 ? 0 : stepsPerSecond * tokens / whole;
+    }
+  }
 
   /**
    * What became of its pushes.

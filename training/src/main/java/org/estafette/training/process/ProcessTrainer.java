@@ -151,7 +151,7 @@ final class ProcessTrainer implements ExternalTrainer {
     tally.set(0, 0, Double.NaN, Double.NaN);
     while (taken < order.steps() && !last && !interrupted.getAsBoolean()) {
       double rate = schedule.at(order, taken);
-      JsonNode answer = step(rate, from + taken);
+      JsonNode answer = step(rate, from + taken, plan.buffers().factor(order));
       last = answer.path("last").asBoolean();
       if (last && answer.path("wait").isIntegralNumber()) {
         outOfData = OptionalLong.of(answer.path("wait").asLong());
@@ -245,12 +245,15 @@ final class ProcessTrainer implements ExternalTrainer {
     }
   }
 
-  private JsonNode step(double rate, long at) {
+  private JsonNode step(double rate, long at, double buffers) {
     Map<String, Object> step = new LinkedHashMap<>();
     step.put("rate", rate / plan.highestRate());
     step.put("shard", shard);
     step.put("shards", plan.shards());
     step.put("at", at);
+    if (buffers < 1) {
+      step.put("buffers", buffers);
+    }
     long began = System.nanoTime();
     process.send("step", step);
     if (deferred != null) {

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param highestRate of the schedule
  * @param shards training shards of the run
  * @param skipsRounds whether a worker that falls behind skips rounds, as it does without a server
+ * @param buffers how much of a round's change of the buffers a process hands in
  * @param preparation processes pseudo-gradients; null for none
  * @param timeout seconds that a worker waits for an answer; a process's steps may take a multiple
  *     of it
@@ -28,6 +29,7 @@ public record TrainerPlan(
     double highestRate,
     int shards,
     boolean skipsRounds,
+    BufferDamping buffers,
     @Nullable PushPreparation preparation,
     double timeout,
     Trained trained) {

@@ -214,6 +214,8 @@ public sealed interface Metric {
    * @param outcome of the push
    * @param reason why it was merged or refused; null if it was accepted
    * @param mix the composition of the average in a run without a server; null with a server
+   * @param batchShare the share of a whole batch that each step had; null for a whole one
+   * @param answers of an applied round; null without rewards, or if an earlier release wrote it
    */
   record PushRecord(
       double seconds,
@@ -227,8 +229,41 @@ public sealed interface Metric {
       double weight,
       PushStatus outcome,
       @Nullable String reason,
-      @Nullable Mix mix)
+      @Nullable Mix mix,
+      @Nullable Double batchShare,
+      @Nullable Long answers)
       implements Metric {
+    /** For steps on whole batches. */
+    public PushRecord(
+        double seconds,
+        String worker,
+        long round,
+        double roundSeconds,
+        int steps,
+        long tokens,
+        double loss,
+        long staleness,
+        double weight,
+        PushStatus outcome,
+        @Nullable String reason,
+        @Nullable Mix mix) {
+      this(
+          seconds,
+          worker,
+          round,
+          roundSeconds,
+          steps,
+          tokens,
+          loss,
+          staleness,
+          weight,
+          outcome,
+          reason,
+          mix,
+          null,
+          null);
+    }
+
     /** For a run with a server. */
     public PushRecord(
         double seconds,
@@ -271,7 +306,33 @@ public sealed interface Metric {
           weight,
           outcome,
           reason,
-          mix);
+          mix,
+          batchShare,
+          answers);
+    }
+
+    /** A copy whose steps had that share of a batch each, and so many answers together. */
+    public PushRecord withSize(double share, @Nullable Long ofRound) {
+      return new PushRecord(
+          seconds,
+          worker,
+          round,
+          roundSeconds,
+          steps,
+          tokens,
+          loss,
+          staleness,
+          weight,
+          outcome,
+          reason,
+          mix,
+          share == 1 ? null : (Double) share,
+          ofRound);
+    }
+
+    /** The samples of its steps, counted in whole batches. */
+    public double batches() {
+      return batchShare == null ? steps : steps * batchShare;
     }
   }
 

@@ -40,7 +40,7 @@ final class ReportWorkers {
     return byWorker;
   }
 
-  /** 0 without rewards. */
+  /** For the pushes of earlier releases, which do not tell their answers; 0 without rewards. */
   private static long answersPerStep(FolderContents run) {
     return run.progress()
         .mapToLong(
@@ -151,7 +151,11 @@ final class ReportWorkers {
       stalenessMax = Math.max(stalenessMax, push.staleness());
     }
     steps += push.steps();
-    work += answersPerStep > 0 ? answersPerStep * push.steps() : push.tokens();
+    Long answers = push.answers();
+    work +=
+        answersPerStep == 0
+            ? push.tokens()
+            : answers != null ? answers : answersPerStep * push.steps();
     trainingSeconds += push.roundSeconds();
   }
 

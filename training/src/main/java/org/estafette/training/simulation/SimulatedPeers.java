@@ -195,7 +195,7 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, Pe
 
   @Override
   public void goBack(PeerProgress to, List<PeerId> joining) {
-    monitor.goBackToMean(now(), to);
+    monitor.goBackToMean(now(), to, parts.peers().batches(to));
     joining.forEach(worker ->
         simulator.get().remove(worker, leaving.contains(worker) ? Double.POSITIVE_INFINITY : 0));
   }
@@ -269,7 +269,7 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, Pe
 
     @Override
     public void finished(Decision.Mixed round, RoundReceipt receipt) {
-      roster.finished(round, receipt, now());
+      roster.finished(round.withShare(receipt.share()), receipt, now());
     }
 
     @Override

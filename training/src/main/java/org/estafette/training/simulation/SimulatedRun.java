@@ -19,6 +19,7 @@ import org.estafette.algorithm.peer.Peer;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.random.KeyedNoise;
 import org.estafette.algorithm.server.RegionWorker;
+import org.estafette.algorithm.server.ScheduleState;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.server.ServerWorker;
@@ -456,7 +457,8 @@ public final class SimulatedRun implements AutoCloseable {
   /** Starts the participants. */
   public void start() {
     if (resume != null) {
-      monitor.resume(resume.tokens(), resume.localSteps(), resume.version());
+      monitor.resume(
+          resume.tokens(), resume.localSteps(), parts.budget().batches(resume), resume.version());
       if (peers == null) {
         simulation().continueFrom(resume.withShards(parts.dataset().shards()));
       }
@@ -607,8 +609,18 @@ public final class SimulatedRun implements AutoCloseable {
   /** Restores a saved state; called instead of {@link #start}. */
   public void restore(SimulationState state) {
     simulation().restore(state);
-    monitor.resume(state.server().tokens(), state.server().localSteps(), state.server().version());
-    state.server().workers().stream()
+    ServerState saved = state.server();
+    monitor.resume(
+        saved.tokens(), saved.localSteps(), parts.budget().batches(saved), saved.version());
+    ScheduleState schedule = state.schedule();
+    if (schedule != null) {
+      schedule
+          .workers()
+          .forEach(w ->
+              monitor.resumeRound(
+                  PeerId.worker(w.slot()), Objects.requireNonNullElse(w.share(), 1.0)));
+    }
+    saved.workers().stream()
         .filter(WorkerRecord::live)
         .forEach(w -> monitor.present(PeerId.worker(w.slot())));
     nextValidation = (monitor.now().tokens() / validationTokens() + 1) * validationTokens();

@@ -256,7 +256,7 @@ public final class RunJudge {
               + " learn. Its first lines say which.",
           packed.examples().leftOut());
     }
-    long all = end.localSteps();
+    long all = Math.max(1, Math.round(end.batches()));
     Map<String, Long> hosts = monitor.work().otherDataSteps();
     if (!hosts.isEmpty()) {
       // A run that has gone back to a checkpoint has counted some steps twice.
@@ -293,7 +293,7 @@ public final class RunJudge {
     long planned = monitor.work().plannedTokens();
     long more = end.tokens() - planned;
     // Steps of examples differ in size, so the last one may be larger than the mean.
-    long wholeSteps = parts.budget().wholeSteps(end.localSteps(), end.tokens(), 0);
+    long wholeSteps = Math.round(end.batches());
     long rounding = Math.max(2 * end.tokens() / Math.max(1, wholeSteps), planned / 100);
     // A run by epochs has counted its steps, so whatever is missing is a part of the data.
     boolean epochs = !config.epochs().off();

@@ -16,7 +16,7 @@ const workerColumns = (rewards) => [
   { head: 'round trip', number: true, title: 'of a control message, the shortest of the last five' },
   { head: 'bytes', number: true, title: 'of the tensors that it has sent and received' },
   { head: 'codec', title: 'of the last tensor that it sent' },
-  { head: 'steps/s', number: true, title: 'local steps per second of its newest round' },
+  { head: 'steps/s', number: true, title: 'whole batches per second in its newest round' },
   { head: rewards ? 'answers' : 'tokens', number: true },
   { head: 'rounds', number: true },
   { head: 'staleness', number: true, title: 'mean / max' },

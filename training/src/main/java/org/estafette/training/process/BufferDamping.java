@@ -1,0 +1,42 @@
+package org.estafette.training.process;
+
+import org.estafette.algorithm.scheduler.Agreement;
+import org.estafette.algorithm.train.TrainOrder;
+
+/**
+ * The factor on the change that a round has made to a script's buffers.
+ *
+ * <p>Weights by agreement may add up to more than 1, because the workers' gradients differ. Running
+ * statistics, however, all move towards the same values, and would overshoot them. With this
+ * factor, their weights add up to 1 at most.
+ */
+public enum BufferDamping {
+  /** For weights that average the updates. */
+  NONE {
+    @Override
+    double factor(TrainOrder order) {
+      return 1;
+    }
+  },
+
+  /**
+   * The root of the worker's share of all steps, which is 1 / stride. The squares of these factors
+   * add up to 1 and those of the weights to no more, so their products add up to 1 at most.
+   */
+  BY_STRIDE {
+    @Override
+    double factor(TrainOrder order) {
+      return 1 / Math.sqrt(Math.max(1, order.scheduleStride()));
+    }
+  },
+
+  /** For schedules of each shard, whose stride says nothing about the other workers. */
+  FOR_ANY_CROWD {
+    @Override
+    double factor(TrainOrder order) {
+      return 1 / Agreement.MOST_WEIGHT;
+    }
+  };
+
+  abstract double factor(TrainOrder order);
+}
