@@ -20,7 +20,10 @@ public final class ConfigWriter {
 
   /** The keys and sections added since release 0.4.0, whose standby refuses a folder with them. */
   private static final List<String> RECENT =
-      List.of(ROOT + "rewards", ROOT + "data.problems", ROOT + "evaluation.answer-tokens", ROOT + "simulation.fixed-share");
+      List.of(ROOT + "rewards", ROOT + "data.problems", ROOT + "evaluation.answer-tokens");
+
+  /** The same for release 0.6.0. */
+  private static final List<String> NEWEST = List.of(ROOT + "simulation.fixed-share");
 
   private ConfigWriter() {}
 
@@ -36,13 +39,13 @@ public final class ConfigWriter {
         all = all.withValue(ROOT + setting.key(), withReason(setting));
       }
     }
-    return render(withoutUnusedRecentKeys(all));
+    return render(withoutUnused(NEWEST, withoutUnused(RECENT, all)));
   }
 
-  /** A resume loses nothing by this: the defaults must also suit the folders of 0.4.0. */
-  private static Config withoutUnusedRecentKeys(Config all) {
+  /** A resume loses nothing by this: the defaults must also suit the folders of those releases. */
+  private static Config withoutUnused(List<String> paths, Config all) {
     Config rest = all;
-    for (String path : RECENT) {
+    for (String path : paths) {
       if (!all.hasPath(path) || !all.getValue(path).equals(Reference.CONFIG.getValue(path))) {
         return all;
       }

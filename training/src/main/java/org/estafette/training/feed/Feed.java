@@ -174,7 +174,7 @@ public final class Feed {
    * Whether a run by tokens goes through one shard of text in passes, so that its workers can take
    * each sample once.
    */
-  private boolean streams() {
+  public boolean streams() {
     return kind == FeedKind.SHARDS && !own && streams(config, dataset);
   }
 

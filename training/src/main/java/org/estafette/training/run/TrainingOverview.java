@@ -257,7 +257,7 @@ public final class TrainingOverview {
     if (!text.goesInPasses()) {
       return ", in windows that are drawn at random";
     }
-    return parts.feed().streams() && !config.withoutServer() || config.workers().count() == 1
+    return parts.feed().streams() || config.workers().count() == 1
         ? ""
         : "; a fast worker may repeat its shard before a slow one has seen all of its own";
   }
