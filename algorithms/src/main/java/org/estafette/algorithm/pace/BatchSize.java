@@ -20,6 +20,11 @@ public record BatchSize(int samples, int sampleTokens, int leastOfFastest) {
   /** A batch that is never divided. */
   public static final BatchSize INDIVISIBLE = new BatchSize(1, 1);
 
+  /** {@link #leastOfFastest} as a share of the batch. */
+  public double leastShare() {
+    return (double) leastOfFastest / samples;
+  }
+
   /**
    * The samples in a saved model.
    *

@@ -329,8 +329,8 @@ public interface LocalSteps {
           Option.flag(
               "use-all",
               true,
-              "If false, a worker that would add little waits: in an asynchronous run by epochs"
-                  + " (docs/epochs.md), and with outer.weight = by-agreement.");
+              "If false, a worker whose steps take too long waits (docs/epochs.md): in an"
+                  + " asynchronous run by epochs, and with outer.weight = by-agreement.");
 
       @Override
       public MethodInfo methodInfo() {

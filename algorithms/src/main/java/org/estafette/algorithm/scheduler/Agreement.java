@@ -12,24 +12,31 @@ import java.util.Base64;
  * fall.
  */
 public final class Agreement {
-  /** The most that all updates in flight weigh together. */
+  /** The most that all updates in flight ever weigh together. A lower ρ cannot be measured. */
   public static final double MOST_WEIGHT = 8;
-
-  /** The least ρ, which keeps that limit. Less could not be told from the error of the sketches. */
-  private static final double LEAST = 1 / (MOST_WEIGHT * MOST_WEIGHT);
 
   /** The fewest cosines that the estimate averages. */
   private static final int LEAST_MEMORY = 16;
+
+  /** The first guess counts as so many cosines, so that a short run is soon rid of it. */
+  private static final double PRIOR = 0.25;
 
   /** What a simulation saves. The sketch is in Base64. */
   public record State(double cosines, double pairs, int slot, double claim, String sketch) {}
 
   // Workers are taken to agree until they are seen not to.
-  private double cosines = 1;
-  private double pairs = 1;
+  private double cosines = PRIOR;
+  private double pairs = PRIOR;
   private int lastSlot;
   private double lastWeight;
   private byte[] last = {};
+
+  /** The least ρ, which keeps the limit on the sum of the weights. */
+  private final double least;
+
+  Agreement(double mostWeight) {
+    least = 1 / (mostWeight * mostWeight);
+  }
 
   /**
    * Compares an update with the one before it, if that was another worker's.
@@ -41,12 +48,10 @@ public final class Agreement {
   void add(int slot, byte[] sketch, double relative, int workers) {
     if (sketch.length != last.length) {
       last = new byte[sketch.length];
-    }
-    double cosine = slot == lastSlot ? Double.NaN : cosine(sketch, last);
-    if (!Double.isNaN(cosine)) {
+    } else if (slot != lastSlot) {
       double kept = 1 - 1.0 / Math.max(LEAST_MEMORY, workers);
       double weight = Math.sqrt(relative * lastWeight);
-      cosines = kept * cosines + weight * cosine;
+      cosines = kept * cosines + weight * cosine(sketch, last);
       pairs = kept * pairs + weight;
     }
     System.arraycopy(sketch, 0, last, 0, sketch.length);
@@ -54,6 +59,7 @@ public final class Agreement {
     lastWeight = relative;
   }
 
+  /** An update of zero adds nothing to the others. With rewards, many of the first ones are zero. */
   private static double cosine(byte[] a, byte[] b) {
     int product = 0;
     int squaresOfA = 0;
@@ -63,12 +69,12 @@ public final class Agreement {
       squaresOfA += a[i] * a[i];
       squaresOfB += b[i] * b[i];
     }
-    return product / Math.sqrt((double) squaresOfA * squaresOfB);
+    return product == 0 ? 0 : product / Math.sqrt((double) squaresOfA * squaresOfB);
   }
 
   /** ρ, from 1/64 to 1. */
   double value() {
-    return Math.clamp(cosines / pairs, LEAST, 1);
+    return Math.clamp(cosines / pairs, least, 1);
   }
 
   /** Scales one relative weight among those with that sum and sum of squares. */

@@ -28,6 +28,11 @@ public record Pace(
     return new Work(1, 1.0 / parts);
   }
 
+  /** The least share of a batch that it can take, and that is at least the given one. */
+  double roundUp(double share) {
+    return Math.ceil(share * parts - TIE) / parts;
+  }
+
   /** The time that its steps take for that work. */
   public double seconds(Work work) {
     return work.steps() * step * (fixedShare + (1 - fixedShare) * work.share());

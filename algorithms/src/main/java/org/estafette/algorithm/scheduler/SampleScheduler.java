@@ -32,17 +32,15 @@ public final class SampleScheduler implements Scheduler {
 
   /**
    * @param schedule gives the fewest steps for a link, or all steps unless it is by cost
-   * @param peakRate of the run; NaN unless a step moves each parameter by about that rate, and
-   *     learns from the tokens that it reports
    * @param leastShare 1 if each machine has a batch of its own. Otherwise the crowd shares one
    *     batch, of which the fastest machine takes at least this much
    */
-  public SampleScheduler(Timing timing, LocalSteps schedule, double peakRate, double leastShare) {
+  public SampleScheduler(Timing timing, LocalSteps schedule, Optimizer optimizer, double leastShare) {
     this.leastShare = leastShare;
     this.schedule = schedule;
     this.choosesWork = schedule instanceof LocalSteps.ByCost;
     this.length = new RoundLength(choosesWork ? timing : Timing.FREE, schedule);
-    this.weights = new Weights(peakRate);
+    this.weights = new Weights(optimizer);
   }
 
   @Override
@@ -53,7 +51,11 @@ public final class SampleScheduler implements Scheduler {
     plan = length.plan(usual, (long) (batches / share), plan).withShare(share);
   }
 
-  /** The part of the shared batch that the fastest machine takes, in whole samples. */
+  /**
+   * The part of the shared batch that the fastest machine takes, in whole samples. The crowd's batch
+   * falls as the crowd grows: an equal one measured a sixth slower, because the first updates agree
+   * so much that only shorter steps gain time. A machine of unknown speed counts as a fast one.
+   */
   private double shareOfFastest(List<Pace> paces, long batches) {
     RoundPlan free = RoundPlan.free(paces, batches);
     List<Pace> useful = paces.stream().filter(pace -> pace.known() && !free.waits(pace)).toList();
@@ -62,8 +64,9 @@ public final class SampleScheduler implements Scheduler {
       return 1;
     }
     double together = useful.stream().mapToDouble(pace -> fastest.step() / pace.step()).sum();
+    together += paces.stream().filter(pace -> !pace.known()).count();
     double parts = fastest.parts();
-    return Math.max(1, Math.round(Math.max(leastShare, 1 / together) * parts)) / parts;
+    return Math.max(1, Math.round(Math.max(leastShare, 1 / (together * together)) * parts)) / parts;
   }
 
   @Override
@@ -90,6 +93,11 @@ public final class SampleScheduler implements Scheduler {
 
   @Override
   public Work ownWork(Pace machine, LocalSteps.Situation situation) {
+    double least = choosesWork && leastShare < 1 ? machine.roundUp(leastShare) : 0;
+    if (least > 0 && !machine.known() && plan.machines() > 1) {
+      // A whole batch would keep a slow newcomer busy for a good part of a short run.
+      return new Work(1, least);
+    }
     Pace pace = machine.withBatch(plan.share());
     double fastest = situation.fastestSpeed() / plan.share();
     double speed = situation.speed() * machine.parts() / pace.parts();
@@ -100,7 +108,8 @@ public final class SampleScheduler implements Scheduler {
       Work cut = pace.fit(Math.min(pace.step(), (ofFastest + SLACK) / fastest));
       work = cut == null ? pace.smallest() : cut;
     }
-    return inWholeBatches(work, pace, machine);
+    work = inWholeBatches(work, pace, machine);
+    return new Work(work.steps(), Math.max(least, work.share()));
   }
 
   /** Counts work on the smaller batches of {@code usual} in those of the machine. */

@@ -17,8 +17,14 @@ public final class StepTimes {
   /** Whole batches say nothing about the fixed cost, so it fades until a part is tried again. */
   private static final double FADING = 0.98;
 
-  /** A machine whose rounds are usually off by more than this share would hold up the others. */
-  private static final double PUNCTUAL = 0.2;
+  /**
+   * If a machine's rounds are usually off by more than this share, waiting for it costs more than
+   * the tenth that a common round gains.
+   */
+  private static final double PUNCTUAL = 0.125;
+
+  /** The error in the fixed share that does no harm. */
+  private static final double ROUGHLY = 0.2;
 
   /** A shorter step may only have waited for a core, so it does not prove a machine slow. */
   private static final double BRIEF_SECONDS = 0.1;
@@ -34,8 +40,8 @@ public final class StepTimes {
   private double step = Double.NaN;
   private double fixedShare;
 
-  /** The usual error of the estimate, as a share of it. */
-  private double error;
+  /** The usual error of the estimate, as a share of it. A machine must first prove punctual. */
+  private double error = PUNCTUAL;
 
   /** The step with which one on a batch of another size is compared. */
   private double lastShare = 1;
@@ -64,7 +70,7 @@ public final class StepTimes {
       return;
     }
     double expected = step(work.share());
-    if (expected > 0) {
+    if (expected > 0 && !isOtherSize(work.share())) {
       // One pause must not make a machine look unpunctual.
       double off = Math.min(Math.abs(Math.log(seconds / expected)), 3 * PUNCTUAL);
       error += (off - error) / (1 + REMEMBERED_STEPS);
@@ -80,12 +86,14 @@ public final class StepTimes {
    * batch, until it was left with one sample.
    */
   private void updateFixedShare(double share, double seconds) {
-    boolean otherSize = share > OTHER_SIZE * lastShare || lastShare > OTHER_SIZE * share;
+    boolean otherSize = isOtherSize(share);
     if (otherSize && lastSeconds > 0) {
       double ofSamples = (seconds - lastSeconds) / (share - lastShare);
       double fixed = seconds - ofSamples * share;
       double measured = ofSamples > 0 ? Math.clamp(fixed / (fixed + ofSamples), 0, 1) : 1;
-      fixedShare = (fixedShare + measured) / 2;
+      // Two times that vary by chance say little about the line through them.
+      double doubt = error * Math.max(share, lastShare) / Math.abs(share - lastShare) / ROUGHLY;
+      fixedShare += (measured - fixedShare) / (2 + doubt * doubt);
     } else if (share == 1) {
       fixedShare *= FADING;
     }
@@ -93,6 +101,10 @@ public final class StepTimes {
       lastShare = share;
       lastSeconds = seconds;
     }
+  }
+
+  private boolean isOtherSize(double share) {
+    return share > OTHER_SIZE * lastShare || lastShare > OTHER_SIZE * share;
   }
 
   /**
@@ -104,7 +116,7 @@ public final class StepTimes {
    */
   public Pace pace(Terms terms, long rounds, double leastStep) {
     double whole = leastStep > 0 && !(step > leastStep) ? leastStep : step;
-    int parts = provesSlow(whole, rounds) ? terms.parts() : 1;
+    int parts = Double.isNaN(whole) || provesSlow(whole, rounds) ? terms.parts() : 1;
     return new Pace(
         whole,
         fixedShare,
@@ -145,6 +157,6 @@ public final class StepTimes {
   /** Forgets everything, because another machine has taken this one's place. */
   public void forget() {
     step = Double.NaN;
-    restore(new State(0, 0, 1, 0));
+    restore(new State(0, PUNCTUAL, 1, 0));
   }
 }

@@ -22,6 +22,9 @@ final class Weights {
   /** A step is stale if the fastest machine takes more steps meanwhile. */
   static final double FRESH_STEPS = 4;
 
+  /** A first round may be so many times as long as planned, since it begins with a download. */
+  private static final double FIRST_DELAY = 2;
+
   /** Many newcomers must not throttle the others while they turn out to be slow. */
   private static final double UNKNOWN_PACE = 0.125;
 
@@ -36,14 +39,15 @@ final class Weights {
 
   private static final double LEAST_OUTER_RATE = 0.2;
 
-  final Agreement agreement = new Agreement();
+  final Agreement agreement;
   final LongRoundMomentum momentum = new LongRoundMomentum();
 
   private final double peakRate;
   private @Nullable Sketcher sketcher;
 
-  Weights(double peakRate) {
-    this.peakRate = peakRate;
+  Weights(Optimizer optimizer) {
+    this.peakRate = optimizer.peakRate();
+    this.agreement = new Agreement(optimizer.mostWeight());
   }
 
   /**
@@ -92,7 +96,7 @@ final class Weights {
         Math.min(
             (now - round.assignedAt()) * crowd.fastestSpeed() / plan.share(),
             crowd.stepsDone() - round.doneBefore());
-    double tolerance = Double.isNaN(machine.speed()) ? 1 : Scheduler.TOLERATED_DELAY;
+    double tolerance = Double.isNaN(machine.speed()) ? FIRST_DELAY : Scheduler.TOLERATED_DELAY;
     double pace = tolerance * round.steps() / age;
     if (pace < 1 && !machine.ownData()) {
       machine.inFlight().lowerTo(relative(pace, round.share()));

@@ -1,9 +1,13 @@
 package org.estafette.algorithm.server;
 
+import org.estafette.algorithm.train.ScaledRate;
 import org.estafette.algorithm.scheduler.Scheduler;
 /** What a worker's link costs it in each round, and whether it hides that by overlapping. */
 final class LinkCosts {
-  /** Overlapped rounds of fewer than four steps overshoot, since they are a whole round late. */
+  /**
+   * From scratch, overlapped rounds of fewer than four steps overshoot, since they are a whole
+   * round late. A fine-tune has too few steps for such rounds, and loses more by them.
+   */
   private static final double LEAST_OVERLAP_STEPS = 1;
 
   private final ServerPlan plan;
@@ -60,7 +64,8 @@ final class LinkCosts {
 
   /** The cost that keeps overlapped rounds long enough for the weights and a worker's copies. */
   private double leastCost() {
-    double ofWeights = plan.byAgreement() ? LEAST_OVERLAP_STEPS * usualShare() / active.fastestSpeed() : 0;
+    boolean fineTunes = plan.rate() instanceof ScaledRate || plan.guard().rewards() != null;
+    double ofWeights = plan.byAgreement() && !fineTunes ? LEAST_OVERLAP_STEPS * usualShare() / active.fastestSpeed() : 0;
     return ofWeights > costOfCopies() ? ofWeights : costOfCopies();
   }
 

@@ -1,5 +1,7 @@
 package org.estafette.algorithm.server;
 
+import org.estafette.algorithm.scheduler.Agreement;
+import org.estafette.algorithm.scheduler.Optimizer;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.legacy.LegacyScheduler;
 import org.estafette.algorithm.outer.PhasedOuter;
@@ -101,7 +103,10 @@ record Policies<S extends StepSharing>(
   private static Scheduler bySamples(ServerPlan plan, Timing timing) {
     double peakRate =
         hasRewards(plan) ? Double.NaN : plan.stepScale().peakRate(plan.rate(), plan.budget());
-    return new SampleScheduler(timing, plan.localSteps(), peakRate, (double) plan.batch().leastOfFastest() / plan.batch().samples());
+    // Longer steps that may also be stale leave no room for more than their mean.
+    boolean averages = plan.rate() instanceof ScaledRate && timing != Timing.SYNCHRONOUS;
+    Optimizer optimizer = new Optimizer(peakRate, averages ? 1 : Agreement.MOST_WEIGHT);
+    return new SampleScheduler(timing, plan.localSteps(), optimizer, plan.batch().leastShare());
   }
 
   private static Scheduler legacy(ServerPlan plan, boolean waits) {

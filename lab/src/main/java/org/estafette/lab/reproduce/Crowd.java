@@ -12,7 +12,10 @@ import org.estafette.format.data.UnreadableDataException;
 /** Simulated machines, with their speeds relative to the fastest. */
 record Crowd(String name, List<Double> speeds) {
   /** Of the fastest machine, during which the crowd could compute a run's tokens. */
-  static final int STEPS = 500;
+  static final int STEPS = 250;
+
+  /** A narrower model stops learning before the longest runs end, which inflates all speedups. */
+  static final int WIDTH = 64;
 
   private static final int CONTEXT = 32;
   private static final int VALIDATION_SEQUENCES = 2048;
@@ -41,6 +44,30 @@ record Crowd(String name, List<Double> speeds) {
     return speeds.stream().mapToDouble(speed -> speed).sum();
   }
 
+  /** What the crowd can compute during a run. */
+  long sequences() {
+    return Math.round(totalSpeed() * STEPS);
+  }
+
+  /**
+   * Trains with one optimizer, which has the weight decay that tuning gives a crowd.
+   *
+   * @param speed in sequences a second
+   */
+  static VirtualRun alone(String text, long seed, BatchAndRate setting, long sequences, double speed)
+      throws UnreadableDataException {
+    Map<String, String> settings =
+        Map.of(
+            "inner.rate",
+            Double.toString(setting.rate()),
+            "inner.weight-decay",
+            "0.03",
+            "workers.step-seconds",
+            Double.toString(setting.batch() / speed));
+    long steps = Math.max(1, Math.round((double) sequences / setting.batch()));
+    return equal(1).train(text, seed, setting.batch(), steps * setting.batch(), settings);
+  }
+
   /** Trains a tiny GPT with tuning. The fastest machine computes a sequence a second. */
   VirtualRun train(String text, long seed, int batch, long sequences, Map<String, String> settings)
       throws UnreadableDataException {
@@ -50,7 +77,7 @@ record Crowd(String name, List<Double> speeds) {
     all.put("device", "cpu");
     all.put("tuning", "on");
     all.put("model.gpt.layers", "1");
-    all.put("model.gpt.width", "32");
+    all.put("model.gpt.width", Integer.toString(WIDTH));
     all.put("model.context", Integer.toString(CONTEXT));
     all.put("model.batch", Integer.toString(batch));
     all.put("tokens", Long.toString(sequences * CONTEXT));

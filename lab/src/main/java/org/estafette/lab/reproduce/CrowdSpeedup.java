@@ -22,7 +22,7 @@ import org.estafette.lab.experiment.ExperimentResult.Table;
 
 /**
  * The speedup of up to 256 unequal machines: the time that the fastest needs alone for their final
- * loss, with the better of two batches, divided by their time.
+ * loss, with its best batch and rate, divided by their time.
  */
 final class CrowdSpeedup implements Experiment {
   private static final List<String> STRATEGIES = List.of("async", "sync", "gossip", "relay");
@@ -65,11 +65,25 @@ final class CrowdSpeedup implements Experiment {
     rows(sizes, effort.quick()).forEach(row -> speedups.put(row, new ArrayList<>()));
     try (ExecutorService pool =
         Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors())) {
+      // The search has a seed of its own, or the luckiest setting would keep its luck.
+      Map<Long, BatchAndRate> ofLengths =
+          searchAlone(effort.quick() ? 8 : 128, effort.seed(), pool, progress);
+      Map<Crowd, BatchAndRate> ofBounds = new HashMap<>();
+      for (Row row : speedups.keySet()) {
+        ofBounds.computeIfAbsent(row.crowd(), crowd -> searchBound(crowd, effort.seed(), pool));
+      }
       for (int i = 1; i <= (effort.quick() ? 1 : SEEDS); i++) {
         long seed = effort.seed() + i;
-        Baseline alone = alone(effort.quick() ? 8 : 128, seed, pool);
+        Baseline alone = alone(ofLengths, seed, pool);
         Map<Row, List<Future<VirtualRun>>> started = new LinkedHashMap<>();
-        speedups.keySet().forEach(row -> started.put(row, start(row, seed, pool)));
+        for (Row row : speedups.keySet()) {
+          BatchAndRate ofBound = Objects.requireNonNull(ofBounds.get(row.crowd()));
+          started.put(
+              row,
+              row.method().equals(BOUND)
+                  ? List.of(bound(row.crowd(), ofBound, seed, pool))
+                  : start(row, seed, pool));
+        }
         started.forEach((row, runs) -> {
           double best =
               runs.stream()
@@ -109,30 +123,52 @@ final class CrowdSpeedup implements Experiment {
     return rows;
   }
 
-  /** Runs of up to that many times the usual length. The smaller batch wins only short ones. */
-  private Baseline alone(int longest, long seed, ExecutorService pool) {
-    List<Future<VirtualRun>> runs = new ArrayList<>();
-    for (double length = longest; length >= 0.125; length /= 2) {
-      long sequences = 4 * Math.round(length * Crowd.STEPS / 4);
-      for (int batch : length > 8 ? List.of(4) : List.of(1, 4)) {
-        runs.add(pool.submit(() -> Crowd.equal(1).train(text, seed, batch, sequences, Map.of())));
-      }
+  /** The lone machine's best setting by the sequences of a run, up to so many usual lengths. */
+  private Map<Long, BatchAndRate> searchAlone(
+      int longest, long seed, ExecutorService pool, Progress progress) {
+    Map<Long, BatchAndRate> best = new LinkedHashMap<>();
+    BatchAndRate setting = new BatchAndRate(1, 0);
+    for (double length = 0.125; length <= longest; length *= 2) {
+      long sequences = Math.round(length * Crowd.STEPS);
+      setting =
+          setting.search(
+              BatchAndRate::otherRatesOrLargerBatch,
+              tried -> pool.submit(() -> Crowd.alone(text, seed, tried, sequences, 1)));
+      best.put(sequences, setting);
+      progress.line(
+          String.format(
+              Locale.ROOT,
+              "one machine, %,d sequences: batch %d, rate %.2g",
+              sequences,
+              setting.batch(),
+              setting.rate()));
     }
+    return best;
+  }
+
+  private Baseline alone(Map<Long, BatchAndRate> settings, long seed, ExecutorService pool) {
+    List<Future<VirtualRun>> runs = new ArrayList<>();
+    settings.forEach((sequences, setting) ->
+        runs.add(pool.submit(() -> Crowd.alone(text, seed, setting, sequences, 1))));
     Baseline alone = new Baseline();
     runs.forEach(run -> alone.add(VirtualRun.await(run)));
     return alone;
   }
 
+  private BatchAndRate searchBound(Crowd crowd, long seed, ExecutorService pool) {
+    return new BatchAndRate((int) Math.round(crowd.totalSpeed()), 0)
+        .search(BatchAndRate::otherRates, tried -> bound(crowd, tried, seed, pool));
+  }
+
+  private Future<VirtualRun> bound(
+      Crowd crowd, BatchAndRate setting, long seed, ExecutorService pool) {
+    return pool.submit(
+        () -> Crowd.alone(text, seed, setting, crowd.sequences(), crowd.totalSpeed()));
+  }
+
   /** The runs of which the best one counts. */
   private List<Future<VirtualRun>> start(Row row, long seed, ExecutorService pool) {
-    double speed = row.crowd().totalSpeed();
-    long sequences = Math.round(speed * Crowd.STEPS);
-    if (row.method().equals(BOUND)) {
-      int batch = (int) Math.round(speed);
-      Map<String, String> together = Map.of("workers.step-seconds", Double.toString(batch / speed));
-      return List.of(
-          pool.submit(() -> Crowd.equal(1).train(text, seed, batch, sequences, together)));
-    }
+    long sequences = row.crowd().sequences();
     List<Future<VirtualRun>> runs = new ArrayList<>();
     for (Map<String, String> method :
         STRATEGIES.contains(row.method())
@@ -218,8 +254,10 @@ final class CrowdSpeedup implements Experiment {
                     .collect(Collectors.joining(", ")))));
     return new Table(
         "crowds",
-        "A GPT of one layer, 32 wide, with a context of 32 and a batch of 1; the bound is one"
-            + " optimizer with the whole crowd's batch",
+        "A GPT of one layer, "
+            + Crowd.WIDTH
+            + " wide, with a context of 32 and a batch of 1; the bound is one optimizer with the"
+            + " whole crowd's batch, at its best rate",
         List.of(
             "machines", "sum of speeds", "steps for an exchange", "method", "speedup", "each seed"),
         rows);

@@ -39,7 +39,9 @@ public final class ConfigWriter {
         all = all.withValue(ROOT + setting.key(), withReason(setting));
       }
     }
-    return render(withoutUnused(NEWEST, withoutUnused(RECENT, all)));
+    all = withoutUnused(RECENT, all);
+    // An earlier standby must refuse a run with parts of batches, whose samples it would miscount.
+    return render(config.server().outer().byAgreement() ? all : withoutUnused(NEWEST, all));
   }
 
   /** A resume loses nothing by this: the defaults must also suit the folders of those releases. */

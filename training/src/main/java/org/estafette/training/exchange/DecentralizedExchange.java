@@ -1,5 +1,6 @@
 package org.estafette.training.exchange;
 
+import org.estafette.algorithm.scheduler.Optimizer;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -235,7 +236,7 @@ public final class DecentralizedExchange extends Exchange {
     // A step with rewards reports the tokens of its problems, but learns from their answers.
     double peakRate = config.rewards().enabled() ? Double.NaN : peakRate();
     return new PeerPaces(
-        new SampleScheduler(Timing.SYNCHRONOUS, schedule, peakRate, (double) batch.leastOfFastest() / batch.samples()),
+        new SampleScheduler(Timing.SYNCHRONOUS, schedule, new Optimizer(peakRate, Agreement.MOST_WEIGHT), batch.leastShare()),
         runWide,
         new PeerPaces.Limits(
             longest, together, budget.steps(), batch.samples(), hasUnlikeShards()));

@@ -1,0 +1,11 @@
+package org.estafette.algorithm.scheduler;
+
+/**
+ * What the scheduler knows of the machines' own optimizers.
+ *
+ * @param peakRate of the run; NaN unless a step moves each parameter by about that rate, and learns
+ *     from the tokens that it reports
+ * @param mostWeight that all updates in flight may have together. It is below {@link
+ *     Agreement#MOST_WEIGHT} if the learning rate already grows with the crowd
+ */
+public record Optimizer(double peakRate, double mostWeight) {}
