@@ -10,6 +10,7 @@ import java.util.Set;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
+import org.estafette.algorithm.scheduler.Samples;
 import org.estafette.algorithm.server.OpenSteps;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -119,6 +120,43 @@ final class PeerLedgerTest implements PeerLedger.Workers {
     assertThat(report(B, 1, null)).isTrue();
     assertThat(hands).containsOnlyKeys(A);
     assertThat(mean(0, 1).irregularSteps()).isEqualTo(2);
+  }
+
+  @Test
+  void aWorkerThatCannotDivideABatchShouldGetWholeOnesAmongTheOthersParts() {
+    int batch = 8;
+    PeerLedger mixed =
+        PeerLedger.ofSharedData(
+            PeerProgress.NONE,
+            PeerPlan.of(1, 1, 100),
+            1,
+            batch,
+            20,
+            PeerLedger.HandOver.TO_NEIGHBOUR,
+            this);
+    mixed.dividesSteps(A, true);
+    mixed.pace(A, new RoundPace(1, 1, 1, 3.0 / batch));
+    mixed.joined(
+        List.of(new PeerLedger.Member(A, true, true), new PeerLedger.Member(B, true, true)), 0);
+    int[] trained = new int[20 * batch];
+
+    for (int round = 1; round < 200; round++) {
+      PeerId worker = round % 2 == 0 ? A : B;
+      for (DealtRound dealt : hands.get(worker)) {
+        Samples samples = dealt.samples(batch);
+        assertThat(samples.areWholeBatches(batch)).isEqualTo(worker.equals(B));
+        for (int i = 0; i < samples.count(); i++) {
+          trained[(int) samples.first() + i]++;
+        }
+        mixed.finished(
+            new Decision.Mixed(worker, new RoundReport(1, 10, 1, 1, 0), round, 0, 0, 1, 0),
+            new RoundReceipt(dealt.number(), round, Map.of(), new byte[0], null, dealt.share()),
+            round);
+      }
+    }
+
+    assertThat(trained).containsOnly(1);
+    assertThat(mixed.batchesDone()).hasValue(20);
   }
 
   @Test

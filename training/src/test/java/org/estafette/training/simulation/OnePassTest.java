@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.estafette.algorithm.data.ReadProgress;
@@ -21,6 +22,7 @@ import org.estafette.training.feed.DataUse;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.run.RunBuilder;
 import org.estafette.training.run.RunParts;
+import org.estafette.training.run.StateCheckpoints;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,6 +86,33 @@ final class OnePassTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"async", "sync", "gossip", "relay"})
+  void aRunThatIsResumedAfterPartsOfBatchesShouldTakeEachWindowOnce(String strategy)
+      throws Exception {
+    List<MarkingTrainer.Round> rounds = new ArrayList<>();
+    try (RunParts parts = open(1, UNEQUAL + "strategy=" + strategy)) {
+      StateCheckpoints checkpoints = parts.checkpoints(dir.resolve("saved"), 1, "marks");
+      try (SimulatedRun run = markingRun(parts, MarkingTrainer.zeros(parts), rounds)) {
+        run.start();
+        run.run(() -> run.now() > 40 && run.model().tokens() % (BATCH * CONTEXT) != 0, _ -> {});
+        if (!parts.config().withoutServer()) {
+          run.runToRest();
+        }
+        assertThat(run.finished()).isFalse();
+        checkpoints.write(run.model(), new RunMonitor(1, _ -> {}).counters());
+      }
+      ServerState saved =
+          checkpoints.read(Objects.requireNonNull(checkpoints.latest().checkpoint()));
+      assertThat(saved.tokens() % (BATCH * CONTEXT)).as("tokens of a part").isPositive();
+      try (SimulatedRun run = markingRun(parts, saved, rounds)) {
+        run.start();
+
+        assertThat(finish(run, rounds)).hasSize(WINDOWS).doesNotHaveDuplicates();
+      }
+    }
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"async", "gossip"})
   void aPartOfAPassShouldRepeatNothing(String strategy) throws Exception {
     assertThat(windows(0.3, UNEQUAL + "strategy=" + strategy, _ -> {}))
@@ -131,25 +160,33 @@ final class OnePassTest {
       throws Exception {
     List<MarkingTrainer.Round> rounds = new ArrayList<>();
     try (RunParts parts = open(passes, more);
-        SimulatedRun run =
-            new SimulatedRun(
-                parts,
-                new RunMonitor(parts.config().tokens(), _ -> {}),
-                null,
-                HistoryListener.NONE,
-                MarkingTrainer.zeros(parts),
-                () -> new MarkingTrainer(parts, rounds))) {
+        SimulatedRun run = markingRun(parts, MarkingTrainer.zeros(parts), rounds)) {
       run.start();
       disturb.accept(run);
-      run.run(() -> run.now() > 5000, _ -> {});
-      assertThat(run.finished()).isTrue();
-      run.end();
-      FlatVector marks = run.model().vectors().get(ServerState.PARAMETERS);
-      cut = rounds.stream().filter(round -> round.examples().size() < BATCH).count();
-      return rounds.stream()
-          .filter(round -> round.isIn(marks))
-          .flatMap(round -> round.examples().stream())
-          .toList();
+      return finish(run, rounds);
     }
+  }
+
+  private static SimulatedRun markingRun(
+      RunParts parts, ServerState from, List<MarkingTrainer.Round> rounds) {
+    return new SimulatedRun(
+        parts,
+        new RunMonitor(parts.config().tokens(), _ -> {}),
+        null,
+        HistoryListener.NONE,
+        from,
+        () -> new MarkingTrainer(parts, rounds));
+  }
+
+  private List<String> finish(SimulatedRun run, List<MarkingTrainer.Round> rounds) {
+    run.run(() -> run.now() > 5000, _ -> {});
+    assertThat(run.finished()).isTrue();
+    run.end();
+    FlatVector marks = run.model().vectors().get(ServerState.PARAMETERS);
+    cut = rounds.stream().filter(round -> round.examples().size() < BATCH).count();
+    return rounds.stream()
+        .filter(round -> round.isIn(marks))
+        .flatMap(round -> round.examples().stream())
+        .toList();
   }
 }
