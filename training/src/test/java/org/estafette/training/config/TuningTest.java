@@ -233,7 +233,7 @@ final class TuningTest {
   @Test
   void aFineTuneShouldScaleItsRateOnlyWhereItsPushesAreAveragedOnArrival() {
     String tune = "model.fine-tuning=true";
-    assertThat(merging(with(tune))).isEqualTo("by-speed 2.0");
+    assertThat(merging(with(tune))).isEqualTo("by-agreement 2.0");
     assertThat(merging(with(tune, "schedule.scaling=1"))).isEqualTo("by-steps 1.0");
     assertThat(merging(with(tune, "outer.weight=by-steps"))).isEqualTo("by-steps 1.0");
     assertThat(merging(with(tune, "strategy=sync"))).isEqualTo("by-agreement 2.0");
@@ -250,9 +250,13 @@ final class TuningTest {
         .isEqualTo("by-steps 1.0");
     assertThat(merging(ConfigReader.recorded(former, ConfigReader.set(rule))))
         .isEqualTo("by-speed 1.0");
+    Path bySpeed =
+        record(with("model.fine-tuning=true", "outer.weight=by-speed", "schedule.scaling=2"), dir);
+    assertThat(merging(ConfigReader.recorded(bySpeed, ConfigReader.set(other))))
+        .isEqualTo("by-speed 2.0");
     Path present = record(with("model.fine-tuning=true"), dir);
     assertThat(merging(ConfigReader.recorded(present, ConfigReader.set(other))))
-        .isEqualTo("by-speed 2.0");
+        .isEqualTo("by-agreement 2.0");
     assertThat(merging(ConfigReader.recorded(present, ConfigReader.set(rule))))
         .isEqualTo("by-speed 1.0");
   }

@@ -85,6 +85,7 @@ final class RunRewardsTest {
   private final class Run {
     private final Tokenizer tokenizer;
     private final RunRewards rewards;
+    private final int batch;
     private long step;
 
     /** Has 20 problems, and one group of four answers in a step. */
@@ -128,6 +129,7 @@ final class RunRewardsTest {
       RunConfig config = ConfigReader.read(null, keys);
       Dataset dataset = Datasets.open(config, ReadProgress.NONE, _ -> {});
       tokenizer = dataset.tokenizer();
+      batch = config.model().stepBatch();
       rewards =
           new RunRewards(
               Planner.plan(config, Facts.NONE),
@@ -139,7 +141,7 @@ final class RunRewardsTest {
 
     /** The texts are repeated to fill the group; one that ends with a comma is cut off. */
     Rollouts.Step step(String... texts) {
-      return rewards.rollouts(0).collect(sampler(texts), new StepSamples(0, step++, 1));
+      return rewards.rollouts(0).collect(sampler(texts), new StepSamples(0, step++ * batch, batch));
     }
 
     SampledGroup group(long id, String text) {

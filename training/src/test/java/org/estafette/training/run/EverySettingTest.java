@@ -45,7 +45,7 @@ final class EverySettingTest {
   /** All that a setting may change besides itself, unless it names a method. */
   private static final Map<String, Set<String>> FITS =
       Map.of(
-          "inner.rate", Set.of("inner.optimizer", "inner.beta1"),
+          "inner.rate", Set.of("inner.optimizer", "inner.beta1", "inner.weight-decay"),
           "inner.state", Set.of("local-steps.count"),
           "local-steps.count", Set.of("local-steps.schedule"),
           "local-steps.dynamic", Set.of("local-steps.count", "local-steps.schedule"),
@@ -177,7 +177,8 @@ final class EverySettingTest {
               if (key.equals("local-steps.dynamic")) {
                 others.remove("local-steps.count"); // It goes with the schedule.
               }
-              others.remove("inner.beta1"); // It goes with the optimizer.
+              // These go with the optimizer.
+              others.removeAll(Set.of("inner.beta1", "inner.weight-decay"));
               for (String other : others) {
                 softly
                     .assertThat(Tuning.choices(config))

@@ -117,11 +117,14 @@ final class CrowdsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"async", "sync", "gossip", "relay"})
-  void aShortRunShouldUseOnlySomeOfManySlowMachines(String strategy) throws IOException {
-    End end = run("strategy=" + strategy + tail(47, 0.2));
+  void manySlowMachinesShouldWaitOnlyInARunThatIsTooShortForThem(String strategy)
+      throws IOException {
+    End brief = run("strategy=" + strategy + tail(47, 0.2));
+    End longer = run("tokens=12800 strategy=" + strategy + tail(47, 0.2));
 
-    assertThat(end.seconds()).as("400 alone, and 38 with all").isBetween(65.0, 100.0);
-    assertThat(end.whyLastIsUnused()).startsWith("the run is too short");
+    assertThat(brief.seconds()).as("400 alone, and 38 with all").isBetween(65.0, 415.0);
+    assertThat(reasons).anyMatch(why -> why.startsWith("its step takes 5.0 times as long"));
+    assertThat(longer.seconds()).as("800 alone, and 77 with all").isLessThan(100);
   }
 
   @ParameterizedTest
