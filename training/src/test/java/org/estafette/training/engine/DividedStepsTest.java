@@ -2,6 +2,7 @@ package org.estafette.training.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,11 +27,12 @@ import org.estafette.format.model.PretrainedProvider;
 import org.estafette.memory.Float32Vector;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.feed.DataUse;
+import org.estafette.training.python.EnginePython;
 import org.estafette.training.run.RunBuilder;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.text.Json;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -169,8 +171,9 @@ final class DividedStepsTest {
     "PREFERENCES, model.lora.rank=2",
     "PROBLEMS, model.lora.rank=2"
   })
-  @EnabledIfEnvironmentVariable(named = "ESTAFETTE_PYTHON", matches = ".+")
+  @Tag("nightly") // Each case starts PyTorch.
   void bothEnginesShouldAgreeOnAPart(Data data, String settings) throws IOException {
+    assumeFalse(EnginePython.find().usable().isEmpty(), "needs the PyTorch engine");
     try (RunParts java = open(data, settings);
         RunParts torch = open(data, settings + " engine=torch")) {
       assertThat(torch.engine().divides()).isTrue();
