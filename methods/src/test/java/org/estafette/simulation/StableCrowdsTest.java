@@ -67,6 +67,7 @@ import org.estafette.topology.RelayTree;
 import org.estafette.topology.Topologies;
 import org.estafette.topology.TopologyOptions;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -107,7 +108,13 @@ final class StableCrowdsTest {
   @ParameterizedTest
   @EnumSource
   void theUpdatesInFlightShouldKeepTheirBoundWithManySeeds(Strategy strategy) {
-    check(strategy, 14, strategy == Strategy.ASYNC ? 450 : 150);
+    check(strategy, 14, strategy == Strategy.ASYNC ? 150 : 60);
+  }
+
+  /** In this crowd, the worker that is quickest on a part is not the quickest on a whole batch. */
+  @Test
+  void someWorkerShouldTakeTheLastSample() {
+    assertThat(Strategy.ASYNC.run(140, true).finished).isTrue();
   }
 
   @ParameterizedTest
@@ -258,7 +265,7 @@ final class StableCrowdsTest {
               pool::lease,
               this)) {
         simulator.start();
-        simulator.run(1e7, server::finished);
+        simulator.run(rounds ? 1e7 : 1e5, server::finished);
         finished = server.finished();
         distance = Math.sqrt(server.parameters().squaredNorm() / DIMENSION);
       }
@@ -372,7 +379,6 @@ final class StableCrowdsTest {
         roster.started(0);
         recordWeights();
         simulator.run(1e7, () -> finished);
-        distance = Math.sqrt(simulator.peer(0).parameters().squaredNorm() / DIMENSION);
       }
     }
 
@@ -484,7 +490,12 @@ final class StableCrowdsTest {
       public void finished(Decision.Mixed round, RoundReceipt receipt) {
         roster.finished(round.withShare(receipt.share()), receipt, simulator.now());
         recordWeights();
-        finished |= round.round() >= ROUNDS;
+        if (round.round() >= ROUNDS) {
+          finished = true;
+          // A peer that is left out has an old model, so it must be one that still takes part.
+          FlatVector x = simulator.peer(worker.slot()).parameters();
+          distance = Math.sqrt(x.squaredNorm() / DIMENSION);
+        }
       }
 
       @Override

@@ -49,16 +49,22 @@ final class IdleWorkers {
       return;
     }
     // Asking costs a pass over all workers, so those that rank behind a loser are not asked.
+    // Whoever is quickest on a whole batch never loses to the others, so it must always be asked.
     double loser = Double.POSITIVE_INFINITY;
+    double loserOnWhole = Double.POSITIVE_INFINITY;
     for (KnownWorker w : server.workers.all()) {
       if (w.waiting() && sharing.leftFor(w) > 0) {
         double rank = sharing.rank(w);
-        Assignment round = rank >= loser ? null : server.scheduler.next(w, at);
+        double onWhole = w.timings.roundSeconds(Work.whole(1), false);
+        boolean behind = rank >= loser && onWhole >= loserOnWhole;
+        Assignment round = behind ? null : server.scheduler.next(w, at);
         if (round != null) {
           send(w, round, effects);
           loser = Double.POSITIVE_INFINITY;
-        } else if (rank < loser) {
-          loser = rank;
+          loserOnWhole = Double.POSITIVE_INFINITY;
+        } else if (!Double.isNaN(rank)) {
+          loser = Math.min(loser, rank);
+          loserOnWhole = Math.min(loserOnWhole, onWhole);
         }
       }
     }
