@@ -117,6 +117,12 @@ final class StableCrowdsTest {
     assertThat(Strategy.ASYNC.run(140, true).finished).isTrue();
   }
 
+  /** In this crowd, all workers that could take the last part of a batch are set aside. */
+  @Test
+  void theLastPartShouldNotBeLeftToAWorkerThatWaits() {
+    assertThat(Strategy.SYNC.run(48, true).finished).isTrue();
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"ASYNC", "GOSSIP"})
   void weightsBySpeedShouldBreakItEvenIfNoUpdatesAgreed(Strategy strategy) {
@@ -345,6 +351,7 @@ final class StableCrowdsTest {
     private boolean started;
     private boolean paced;
     private long decisions;
+    private long unweighed;
 
     PeerRun(int seed, boolean relay, boolean byAgreement) {
       super(seed, 1 << (seed % 7));
@@ -490,7 +497,9 @@ final class StableCrowdsTest {
       public void finished(Decision.Mixed round, RoundReceipt receipt) {
         roster.finished(round.withShare(receipt.share()), receipt, simulator.now());
         recordWeights();
-        if (round.round() >= ROUNDS) {
+        // The first weights come only when every peer in the graph has reported a round.
+        unweighed = flights.isEmpty() ? Math.max(unweighed, round.round()) : unweighed;
+        if (round.round() >= unweighed + ROUNDS) {
           finished = true;
           // A peer that is left out has an old model, so it must be one that still takes part.
           FlatVector x = simulator.peer(worker.slot()).parameters();

@@ -43,10 +43,13 @@ final class SharedSteps extends StepBudget {
     return Math.min(left, unassignedSamples());
   }
 
-  /** Whether only parts of batches are left, and nobody who could train on them. */
+  /**
+   * Whether only parts of batches are left, and nobody who could train on them. A worker that is
+   * set aside does not count, since synchronous rounds never use its steps.
+   */
   private boolean needsWholeBatch() {
     return available()
-        && !workers.anyTrusted(workers::divides)
+        && !workers.anyTrusted(w -> workers.divides(w) && !w.participation.aside())
         && !workers.any(KnownWorker::holdsSteps);
   }
 
