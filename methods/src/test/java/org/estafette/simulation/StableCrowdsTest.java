@@ -499,7 +499,7 @@ final class StableCrowdsTest {
         recordWeights();
         // The first weights come only when every peer in the graph has reported a round.
         unweighed = flights.isEmpty() ? Math.max(unweighed, round.round()) : unweighed;
-        if (round.round() >= unweighed + ROUNDS) {
+        if (round.round() >= Math.min(unweighed, 4 * ROUNDS) + ROUNDS) {
           finished = true;
           // A peer that is left out has an old model, so it must be one that still takes part.
           FlatVector x = simulator.peer(worker.slot()).parameters();
