@@ -162,7 +162,9 @@ final class SimulatedNode<P extends Participant> implements Effects {
     double fixed = setup().stepTime().fixedShare();
     return setup().stepTime() instanceof ChainTime chain
         ? stageFaults.seconds(chain, round, order, begins, slowness)
-        : setup().stepTime().seconds(round, order.steps()) * (fixed + (1 - fixed) * order.share()) * slowness;
+        : setup().stepTime().seconds(round, order.steps())
+            * (fixed + (1 - fixed) * order.share())
+            * slowness;
   }
 
   /** Moves the end of a round, if a stage has been held up since it began; returns whether. */

@@ -59,7 +59,9 @@ public final class Agreement {
     lastWeight = relative;
   }
 
-  /** An update of zero adds nothing to the others. With rewards, many of the first ones are zero. */
+  /**
+   * An update of zero adds nothing to the others. With rewards, many of the first ones are zero.
+   */
   private static double cosine(byte[] a, byte[] b) {
     int product = 0;
     int squaresOfA = 0;

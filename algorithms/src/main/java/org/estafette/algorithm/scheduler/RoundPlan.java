@@ -71,7 +71,8 @@ public record RoundPlan(
   public boolean includes(Pace pace) {
     return common()
         && pace.known()
-        && (timing == Timing.SYNCHRONOUS || RoundLength.sharedWork(pace.withBatch(share), seconds) != null);
+        && (timing == Timing.SYNCHRONOUS
+            || RoundLength.sharedWork(pace.withBatch(share), seconds) != null);
   }
 
   /** Whether even the machine's smallest work would do the run more harm than good. */
@@ -81,12 +82,14 @@ public record RoundPlan(
 
   /** Tells a machine that {@link #waits} why it does, and what would help. */
   public String whyWaits(Pace pace) {
+    double late = shortest(pace) / fastestStep;
     return String.format(
         Locale.ROOT,
         "its step takes %.1f times as long as the fastest worker's (expected at most %.1f), which"
-            + " would slow down the others' learning; %s would help",
-        shortest(pace) / fastestStep,
+            + " would slow down the others' learning; %s%s would help",
+        late,
         limit / fastestStep,
+        runSteps < FEWEST_ROUNDS * late && late <= MOST_LATE_STEPS ? "a longer run or " : "",
         shortest(pace) > 2 * pace.seconds(pace.smallest())
             ? "a faster link"
             : "a GPU or more free cores");

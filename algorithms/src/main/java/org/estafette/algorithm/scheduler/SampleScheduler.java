@@ -2,7 +2,6 @@ package org.estafette.algorithm.scheduler;
 
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Supplier;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
@@ -35,7 +34,8 @@ public final class SampleScheduler implements Scheduler {
    * @param leastShare 1 if each machine has a batch of its own. Otherwise the crowd shares one
    *     batch, of which the fastest machine takes at least this much
    */
-  public SampleScheduler(Timing timing, LocalSteps schedule, Optimizer optimizer, double leastShare) {
+  public SampleScheduler(
+      Timing timing, LocalSteps schedule, Optimizer optimizer, double leastShare) {
     this.leastShare = leastShare;
     this.schedule = schedule;
     this.choosesWork = schedule instanceof LocalSteps.ByCost;
@@ -52,9 +52,10 @@ public final class SampleScheduler implements Scheduler {
   }
 
   /**
-   * The part of the shared batch that the fastest machine takes, in whole samples. The crowd's batch
-   * falls as the crowd grows: an equal one measured a sixth slower, because the first updates agree
-   * so much that only shorter steps gain time. A machine of unknown speed counts as a fast one.
+   * The part of the shared batch that the fastest machine takes, in whole samples. The crowd's
+   * batch falls as the crowd grows: an equal one measured a sixth slower, because the first updates
+   * agree so much that only shorter steps gain time. A machine of unknown speed counts as a fast
+   * one.
    */
   private double shareOfFastest(List<Pace> paces, long batches) {
     RoundPlan free = RoundPlan.free(paces, batches);

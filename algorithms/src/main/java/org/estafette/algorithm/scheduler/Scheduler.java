@@ -94,10 +94,7 @@ public interface Scheduler {
    *
    * @param claims three numbers of each machine's {@link InFlight}, under their released name
    */
-  record State(
-      Agreement.State agreement,
-      LongRoundMomentum.Turn turn,
-      List<List<Double>> claims) {}
+  record State(Agreement.State agreement, LongRoundMomentum.Turn turn, List<List<Double>> claims) {}
 
   /** Null if nothing needs to be saved. */
   default @Nullable State state(Crowd crowd) {

@@ -72,7 +72,7 @@ public final class StepTimes {
     double expected = step(work.share());
     if (expected > 0 && !isOtherSize(work.share())) {
       // One pause must not make a machine look unpunctual.
-      double off = Math.min(Math.abs(Math.log(seconds / expected)), 3 * PUNCTUAL);
+      double off = Math.min(Math.abs(Math.log(seconds / expected)), 2 * PUNCTUAL);
       error += (off - error) / (1 + REMEMBERED_STEPS);
     }
     updateFixedShare(work.share(), seconds);

@@ -86,8 +86,8 @@ final class Weights {
   }
 
   /**
-   * A round that is still out cannot have a higher pace than its age allows. Lowering its weight
-   * at once leaves the others more, so a machine that hangs does not throttle them. The age is the
+   * A round that is still out cannot have a higher pace than its age allows. Lowering its weight at
+   * once leaves the others more, so a machine that hangs does not throttle them. The age is the
    * smaller of two measures, because time alone would count a pause of the whole run.
    */
   private static void discountIfLate(Machine machine, Crowd crowd, RoundPlan plan, double now) {

@@ -1,6 +1,5 @@
 package org.estafette.algorithm.server;
 
-import org.estafette.algorithm.scheduler.RoundPlan;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -27,6 +26,7 @@ import org.estafette.algorithm.Update;
 import org.estafette.algorithm.View;
 import org.estafette.algorithm.outer.PhasedOuter;
 import org.estafette.algorithm.scheduler.LongRoundMomentum;
+import org.estafette.algorithm.scheduler.RoundPlan;
 import org.estafette.algorithm.server.Activity.Voided;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;

@@ -1,7 +1,8 @@
 package org.estafette.algorithm.server;
 
-import org.estafette.algorithm.train.ScaledRate;
 import org.estafette.algorithm.scheduler.Scheduler;
+import org.estafette.algorithm.train.ScaledRate;
+
 /** What a worker's link costs it in each round, and whether it hides that by overlapping. */
 final class LinkCosts {
   /**
@@ -65,7 +66,10 @@ final class LinkCosts {
   /** The cost that keeps overlapped rounds long enough for the weights and a worker's copies. */
   private double leastCost() {
     boolean fineTunes = plan.rate() instanceof ScaledRate || plan.guard().rewards() != null;
-    double ofWeights = plan.byAgreement() && !fineTunes ? LEAST_OVERLAP_STEPS * usualShare() / active.fastestSpeed() : 0;
+    double ofWeights =
+        plan.byAgreement() && !fineTunes
+            ? LEAST_OVERLAP_STEPS * usualShare() / active.fastestSpeed()
+            : 0;
     return ofWeights > costOfCopies() ? ofWeights : costOfCopies();
   }
 

@@ -1,11 +1,11 @@
 package org.estafette.algorithm.server;
 
-import org.estafette.algorithm.scheduler.Agreement;
-import org.estafette.algorithm.scheduler.Optimizer;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.legacy.LegacyScheduler;
 import org.estafette.algorithm.outer.PhasedOuter;
 import org.estafette.algorithm.pace.ShardChoice;
+import org.estafette.algorithm.scheduler.Agreement;
+import org.estafette.algorithm.scheduler.Optimizer;
 import org.estafette.algorithm.scheduler.SampleScheduler;
 import org.estafette.algorithm.scheduler.Scheduler;
 import org.estafette.algorithm.scheduler.Timing;

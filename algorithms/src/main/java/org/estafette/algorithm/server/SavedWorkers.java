@@ -109,8 +109,7 @@ final class SavedWorkers {
     return workers.all().stream().map(w -> detailsOf(w, common)).toList();
   }
 
-  private static ScheduleState.Worker detailsOf(
-      KnownWorker w, CommonRound common) {
+  private static ScheduleState.Worker detailsOf(KnownWorker w, CommonRound common) {
     KnownWorker rival = w.rival();
     Round round = w.round();
     return new ScheduleState.Worker(

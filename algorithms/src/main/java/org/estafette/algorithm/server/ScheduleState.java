@@ -1,7 +1,7 @@
 package org.estafette.algorithm.server;
 
-import org.estafette.algorithm.scheduler.RoundPlan;
 import java.util.List;
+import org.estafette.algorithm.scheduler.RoundPlan;
 import org.estafette.algorithm.scheduler.Scheduler;
 import org.estafette.algorithm.scheduler.StepTimes;
 import org.estafette.algorithm.train.TrainOrder;

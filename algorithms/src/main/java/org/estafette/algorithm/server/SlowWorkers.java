@@ -1,10 +1,6 @@
 package org.estafette.algorithm.server;
 
-import java.util.HashSet;
 import java.util.Locale;
-import java.util.Objects;
-import java.util.Set;
-import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.scheduler.Pace;
 import org.estafette.algorithm.scheduler.Round;
 import org.estafette.algorithm.scheduler.RoundPlan;
@@ -90,7 +86,10 @@ final class SlowWorkers {
         () ->
             workers.all().stream()
                 .filter(w -> w.live() && !w.distrusted())
-                .map(w -> isProven(w) || w.participation.aside() ? paceAt(w, now) : pace(w).withStep(Double.NaN))
+                .map(w ->
+                    isProven(w) || w.participation.aside()
+                        ? paceAt(w, now)
+                        : pace(w).withStep(Double.NaN))
                 .toList(),
         budget.total());
   }
@@ -149,6 +148,7 @@ final class SlowWorkers {
   /** Records that the worker gets a round, which is its trial if it is set aside. */
   static void getsRound(KnownWorker worker) {
     worker.rating.tried = worker.participation.aside();
+    worker.rating.unused &= !worker.participation.active();
   }
 
   /**

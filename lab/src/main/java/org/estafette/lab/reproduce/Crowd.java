@@ -54,7 +54,8 @@ record Crowd(String name, List<Double> speeds) {
    *
    * @param speed in sequences a second
    */
-  static VirtualRun alone(String text, long seed, BatchAndRate setting, long sequences, double speed)
+  static VirtualRun alone(
+      String text, long seed, BatchAndRate setting, long sequences, double speed)
       throws UnreadableDataException {
     Map<String, String> settings =
         Map.of(

@@ -143,7 +143,10 @@ final class RewardTrials {
         seed -> {
           FineTunePlan plan = runs.invited(seed);
           double step = stepSeconds(plan.config().model().stepBatch());
-          return plan.withDefaults(Map.of("simulation.fixed-share", String.valueOf(stepSeconds(0) / step))).withDefaults(row.together(plan, usual, step, duration)).withDefaults(faults);
+          return plan.withDefaults(
+                  Map.of("simulation.fixed-share", String.valueOf(stepSeconds(0) / step)))
+              .withDefaults(row.together(plan, usual, step, duration))
+              .withDefaults(faults);
         });
   }
 

@@ -15,9 +15,9 @@ public record GraceSection(GraceWindow window) {
               "0s",
               Range.atLeast(0),
               "Pushes that arrive within this time of the first are answered together. \"auto\": as"
-                  + " long as others are expected, at most a quarter of a round; with outer.weight ="
-                  + " by-agreement, workers get work that ends together. \"slack\": half of"
-                  + " the time that overlap has to spare, at most a step.")
+                  + " long as others are expected, at most a quarter of a round; with outer.weight"
+                  + " = by-agreement, workers get work that ends together. \"slack\": half of the"
+                  + " time that overlap has to spare, at most a step.")
           .map(time -> new GraceWindow(time.toNanos() / 1e9, false))
           .or("slack", SLACK)
           .or("auto", AUTO);

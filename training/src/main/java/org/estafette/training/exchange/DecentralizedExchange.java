@@ -1,6 +1,5 @@
 package org.estafette.training.exchange;
 
-import org.estafette.algorithm.scheduler.Optimizer;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,6 +16,7 @@ import org.estafette.algorithm.peer.PeerProgress;
 import org.estafette.algorithm.peer.PeerRoster;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.scheduler.Agreement;
+import org.estafette.algorithm.scheduler.Optimizer;
 import org.estafette.algorithm.scheduler.SampleScheduler;
 import org.estafette.algorithm.scheduler.Timing;
 import org.estafette.algorithm.server.ServerState;
@@ -236,7 +236,11 @@ public final class DecentralizedExchange extends Exchange {
     // A step with rewards reports the tokens of its problems, but learns from their answers.
     double peakRate = config.rewards().enabled() ? Double.NaN : peakRate();
     return new PeerPaces(
-        new SampleScheduler(Timing.SYNCHRONOUS, schedule, new Optimizer(peakRate, Agreement.MOST_WEIGHT), batch.leastShare()),
+        new SampleScheduler(
+            Timing.SYNCHRONOUS,
+            schedule,
+            new Optimizer(peakRate, Agreement.MOST_WEIGHT),
+            batch.leastShare()),
         runWide,
         new PeerPaces.Limits(
             longest, together, budget.steps(), batch.samples(), hasUnlikeShards()));

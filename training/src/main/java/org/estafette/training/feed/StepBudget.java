@@ -1,6 +1,5 @@
 package org.estafette.training.feed;
 
-import org.estafette.training.config.Source;
 import java.util.Locale;
 import java.util.Objects;
 import org.estafette.actor.config.ConfigException;
@@ -15,6 +14,7 @@ import org.estafette.algorithm.pace.BatchSize;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.training.config.Epochs;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -241,7 +241,8 @@ public final class StepBudget {
   /** The samples in which the budget is counted. */
   public BatchSize batch() {
     if (shared != null) {
-      return new BatchSize(batchSize, 0, sharesBatch ? Math.min(batchSize, FEWEST_PROBLEMS) : batchSize);
+      return new BatchSize(
+          batchSize, 0, sharesBatch ? Math.min(batchSize, FEWEST_PROBLEMS) : batchSize);
     }
     int parts = divisible ? batchSize : 1;
     return divisible || mayHaveCut

@@ -122,7 +122,11 @@ final class CrowdsTest {
     End brief = run("strategy=" + strategy + tail(47, 0.2));
     End longer = run("tokens=12800 strategy=" + strategy + tail(47, 0.2));
 
-    assertThat(brief.seconds()).as("400 alone, and 38 with all").isBetween(65.0, 415.0);
+    // With all of them, this run would learn less than the fastest alone does in the same time.
+    assertThat(brief.seconds())
+        .as("400 alone, and 38 with all")
+        .isBetween(
+            strategy.equals("async") ? 150.0 : 395.0, strategy.equals("async") ? 200.0 : 415.0);
     assertThat(reasons).anyMatch(why -> why.startsWith("its step takes 5.0 times as long"));
     assertThat(longer.seconds()).as("800 alone, and 77 with all").isLessThan(100);
   }
