@@ -116,9 +116,9 @@ final class CrowdSpeedup implements Experiment {
       rows.add(new Row(crowd, BOUND, 0));
     }
     sizes.forEach(size -> rows.add(new Row(Crowd.mixed(size), DILOCO, 0)));
-    for (int size : quick ? List.<Integer>of() : List.of(16, 64)) {
+    if (!quick) {
       Stream.of("async", DILOCO, DELAYED_NESTEROV)
-          .forEach(method -> rows.add(new Row(Crowd.mixed(size), method, SLOW_EXCHANGE)));
+          .forEach(method -> rows.add(new Row(Crowd.mixed(16), method, SLOW_EXCHANGE)));
     }
     return rows;
   }

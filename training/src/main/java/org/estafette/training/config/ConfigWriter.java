@@ -40,8 +40,11 @@ public final class ConfigWriter {
       }
     }
     all = withoutUnused(RECENT, all);
-    // An earlier standby must refuse a run with parts of batches, whose samples it would miscount.
-    return render(config.server().outer().byAgreement() ? all : withoutUnused(NEWEST, all));
+    // An earlier standby must refuse epochs and fine-tunes, whose parts of batches it would miscount.
+    boolean parts =
+        config.server().outer().byAgreement()
+            && !(config.epochs().off() && config.hasDefault("model.fine-tuning"));
+    return render(parts ? all : withoutUnused(NEWEST, all));
   }
 
   /** A resume loses nothing by this: the defaults must also suit the folders of those releases. */
