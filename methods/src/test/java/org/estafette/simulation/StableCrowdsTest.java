@@ -102,14 +102,14 @@ final class StableCrowdsTest {
   @ParameterizedTest
   @EnumSource
   void theUpdatesInFlightShouldKeepTheirBound(Strategy strategy) {
-    check(strategy, 0, strategy == Strategy.ASYNC ? 14 : 6);
+    check(strategy, 0, strategy == Strategy.ASYNC ? 8 : 6);
   }
 
   @Tag("nightly")
   @ParameterizedTest
   @EnumSource
   void theUpdatesInFlightShouldKeepTheirBoundWithManySeeds(Strategy strategy) {
-    check(strategy, 14, strategy == Strategy.ASYNC ? 150 : 60);
+    check(strategy, 6, strategy == Strategy.ASYNC ? 150 : 60);
   }
 
   /** In this crowd, the worker that is quickest on a part is not the quickest on a whole batch. */

@@ -26,6 +26,13 @@ final class RoundLength {
    */
   private static final double COST_OF_LENGTH = 1.0 / 6;
 
+  /**
+   * In rounds of several steps, the gain levels off at about so many machines, because their
+   * updates repeat each other (arXiv 1812.06162). A large crowd therefore does better with shorter
+   * rounds than with further machines.
+   */
+  private static final double CRITICAL_CROWD = 6;
+
   /** The worth of a sample whose update misses the round in which it began. */
   private static final double WORTH_IF_LATE = 0.5;
 
@@ -35,7 +42,7 @@ final class RoundLength {
   /** Measured times vary, so another length must be this much better than the present one. */
   private static final double INERTIA = 1.05;
 
-  /** A length, and the useful batches that all machines train in a second with it. */
+  /** A length, and how fast the run learns with it. */
   private record Candidate(int steps, double seconds, double worth) {}
 
   private final Timing timing;
@@ -122,8 +129,9 @@ final class RoundLength {
       }
     }
     double length = Math.max(1, (seconds - fastest.exchange()) / fastest.step());
-    return new Candidate(
-        steps, seconds, (inRound / seconds + outside) * Math.pow(length, -COST_OF_LENGTH));
+    double machines = (inRound / seconds + outside) * fastest.step();
+    double gain = machines / Math.hypot(1, machines / CRITICAL_CROWD);
+    return new Candidate(steps, seconds, gain * Math.pow(length, -COST_OF_LENGTH));
   }
 
   /** Null if the machine would wait. One that must not wait holds up the round instead. */

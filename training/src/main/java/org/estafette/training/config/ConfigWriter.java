@@ -40,7 +40,8 @@ public final class ConfigWriter {
       }
     }
     all = withoutUnused(RECENT, all);
-    // An earlier standby must refuse epochs and fine-tunes, whose parts of batches it would miscount.
+    // An earlier standby must refuse epochs and fine-tunes, whose parts of batches it would
+    // miscount.
     boolean parts =
         config.server().outer().byAgreement()
             && !(config.epochs().off() && config.hasDefault("model.fine-tuning"));
