@@ -52,10 +52,9 @@ public final class SampleScheduler implements Scheduler {
   }
 
   /**
-   * The part of the shared batch that the fastest machine takes, in whole samples. The crowd's
-   * batch falls as the crowd grows: an equal one measured a sixth slower, because the first updates
-   * agree so much that only shorter steps gain time. A machine of unknown speed counts as a fast
-   * one.
+   * The part of the shared batch that the fastest machine takes, in whole samples. Only machines
+   * that are known to help count. The crowd's batch falls as the crowd grows: an equal one measured
+   * a sixth slower, because the first updates agree so much that only shorter steps gain time.
    */
   private double shareOfFastest(List<Pace> paces, long batches) {
     RoundPlan free = RoundPlan.free(paces, batches);
@@ -65,7 +64,6 @@ public final class SampleScheduler implements Scheduler {
       return 1;
     }
     double together = useful.stream().mapToDouble(pace -> fastest.step() / pace.step()).sum();
-    together += paces.stream().filter(pace -> !pace.known()).count();
     double parts = fastest.parts();
     return Math.max(1, Math.round(Math.max(leastShare, 1 / (together * together)) * parts)) / parts;
   }
