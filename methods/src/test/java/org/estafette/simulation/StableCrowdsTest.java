@@ -42,7 +42,7 @@ import org.estafette.algorithm.peer.RoundPace;
 import org.estafette.algorithm.peer.RoundReceipt;
 import org.estafette.algorithm.peer.gossip.DpSgd;
 import org.estafette.algorithm.scheduler.Agreement;
-import org.estafette.algorithm.scheduler.Optimizer;
+import org.estafette.algorithm.scheduler.OptimizerLimits;
 import org.estafette.algorithm.scheduler.SampleScheduler;
 import org.estafette.algorithm.scheduler.Scheduler;
 import org.estafette.algorithm.scheduler.Timing;
@@ -360,7 +360,10 @@ final class StableCrowdsTest {
       scheduler =
           byAgreement
               ? new SampleScheduler(
-                  Timing.SYNCHRONOUS, SCHEDULE, new Optimizer(Double.NaN, Agreement.MOST_WEIGHT), 1)
+                  Timing.SYNCHRONOUS,
+                  SCHEDULE,
+                  new OptimizerLimits(Double.NaN, Agreement.MOST_WEIGHT),
+                  1)
               : LegacyScheduler.bySpeed(SCHEDULE, false);
       PeerPaces.Limits limits =
           new PeerPaces.Limits(

@@ -35,7 +35,7 @@ public final class SampleScheduler implements Scheduler {
    *     batch, of which the fastest machine takes at least this much
    */
   public SampleScheduler(
-      Timing timing, LocalSteps schedule, Optimizer optimizer, double leastShare) {
+      Timing timing, LocalSteps schedule, OptimizerLimits optimizer, double leastShare) {
     this.leastShare = leastShare;
     this.schedule = schedule;
     this.choosesWork = schedule instanceof LocalSteps.ByCost;

@@ -45,7 +45,7 @@ final class Weights {
   private final double peakRate;
   private @Nullable Sketcher sketcher;
 
-  Weights(Optimizer optimizer) {
+  Weights(OptimizerLimits optimizer) {
     this.peakRate = optimizer.peakRate();
     this.agreement = new Agreement(optimizer.mostWeight());
   }

@@ -20,8 +20,8 @@
  *
  * <p>Machines that share a round all go on from the same model, so none of their gradients is
  * stale. That is why common rounds beat plain asynchronous pushes, in which every update has missed
- * about one update of each other machine. Work by speed makes them cost next to no waiting: the
- * fastest machine idles for at most a quarter of a step.
+ * about one update of each other machine. Work by speed keeps the waiting short, though it never
+ * fits a round exactly.
  *
  * <h2>A machine that does not fit</h2>
  *
@@ -35,8 +35,8 @@
  *
  * All updates that are in flight at one moment together move the model no farther than one of them
  * would. With the agreement ρ, their weights satisfy ρ·(Σw)² + (1 − ρ)·Σw² ≤ 1. {@link InFlight}
- * keeps that true while machines come and go. If their {@link Optimizer} already takes longer steps
- * in a crowd, as in an asynchronous fine-tune, ρ counts as 1.
+ * keeps that true while machines come and go. If their {@link OptimizerLimits} already takes longer
+ * steps in a crowd, as in an asynchronous fine-tune, ρ counts as 1.
  *
  * <h2>Where to begin</h2>
  *

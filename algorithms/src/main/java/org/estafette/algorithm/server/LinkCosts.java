@@ -6,10 +6,11 @@ import org.estafette.algorithm.train.ScaledRate;
 /** What a worker's link costs it in each round, and whether it hides that by overlapping. */
 final class LinkCosts {
   /**
-   * From scratch, overlapped rounds of fewer than four steps overshoot, since they are a whole
-   * round late. A fine-tune has too few steps for such rounds, and loses more by them.
+   * An exchange counts as at least so many steps, which by default makes overlapped rounds four
+   * steps long. From scratch, shorter ones overshoot, since they are a whole round late. A
+   * fine-tune has too few steps for such rounds, so it has no such minimum.
    */
-  private static final double LEAST_OVERLAP_STEPS = 1;
+  private static final double LEAST_EXCHANGE_STEPS = 1;
 
   private final ServerPlan plan;
   private final ActiveWorkers active;
@@ -68,7 +69,7 @@ final class LinkCosts {
     boolean fineTunes = plan.rate() instanceof ScaledRate || plan.guard().rewards() != null;
     double ofWeights =
         plan.byAgreement() && !fineTunes
-            ? LEAST_OVERLAP_STEPS * usualShare() / active.fastestSpeed()
+            ? LEAST_EXCHANGE_STEPS * usualShare() / active.fastestSpeed()
             : 0;
     return ofWeights > costOfCopies() ? ofWeights : costOfCopies();
   }

@@ -5,7 +5,7 @@ import org.estafette.algorithm.legacy.LegacyScheduler;
 import org.estafette.algorithm.outer.PhasedOuter;
 import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.scheduler.Agreement;
-import org.estafette.algorithm.scheduler.Optimizer;
+import org.estafette.algorithm.scheduler.OptimizerLimits;
 import org.estafette.algorithm.scheduler.SampleScheduler;
 import org.estafette.algorithm.scheduler.Scheduler;
 import org.estafette.algorithm.scheduler.Timing;
@@ -99,13 +99,13 @@ record Policies<S extends StepSharing>(
         : legacy(plan, waits);
   }
 
-  /** A step with rewards reports the tokens of its problems, but learns from their answers. */
   private static Scheduler bySamples(ServerPlan plan, Timing timing) {
+    // A step with rewards reports the tokens of its problems, but learns from their answers.
     double peakRate =
         hasRewards(plan) ? Double.NaN : plan.stepScale().peakRate(plan.rate(), plan.budget());
     // Longer steps that may also be stale leave no room for more than their mean.
     boolean averages = plan.rate() instanceof ScaledRate && timing != Timing.SYNCHRONOUS;
-    Optimizer optimizer = new Optimizer(peakRate, averages ? 1 : Agreement.MOST_WEIGHT);
+    OptimizerLimits optimizer = new OptimizerLimits(peakRate, averages ? 1 : Agreement.MOST_WEIGHT);
     return new SampleScheduler(timing, plan.localSteps(), optimizer, plan.batch().leastShare());
   }
 

@@ -86,10 +86,7 @@ final class SlowWorkers {
         () ->
             workers.all().stream()
                 .filter(w -> w.live() && !w.distrusted())
-                .map(w ->
-                    isProven(w) || w.participation.aside()
-                        ? paceAt(w, now)
-                        : pace(w).withStep(Double.NaN))
+                .map(w -> isProven(w) ? paceAt(w, now) : pace(w).withStep(Double.NaN))
                 .toList(),
         budget.total());
   }

@@ -10,9 +10,7 @@ import java.util.stream.Stream;
  * Tuning's choices for any number of unequal workers: weights by agreement, and what goes with
  * them. A run whose user has a say in the merging keeps the other {@link TuningRules}.
  *
- * <p>The rest is decided while the run goes on, by the package {@code algorithm.scheduler}. An
- * asynchronous worker whose exchanges cost more than 0.6 steps overlaps them with rounds of four
- * steps or more.
+ * <p>The rest is decided while the run goes on, by the package {@code algorithm.scheduler}.
  *
  * <p>If more than eight workers, and more than two for each core, share one computer, their
  * measured times mean nothing. They then count as equal, and exchange after every step.
@@ -26,6 +24,9 @@ final class CrowdRules {
 
   /** The usual batches were measured with up to so many workers. */
   private static final int SMALL_CROWD = 8;
+
+  /** A machine with less than this share of the fastest one's speed will probably wait. */
+  private static final double SLOWEST_USEFUL = 0.125;
 
   /** Times the root of a run's tokens, the most tokens of one step of all workers together. */
   private static final double CRITICAL_BATCH = 8;
@@ -134,7 +135,7 @@ final class CrowdRules {
     WorkersSection workers = WorkersSection.read(run.values());
     return IntStream.range(0, workers.count())
         .mapToDouble(workers::speed)
-        .filter(speed -> speed * SMALL_CROWD > 1)
+        .filter(speed -> speed > SLOWEST_USEFUL)
         .sum();
   }
 

@@ -16,7 +16,7 @@ import org.estafette.algorithm.peer.PeerProgress;
 import org.estafette.algorithm.peer.PeerRoster;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.scheduler.Agreement;
-import org.estafette.algorithm.scheduler.Optimizer;
+import org.estafette.algorithm.scheduler.OptimizerLimits;
 import org.estafette.algorithm.scheduler.SampleScheduler;
 import org.estafette.algorithm.scheduler.Timing;
 import org.estafette.algorithm.server.ServerState;
@@ -239,7 +239,7 @@ public final class DecentralizedExchange extends Exchange {
         new SampleScheduler(
             Timing.SYNCHRONOUS,
             schedule,
-            new Optimizer(peakRate, Agreement.MOST_WEIGHT),
+            new OptimizerLimits(peakRate, Agreement.MOST_WEIGHT),
             batch.leastShare()),
         runWide,
         new PeerPaces.Limits(

@@ -8,4 +8,4 @@ package org.estafette.algorithm.scheduler;
  * @param mostWeight that all updates in flight may have together. It is below {@link
  *     Agreement#MOST_WEIGHT} if the learning rate already grows with the crowd
  */
-public record Optimizer(double peakRate, double mostWeight) {}
+public record OptimizerLimits(double peakRate, double mostWeight) {}
