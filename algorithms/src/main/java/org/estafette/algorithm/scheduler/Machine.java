@@ -20,6 +20,9 @@ public interface Machine {
   /** Whether it is in quarantine, or has sent only bad pushes. */
   boolean distrusted();
 
+  /** Whether it is in quarantine, or its latest push was bad. */
+  boolean suspect();
+
   /** Whether nobody else has its data. */
   boolean ownData();
 

@@ -129,6 +129,16 @@ public final class SampleScheduler implements Scheduler {
         now.left());
   }
 
+  /** The learning rate may grow with this number, which must therefore match the weights. */
+  @Override
+  public double batchesOfAll(Machine machine, Crowd crowd) {
+    double all = machine.batchesOfAll();
+    for (Machine other : crowd.all()) {
+      all -= other != machine && other.active() && Weights.isUnproven(other) ? 1 : 0;
+    }
+    return Math.max(1, all);
+  }
+
   @Override
   public double[] weigh(List<Contribution> round) {
     return weights.ofRound(round, plan);
@@ -157,6 +167,11 @@ public final class SampleScheduler implements Scheduler {
   @Override
   public boolean passesOverMachines() {
     return true;
+  }
+
+  @Override
+  public boolean isAbsent(Machine machine, Crowd crowd) {
+    return machine.suspect();
   }
 
   @Override

@@ -35,6 +35,11 @@ public interface Scheduler {
   /** A machine's work in a round of its own. */
   Work ownWork(Pace pace, LocalSteps.Situation situation);
 
+  /** The whole batches that all machines are expected to train while this one trains one. */
+  default double batchesOfAll(Machine machine, Crowd crowd) {
+    return machine.batchesOfAll();
+  }
+
   // Weights.
 
   /** The weights of the updates of a synchronous round. */

@@ -25,7 +25,7 @@ final class Weights {
   /** A first round may be so many times as long as planned, since it begins with a download. */
   private static final double FIRST_DELAY = 2;
 
-  /** Many newcomers must not throttle the others while they turn out to be slow. */
+  /** Machines that have yet to prove useful must not throttle the others. */
   private static final double UNKNOWN_PACE = 0.125;
 
   /**
@@ -77,7 +77,7 @@ final class Weights {
     }
     double share = machine.round().share();
     double pace = machine.speed() / share / (crowd.fastestSpeed() / plan.share());
-    if (machine.distrusted()) {
+    if (machine.suspect()) {
       pace = UNKNOWN_PACE;
     } else if (machine.ownData() || Double.isNaN(crowd.fastestSpeed())) {
       pace = 1; // Data that nobody else has must not be forgotten because its machine is slow.
@@ -96,11 +96,24 @@ final class Weights {
         Math.min(
             (now - round.assignedAt()) * crowd.fastestSpeed() / plan.share(),
             crowd.stepsDone() - round.doneBefore());
-    double tolerance = Double.isNaN(machine.speed()) ? FIRST_DELAY : Scheduler.TOLERATED_DELAY;
-    double pace = tolerance * round.steps() / age;
-    if (pace < 1 && !machine.ownData()) {
+    if (machine.ownData()) {
+      return;
+    }
+    double pace = Scheduler.TOLERATED_DELAY * round.steps() / age;
+    if (Double.isNaN(machine.speed()) && age >= FIRST_DELAY * round.steps()) {
+      // It was taken for as fast as any only because nothing was known when the run began.
+      pace = Math.min(pace, UNKNOWN_PACE);
+    }
+    if (pace < 1) {
       machine.inFlight().lowerTo(relative(pace, round.share()));
     }
+  }
+
+  /** Whether the machine has never delivered, and the others no longer leave room for it. */
+  static boolean isUnproven(Machine machine) {
+    return Double.isNaN(machine.speed())
+        && machine.training()
+        && machine.inFlight().own() <= relative(UNKNOWN_PACE, 1);
   }
 
   /** Measures the agreement by a push that a server will apply. */

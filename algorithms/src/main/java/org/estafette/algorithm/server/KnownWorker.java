@@ -259,6 +259,11 @@ final class KnownWorker implements Workers.Worker, Machine {
   }
 
   @Override
+  public boolean suspect() {
+    return standing.suspect();
+  }
+
+  @Override
   public boolean distrusted() {
     return standing.quarantined() || (standing.suspect() && !receipts.hasContributed());
   }

@@ -201,7 +201,7 @@ final class RoundScheduler {
             work.steps(), shard, start, (double) batches, work.share(), 0, work.share());
       }
       case RUN -> {
-        double ofAll = active.stepsPerStepOf(worker);
+        double ofAll = crew.scheduler().batchesOfAll(worker, crew);
         double stride = Math.max(1, ofAll * work.share());
         yield new TrainOrder(
             work.steps(),
