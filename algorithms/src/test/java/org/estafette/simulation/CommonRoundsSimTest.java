@@ -53,7 +53,6 @@ final class CommonRoundsSimTest implements SimulationListener {
   private static final int DIMENSION = 4;
   private static final int BATCH = 8;
   private static final int BATCHES = 400;
-  private static final double[] STEP_SECONDS = {1, 1, 2, 4};
   private static final PeerId FIRST = PeerId.worker(0);
   private static final PeerId SECOND = PeerId.worker(1);
 
@@ -67,6 +66,12 @@ final class CommonRoundsSimTest implements SimulationListener {
 
   private final Map<PeerId, Applied> out = new HashMap<>();
   private final List<Applied> applied = new ArrayList<>();
+  private final List<Double> weightsOfFirst = new ArrayList<>();
+  private double[] stepSeconds = {1, 1, 2, 4};
+  private double weighting = ServerPlan.BY_AGREEMENT;
+
+  /** Whether a worker tells its speed before its first round. */
+  private IntPredicate announces = _ -> true;
 
   static List<Fault> outages() {
     return List.of(
@@ -81,7 +86,7 @@ final class CommonRoundsSimTest implements SimulationListener {
 
     assertThat(rounds(15, 100).collect(groupingBy(Applied::version, counting())).values())
         .hasSizeGreaterThan(80)
-        .containsOnly((long) STEP_SECONDS.length);
+        .containsOnly((long) stepSeconds.length);
   }
 
   @ParameterizedTest
@@ -128,13 +133,55 @@ final class CommonRoundsSimTest implements SimulationListener {
     assertThat(mostRepeated).as("samples that complete the last parts").isBetween(1, 2 * BATCH);
   }
 
+  @Test
+  void aFirstRoundThatStaysOutShouldSoonLeaveTheOthersTheirWholeWeight() {
+    stepSeconds = new double[] {1, 300};
+    announces = _ -> false;
+
+    run(false, _ -> true);
+
+    assertThat(weightsOfFirst.subList(3, 20)).allMatch(weight -> weight > 0.95);
+  }
+
+  @Test
+  void aPauseOfTheWorkerThatDoesMostShouldCostItNoFurtherWait() {
+    stepSeconds = new double[] {1, 4};
+
+    run(false, slot -> slot == 1, new FaultPlan.Timed(FAULT_AT, new Fault.Freeze(FIRST, 0.9)));
+
+    assertThat(idleSecondsOfFirst(OUTAGE)).isLessThanOrEqualTo(0.9);
+  }
+
+  @Test
+  void synchronousRoundsShouldNotWaitForTheFirstStepOfANewcomer() {
+    stepSeconds = new double[] {1, 300};
+    announces = slot -> slot == 0;
+
+    run(true, _ -> false);
+
+    assertThat(rounds(0, 50)).hasSizeGreaterThan(45);
+    assertThat(timesApplied()).containsOnly(1);
+  }
+
+  @Test
+  void releasedWeightsShouldKeepWholeBatchesAndTheirRuleForWaiting() {
+    stepSeconds = new double[] {1, 8, 30};
+    weighting = Double.NaN;
+
+    run(false, _ -> true);
+
+    assertThat(applied).allMatch(round -> round.samples().areWholeBatches(BATCH));
+    assertThat(samplesOf(1)).hasSizeGreaterThan(30);
+    assertThat(samplesOf(2)).hasSizeLessThan(3);
+  }
+
   /** Runs to the end. */
   private void run(boolean synchronous, IntPredicate divides, FaultPlan.Timed... faults) {
     applied.clear();
     Server server = server(synchronous);
     VectorPool pool = VectorPool.unbounded("common", Precision.FLOAT64, DIMENSION);
     SimulationPlan plan =
-        SimulationPlan.of(STEP_SECONDS.length, new Link(0, 0))
+        SimulationPlan.of(stepSeconds.length, new Link(0, 0))
             .dying(OUTAGE, List.of())
             .faulty(new FaultPlan(1, List.of(faults)));
     try (ServerSimulator simulator =
@@ -143,7 +190,7 @@ final class CommonRoundsSimTest implements SimulationListener {
             new SimulatedServerParts(server, new FifoQueue(QueueOptions.of(16, 1))),
             (slot, _) -> {
               server.dividesSteps(PeerId.worker(slot), divides.test(slot));
-              return worker(STEP_SECONDS[slot]);
+              return worker(stepSeconds[slot], announces.test(slot));
             },
             pool::lease,
             this)) {
@@ -153,11 +200,11 @@ final class CommonRoundsSimTest implements SimulationListener {
     }
   }
 
-  private static Server server(boolean synchronous) {
+  private Server server(boolean synchronous) {
     ServerPlan plan =
         new ServerPlan(
             1,
-            ServerPlan.BY_AGREEMENT,
+            weighting,
             new StalenessPolicy.Constant(),
             0,
             new LocalSteps.ByCost(1, 0.3, 0.3, false),
@@ -176,18 +223,18 @@ final class CommonRoundsSimTest implements SimulationListener {
     OuterOptimizer outer = new LinearOuter(new Rules.Sgd(1), DIMENSION, Precision.FLOAT64);
     return synchronous
         ? new RoundCoordinator(
-            plan, x, outer, RoundCoordinator.Averaging.UNIFORM, STEP_SECONDS.length, 1)
+            plan, x, outer, RoundCoordinator.Averaging.UNIFORM, stepSeconds.length, 1)
         : new ParameterServer(plan, x, outer);
   }
 
-  private static SimulatedWorkerParts<ServerWorker> worker(double seconds) {
+  private static SimulatedWorkerParts<ServerWorker> worker(double seconds, boolean announces) {
     ReferenceTrainer.Objective slope =
         (_, _, _, gradient) -> {
           gradient.fill(1);
           return 1;
         };
     return new SimulatedWorkerParts<>(
-        new LocalSgdWorker(1, Double.POSITIVE_INFINITY, seconds),
+        new LocalSgdWorker(1, Double.POSITIVE_INFINITY, announces ? seconds : Double.NaN),
         new ReferenceTrainer(DIMENSION, slope, _ -> 0.01),
         StepTime.constant(seconds));
   }
@@ -201,6 +248,9 @@ final class CommonRoundsSimTest implements SimulationListener {
       out.put(a.worker(), new Applied(a.worker(), at, a.version(), samples));
     } else if (decision instanceof Decision.Applied a) {
       applied.add(Objects.requireNonNull(out.remove(a.header().sender())));
+      if (a.header().sender().equals(FIRST)) {
+        weightsOfFirst.add(a.weight());
+      }
     }
   }
 

@@ -364,7 +364,7 @@ final class StableCrowdsTest {
                   SCHEDULE,
                   new OptimizerLimits(Double.NaN, Agreement.MOST_WEIGHT),
                   1)
-              : LegacyScheduler.bySpeed(SCHEDULE, false);
+              : LegacyScheduler.bySpeed(SCHEDULE, LegacyScheduler.Waiting.NOBODY);
       PeerPaces.Limits limits =
           new PeerPaces.Limits(
               _ -> relay ? Double.POSITIVE_INFINITY : 8,

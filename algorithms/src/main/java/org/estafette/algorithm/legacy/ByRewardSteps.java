@@ -26,8 +26,8 @@ final class ByRewardSteps extends BySpeed {
   /** Beyond this age, the weight falls in proportion. */
   private static final double FULL_WEIGHT_AGE = MOST_AGE / 2;
 
-  ByRewardSteps(LocalSteps schedule, boolean waits) {
-    super(schedule, waits);
+  ByRewardSteps(LocalSteps schedule, Waiting waiting) {
+    super(schedule, waiting);
   }
 
   @Override
@@ -43,7 +43,7 @@ final class ByRewardSteps extends BySpeed {
     // A prompt push is not lost because another's long round has arrived just before it.
     double meanwhile = (at - sender.round().assignedAt()) * crowd.fastestSpeed();
     double age = Math.min(age(push, sender, crowd), meanwhile / push.report().steps());
-    return age > MOST_AGE && waits && !sender.ownData()
+    return age > MOST_AGE && waits() && !sender.ownData()
         ? new Outcome.Refused(
             Refusal.EXPIRED,
             String.format(

@@ -19,8 +19,8 @@ import org.estafette.algorithm.train.ScaledRate;
 final class ByShareOfSteps extends BySpeed {
   private final ScaledRate rate;
 
-  ByShareOfSteps(LocalSteps schedule, boolean waits, ScaledRate rate) {
-    super(schedule, waits);
+  ByShareOfSteps(LocalSteps schedule, Waiting waiting, ScaledRate rate) {
+    super(schedule, waiting);
     this.rate = rate;
   }
 
@@ -53,7 +53,7 @@ final class ByShareOfSteps extends BySpeed {
   public boolean isAbsent(Machine machine, Crowd crowd) {
     Round round = machine.round();
     return machine.distrusted()
-        || (!waits
+        || (!waits()
             && machine.training()
             && lateStride(round, round.steps(), crowd) > plannedStride(machine));
   }

@@ -13,8 +13,8 @@ import org.estafette.algorithm.scheduler.Machine;
  * equally, and a round moves the model as far as the fastest machine alone would.
  */
 class BySpeed extends LegacyScheduler {
-  BySpeed(LocalSteps schedule, boolean waits) {
-    super(schedule, waits);
+  BySpeed(LocalSteps schedule, Waiting waiting) {
+    super(schedule, waiting);
   }
 
   @Override

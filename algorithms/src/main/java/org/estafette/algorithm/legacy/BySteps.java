@@ -17,8 +17,8 @@ import org.estafette.algorithm.scheduler.Machine;
  * if the machines take many steps without seeing each other's.
  */
 final class BySteps extends LegacyScheduler {
-  BySteps(LocalSteps schedule, boolean waits) {
-    super(schedule, waits);
+  BySteps(LocalSteps schedule, Waiting waiting) {
+    super(schedule, waiting);
   }
 
   @Override

@@ -11,8 +11,8 @@ import org.estafette.algorithm.scheduler.Machine;
 final class FixedWeight extends LegacyScheduler {
   private final double weight;
 
-  FixedWeight(LocalSteps schedule, boolean waits, double weight) {
-    super(schedule, waits);
+  FixedWeight(LocalSteps schedule, Waiting waiting, double weight) {
+    super(schedule, waiting);
     this.weight = weight;
   }
 

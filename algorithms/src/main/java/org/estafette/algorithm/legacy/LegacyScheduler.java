@@ -16,47 +16,74 @@ import org.jspecify.annotations.Nullable;
 
 /** Gives each machine the whole steps that the schedule names. Subclasses choose the weights. */
 public abstract class LegacyScheduler implements Scheduler {
+  /** Which machines wait. */
+  public enum Waiting {
+    NOBODY,
+    /** Those that add less than a tenth to the machines that are twice as fast. */
+    ADDS_LITTLE,
+    /** Those whose step outlasts 32 of the fastest machine's. */
+    STALE;
+
+    /** The most seconds that a step may take, among known steps in ascending order. */
+    double limit(double[] steps) {
+      if (this == STALE && steps.length > 0) {
+        return 32 * steps[0];
+      }
+      double limit = Double.POSITIVE_INFINITY;
+      double speeds = 0;
+      for (double step : steps) {
+        speeds += 1 / step;
+        limit = Math.min(limit, Math.max(2 * step, 10 / speeds));
+      }
+      return limit;
+    }
+  }
+
   final LocalSteps schedule;
-
-  /** Whether a machine that would add little waits. */
-  final boolean waits;
-
+  private final Waiting waiting;
   private RoundPlan plan = RoundPlan.NONE;
 
-  LegacyScheduler(LocalSteps schedule, boolean waits) {
+  LegacyScheduler(LocalSteps schedule, Waiting waiting) {
     this.schedule = schedule;
-    this.waits = waits;
+    this.waiting = waiting;
   }
 
   /** For {@code outer.weight} as a number. */
-  public static Scheduler fixed(LocalSteps schedule, boolean waits, double weight) {
-    return new FixedWeight(schedule, waits, weight);
+  public static Scheduler fixed(LocalSteps schedule, Waiting waiting, double weight) {
+    return new FixedWeight(schedule, waiting, weight);
   }
 
   /** For {@code outer.weight = by-speed}. */
-  public static Scheduler bySpeed(LocalSteps schedule, boolean waits) {
-    return new BySpeed(schedule, waits);
+  public static Scheduler bySpeed(LocalSteps schedule, Waiting waiting) {
+    return new BySpeed(schedule, waiting);
   }
 
   /** The same in an asynchronous run whose rate grows with the number of machines. */
-  public static Scheduler byShareOfSteps(LocalSteps schedule, boolean waits, ScaledRate rate) {
-    return new ByShareOfSteps(schedule, waits, rate);
+  public static Scheduler byShareOfSteps(LocalSteps schedule, Waiting waiting, ScaledRate rate) {
+    return new ByShareOfSteps(schedule, waiting, rate);
   }
 
   /** For {@code outer.weight = by-steps}. */
-  public static Scheduler bySteps(LocalSteps schedule, boolean waits) {
-    return new BySteps(schedule, waits);
+  public static Scheduler bySteps(LocalSteps schedule, Waiting waiting) {
+    return new BySteps(schedule, waiting);
   }
 
   /** The same in an asynchronous run with rewards. */
-  public static Scheduler byRewardSteps(LocalSteps schedule, boolean waits) {
-    return new ByRewardSteps(schedule, waits);
+  public static Scheduler byRewardSteps(LocalSteps schedule, Waiting waiting) {
+    return new ByRewardSteps(schedule, waiting);
+  }
+
+  /** Whether any machine may have to wait. */
+  final boolean waits() {
+    return waiting != Waiting.NOBODY;
   }
 
   @Override
   public final void replan(Supplier<List<Pace>> paces, long batches) {
-    if (waits) {
-      plan = RoundPlan.free(paces.get(), batches);
+    if (waits()) {
+      List<Pace> all = paces.get();
+      double[] steps = all.stream().filter(Pace::known).mapToDouble(Pace::step).sorted().toArray();
+      plan = RoundPlan.free(all, batches).withFixedLimit(waiting.limit(steps));
     }
   }
 

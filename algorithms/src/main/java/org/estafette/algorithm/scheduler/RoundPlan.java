@@ -58,6 +58,11 @@ public record RoundPlan(
     return new RoundPlan(other, ofFastest, length, fastestStep, most, runSteps, machines, share);
   }
 
+  /** This plan with a limit that does not depend on the length of the run. */
+  public RoundPlan withFixedLimit(double most) {
+    return new RoundPlan(timing, steps, seconds, fastestStep, most, Double.NaN, machines, share);
+  }
+
   RoundPlan withShare(double other) {
     return new RoundPlan(timing, steps, seconds, fastestStep, limit, runSteps, machines, other);
   }

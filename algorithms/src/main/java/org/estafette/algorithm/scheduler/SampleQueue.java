@@ -22,6 +22,9 @@ public final class SampleQueue {
   /** Which samples a machine can get. */
   public record Choice(long end, boolean wholeBatches, boolean onlyFresh) {}
 
+  /** So many small ranges may wait for a machine that wants no more, or for the end of the run. */
+  private static final int MOST_LEFT_OVER = 16;
+
   private final int batch;
 
   /** The ends of the ranges that came back, by their beginnings. */
@@ -63,13 +66,18 @@ public final class SampleQueue {
     return left;
   }
 
-  /** Takes the earliest consecutive samples for that work, or for less; null if there are none. */
+  /**
+   * Takes the earliest consecutive samples for that work, or for less; null if there are none. A
+   * range that is too small for one of its steps is passed over, or the machine would idle.
+   */
   public @Nullable Samples take(Work work, Choice choice) {
     Range range = usable(fresh, choice.end(), choice);
     if (!choice.onlyFresh()) {
+      long wanted = work.samplesOfStep(batch);
+      long least = range.count() >= wanted && returned.size() <= MOST_LEFT_OVER ? wanted : 1;
       for (Map.Entry<Long, Long> e : returned.entrySet()) {
         Range back = usable(e.getKey(), e.getValue(), choice);
-        if (back.count() > 0) {
+        if (back.count() >= least) {
           range = back;
           break;
         }

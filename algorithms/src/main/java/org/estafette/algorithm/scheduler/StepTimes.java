@@ -55,7 +55,16 @@ public final class StepTimes {
 
   /** The seconds of a step on that share of a batch. */
   public double step(double share) {
-    return step * (fixedShare + (1 - fixedShare) * share);
+    return step * timeShare(share);
+  }
+
+  /** The seconds of a step on a whole batch, if that work has taken so many. */
+  public double wholeStep(Work work, double total) {
+    return total / work.steps() / timeShare(work.share());
+  }
+
+  private double timeShare(double share) {
+    return fixedShare + (1 - fixedShare) * share;
   }
 
   /** Replaces the estimate of a whole step. */
@@ -65,6 +74,11 @@ public final class StepTimes {
 
   /** Takes in a round whose steps took so many seconds together. */
   public void record(Work work, double total) {
+    record(work, total, 0);
+  }
+
+  /** The same if its update was also held up for so many seconds, such as by a bad link. */
+  public void record(Work work, double total, double delay) {
     double seconds = total / work.steps();
     if (!(seconds > 0 && Double.isFinite(seconds))) {
       return;
@@ -72,11 +86,11 @@ public final class StepTimes {
     double expected = step(work.share());
     if (expected > 0 && !isOtherSize(work.share())) {
       // One pause must not make a machine look unpunctual.
-      double off = Math.min(Math.abs(Math.log(seconds / expected)), 2 * PUNCTUAL);
-      error += (off - error) / (1 + REMEMBERED_STEPS);
+      double off = Math.max(Math.abs(Math.log(seconds / expected)), delay / total);
+      error += (Math.min(off, 2 * PUNCTUAL) - error) / (1 + REMEMBERED_STEPS);
     }
     updateFixedShare(work.share(), seconds);
-    double whole = seconds / (fixedShare + (1 - fixedShare) * work.share());
+    double whole = wholeStep(work, total);
     boolean usual = whole < USUAL_FACTOR * step && step < USUAL_FACTOR * whole;
     step = usual ? step + (whole - step) * work.steps() / (work.steps() + REMEMBERED_STEPS) : whole;
   }
@@ -123,7 +137,7 @@ public final class StepTimes {
         parts,
         terms.exchange(),
         !terms.overlaps() && error < PUNCTUAL,
-        terms.dispensable() && provesSlow(whole * (fixedShare + (1 - fixedShare) / parts), rounds));
+        terms.dispensable() && provesSlow(whole * timeShare(1.0 / parts), rounds));
   }
 
   /**

@@ -423,7 +423,7 @@ abstract class AbstractServer implements Server {
   /** Learns the speeds of the sender's steps and link from a push. */
   final void measure(KnownWorker sender, RoundReport report, double at) {
     sender.timings.pushed(report, sender.round().share(), at);
-    if (sender.training()) {
+    if (sender.training() || sender.activity() == Voided.OVERTAKEN) {
       sender.timings.measureLink(sender.round(), report.seconds());
     }
   }

@@ -72,6 +72,16 @@ final class CommonRound {
   }
 
   /**
+   * Whether a worker that has missed this round does more than all others together. A new round
+   * then begins at once, because they lose less by missing that one than it would by waiting.
+   */
+  boolean yieldsTo(KnownWorker worker) {
+    return !isMember(worker)
+        && worker.batchesOfAll() < 2
+        && scheduler.plan().includes(slowWorkers.pace(worker));
+  }
+
+  /**
    * Whether a worker that has just pushed is answered only when the round is over. One that has
    * missed the round before catches up if more than half of this one is left.
    */

@@ -1,5 +1,6 @@
 package org.estafette.algorithm.server;
 
+import java.util.function.Predicate;
 import java.util.ArrayList;
 import java.util.List;
 import org.estafette.algorithm.Effects;
@@ -46,7 +47,11 @@ final class HeldAnswers {
   }
 
   boolean has(KnownWorker worker) {
-    return held.stream().anyMatch(answer -> answer.worker() == worker);
+    return any(other -> other == worker);
+  }
+
+  boolean any(Predicate<KnownWorker> test) {
+    return held.stream().map(Answer::worker).anyMatch(test);
   }
 
   void forget(KnownWorker worker) {

@@ -1,5 +1,6 @@
 package org.estafette.algorithm.server;
 
+import org.estafette.algorithm.scheduler.Round;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -92,10 +93,16 @@ final class IdleWorkers {
         break;
       }
       if (holder.training() && holder.rival() == null) {
+        Round late = holder.round();
         KnownWorker backup =
-            byWork.computeIfAbsent(holder.round().work(), work -> sharing.backupAmong(idle, work));
-        if (!server.budget.canRepeat(backup, holder.round())) {
-          continue;
+            byWork.computeIfAbsent(late.work(), work -> sharing.backupAmong(idle, work));
+        if (!server.budget.canRepeat(backup, late)) {
+          List<KnownWorker> able =
+              idle.stream().filter(w -> server.budget.canRepeat(w, late)).toList();
+          if (able.isEmpty()) {
+            continue;
+          }
+          backup = sharing.backupAmong(able, late.work());
         }
         double repeatAt = sharing.repeatAt(holder, backup, now);
         if (repeatAt > now) {

@@ -1,5 +1,6 @@
 package org.estafette.algorithm.server;
 
+import org.estafette.algorithm.legacy.LegacyScheduler.Waiting;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.legacy.LegacyScheduler;
 import org.estafette.algorithm.outer.PhasedOuter;
@@ -31,7 +32,8 @@ record Policies<S extends StepSharing>(
     StepBudget budget = budgetOf(plan, workers);
     boolean sharesData = budget instanceof SharedSteps || plan.favoursTheFast();
     boolean waits = sharesData && !plan.localSteps().usesAll();
-    Scheduler scheduler = asynchronousScheduler(plan, waits);
+    Waiting rule = budget instanceof SharedSteps ? Waiting.ADDS_LITTLE : Waiting.STALE;
+    Scheduler scheduler = asynchronousScheduler(plan, waits ? rule : Waiting.NOBODY);
     SlowWorkers slow = new SlowWorkers(plan, workers, budget, scheduler, waits);
     double longestExchange =
         hasRewards(plan) && !plan.byAgreement()
@@ -51,7 +53,7 @@ record Policies<S extends StepSharing>(
     KnownWorkers workers = workersOf(plan);
     StepBudget budget = budgetOf(plan, workers);
     Scheduler scheduler =
-        plan.byAgreement() ? bySamples(plan, Timing.SYNCHRONOUS) : legacy(plan, false);
+        plan.byAgreement() ? bySamples(plan, Timing.SYNCHRONOUS) : legacy(plan, Waiting.NOBODY);
     boolean waits = plan.byAgreement() && !plan.localSteps().usesAll();
     SlowWorkers slow = new SlowWorkers(plan, workers, budget, scheduler, waits);
     return new Policies<>(
@@ -85,18 +87,18 @@ record Policies<S extends StepSharing>(
     return plan.guard().rewards() != null;
   }
 
-  private static Scheduler asynchronousScheduler(ServerPlan plan, boolean waits) {
+  private static Scheduler asynchronousScheduler(ServerPlan plan, Waiting waiting) {
     if (plan.byAgreement()) {
       // A window that the user has sized keeps its own meaning.
       boolean deadline = plan.grace().share() > 0 && plan.grace().quorum() == 0;
       return bySamples(plan, deadline ? Timing.DEADLINE : Timing.FREE);
     }
     if (Double.isNaN(plan.weight()) && plan.rate() instanceof ScaledRate rate) {
-      return LegacyScheduler.byShareOfSteps(plan.localSteps(), waits, rate);
+      return LegacyScheduler.byShareOfSteps(plan.localSteps(), waiting, rate);
     }
     return plan.weight() == ServerPlan.BY_STEPS && hasRewards(plan)
-        ? LegacyScheduler.byRewardSteps(plan.localSteps(), waits)
-        : legacy(plan, waits);
+        ? LegacyScheduler.byRewardSteps(plan.localSteps(), waiting)
+        : legacy(plan, waiting);
   }
 
   private static Scheduler bySamples(ServerPlan plan, Timing timing) {
@@ -109,12 +111,12 @@ record Policies<S extends StepSharing>(
     return new SampleScheduler(timing, plan.localSteps(), optimizer, plan.batch().leastShare());
   }
 
-  private static Scheduler legacy(ServerPlan plan, boolean waits) {
+  private static Scheduler legacy(ServerPlan plan, Waiting waiting) {
     if (Double.isNaN(plan.weight())) {
-      return LegacyScheduler.bySpeed(plan.localSteps(), waits);
+      return LegacyScheduler.bySpeed(plan.localSteps(), waiting);
     }
     return plan.weight() == ServerPlan.BY_STEPS
-        ? LegacyScheduler.bySteps(plan.localSteps(), waits)
-        : LegacyScheduler.fixed(plan.localSteps(), waits, plan.weight());
+        ? LegacyScheduler.bySteps(plan.localSteps(), waiting)
+        : LegacyScheduler.fixed(plan.localSteps(), waiting, plan.weight());
   }
 }

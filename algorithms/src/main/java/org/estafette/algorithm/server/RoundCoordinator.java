@@ -336,8 +336,13 @@ public final class RoundCoordinator extends AbstractServer {
   /** Whether a worker can take part in the next exchange. */
   private boolean takesPart(KnownWorker w) {
     return w.waiting()
-        && !w.participation.aside()
+        && !isOnTrial(w)
         && (phased == null || phased.phase() == 0 || phaseParticipants.contains(w.id()));
+  }
+
+  /** Nobody waits for a worker that is too slow, or that may be. */
+  private boolean isOnTrial(KnownWorker w) {
+    return w.participation.aside() || sharing.slowWorkers.isUntried(w);
   }
 
   private void begin(double at, Effects effects) {
@@ -384,7 +389,7 @@ public final class RoundCoordinator extends AbstractServer {
   /** Now and then, a step for which nobody waits shows whether a worker has become faster. */
   private void retrySlowWorkers(double at, Effects effects) {
     for (KnownWorker w : workers.all()) {
-      if (w.waiting() && w.participation.aside() && sharing.isEligible(w, at)) {
+      if (w.waiting() && isOnTrial(w) && sharing.isEligible(w, at)) {
         send(w, at, effects, outcomeOf(w));
         if (w.training()) {
           budget.voidRound(w, Voided.OVERTAKEN);

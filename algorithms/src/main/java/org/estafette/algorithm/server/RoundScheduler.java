@@ -80,6 +80,7 @@ final class RoundScheduler {
         trial
             ? sharing.slowWorkers.pace(worker).smallest()
             : shared != null ? shared : ownWork(worker, shard, at);
+    wanted = wanted.withSteps(sharing.untilExchange(wanted.steps()));
     int steps = sharing.grant(worker, wanted, at);
     if (steps == 0) {
       return null;
@@ -230,7 +231,7 @@ final class RoundScheduler {
             step -> plan.rate().at(first, step),
             Math.ceilDiv(Math.max(0, budget.unassigned()), Math.max(1, sharing.takers())));
     Work work = crew.scheduler().ownWork(sharing.slowWorkers.pace(worker), situation);
-    return work.withSteps(sharing.untilExchange(Math.min(work.steps(), mostSteps(worker, at))));
+    return work.withSteps(Math.min(work.steps(), mostSteps(worker, at)));
   }
 
   /** Cuts a lone worker's round for the sake of checkpoints and newcomers. */

@@ -51,7 +51,7 @@ final class SlowWorkers {
     this.workers = workers;
     this.budget = budget;
     this.scheduler = scheduler;
-    this.parts = plan.batch().samples();
+    this.parts = plan.byAgreement() ? plan.batch().samples() : 1;
     this.enabled = enabled;
   }
 
@@ -77,7 +77,8 @@ final class SlowWorkers {
 
   private static double leastStep(KnownWorker worker, double now) {
     Round round = worker.round();
-    return (now - round.assignedAt() - worker.timings.exchange()) / round.steps();
+    return worker.timings.steps.wholeStep(
+        round.work(), now - round.assignedAt() - worker.timings.exchange());
   }
 
   /** Has the scheduler plan anew, for the workers whose updates are usable. */
@@ -140,6 +141,15 @@ final class SlowWorkers {
     Pace pace = pace(worker);
     double trial = pace.seconds(pace.smallest()) + worker.timings.exchange();
     return now < worker.timings.sentAt() + (1 + STEPS_BETWEEN_TRIALS) * trial;
+  }
+
+  /** Whether the worker has yet to show its speed in a run that can go on without it. */
+  boolean isUntried(KnownWorker worker) {
+    return enabled
+        && !worker.timings.speedKnown()
+        && !worker.hasShard()
+        && !workers.hasOwnData(worker)
+        && workers.any(w -> w.participation.active() && w.timings.speedKnown());
   }
 
   /** Records that the worker gets a round, which is its trial if it is set aside. */

@@ -63,7 +63,8 @@ final class Timings {
       measuredStep(report.secondsPerStep());
     } else if (share == 1 || report.tokens() > 0) { // The last part of an epoch may be empty.
       double before = speed();
-      steps.record(new Work(report.steps(), share), report.seconds());
+      double delay = predictable ? cycle() - report.seconds() - usualOverhead() : 0;
+      steps.record(new Work(report.steps(), share), report.seconds(), delay);
       speedChanged.accept(before);
     }
   }

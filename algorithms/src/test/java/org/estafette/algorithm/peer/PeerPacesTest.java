@@ -21,7 +21,7 @@ class PeerPacesTest {
   }
 
   private static PeerPaces bySpeed(LocalSteps schedule) {
-    PeerPaces paces = new PeerPaces(LegacyScheduler.bySpeed(schedule, false), true, null);
+    PeerPaces paces = new PeerPaces(LegacyScheduler.bySpeed(schedule, LegacyScheduler.Waiting.NOBODY), true, null);
     paces.joined(FAST, new PeerPaces.Abilities(false, false, false), Double.NaN);
     paces.joined(SLOW, new PeerPaces.Abilities(false, false, false), Double.NaN);
     return paces;

@@ -75,11 +75,12 @@ final class SampleQueueTest {
   }
 
   @Test
-  void whatAWholeBatchSkipsShouldBeLeftForOthers() {
+  void whatAWholeBatchSkipsShouldBeLeftForAMachineThatWantsNoMore() {
     queue.take(samples(3), ANY);
 
     assertThat(queue.take(Work.whole(1), WHOLE)).isEqualTo(new Samples(8, 1, BATCH));
-    assertThat(queue.take(Work.whole(1), ANY)).isEqualTo(new Samples(3, 1, 5));
+    assertThat(queue.take(Work.whole(1), ANY)).isEqualTo(new Samples(16, 1, BATCH));
+    assertThat(queue.take(samples(4), ANY)).isEqualTo(new Samples(3, 1, 4));
   }
 
   @Test

@@ -93,6 +93,17 @@ final class StepTimesTest {
   }
 
   @Test
+  void updatesThatKeepBeingHeldUpShouldMakeAMachineUnpunctual() {
+    steps(10, 1);
+
+    for (int i = 0; i < 10; i++) {
+      times.record(Work.whole(1), 1, 0.3);
+    }
+
+    assertThat(pace().punctual()).isFalse();
+  }
+
+  @Test
   void onlyTimesThatKeepVaryingShouldMakeAMachineUnpunctual() {
     steps(10, 1);
     steps(1, 50);
