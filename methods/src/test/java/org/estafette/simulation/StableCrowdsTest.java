@@ -385,10 +385,7 @@ final class StableCrowdsTest {
       try (simulator) {
         simulator.start();
         started = true;
-        roster.starting();
-        ledger.joined(
-            peers.keySet().stream().map(id -> new PeerLedger.Member(id, true, true)).toList(), 0);
-        roster.started(0);
+        roster.start(0);
         recordWeights();
         simulator.run(1e7, () -> finished);
       }
@@ -413,9 +410,10 @@ final class StableCrowdsTest {
               new Reports(id));
       peers.put(id, peer);
       double seconds = stepSeconds(slot);
-      roster.joined(id, true, false, random.nextBoolean(), claimed(seconds));
+      roster.joined(
+          id, new PeerRoster.Abilities(true, false, random.nextBoolean()), claimed(seconds));
       if (started) {
-        ledger.joined(List.of(new PeerLedger.Member(id, false, true)), simulator.now());
+        roster.enter(List.of(id), _ -> false, simulator.now());
       }
       return new SimulatedWorkerParts<>(
           peer, method.delivery(PLAN.pace()).newMailbox(1024), trainer(), jumping(seconds));
@@ -470,8 +468,7 @@ final class StableCrowdsTest {
     public void died(double at, PeerId who) {
       lengths.remove(who);
       peers.remove(who);
-      ledger.left(who, false, at);
-      roster.left(who);
+      roster.left(who, false, at);
     }
 
     @Override

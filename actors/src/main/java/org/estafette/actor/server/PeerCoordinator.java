@@ -124,11 +124,11 @@ final class PeerCoordinator {
   }
 
   void joined(RegisteredWorker worker) {
+    PeerId id = worker.id();
     roster.joined(
-        worker.id(),
-        workers.takesDeals(worker),
-        withOwnData.contains(worker.id()),
-        dividing.contains(worker.id()),
+        id,
+        new PeerRoster.Abilities(
+            workers.takesDeals(worker), withOwnData.contains(id), dividing.contains(id)),
         Double.NaN);
     group.joined(worker);
   }
@@ -155,8 +155,7 @@ final class PeerCoordinator {
 
   void left(RegisteredWorker worker, boolean orderly) {
     group.left(worker);
-    ledger.left(worker.id(), orderly, now());
-    roster.left(worker.id());
+    roster.left(worker.id(), orderly, now());
   }
 
   /** Has the workers that need the last mean register again. */

@@ -134,14 +134,13 @@ final class PeerGroup {
   }
 
   private void enter(Collection<RegisteredWorker> joined) {
-    List<PeerLedger.Member> members = new ArrayList<>();
-    for (RegisteredWorker w : joined) {
-      WorkerMessage.First first = Objects.requireNonNull(welcomes.get(w.id().slot())).first();
-      members.add(
-          new PeerLedger.Member(
-              w.id(), first != WorkerMessage.First.NEIGHBOUR, workers.takesDeals(w)));
-    }
-    ledger.joined(members, clock.getAsDouble());
+    roster.enter(
+        joined.stream().map(RegisteredWorker::id).toList(), this::hasModel, clock.getAsDouble());
+  }
+
+  private boolean hasModel(PeerId worker) {
+    return Objects.requireNonNull(welcomes.get(worker.slot())).first()
+        != WorkerMessage.First.NEIGHBOUR;
   }
 
   /**

@@ -127,7 +127,7 @@ final class ControlMessagesTest {
             5,
             new RoundReceipt(7, 8, Map.of(1, 9L), new byte[] {-3, 127}, Refusal.DIVERGED, 0.5)),
         new ServerMessage.WantsToLeave(3, 2, true, 8),
-        new WorkerMessage.Deal(2, List.of(new DealtRound(7, 3, 40, 20, 160)), true),
+        new WorkerMessage.Deal(2, List.of(new DealtRound(7, 3, 40, 20, 160, 1)), true),
         new WorkerMessage.MayLeave(),
         new WorkerMessage.LeftOut(2),
         new ServerMessage.Tried(3, 2, 0.5, true),

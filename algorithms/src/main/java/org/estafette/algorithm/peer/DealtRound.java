@@ -19,11 +19,6 @@ public record DealtRound(
     share = share > 0 && share < 1 ? share : 1;
   }
 
-  /** Steps on whole batches. */
-  public DealtRound(long number, int shard, long start, int steps, long position) {
-    this(number, shard, start, steps, position, 1);
-  }
-
   Samples samples(int batch) {
     return Samples.of(start, new Work(steps, share), batch);
   }

@@ -61,10 +61,6 @@ final class ModelHolders {
     return holders.keySet();
   }
 
-  boolean isEmpty() {
-    return holders.isEmpty();
-  }
-
   /** Whether a worker who stays has received all rounds of this one that are counted. */
   boolean passedOn(PeerId worker) {
     Holder holder = holders.get(worker);

@@ -9,10 +9,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
-import org.estafette.algorithm.scheduler.Work;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,14 +39,6 @@ public final class PeerLedger {
      */
     void goBack(PeerProgress to, List<PeerId> joining);
   }
-
-  /**
-   * A worker that joins.
-   *
-   * @param hasModel false if it fetches the model from a neighbour
-   * @param coordinated whether it is a {@link CoordinatedPeer}; those of earlier releases are not
-   */
-  public record Member(PeerId id, boolean hasModel, boolean coordinated) {}
 
   /** How the work of a worker that leaves reaches those who stay. */
   public enum HandOver {
@@ -119,12 +111,12 @@ public final class PeerLedger {
     dealer.ifPresent(d -> d.restore(inMean));
   }
 
-  /** These workers have joined together. */
-  public void joined(List<Member> joined, double at) {
-    joined.forEach(m -> members.add(m.id()));
-    joined.stream().filter(Member::hasModel).forEach(m -> holders.add(m.id()));
+  /** See {@link PeerRoster#enter}. */
+  void joined(List<PeerMember> joined, Predicate<PeerId> hasModel, double at) {
+    joined.forEach(m -> members.add(m.id));
+    joined.stream().map(m -> m.id).filter(hasModel).forEach(holders::add);
     dealer.ifPresent(
-        d -> d.joined(joined.stream().filter(Member::coordinated).map(Member::id).toList(), at));
+        d -> d.joined(joined.stream().filter(m -> m.abilities.coordinated()).toList(), at));
   }
 
   /** Whether the worker has joined, and has neither left nor been sent away. */
@@ -139,19 +131,19 @@ public final class PeerLedger {
     return !holders.all().contains(worker);
   }
 
-  /** Whether the others have all work of this worker that is counted. */
-  boolean passedOn(PeerId worker) {
-    return holders.passedOn(worker);
+  /** Whether the others have all counted work of this worker, and nobody is about to leave. */
+  boolean canSpare(PeerId worker) {
+    return holders.passedOn(worker) && leaving().isEmpty() && hasHolderBesides(List.of(worker));
   }
 
-  /** The number of such workers. */
+  /** The number of workers that it {@link #has}. */
   int size() {
     return members.size();
   }
 
   /** Whether a new worker can fetch the model from a neighbour. */
   public boolean hasHolder() {
-    return !holders.isEmpty();
+    return !holders.all().isEmpty();
   }
 
   /** The same once these workers have gone. */
@@ -274,13 +266,13 @@ public final class PeerLedger {
   }
 
   /** A worker is gone. */
-  public void left(PeerId worker, boolean orderly, double at) {
+  void left(PeerId worker, boolean orderly, double at) {
     if (!members.remove(worker)) {
       return;
     }
     holders.remove(worker, orderly);
     dealer.ifPresent(d -> d.left(worker, at));
-    if (holders.isEmpty()) {
+    if (!hasHolder()) {
       goBack();
     }
   }
@@ -328,16 +320,6 @@ public final class PeerLedger {
   /** The whole batches that count, if they are dealt. */
   public OptionalLong batchesDone() {
     return dealer.map(d -> OptionalLong.of(d.batchesDone())).orElse(OptionalLong.empty());
-  }
-
-  /** Says whether a worker that is about to join can train on parts of batches. */
-  void dividesSteps(PeerId worker, boolean divides) {
-    dealer.ifPresent(d -> d.dividesSteps(worker, divides));
-  }
-
-  /** If samples are dealt, the worker gets rounds of that pace from now on. */
-  void pace(PeerId worker, RoundPace pace) {
-    dealer.ifPresent(d -> d.pace(worker, new Work(pace.steps(), pace.share())));
   }
 
   /** The run has another length, in steps. */

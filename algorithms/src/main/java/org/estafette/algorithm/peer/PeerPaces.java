@@ -5,11 +5,8 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.IntToDoubleFunction;
-import java.util.stream.Stream;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.pace.LocalSteps;
@@ -32,9 +29,7 @@ public final class PeerPaces {
   /** Factors are rounded down to powers of this, so that they seldom change. */
   private static final double GRID = 1.05;
 
-  /** A worker that is only just fast enough would come and go, so it must be faster to return. */
-  static final double MARGIN = 1.2;
-
+  private static final double MARGIN = 1.2;
   private static final int REMEMBERED_EXCHANGES = 5;
 
   /**
@@ -50,44 +45,15 @@ public final class PeerPaces {
   public record Limits(
       IntToDoubleFunction longest, double together, long batches, int parts, boolean ownShards) {}
 
-  /**
-   * What a worker can do.
-   *
-   * @param divides whether it can train on parts of batches
-   * @param dispensable whether the others can take its samples
-   * @param ownData whether nobody else has its data
-   */
-  record Abilities(boolean divides, boolean dispensable, boolean ownData) {}
-
-  private static final class Measured {
-    final Abilities abilities;
-    final StepTimes times = new StepTimes();
-    long rounds;
-
-    /** When it reported its latest round; NaN if it is not in the graph, or has had none. */
-    double at = Double.NaN;
-
-    /** The seconds that this round took beyond its steps. */
-    double overhead;
-
-    @Nullable RoundPace pace;
-
-    Measured(Abilities abilities) {
-      this.abilities = abilities;
-    }
-  }
-
   private final Scheduler scheduler;
   private final boolean runWideSchedule;
   private final @Nullable Limits limits;
-  private final Map<PeerId, Measured> workers = new TreeMap<>();
 
   /** The seconds of an exchange in the latest rounds. */
   private final Deque<Double> exchanges = new ArrayDeque<>();
 
   private double exchange;
   private double tokensOfStep = Double.NaN;
-  private int reported;
   private int untilChange;
 
   /**
@@ -108,73 +74,49 @@ public final class PeerPaces {
             Double.NaN, Double.NaN, Double.NaN, 0, 0, () -> LocalSteps.Share.WHOLE));
   }
 
-  /** A worker has joined; the time of its step is NaN if it is unknown. */
-  void joined(PeerId worker, Abilities abilities, double secondsPerStep) {
-    left(worker);
-    Measured measured = new Measured(abilities);
-    measured.times.set(secondsPerStep);
-    workers.put(worker, measured);
-  }
-
-  /** Forgets a worker. */
-  void left(PeerId worker) {
-    leftOut(worker);
-    workers.remove(worker);
-  }
-
-  /** The worker stays in the run, but not in the graph. */
-  void leftOut(PeerId worker) {
-    Measured measured = workers.get(worker);
-    if (measured != null) {
-      reported -= Double.isNaN(measured.at) ? 0 : 1;
-      measured.at = Double.NaN;
-      measured.pace = null;
-      untilChange = 0;
-    }
-  }
-
-  private Measured of(PeerId worker) {
-    return Objects.requireNonNull(workers.get(worker));
-  }
-
-  /** A step that does not count has shown the worker's speed. */
-  void tried(PeerId worker, double secondsPerStep) {
-    of(worker).times.set(secondsPerStep);
+  /** A worker has left the graph, so the others need new paces after the next report. */
+  void changeSoon() {
+    untilChange = 0;
   }
 
   /** Takes in the direction of a worker's update. */
-  void sketched(PeerId worker, byte[] sketch) {
-    RoundPace pace = of(worker).pace;
-    scheduler.sketched(worker, sketch, pace == null ? 1 : pace.length());
+  void sketched(PeerMember worker, byte[] sketch) {
+    scheduler.sketched(worker.id, sketch, worker.pace == null ? 1 : worker.pace.length());
   }
 
   /**
-   * Records a worker's finished round, and says whether it is time for new paces.
+   * Records a worker's finished round.
    *
    * @param share of a batch that each of its steps had
-   * @param live the number of workers in the graph
    * @param at seconds since the run began
    */
-  boolean finished(PeerId worker, RoundReport report, double share, int live, double at) {
-    Measured measured = of(worker);
-    boolean first = Double.isNaN(measured.at);
+  void finished(PeerMember worker, RoundReport report, double share, double at) {
     // The start time of a first round is unknown.
-    measured.overhead = first ? 0 : Math.max(0, at - measured.at - report.seconds());
-    measured.at = at;
-    measured.rounds++;
-    reported += first ? 1 : 0;
+    worker.overhead =
+        worker.rounds == 0 ? 0 : Math.max(0, at - worker.reportedAt - report.seconds());
+    worker.reportedAt = at;
+    worker.rounds++;
     if (limits == null) {
-      measured.times.set(report.secondsPerStep());
+      worker.times.set(report.secondsPerStep());
     } else if (share == 1 || report.tokens() > 0) { // The last part of an epoch may be empty.
-      measured.times.record(new Work(report.steps(), share), report.seconds());
+      worker.times.record(new Work(report.steps(), share), report.seconds());
       tokensOfStep = report.tokens() / (share * report.steps());
     }
-    if (reported < live || --untilChange > 0) {
+  }
+
+  /**
+   * Says after each report whether it is time for new paces.
+   *
+   * @param heard the workers in the graph that have reported a round
+   * @param live the number of all workers in the graph
+   */
+  boolean isDue(List<PeerMember> heard, int live) {
+    if (heard.size() < live || --untilChange > 0) {
       return false;
     }
     // Once a round is enough, and all workers then change in the same one.
     untilChange = limits == null ? 0 : live;
-    measureExchange();
+    measureExchange(heard);
     return true;
   }
 
@@ -182,93 +124,81 @@ public final class PeerPaces {
    * The shortest wait is pure communication time. When paces change, one worker arrives late and
    * measures no exchange at all, so new runs take the median of several rounds.
    */
-  private void measureExchange() {
-    exchanges.add(
-        workers.values().stream()
-            .filter(w -> !Double.isNaN(w.at))
-            .mapToDouble(w -> w.overhead)
-            .min()
-            .orElse(0));
+  private void measureExchange(List<PeerMember> heard) {
+    exchanges.add(heard.stream().mapToDouble(worker -> worker.overhead).min().orElse(0));
     if (exchanges.size() > (limits == null ? 1 : REMEMBERED_EXCHANGES)) {
       exchanges.remove();
     }
     exchange = exchanges.stream().sorted().toList().get(exchanges.size() / 2);
   }
 
-  private Pace pace(PeerId worker) {
-    Measured measured = of(worker);
-    int parts = limits != null && measured.abilities.divides() ? limits.parts() : 1;
-    return measured.times.pace(
-        new StepTimes.Terms(parts, exchange, false, measured.abilities.dispensable()),
-        measured.rounds,
-        0);
+  private Pace pace(PeerMember worker) {
+    int parts = limits != null && worker.abilities.divides() ? limits.parts() : 1;
+    return worker.times.pace(
+        new StepTimes.Terms(parts, exchange, false, worker.mayWait), worker.rounds, 0);
   }
 
-  private Pace paceToReturn(PeerId worker) {
+  private Pace paceToPlan(PeerMember worker) {
     Pace pace = pace(worker);
-    return pace.withStep(MARGIN * pace.step());
+    return pace.withStep(margin(worker) * pace.step());
   }
 
-  /** Has the scheduler plan for the sound workers in the graph, and those that could return. */
-  void replan(List<PeerId> inGraph, List<PeerId> leftOut) {
+  /** A worker that is only just fast enough would come and go, so it must be faster to return. */
+  static double margin(PeerMember worker) {
+    return worker.place == PeerMember.Place.SLOW ? MARGIN : 1;
+  }
+
+  /** Has the scheduler plan for these workers, of whom some may be left out now. */
+  void replan(List<PeerMember> workers) {
     scheduler.replan(
-        () ->
-            Stream.concat(
-                    inGraph.stream().map(this::pace), leftOut.stream().map(this::paceToReturn))
-                .toList(),
+        () -> workers.stream().map(this::paceToPlan).toList(),
         limits == null ? Long.MAX_VALUE : limits.batches());
   }
 
-  /** The whole batches that the worker trains in a second; NaN if that is unknown. */
-  double speed(PeerId worker) {
-    return 1 / of(worker).times.step();
-  }
-
-  /** Whether a worker in the graph should leave it. */
-  boolean isTooSlow(PeerId worker) {
-    return scheduler.plan().waits(pace(worker));
+  /** Whether a worker should leave the graph, or stay out of it. */
+  boolean isTooSlow(PeerMember worker) {
+    return scheduler.plan().waits(paceToPlan(worker));
   }
 
   /** Why a worker that is left out is too slow to return; empty if it is not. */
-  String whyTooSlow(PeerId worker) {
+  String whyTooSlow(PeerMember worker) {
     RoundPlan plan = scheduler.plan();
-    Pace pace = paceToReturn(worker);
-    return plan.waits(pace) ? plan.whyWaits(plan.waits(pace(worker)) ? pace(worker) : pace) : "";
+    Pace pace = pace(worker);
+    return isTooSlow(worker) ? plan.whyWaits(plan.waits(pace) ? pace : paceToPlan(worker)) : "";
   }
 
   /** Whether the workers' first paces can be chosen before they have reported a round. */
-  boolean knowsSpeeds(List<PeerId> inGraph) {
-    return limits != null && inGraph.stream().allMatch(worker -> pace(worker).known());
+  boolean knowsSpeeds(List<PeerMember> workers) {
+    return limits != null && workers.stream().allMatch(worker -> pace(worker).known());
   }
 
-  /** The paces that have changed, of the workers in the graph whose speeds are known. */
-  Map<PeerId, RoundPace> changes(List<PeerId> inGraph) {
-    List<PeerId> known = inGraph.stream().filter(worker -> pace(worker).known()).toList();
+  /** Gives new paces to those whose speeds are known, and announces the ones that have changed. */
+  void change(List<PeerMember> workers, BiConsumer<PeerId, RoundPace> announce) {
+    List<PeerMember> known = workers.stream().filter(worker -> pace(worker).known()).toList();
     if (known.isEmpty()) {
-      return Map.of();
+      return;
     }
-    DoubleSummaryStatistics speeds = known.stream().mapToDouble(this::speed).summaryStatistics();
+    DoubleSummaryStatistics speeds =
+        known.stream().mapToDouble(PeerMember::speed).summaryStatistics();
     List<Contribution> round = known.stream().map(worker -> contribution(worker, speeds)).toList();
     double batches = round.stream().mapToDouble(part -> part.work().batches()).sum();
     double[] weights = scheduler.weigh(round);
     double factor = factor(weights);
-    Map<PeerId, RoundPace> changed = new TreeMap<>();
     for (int i = 0; i < weights.length; i++) {
       Work work = round.get(i).work();
       double length = limits == null ? factor * weights[i] : onGrid(factor * weights[i]);
       RoundPace pace =
           new RoundPace(
               work.steps(), length, runWideSchedule ? batches / work.steps() : 1, work.share());
-      Measured measured = of(known.get(i));
-      if (!pace.equals(measured.pace)) {
-        measured.pace = pace;
-        changed.put(known.get(i), pace);
+      PeerMember worker = known.get(i);
+      if (!pace.equals(worker.pace)) {
+        worker.pace = pace;
+        announce.accept(worker.id, pace);
       }
     }
-    return changed;
   }
 
-  private Contribution contribution(PeerId worker, DoubleSummaryStatistics speeds) {
+  private Contribution contribution(PeerMember worker, DoubleSummaryStatistics speeds) {
     Pace pace = pace(worker);
     Work work = scheduler.sharedWork(pace, scheduler.plan().seconds());
     if (work == null) {
@@ -276,14 +206,14 @@ public final class PeerPaces {
           scheduler.ownWork(
               pace,
               new LocalSteps.Situation(
-                  speed(worker),
+                  worker.speed(),
                   speeds.getMax(),
                   speeds.getMin(),
                   0,
                   exchange,
                   () -> LocalSteps.Share.WHOLE));
     }
-    boolean ownData = of(worker).abilities.ownData() || (limits != null && limits.ownShards());
+    boolean ownData = worker.abilities.ownData() || (limits != null && limits.ownShards());
     return new Contribution(work, work.batches() * tokensOfStep, 1, ownData);
   }
 

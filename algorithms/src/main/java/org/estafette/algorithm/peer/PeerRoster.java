@@ -3,10 +3,8 @@ package org.estafette.algorithm.peer;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
@@ -17,6 +15,7 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.guard.Outliers;
+import org.estafette.algorithm.peer.PeerMember.Place;
 import org.estafette.algorithm.scheduler.Sketcher;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Precision;
@@ -48,20 +47,14 @@ public final class PeerRoster {
     void decided(Decision decision);
   }
 
-  private enum Place {
-    IN,
-    SLOW,
-    QUARANTINED,
-    CALLED_BACK
-  }
-
-  private static final class Member {
-    Place place = Place.IN;
-    boolean mayWait;
-
-    /** Bad rounds while it is in, and good trials while it is quarantined. */
-    int inARow;
-  }
+  /**
+   * What a worker can do.
+   *
+   * @param coordinated whether it is a {@link CoordinatedPeer}; those of earlier releases are not
+   * @param ownData whether nobody else has its data
+   * @param divides whether it can train on parts of batches
+   */
+  public record Abilities(boolean coordinated, boolean ownData, boolean divides) {}
 
   private final PeerLedger ledger;
   private final PeerPaces paces;
@@ -71,10 +64,10 @@ public final class PeerRoster {
   private final Outliers outliers = new Outliers(Sketcher.MOST_COORDINATES, 0);
   private final FlatVector direction = Precision.FLOAT64.zeros(Sketcher.MOST_COORDINATES);
   private final Workers workers;
-  private final Map<PeerId, Member> members = new TreeMap<>();
+  private final Map<PeerId, PeerMember> members = new TreeMap<>();
 
   /** The workers for which the graph has no place. */
-  private Set<PeerId> surplus = Set.of();
+  private Set<PeerMember> surplus = Set.of();
 
   /**
    * @param usesAll whether no worker is too slow
@@ -95,50 +88,53 @@ public final class PeerRoster {
     this.workers = workers;
   }
 
-  /**
-   * A worker has joined.
-   *
-   * @param coordinated see {@link PeerLedger.Member}
-   * @param ownData whether nobody else has its data
-   * @param divides whether it can train on parts of batches
-   * @param secondsPerStep NaN if unknown
-   */
-  public void joined(
-      PeerId worker, boolean coordinated, boolean ownData, boolean divides, double secondsPerStep) {
-    Member member = new Member();
-    member.mayWait = !usesAll && coordinated && !ownData;
-    members.put(worker, member);
-    paces.joined(worker, new PeerPaces.Abilities(divides, member.mayWait, ownData), secondsPerStep);
-    ledger.dividesSteps(worker, divides);
-  }
-
-  /** Gives the first workers their paces before any round is dealt, if their speeds are known. */
-  public void starting() {
-    review();
-    List<PeerId> staying = inGraph().stream().filter(worker -> !mustWait(worker)).toList();
-    if (paces.knowsSpeeds(staying)) {
-      changePaces(staying);
+  /** A worker has joined; the time of its step is NaN if it is unknown. */
+  public void joined(PeerId worker, Abilities abilities, double secondsPerStep) {
+    boolean mayWait = !usesAll && abilities.coordinated() && !abilities.ownData();
+    PeerMember member = new PeerMember(worker, abilities, mayWait);
+    member.times.set(secondsPerStep);
+    if (members.put(worker, member) != null) {
+      paces.changeSoon();
     }
   }
 
-  /** Leaves out those of the first workers that are already known to be too slow. */
-  public void started(double at) {
-    members.forEach((worker, member) -> leaveOutIfSlow(worker, member, at));
+  /**
+   * These workers, who have joined, begin to train together.
+   *
+   * @param hasModel false for a worker that fetches the model from a neighbour
+   */
+  public void enter(List<PeerId> joined, Predicate<PeerId> hasModel, double at) {
+    ledger.joined(joined.stream().map(members::get).toList(), hasModel, at);
+  }
+
+  /**
+   * The first workers {@link #enter}. If their speeds are known already, they get their paces
+   * before any round is dealt, and those that are too slow are left out at once.
+   */
+  public void start(double at) {
+    review();
+    List<PeerMember> staying = those(member -> member.place == Place.IN && !mustWait(member));
+    if (paces.knowsSpeeds(staying)) {
+      paces.change(staying, workers::pace);
+    }
+    enter(List.copyOf(members.keySet()), _ -> true, at);
+    members.values().forEach(member -> leaveOutIfSlow(member, at));
   }
 
   /** A worker is gone, so slower ones may be needed. */
-  public void left(PeerId worker) {
-    members.remove(worker);
-    paces.left(worker);
+  public void left(PeerId worker, boolean orderly, double at) {
+    ledger.left(worker, orderly, at);
+    if (members.remove(worker) != null) {
+      paces.changeSoon();
+    }
     outliers.gone(worker.slot());
     review();
   }
 
   /** Hands a round to {@link PeerLedger#finished}, unless it has cost its worker its place. */
   public boolean finished(Decision.Mixed round, @Nullable RoundReceipt receipt, double at) {
-    PeerId worker = round.worker();
-    Member member = members.get(worker);
-    if (member == null || !ledger.has(worker)) {
+    PeerMember member = members.get(round.worker());
+    if (member == null || !ledger.has(member.id)) {
       return false;
     }
     Refusal fault = receipt == null ? null : receipt.fault();
@@ -147,58 +143,39 @@ public final class PeerRoster {
       return false;
     }
     double share = receipt == null ? 1 : receipt.share();
-    if (ledger.isNewcomer(worker)) {
+    if (ledger.isNewcomer(member.id)) {
       // Once a round counts, the others would have to wait for it.
-      paces.tried(worker, round.report().secondsPerStep() / share);
+      member.times.set(round.report().secondsPerStep() / share);
       review();
-      leaveOutIfSlow(worker, member, at);
+      leaveOutIfSlow(member, at);
     }
     if (!ledger.finished(round, receipt, at)) {
       return false;
     }
     workers.decided(round);
     if (receipt != null && fault == null) {
-      paces.sketched(worker, receipt.sketch());
-      compare(worker, receipt.sketch());
+      paces.sketched(member, receipt.sketch());
+      compare(member.id, receipt.sketch());
     }
-    if (paces.finished(worker, round.report(), share, ledger.size(), at)) {
+    paces.finished(member, round.report(), share, at);
+    List<PeerMember> heard = those(m -> m.place == Place.IN && m.rounds > 0);
+    if (paces.isDue(heard, ledger.size())) {
       review();
-      changePaces(inGraph());
+      paces.change(those(m -> m.place == Place.IN), workers::pace);
     }
-    leaveOutIfSlow(worker, member, at);
+    leaveOutIfSlow(member, at);
     if (receipt != null) { // It may have been the first to get a slow neighbour's last round.
-      for (int slot : new TreeSet<>(receipt.averaged().keySet()).tailSet(0)) {
-        Member neighbour = members.get(PeerId.worker(slot));
-        if (neighbour != null) {
-          leaveOutIfSlow(PeerId.worker(slot), neighbour, at);
-        }
-      }
+      those(m -> receipt.averaged().containsKey(m.id.slot())).forEach(m -> leaveOutIfSlow(m, at));
     }
     return true;
   }
 
-  private List<PeerId> workersThat(Predicate<Member> condition) {
-    return members.entrySet().stream()
-        .filter(e -> condition.test(e.getValue()))
-        .map(Map.Entry::getKey)
-        .toList();
+  private List<PeerMember> those(Predicate<PeerMember> condition) {
+    return members.values().stream().filter(condition).toList();
   }
 
-  private List<PeerId> inGraph() {
-    return workersThat(member -> member.place == Place.IN);
-  }
-
-  private void changePaces(List<PeerId> of) {
-    paces
-        .changes(of)
-        .forEach((worker, pace) -> {
-          ledger.pace(worker, pace);
-          workers.pace(worker, pace);
-        });
-  }
-
-  private boolean mustWait(PeerId worker) {
-    return paces.isTooSlow(worker) || surplus.contains(worker);
+  private boolean mustWait(PeerMember member) {
+    return paces.isTooSlow(member) || surplus.contains(member);
   }
 
   /** A worker that opposes the others is only named, as by a server: its data may just differ. */
@@ -215,7 +192,7 @@ public final class PeerRoster {
     }
   }
 
-  private boolean quarantines(Decision.Mixed round, Member member, Refusal fault, double at) {
+  private boolean quarantines(Decision.Mixed round, PeerMember member, Refusal fault, double at) {
     PeerId worker = round.worker();
     boolean diverged = fault == Refusal.DIVERGED;
     String detail =
@@ -236,42 +213,40 @@ public final class PeerRoster {
       return false;
     }
     workers.decided(new Decision.Quarantined(worker, member.inARow, fault, detail));
-    leaveOut(worker, member, Place.QUARANTINED, at);
+    leaveOut(member, Place.QUARANTINED, at);
     review();
     return true;
   }
 
-  private void leaveOutIfSlow(PeerId worker, Member member, double at) {
+  private void leaveOutIfSlow(PeerMember member, double at) {
     if (member.place == Place.IN
         && member.mayWait
-        && mustWait(worker)
-        && ledger.passedOn(worker)
-        && ledger.leaving().isEmpty()
-        && ledger.hasHolderBesides(List.of(worker))) {
-      leaveOut(worker, member, Place.SLOW, at);
+        && mustWait(member)
+        && ledger.canSpare(member.id)) {
+      leaveOut(member, Place.SLOW, at);
     }
   }
 
-  private void leaveOut(PeerId worker, Member member, Place place, double at) {
+  private void leaveOut(PeerMember member, Place place, double at) {
     member.place = place;
-    paces.leftOut(worker);
-    outliers.gone(worker.slot());
     member.inARow = 0;
-    workers.leaveOut(worker);
-    ledger.left(worker, true, at);
+    paces.changeSoon();
+    outliers.gone(member.id.slot());
+    workers.leaveOut(member.id);
+    ledger.left(member.id, true, at);
   }
 
   /** A worker that is left out has taken a trial step. */
   public void tried(PeerId worker, double secondsPerStep, boolean sound) {
-    Member member = members.get(worker);
+    PeerMember member = members.get(worker);
     if (member == null || member.place == Place.IN) {
       return;
     }
-    paces.tried(worker, secondsPerStep);
+    member.times.set(secondsPerStep);
     member.inARow = sound ? member.inARow + 1 : 0;
     if (member.place == Place.QUARANTINED && member.inARow >= IN_A_ROW) {
       workers.decided(new Decision.Released(worker, IN_A_ROW, ""));
-      callBack(worker, member);
+      callBack(member);
     }
     review();
   }
@@ -279,55 +254,42 @@ public final class PeerRoster {
   /** Plans anew, and calls those back that the plan has use for. */
   private void review() {
     // A fast worker whose updates are unusable must not displace the sound ones.
-    List<PeerId> sound =
-        workersThat(m -> m.place == Place.CALLED_BACK || (m.place == Place.IN && m.inARow == 0));
-    List<PeerId> slow = workersThat(m -> m.place == Place.SLOW);
-    surplus = surplusAmong(sound, slow);
-    paces.replan(
-        sound.stream().filter(worker -> !surplus.contains(worker)).toList(),
-        slow.stream().filter(worker -> !surplus.contains(worker)).toList());
-    for (PeerId worker : slow) {
-      if (!surplus.contains(worker) && paces.whyTooSlow(worker).isEmpty()) {
-        callBack(worker, Objects.requireNonNull(members.get(worker)));
-      }
-    }
+    List<PeerMember> sound =
+        those(m -> m.place == Place.CALLED_BACK || (m.place == Place.IN && m.inARow == 0));
+    List<PeerMember> slow = those(m -> m.place == Place.SLOW);
+    List<PeerMember> usable = Stream.concat(sound.stream(), slow.stream()).toList();
+    ToDoubleFunction<PeerMember> merit = member -> member.speed() / PeerPaces.margin(member);
+    surplus =
+        usable.stream()
+            .filter(member -> member.speed() > 0)
+            .sorted(Comparator.comparingDouble(merit).reversed())
+            .skip(places)
+            .collect(Collectors.toSet());
+    paces.replan(usable.stream().filter(member -> !surplus.contains(member)).toList());
+    slow.stream().filter(member -> !mustWait(member)).forEach(this::callBack);
   }
 
-  /** A worker that is outside must be clearly faster than one inside to take its place. */
-  private Set<PeerId> surplusAmong(List<PeerId> inside, List<PeerId> outside) {
-    if (inside.size() + outside.size() <= places) {
-      return Set.of();
-    }
-    ToDoubleFunction<PeerId> merit =
-        worker -> paces.speed(worker) / (outside.contains(worker) ? PeerPaces.MARGIN : 1);
-    return Stream.concat(inside.stream(), outside.stream())
-        .filter(worker -> paces.speed(worker) > 0)
-        .sorted(Comparator.comparingDouble(merit).reversed())
-        .skip(places)
-        .collect(Collectors.toSet());
-  }
-
-  private void callBack(PeerId worker, Member member) {
+  private void callBack(PeerMember member) {
     member.place = Place.CALLED_BACK;
-    workers.callBack(worker);
+    workers.callBack(member.id);
   }
 
   /** Whether the worker is in the run, but not in the graph. */
   public boolean isLeftOut(PeerId worker) {
-    Member member = members.get(worker);
+    PeerMember member = members.get(worker);
     return member != null && member.place != Place.IN;
   }
 
   /** Why the worker is too slow to take part, and what would help; otherwise empty. */
   public String whyUnused(PeerId worker) {
-    Member member = members.get(worker);
+    PeerMember member = members.get(worker);
     if (member == null || member.place != Place.SLOW) {
       return "";
     }
-    return surplus.contains(worker)
+    return surplus.contains(member)
         ? "the run's graph was chosen for a few workers, and takes only the "
             + places
             + " fastest; start it with --job, or with --nodes-only and the number of --workers"
-        : paces.whyTooSlow(worker);
+        : paces.whyTooSlow(member);
   }
 }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.estafette.algorithm.scheduler.SampleQueue;
+import org.estafette.algorithm.scheduler.SampleQueue.Range;
 import org.estafette.algorithm.scheduler.Samples;
 import org.estafette.algorithm.scheduler.Work;
 import org.estafette.algorithm.server.OpenSamples;
@@ -115,29 +116,19 @@ final class ShardedSteps {
    * @param undone rounds that were taken, but do not count
    */
   List<OpenSteps> open(List<DealtRound> undone) {
-    ShardedSteps copy = new ShardedSteps(shards(), batch, budget);
-    for (int shard = 0; shard < shards(); shard++) {
-      SampleQueue queue = copy.shards.get(shard);
-      queue.restore(shards.get(shard).fresh());
-      shards.get(shard).returned().forEach(range -> queue.giveBack(range, false));
-    }
-    undone.forEach(round -> copy.giveBack(round, 0));
-    return copy.open();
-  }
-
-  private List<OpenSteps> open() {
-    long end = 0;
-    for (int shard = 0; shard < shards(); shard++) {
-      end =
-          Math.max(
-              end, (Math.ceilDiv(shards.get(shard).fresh(), batch) - 1) * shards() + shard + 1);
-    }
+    long end = Math.ceilDiv(shards.stream().mapToLong(SampleQueue::fresh).max().orElse(0), batch);
     SampleQueue all = new SampleQueue(batch);
-    all.restore(end * batch);
+    all.restore(end * shards() * batch);
     for (int shard = 0; shard < shards(); shard++) {
-      List<SampleQueue.Range> gaps = new ArrayList<>(shards.get(shard).returned());
-      gaps.add(new SampleQueue.Range(shards.get(shard).fresh(), within(shard, end) * batch));
-      for (SampleQueue.Range gap : gaps) {
+      List<Range> gaps = new ArrayList<>(shards.get(shard).returned());
+      gaps.add(new Range(shards.get(shard).fresh(), end * batch));
+      for (DealtRound round : undone) {
+        if (round.shard() == shard) {
+          Samples samples = round.samples(batch);
+          gaps.add(new Range(samples.first(), samples.first() + samples.count()));
+        }
+      }
+      for (Range gap : gaps) {
         for (long step = gap.from() / batch; step * batch < gap.to(); step++) {
           all.giveBack(moved(gap, step, step * shards() + shard), false);
         }
@@ -147,9 +138,9 @@ final class ShardedSteps {
   }
 
   /** The samples of a range that lie in one step, if that step had another number. */
-  private SampleQueue.Range moved(SampleQueue.Range range, long step, long to) {
+  private Range moved(Range range, long step, long to) {
     long shift = (to - step) * batch;
-    return new SampleQueue.Range(
+    return new Range(
         Math.max(range.from(), step * batch) + shift,
         Math.min(range.to(), (step + 1) * batch) + shift);
   }
@@ -162,10 +153,10 @@ final class ShardedSteps {
     for (int shard = 0; shard < shards(); shard++) {
       shards.get(shard).restore(within(shard, end) * batch);
     }
-    List<SampleQueue.Range> gaps = new ArrayList<>();
+    List<Range> gaps = new ArrayList<>();
     open.forEach(steps -> gaps.add(OpenSamples.range(steps, batch)));
-    gaps.add(new SampleQueue.Range(handedOut, end * batch));
-    for (SampleQueue.Range gap : gaps) {
+    gaps.add(new Range(handedOut, end * batch));
+    for (Range gap : gaps) {
       for (long step = gap.from() / batch; step * batch < gap.to(); step++) {
         shards.get((int) (step % shards())).giveBack(moved(gap, step, step / shards()), false);
       }

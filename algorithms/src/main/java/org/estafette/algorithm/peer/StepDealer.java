@@ -1,14 +1,10 @@
 package org.estafette.algorithm.peer;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
@@ -37,6 +33,7 @@ final class StepDealer {
 
   /** The rounds that one worker has been dealt. */
   private static final class Holdings {
+    final PeerMember worker;
     final List<DealtRound> rounds = new ArrayList<>();
 
     /** Rounds that others have got because it was overdue. */
@@ -46,17 +43,16 @@ final class StepDealer {
     double speed;
 
     double since;
+
+    Holdings(PeerMember worker) {
+      this.worker = worker;
+    }
   }
 
   private final PeerPlan plan;
   private final ShardedSteps steps;
   private final PeerLedger.Workers workers;
   private final Map<PeerId, Holdings> holdings = new TreeMap<>();
-
-  /** The work of a round, for the workers that have been given a pace. */
-  private final Map<PeerId, Work> paces = new HashMap<>();
-
-  private final Set<PeerId> dividing = new HashSet<>();
   private boolean ownShards;
   private double speeds;
   private double longestRound;
@@ -72,28 +68,18 @@ final class StepDealer {
     this.ownShards = plan.pace() != PeerPlan.Pace.ASYNCHRONOUS;
   }
 
-  /** Says whether a worker that is about to join can train on parts of batches. */
-  void dividesSteps(PeerId worker, boolean divides) {
-    if (divides) {
-      dividing.add(worker);
-    } else {
-      dividing.remove(worker);
-    }
-  }
-
   /** These workers have joined together. */
-  void joined(List<PeerId> joined, double at) {
-    joined.forEach(worker -> holdings.put(worker, new Holdings()));
+  void joined(List<PeerMember> joined, double at) {
+    joined.forEach(worker -> holdings.put(worker.id, new Holdings(worker)));
     ownShards &=
         holdings.size() == steps.shards()
-            && joined.stream().allMatch(w -> w.slot() < steps.shards());
-    joined.forEach(worker -> deal(worker, at));
+            && joined.stream().allMatch(worker -> worker.id.slot() < steps.shards());
+    joined.forEach(worker -> deal(Objects.requireNonNull(holdings.get(worker.id)), at));
   }
 
   /** The worker takes no more steps, so others get its rounds. */
   void left(PeerId worker, double at) {
     Holdings held = holdings.remove(worker);
-    paces.remove(worker);
     if (held != null) {
       ownShards = false;
       speeds -= held.speed;
@@ -124,7 +110,7 @@ final class StepDealer {
       speeds += held.speed;
     }
     done += round.first(report.steps()).samples(steps.batch()).count();
-    deal(worker, at);
+    deal(held, at);
     return List.of(round.first(report.steps()));
   }
 
@@ -145,14 +131,15 @@ final class StepDealer {
     return rounds;
   }
 
-  private void deal(PeerId worker, double at) {
-    Holdings held = Objects.requireNonNull(holdings.get(worker));
+  private void deal(Holdings held, double at) {
+    PeerId worker = held.worker.id;
     held.since = held.rounds.isEmpty() ? at : held.since;
-    boolean divides = dividing.contains(worker);
+    boolean divides = held.worker.abilities.divides();
     if (!divides && nobodyCanTakeTheRest()) {
       done -= steps.completeBatch();
     }
-    Work work = workOf(worker, held);
+    ownShards = ownShards && holdings.values().stream().allMatch(this::takesFirstPace);
+    Work work = workOf(held);
     while (held.rounds.isEmpty() || getsAnother(held, work)) {
       long position = steps.taken();
       DealtRound round =
@@ -167,28 +154,25 @@ final class StepDealer {
 
   /** Whether at most parts of batches are left, and nobody who could train on them. */
   private boolean nobodyCanTakeTheRest() {
-    return holdings.values().stream().allMatch(held -> held.rounds.isEmpty())
-        && Collections.disjoint(dividing, holdings.keySet())
+    return holdings.values().stream()
+            .allMatch(held -> held.rounds.isEmpty() && !held.worker.abilities.divides())
         && steps.earliest(false) < 0;
   }
 
-  /** The worker's further rounds have that work. */
-  void pace(PeerId worker, Work work) {
-    if (plan.pace() != PeerPlan.Pace.ASYNCHRONOUS) {
-      paces.put(worker, work);
-      ownShards &= work.equals(Work.whole(plan.steps()));
-    }
+  private boolean takesFirstPace(Holdings held) {
+    RoundPace pace = held.worker.pace;
+    return pace == null || (pace.steps() == plan.steps() && pace.share() == 1);
   }
 
-  private Work workOf(PeerId worker, Holdings held) {
-    Work work = paces.get(worker);
-    if (work == null) {
+  private Work workOf(Holdings held) {
+    RoundPace pace = held.worker.pace;
+    if (pace == null || plan.pace() == PeerPlan.Pace.ASYNCHRONOUS) {
       return Work.whole(plan.steps());
     }
-    double own = (steps.taken() + steps.left()) * held.speed / speeds / work.share();
+    double own = (steps.taken() + steps.left()) * held.speed / speeds / pace.share();
     // Before a worker's first round, its share of the run is not known.
-    int most = held.speed > 0 ? (int) (own / FEWEST_ROUNDS) : work.steps();
-    return work.withSteps(Math.min(work.steps(), Math.max(plan.steps(), most)));
+    int most = held.speed > 0 ? (int) (own / FEWEST_ROUNDS) : pace.steps();
+    return new Work(Math.min(pace.steps(), Math.max(plan.steps(), most)), pace.share());
   }
 
   /** Towards the end, a slow worker must not hold steps that the others would take sooner. */
@@ -200,21 +184,20 @@ final class StepDealer {
   }
 
   /** Those that have been overdue come last, or two of them could pass a round back and forth. */
-  private List<PeerId> idle() {
-    return holdings.entrySet().stream()
-        .filter(e -> e.getValue().rounds.isEmpty())
-        .sorted(Comparator.comparingInt(e -> e.getValue().overdue.size()))
-        .map(Map.Entry::getKey)
+  private List<Holdings> idle() {
+    return holdings.values().stream()
+        .filter(held -> held.rounds.isEmpty())
+        .sorted(Comparator.comparingInt(held -> held.overdue.size()))
         .toList();
   }
 
   private void dealToIdle(double at) {
-    idle().forEach(worker -> deal(worker, at));
+    idle().forEach(held -> deal(held, at));
   }
 
   /** Repeats what may have been lost, and gives the rounds of a stuck worker to idle ones. */
   void tick(double at) {
-    List<PeerId> idle = idle();
+    List<Holdings> idle = idle();
     double limit = 2 * plan.timeout() + OVERDUE_ROUNDS * longestRound;
     holdings.forEach((worker, held) -> {
       if (!idle.isEmpty()
@@ -229,7 +212,7 @@ final class StepDealer {
       workers.deal(worker, List.copyOf(held.rounds), true);
     });
     if (steps.left() > 0) {
-      idle.forEach(worker -> deal(worker, at));
+      idle.forEach(held -> deal(held, at));
     }
   }
 
@@ -263,7 +246,6 @@ final class StepDealer {
   /** Begins anew, without workers. */
   void restore(PeerProgress progress) {
     holdings.clear();
-    paces.clear();
     done = progress.samples();
     speeds = 0;
     irregular = progress.irregularSteps();

@@ -47,11 +47,14 @@ final class PeerLedgerTest implements PeerLedger.Workers {
     told.add("back to " + to.steps() + " " + joining);
   }
 
+  private static PeerMember member(PeerId id, boolean coordinated, boolean divides) {
+    return new PeerMember(id, new PeerRoster.Abilities(coordinated, false, divides), false);
+  }
+
   private void start(boolean secondHasModel, boolean secondIsCoordinated) {
     ledger.joined(
-        List.of(
-            new PeerLedger.Member(A, true, true),
-            new PeerLedger.Member(B, secondHasModel, secondIsCoordinated)),
+        List.of(member(A, true, false), member(B, secondIsCoordinated, false)),
+        worker -> worker.equals(A) || secondHasModel,
         0);
   }
 
@@ -134,10 +137,9 @@ final class PeerLedgerTest implements PeerLedger.Workers {
             20,
             PeerLedger.HandOver.TO_NEIGHBOUR,
             this);
-    mixed.dividesSteps(A, true);
-    mixed.pace(A, new RoundPace(1, 1, 1, 3.0 / batch));
-    mixed.joined(
-        List.of(new PeerLedger.Member(A, true, true), new PeerLedger.Member(B, true, true)), 0);
+    PeerMember dividing = member(A, true, true);
+    dividing.pace = new RoundPace(1, 1, 1, 3.0 / batch);
+    mixed.joined(List.of(dividing, member(B, true, false)), _ -> true, 0);
     int[] trained = new int[20 * batch];
 
     for (int round = 1; round < 200; round++) {

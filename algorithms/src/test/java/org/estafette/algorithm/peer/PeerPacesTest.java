@@ -3,6 +3,7 @@ package org.estafette.algorithm.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.estafette.algorithm.PeerId;
@@ -16,22 +17,29 @@ class PeerPacesTest {
   private static final PeerId FAST = PeerId.worker(0);
   private static final PeerId SLOW = PeerId.worker(1);
 
+  private final List<PeerMember> members = List.of(member(FAST), member(SLOW));
+
   private static RoundReport report(int steps, double seconds) {
     return new RoundReport(steps, 10, seconds, 1, 0);
   }
 
-  private static PeerPaces bySpeed(LocalSteps schedule) {
-    PeerPaces paces = new PeerPaces(LegacyScheduler.bySpeed(schedule, false), true, null);
-    paces.joined(FAST, new PeerPaces.Abilities(false, false, false), Double.NaN);
-    paces.joined(SLOW, new PeerPaces.Abilities(false, false, false), Double.NaN);
-    return paces;
+  private static PeerMember member(PeerId id) {
+    return new PeerMember(id, new PeerRoster.Abilities(true, false, false), false);
   }
 
-  private static Map<PeerId, RoundPace> finished(
+  private static PeerPaces bySpeed(LocalSteps schedule) {
+    return new PeerPaces(LegacyScheduler.bySpeed(schedule, false), true, null);
+  }
+
+  private Map<PeerId, RoundPace> finished(
       PeerPaces paces, PeerId worker, RoundReport report, int live, double at) {
-    return paces.finished(worker, report, 1, live, at)
-        ? paces.changes(List.of(FAST, SLOW).subList(0, live))
-        : Map.of();
+    paces.finished(members.get(worker.slot()), report, 1, at);
+    List<PeerMember> heard = members.stream().limit(live).filter(m -> m.rounds > 0).toList();
+    Map<PeerId, RoundPace> told = new HashMap<>();
+    if (paces.isDue(heard, live)) {
+      paces.change(heard, told::put);
+    }
+    return told;
   }
 
   @Test
@@ -44,7 +52,7 @@ class PeerPacesTest {
         .containsExactlyInAnyOrderEntriesOf(
             Map.of(FAST, new RoundPace(4, 2 * 4 / 5.0, 5 / 4.0), SLOW, new RoundPace(1, 1.6, 5)));
     assertThat(finished(paces, FAST, report(4, 4), 2, 8)).as("nothing has changed").isEmpty();
-    paces.left(SLOW);
+    paces.changeSoon();
     assertThat(finished(paces, FAST, report(4, 4), 1, 12)).containsOnlyKeys(FAST);
   }
 

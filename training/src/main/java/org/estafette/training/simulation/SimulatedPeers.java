@@ -91,9 +91,10 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, Pe
                 new Reports(id));
     peers.put(id, peer);
     monitor.present(id);
-    roster.joined(id, true, false, parts.engine().divides(), secondsPerStep);
+    roster.joined(id, new PeerRoster.Abilities(true, false, parts.engine().divides()), secondsPerStep);
     if (started) {
-      enter(List.of(new PeerLedger.Member(id, !fetches, true)));
+      roster.enter(List.of(id), _ -> !fetches, now());
+      keepTicking();
     }
     return peer;
   }
@@ -101,13 +102,11 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, Pe
   /** The first workers have all started. */
   void started() {
     started = true;
-    roster.starting();
-    enter(peers.keySet().stream().map(id -> new PeerLedger.Member(id, true, true)).toList());
-    roster.started(now());
+    roster.start(now());
+    keepTicking();
   }
 
-  private void enter(List<PeerLedger.Member> members) {
-    ledger.joined(members, now());
+  private void keepTicking() {
     if (!ticking && parts.peers().deals()) {
       scheduleTick();
     }
@@ -204,9 +203,7 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, Pe
   public void died(double at, PeerId who) {
     peers.remove(who);
     leaving.remove(who);
-
-    ledger.left(who, false, at);
-    roster.left(who);
+    roster.left(who, false, at);
     settle();
   }
 
