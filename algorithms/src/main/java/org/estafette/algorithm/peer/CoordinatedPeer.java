@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.estafette.algorithm.Decision;
@@ -66,20 +66,6 @@ public final class CoordinatedPeer implements Peer {
     record Own(UnaryOperator<TrainOrder> inRun) implements Steps {}
   }
 
-  /** A round that is not averaged yet. */
-  @SuppressWarnings("ArrayRecordComponent") // It is never compared.
-  private record Trained(
-      boolean empty,
-      long dealt,
-      long sequence,
-      byte[] sketch,
-      @Nullable Refusal fault,
-      double share) {
-    Trained(boolean empty, long sequence) {
-      this(empty, 0, sequence, new byte[0], null, 1);
-    }
-  }
-
   private record Report(Decision.Mixed round, RoundReceipt receipt) {}
 
   private final Peer peer;
@@ -87,7 +73,10 @@ public final class CoordinatedPeer implements Peer {
   private final Reports reports;
   private final double longestStep;
   private final Sketcher sketcher;
-  private final Deque<Trained> trained = new ArrayDeque<>();
+
+  /** The receipts of the rounds that are not averaged yet; an empty round has none. */
+  private final Deque<Optional<RoundReceipt>> trained = new ArrayDeque<>();
+
   private final Map<Integer, Long> averaged = new TreeMap<>();
 
   /** The reports that the ledger may not have received, by the number of their dealt round. */
@@ -152,14 +141,11 @@ public final class CoordinatedPeer implements Peer {
           if (fault == Refusal.NORM_TOO_LARGE) {
             e.delta().vector().fill(0);
           }
+          byte[] sketch = sketcher.of(e.delta().vector()).clone();
+          double share = lastOrder.share();
           trained.add(
-              new Trained(
-                  false,
-                  dealtInTraining,
-                  sequence,
-                  sketcher.of(e.delta().vector()).clone(),
-                  fault,
-                  lastOrder.share()));
+              Optional.of(
+                  new RoundReceipt(dealtInTraining, sequence, Map.of(), sketch, fault, share)));
           lastDealtDone = dealtInTraining;
           seconds = e.seconds();
           rate = e.result().rate();
@@ -263,7 +249,7 @@ public final class CoordinatedPeer implements Peer {
   }
 
   private boolean idle() {
-    return trainer != Trainer.BUSY && trained.stream().allMatch(Trained::empty);
+    return trainer != Trainer.BUSY && trained.stream().allMatch(Optional::isEmpty);
   }
 
   private void sayLeaving() {
@@ -309,7 +295,7 @@ public final class CoordinatedPeer implements Peer {
       return;
     }
     trainer = Trainer.FREE;
-    trained.add(new Trained(true, sequence));
+    trained.add(Optional.empty());
     Lease zero = effects.lease();
     zero.vector().fill(0);
     TrainedRound none = new TrainedRound(1, 0, 0, 0, rate);
@@ -419,22 +405,18 @@ public final class CoordinatedPeer implements Peer {
     @Override
     public void decided(Decision decision) {
       if (decision instanceof Decision.Mixed round) {
-        Trained done = Objects.requireNonNullElse(trained.poll(), new Trained(false, sequence));
-        if (done.empty()) {
+        Optional<RoundReceipt> done =
+            trained.isEmpty()
+                ? Optional.of(new RoundReceipt(0, sequence, Map.of(), new byte[0], null, 1))
+                : trained.remove();
+        if (done.isEmpty()) {
           return;
         }
-        RoundReceipt receipt =
-            new RoundReceipt(
-                done.dealt(),
-                done.sequence(),
-                Map.copyOf(averaged),
-                done.sketch(),
-                done.fault(),
-                done.share());
+        RoundReceipt receipt = done.get().withAveraged(averaged);
         averaged.clear();
         reportedRound = round.round();
-        if (done.dealt() != 0) {
-          unconfirmed.put(done.dealt(), new Report(round, receipt));
+        if (receipt.dealt() != 0) {
+          unconfirmed.put(receipt.dealt(), new Report(round, receipt));
         }
         reports.finished(round, receipt);
       }

@@ -2,9 +2,7 @@ package org.estafette.algorithm.peer;
 
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -28,9 +26,9 @@ final class Inbox {
    */
   private static final int LOOK_AHEAD = 4;
 
+  private final PeerContext context;
   private final PeerPlan plan;
   private final PeerMethod method;
-  private final GraphView graphView;
   private final boolean async;
   private final Map<PeerId, IncomingEdge> edges = new TreeMap<>();
 
@@ -42,9 +40,6 @@ final class Inbox {
   /** Workers that joined after this one and have not sent it anything yet. */
   private final Set<PeerId> newcomers = new TreeSet<>();
 
-  private SortedSet<PeerId> live = new TreeSet<>();
-  private @Nullable Neighbourhood around;
-  private long generation = Long.MIN_VALUE;
   private int lookAhead = LOOK_AHEAD;
 
   /** Position of the messages needed for the next average. */
@@ -52,10 +47,10 @@ final class Inbox {
 
   private long highestRound;
 
-  Inbox(PeerPlan plan, PeerMethod method, GraphView graphView) {
-    this.plan = plan;
-    this.method = method;
-    this.graphView = graphView;
+  Inbox(PeerContext context) {
+    this.context = context;
+    this.plan = context.plan;
+    this.method = context.method;
     this.async = plan.pace() == Pace.ASYNCHRONOUS;
   }
 
@@ -64,20 +59,8 @@ final class Inbox {
     return edges.get(id);
   }
 
-  IncomingEdge edge(PeerId id) {
+  private IncomingEdge edge(PeerId id) {
     return edges.computeIfAbsent(id, k -> new IncomingEdge(k, method.parts()));
-  }
-
-  Neighbourhood around() {
-    return Objects.requireNonNull(around);
-  }
-
-  SortedSet<PeerId> live() {
-    return live;
-  }
-
-  long generation() {
-    return generation;
   }
 
   long need() {
@@ -89,18 +72,15 @@ final class Inbox {
   }
 
   /**
-   * Switches to the graph of a new generation. Workers that were not live in the previous
-   * generation become newcomers, except in the first generation that this worker sees.
+   * Follows the worker into the graph of a new generation. Workers that were not live {@code
+   * before} become newcomers, except in the first generation that this worker sees.
    */
-  void rewire(Neighbourhood now, SortedSet<PeerId> nowLive, long newGeneration, Effects effects) {
-    boolean first = live.isEmpty();
-    SortedSet<PeerId> before = live;
-    live = nowLive;
-    generation = newGeneration;
-    lookAhead =
-        now.undirected() && !graphView.varying()
-            ? LOOK_AHEAD
-            : Math.max(LOOK_AHEAD, live.size() + 1);
+  void rewire(Set<PeerId> before, Effects effects) {
+    Neighbourhood now = context.neighbourhood();
+    Set<PeerId> live = context.live;
+    long generation = context.generation;
+    boolean varying = context.graphView.varying();
+    lookAhead = now.undirected() && !varying ? LOOK_AHEAD : Math.max(LOOK_AHEAD, live.size() + 1);
     for (IncomingEdge e : edges.values()) {
       e.forget();
       while (!e.waiting.isEmpty() && e.waiting.getFirst().generation() < generation) {
@@ -119,14 +99,14 @@ final class Inbox {
     }
     edges.values().removeIf(e -> !live.contains(e.id) && e.waiting.isEmpty());
     for (PeerId id : live) {
-      if (!id.equals(now.self()) && (graphView.varying() || now.from().contains(id))) {
+      if (!id.equals(now.self()) && (varying || now.from().contains(id))) {
         edge(id);
       }
     }
-    if (!first) {
-      nowLive.stream().filter(id -> !before.contains(id)).forEach(newcomers::add);
+    if (!before.isEmpty()) {
+      live.stream().filter(id -> !before.contains(id)).forEach(newcomers::add);
     }
-    newcomers.retainAll(nowLive);
+    newcomers.retainAll(live);
     for (IncomingEdge e : edges.values()) {
       e.expected = !newcomers.contains(e.id);
       if (!e.expected && !e.waiting.isEmpty() && e.waiting.getFirst().generation() == generation) {
@@ -144,7 +124,6 @@ final class Inbox {
 
   /** Sets the sources of the next exchange. */
   void sources(Neighbourhood now) {
-    around = now;
     for (IncomingEdge e : edges.values()) {
       e.source = false;
     }
@@ -154,10 +133,9 @@ final class Inbox {
   }
 
   /** The new generation does not include this worker: drops everything. */
-  void leave(long newGeneration, Effects effects) {
-    generation = newGeneration;
-    live = new TreeSet<>();
-    dropAll(Refusal.OLD_EPOCH, "epoch=" + newGeneration + " does not include this worker", effects);
+  void leave(Effects effects) {
+    String detail = "epoch=" + context.generation + " does not include this worker";
+    dropAll(Refusal.OLD_EPOCH, detail, effects);
     edges.clear();
   }
 
@@ -174,7 +152,7 @@ final class Inbox {
     }
   }
 
-  /** Queues a message that {@link MessageValidator#checkPosition} has accepted. */
+  /** Queues a message that {@link MessageValidator#check} has accepted. */
   void keep(IncomingEdge.Waiting w, Effects effects) {
     Header h = w.header();
     int part = w.tag().part();
@@ -195,7 +173,7 @@ final class Inbox {
       }
       e.incarnation = h.incarnation();
     }
-    if (h.generation() == generation) {
+    if (h.generation() == context.generation) {
       if (firstMessage) {
         e.expected = true;
         e.since = w.position();
@@ -216,7 +194,7 @@ final class Inbox {
           effects.ended(older.header(), Ending.SUPERSEDED);
         }
       }
-    } else if (h.generation() == generation && w.position() < need && !async) {
+    } else if (h.generation() == context.generation && w.position() < need && !async) {
       if (method.takesLate()) {
         deliver(e, w, effects);
       } else {
@@ -250,7 +228,7 @@ final class Inbox {
     for (IncomingEdge e : edges.values()) {
       if (awaited(e)
           && !arrived(e)
-          && !((plan.ordered() || e.overrun) && e.ahead(generation, need))) {
+          && !((plan.ordered() || e.overrun) && e.ahead(context.generation, need))) {
         return false;
       }
     }
@@ -274,9 +252,9 @@ final class Inbox {
   }
 
   private boolean arrived(IncomingEdge e) {
-    Neighbourhood here = around();
+    Neighbourhood here = context.neighbourhood();
     for (int part = 0; part < method.parts(); part++) {
-      if (here.carries(e.id, part) && e.find(generation, need, part) == null) {
+      if (here.carries(e.id, part) && e.find(context.generation, need, part) == null) {
         return false;
       }
     }
@@ -300,7 +278,7 @@ final class Inbox {
       boolean any = false;
       for (int i = 0; i < e.waiting.size(); ) {
         IncomingEdge.Waiting w = e.waiting.get(i);
-        if (w.generation() != generation || w.position() > need && !async) {
+        if (w.generation() != context.generation || w.position() > need && !async) {
           break;
         }
         if (method.takesLate() && w.position() < e.taken[w.tag().part()]) {
@@ -351,7 +329,8 @@ final class Inbox {
     long next = tick + 1;
     for (IncomingEdge e : edges.values()) {
       if (!async && (behind || e.overrun)) {
-        next = Math.max(next, e.newestRound(generation) + (plan.pace() == Pace.OVERLAPPED ? 1 : 0));
+        long newest = e.newestRound(context.generation);
+        next = Math.max(next, newest + (plan.pace() == Pace.OVERLAPPED ? 1 : 0));
       }
       e.overrun = false;
     }
@@ -361,7 +340,7 @@ final class Inbox {
   /** Records from the header of a worker's parameters that it takes part from that round on. */
   void takesPartFrom(Header h) {
     IncomingEdge e = edges.get(h.sender());
-    if (e != null && h.generation() == generation && h.incarnation() >= e.incarnation) {
+    if (e != null && h.generation() == context.generation && h.incarnation() >= e.incarnation) {
       e.since = Math.max(e.since, IncomingEdge.position(h.version(), 0));
     }
   }

@@ -1,13 +1,12 @@
 package org.estafette.algorithm.peer;
 
-import java.util.Locale;
 import org.estafette.algorithm.ExchangeTag;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.NeighbourModel;
 import org.estafette.algorithm.Outcome;
-import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.Update;
+import org.estafette.algorithm.peer.PeerContext.Phase;
 import org.estafette.algorithm.peer.PeerPlan.Pace;
 import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
@@ -17,128 +16,112 @@ import org.jspecify.annotations.Nullable;
  * edge and round fit the current graph.
  */
 final class MessageValidator {
-  private final long run;
+  private final PeerContext context;
   private final PeerMethod method;
-  private final FlatVector x;
-  private final GraphView graphView;
   private final boolean async;
   private final Inbox inbox;
 
-  MessageValidator(
-      PeerPlan plan, PeerMethod method, FlatVector x, GraphView graphView, Inbox inbox) {
-    this.run = plan.run();
-    this.method = method;
-    this.x = x;
-    this.graphView = graphView;
-    this.async = plan.pace() == Pace.ASYNCHRONOUS;
+  MessageValidator(PeerContext context, Inbox inbox) {
+    this.context = context;
+    this.method = context.method;
+    this.async = context.plan.pace() == Pace.ASYNCHRONOUS;
     this.inbox = inbox;
   }
 
-  /** Checks the message on its own; null if it is valid. */
-  Outcome.@Nullable Refused checkFormat(Update update, ExchangeTag tag, FlatVector values) {
+  /** Null if the message may be used. */
+  Outcome.@Nullable Refused check(Update update, ExchangeTag tag, FlatVector values) {
     Header h = update.header();
-    if (h.run() != run) {
-      return new Outcome.Refused(Refusal.WRONG_RUN, "run=" + h.run() + " (expected " + run + ")");
+    Outcome.Refused refusal = checkRun(h);
+    if (refusal == null) {
+      refusal = checkShape(update, tag, values);
     }
-    if (values.length() != x.length() || values.precision() != x.precision()) {
-      return new Outcome.Refused(
-          Refusal.WRONG_SHAPE,
-          values.precision()
-              + "["
-              + values.length()
-              + "] (expected "
-              + x.precision()
-              + "["
-              + x.length()
-              + "])");
+    if (refusal == null && !tag.isAnswer()) {
+      refusal = checkPosition(h, tag);
+    }
+    // This comes last because it reads the whole vector.
+    if (refusal == null && !values.isFinite()) {
+      String which = "the message of round " + h.round() + " of " + h.sender();
+      return new Outcome.Refused(Refusal.NOT_FINITE, which + " contains NaN or infinity");
+    }
+    return refusal;
+  }
+
+  /** Null if the message belongs to this run. */
+  Outcome.@Nullable Refused checkRun(Header h) {
+    long run = context.plan.run();
+    return h.run() == run ? null : unexpected(Refusal.WRONG_RUN, "run=" + h.run(), run);
+  }
+
+  private Outcome.@Nullable Refused checkShape(Update update, ExchangeTag tag, FlatVector values) {
+    if (values.length() != context.x.length() || values.precision() != context.x.precision()) {
+      return unexpected(Refusal.WRONG_SHAPE, shape(values), shape(context.x));
     }
     if (tag.isAnswer()) {
-      if (!(update instanceof NeighbourModel)) {
-        return new Outcome.Refused(
-            Refusal.WRONG_SHAPE,
-            "part="
-                + tag.part()
-                + " of a "
-                + update.getClass().getSimpleName()
-                + " (expected < 255)");
-      }
-    } else {
-      if (!IncomingEdge.valid(h, tag) || tag.part() >= method.parts()) {
-        return new Outcome.Refused(
-            Refusal.WRONG_SHAPE,
-            String.format(
-                Locale.ROOT,
-                "round=%d, exchange=%d, part=%d (expected part < %d)",
-                h.version(),
-                tag.exchange(),
-                tag.part(),
-                method.parts()));
-      }
-      if (update instanceof NeighbourModel != method.conflatable()) {
-        return new Outcome.Refused(
-            Refusal.WRONG_SHAPE,
-            update.getClass().getSimpleName()
-                + " (expected a "
-                + (method.conflatable() ? "NeighbourModel" : "NeighbourShare")
-                + ": do all workers run the same method?)");
-      }
+      return update instanceof NeighbourModel
+          ? null
+          : unexpected(
+              Refusal.WRONG_SHAPE, "part=" + tag.part() + " of a " + kind(update), "< 255");
+    }
+    Header h = update.header();
+    if (!IncomingEdge.valid(h, tag) || tag.part() >= method.parts()) {
+      return unexpected(
+          Refusal.WRONG_SHAPE,
+          "round=" + h.version() + ", exchange=" + tag.exchange() + ", part=" + tag.part(),
+          "part < " + method.parts());
+    }
+    if (update instanceof NeighbourModel != method.conflatable()) {
+      String needed = method.conflatable() ? "a NeighbourModel" : "a NeighbourShare";
+      return unexpected(
+          Refusal.WRONG_SHAPE, kind(update), needed + ": do all workers run the same method?");
     }
     return null;
   }
 
-  /** Checks for NaN and infinity; done last because it reads the whole vector. */
-  Outcome.@Nullable Refused checkFinite(Header h, FlatVector values) {
-    return values.isFinite()
-        ? null
-        : new Outcome.Refused(
-            Refusal.NOT_FINITE,
-            "the message of round "
-                + h.round()
-                + " of "
-                + h.sender()
-                + " contains NaN or infinity");
+  private static String shape(FlatVector vector) {
+    return vector.precision() + "[" + vector.length() + "]";
+  }
+
+  private static String kind(Update update) {
+    return update.getClass().getSimpleName();
   }
 
   /** Checks generation, edge, incarnation and round; null if the message may be queued. */
-  Outcome.@Nullable Refused checkPosition(Header h, ExchangeTag p) {
-    if (h.generation() < inbox.generation()) {
+  private Outcome.@Nullable Refused checkPosition(Header h, ExchangeTag p) {
+    if (context.phase == Phase.DONE) {
       return new Outcome.Refused(
-          Refusal.OLD_EPOCH, "epoch=" + h.generation() + " (expected " + inbox.generation() + ")");
+          Refusal.RUN_OVER, "all " + context.plan.rounds() + " rounds are done");
+    }
+    if (h.generation() < context.generation) {
+      return unexpected(Refusal.OLD_EPOCH, "epoch=" + h.generation(), context.generation);
     }
     IncomingEdge e = inbox.known(h.sender());
-    if (h.generation() == inbox.generation() && !hasEdge(e, h, p)) {
-      return new Outcome.Refused(
+    if (h.generation() == context.generation && !hasEdge(e, h, p)) {
+      return unexpected(
           Refusal.NOT_A_NEIGHBOUR,
-          h.sender()
-              + ", part="
-              + p.part()
-              + " (expected an edge to it in epoch "
-              + inbox.generation()
-              + ")");
+          h.sender() + ", part=" + p.part(),
+          "an edge to it in epoch " + context.generation);
     }
     if (e == null || h.incarnation() > e.incarnation) {
       return null;
     }
     if (h.incarnation() < e.incarnation) {
-      return new Outcome.Refused(
-          Refusal.OLD_INCARNATION,
-          "incarnation=" + h.incarnation() + " (expected " + e.incarnation + ")");
+      return unexpected(Refusal.OLD_INCARNATION, "incarnation=" + h.incarnation(), e.incarnation);
     }
-    return h.generation() == inbox.generation() ? checkNotSeen(e, h, p) : checkNotQueued(e, h, p);
+    return h.generation() == context.generation ? checkNotSeen(e, h, p) : checkNotQueued(e, h, p);
   }
 
   private boolean hasEdge(@Nullable IncomingEdge e, Header h, ExchangeTag p) {
     if (e == null) {
       return false;
     }
-    if (!graphView.varying()) {
-      return e.source && inbox.around().carries(e.id, p.part());
+    if (!context.graphView.varying()) {
+      return e.source && context.neighbourhood().carries(e.id, p.part());
     }
     if (async || h.version() == 0) {
-      return inbox.live().contains(e.id);
+      return context.live.contains(e.id);
     }
-    PeerId self = inbox.around().self();
-    Neighbourhood then = graphView.around(self, inbox.live(), h.version(), p.exchange());
+    Neighbourhood then =
+        context.graphView.around(context.self, context.live, h.version(), p.exchange());
     return then.from().contains(e.id) && then.carries(e.id, p.part());
   }
 
@@ -177,12 +160,11 @@ final class MessageValidator {
   }
 
   private Outcome.Refused late(Header h) {
-    return new Outcome.Refused(
-        Refusal.ROUND_OVER,
-        "round="
-            + h.version()
-            + " of the epoch (expected >= "
-            + IncomingEdge.roundOf(inbox.need())
-            + ")");
+    long needed = IncomingEdge.roundOf(inbox.need());
+    return unexpected(Refusal.ROUND_OVER, "round=" + h.version() + " of the epoch", ">= " + needed);
+  }
+
+  private static Outcome.Refused unexpected(Refusal why, String found, Object expected) {
+    return new Outcome.Refused(why, found + " (expected " + expected + ")");
   }
 }

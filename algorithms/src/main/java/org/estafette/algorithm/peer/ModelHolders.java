@@ -46,7 +46,6 @@ final class ModelHolders {
   private final Map<PeerId, Holder> departed = new TreeMap<>();
 
   private final Set<PeerId> lost = new TreeSet<>();
-  private int leaving;
 
   /** The worker has the model. */
   void add(PeerId worker) {
@@ -69,7 +68,7 @@ final class ModelHolders {
 
   /** Whether there are holders, and all of them are leaving. */
   boolean allLeave() {
-    return leaving > 0 && leaving == holders.size();
+    return !holders.isEmpty() && holders.values().stream().noneMatch(h -> h.stay == Stay.STAYS);
   }
 
   boolean allReadyToGo() {
@@ -108,22 +107,21 @@ final class ModelHolders {
   void leaving(PeerId worker, boolean idle, long sequence) {
     add(worker);
     Holder holder = Objects.requireNonNull(holders.get(worker));
-    leaving += holder.stay == Stay.STAYS ? 1 : 0;
     holder.stay = idle ? Stay.READY_TO_GO : Stay.FINISHES_ROUND;
     holder.complete = sequence;
   }
 
   List<PeerId> leaving() {
-    return leaving == 0 ? List.of() : select(holders, h -> h.stay != Stay.STAYS);
+    return select(holders, h -> h.stay != Stay.STAYS);
   }
 
   List<PeerId> readyToGo() {
-    return leaving == 0 ? List.of() : select(holders, h -> h.stay == Stay.READY_TO_GO);
+    return select(holders, h -> h.stay == Stay.READY_TO_GO);
   }
 
   /** Those who are leaving, and whose work a worker who stays has received. */
   List<PeerId> relieved() {
-    return leaving == 0 || allLeave()
+    return allLeave()
         ? List.of()
         : select(
             holders,
@@ -135,7 +133,6 @@ final class ModelHolders {
     if (holder == null) {
       return;
     }
-    leaving -= holder.stay == Stay.STAYS ? 0 : 1;
     // Otherwise two slow neighbours could each be left out because the other has its last round.
     holders.values().stream().filter(h -> h.heir == holder).forEach(h -> h.passedOn = 0);
     if (holder.heir != null) {
@@ -168,7 +165,6 @@ final class ModelHolders {
   void restore(PeerProgress progress) {
     holders.clear();
     departed.clear();
-    leaving = 0;
     lost.clear();
     lost.addAll(progress.lost());
   }

@@ -8,28 +8,23 @@ import org.estafette.algorithm.NeighbourModel;
 import org.estafette.algorithm.NeighbourShare;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PrefixLease;
-import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /** Sends a worker's messages: those of each exchange, and its parameters on request. */
 final class Outbox {
-  private final GraphView graphView;
-  private final PeerMethod method;
-  private final FlatVector x;
   private final PeerContext context;
+  private final PeerMethod method;
 
-  Outbox(GraphView graphView, PeerMethod method, FlatVector x, PeerContext context) {
-    this.graphView = graphView;
-    this.method = method;
-    this.x = x;
+  Outbox(PeerContext context) {
     this.context = context;
+    this.method = context.method;
   }
 
   /** Sends one worker the parameters and the current round. */
   void parameters(PeerId to, Effects effects) {
     Lease copy = effects.lease();
-    copy.vector().copyFrom(method.trainingPoint(x));
+    copy.vector().copyFrom(method.trainingPoint(context.x));
     effects.send(
         to, new NeighbourModel(context.header(context.round), ExchangeTag.PARAMETERS, copy));
   }
@@ -37,7 +32,7 @@ final class Outbox {
   /** Sends the parameters to every worker that may be waiting for this one. */
   void parametersToAll(Effects effects) {
     // In a time-varying graph, any worker may be the next to wait.
-    for (PeerId other : graphView.varying() ? context.live : context.neighbourhood().to()) {
+    for (PeerId other : context.graphView.varying() ? context.live : context.neighbourhood().to()) {
       if (!other.equals(context.self)) {
         parameters(other, effects);
       }

@@ -5,11 +5,12 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
+import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A worker's identity, current graph, and counters of rounds, exchanges and messages, from which it
- * makes the headers of its messages.
+ * What the parts of a {@link PeerWorker} share: its settings and parameters, its current graph, and
+ * the counters of rounds, exchanges and messages from which it makes the headers of its messages.
  */
 final class PeerContext {
   enum Phase {
@@ -21,8 +22,10 @@ final class PeerContext {
     OUT
   }
 
-  private final long run;
-  private final GraphView graphView;
+  final PeerPlan plan;
+  final GraphView graphView;
+  final PeerMethod method;
+  final FlatVector x;
   private @Nullable Neighbourhood around;
 
   Phase phase = Phase.NEW;
@@ -41,11 +44,13 @@ final class PeerContext {
   int exchange;
 
   /** Sequence number of the last message. */
-  long sequence;
+  private long sequence;
 
-  PeerContext(long run, GraphView graphView) {
-    this.run = run;
+  PeerContext(PeerPlan plan, GraphView graphView, PeerMethod method, FlatVector x) {
+    this.plan = plan;
     this.graphView = graphView;
+    this.method = method;
+    this.x = x;
   }
 
   /** Its neighbours in the next exchange. */
@@ -58,25 +63,23 @@ final class PeerContext {
     generation = newGeneration;
     live = graphView.shared(nowLive);
     tick = 0;
-    Neighbourhood now = graphView.around(self, live, 1, 0);
-    around = now;
-    return now;
+    around = graphView.around(self, live, 1, 0);
+    return around;
   }
 
   /** Its neighbours in a time-varying graph, for the current exchange of that round. */
   Neighbourhood neighbourhoodIn(long inRound) {
-    Neighbourhood now = graphView.around(self, live, Math.max(inRound, 1), exchange);
-    around = now;
-    return now;
+    around = graphView.around(self, live, Math.max(inRound, 1), exchange);
+    return around;
   }
 
   /** A header without a sequence number, for decisions about its own round. */
   Header localHeader(long absoluteRound) {
-    return new Header(run, self, incarnation, 0, generation, tick, absoluteRound);
+    return new Header(plan.run(), self, incarnation, 0, generation, tick, absoluteRound);
   }
 
   /** The header of its next message. */
   Header header(long absoluteRound) {
-    return new Header(run, self, incarnation, ++sequence, generation, tick, absoluteRound);
+    return new Header(plan.run(), self, incarnation, ++sequence, generation, tick, absoluteRound);
   }
 }

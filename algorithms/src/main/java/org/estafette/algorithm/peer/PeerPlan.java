@@ -95,9 +95,4 @@ public record PeerPlan(
   public double patience() {
     return timeout;
   }
-
-  /** A worker's initial pace. */
-  RoundPace firstPace() {
-    return new RoundPace(steps, 1, scheduleStride);
-  }
 }

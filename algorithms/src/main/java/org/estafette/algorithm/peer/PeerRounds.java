@@ -20,7 +20,6 @@ final class PeerRounds {
   private static final String TIMEOUT = "neighbours";
 
   private final PeerPlan plan;
-  private final GraphView graphView;
   private final PeerMethod method;
   private final FlatVector x;
   private final PeerContext context;
@@ -50,22 +49,14 @@ final class PeerRounds {
 
   private @Nullable RoundReport report;
 
-  PeerRounds(
-      PeerPlan plan,
-      GraphView graphView,
-      PeerMethod method,
-      FlatVector x,
-      PeerContext context,
-      Inbox inbox,
-      Outbox outbox) {
-    this.plan = plan;
-    this.graphView = graphView;
-    this.method = method;
-    this.x = x;
+  PeerRounds(PeerContext context, Inbox inbox, Outbox outbox) {
+    this.plan = context.plan;
+    this.method = context.method;
+    this.x = context.x;
     this.context = context;
     this.inbox = inbox;
     this.outbox = outbox;
-    this.orders = new RoundOrders(plan.firstPace());
+    this.orders = new RoundOrders(new RoundPace(plan.steps(), 1, plan.scheduleStride()));
   }
 
   /** Changes the pace from the next round on. */
@@ -177,7 +168,7 @@ final class PeerRounds {
 
   /** Switches to the neighbours of that round, in a time-varying graph. */
   private void selectNeighbours(long inRound) {
-    if (graphView.varying()) {
+    if (context.graphView.varying()) {
       Neighbourhood around = context.neighbourhoodIn(inRound);
       method.rewire(around, context.generation);
       inbox.sources(around);
@@ -271,7 +262,7 @@ final class PeerRounds {
       context.phase = Phase.DONE;
       inbox.end(effects);
       boolean followed = context.round > counted && plan.pace() == Pace.SYNCHRONOUS;
-      if (followed || graphView.varying() && changed) {
+      if (followed || context.graphView.varying() && changed) {
         // The last message did not announce the end, or did not reach everyone who may wait.
         outbox.parametersToAll(effects);
       }

@@ -49,7 +49,6 @@ public final class PeerWorker implements Peer {
 
   private final PeerPlan plan;
   private final PeerMethod method;
-  private final FlatVector x;
   private final boolean joins;
   private final PeerContext context;
   private final Inbox inbox;
@@ -62,13 +61,12 @@ public final class PeerWorker implements Peer {
       PeerPlan plan, GraphView graphView, PeerMethod method, FlatVector x, boolean joins) {
     this.plan = plan;
     this.method = method;
-    this.x = x;
     this.joins = joins;
-    this.inbox = new Inbox(plan, method, graphView);
-    this.validator = new MessageValidator(plan, method, x, graphView, inbox);
-    this.context = new PeerContext(plan.run(), graphView);
-    this.outbox = new Outbox(graphView, method, x, context);
-    this.rounds = new PeerRounds(plan, graphView, method, x, context, inbox, outbox);
+    this.context = new PeerContext(plan, graphView, method, x);
+    this.inbox = new Inbox(context);
+    this.validator = new MessageValidator(context, inbox);
+    this.outbox = new Outbox(context);
+    this.rounds = new PeerRounds(context, inbox, outbox);
   }
 
   /**
@@ -146,7 +144,7 @@ public final class PeerWorker implements Peer {
       effects.cancelTimer(ASK);
       context.generation = view.generation();
       context.live = new TreeSet<>();
-      inbox.leave(context.generation, effects);
+      inbox.leave(effects);
       context.phase = context.phase == Phase.DONE ? Phase.DONE : Phase.OUT;
       return;
     }
@@ -164,9 +162,10 @@ public final class PeerWorker implements Peer {
   /** Switches to the graph of a new generation. */
   private void wire(long newGeneration, SortedSet<PeerId> nowLive, Effects effects) {
     boolean first = !joins && context.generation == Long.MIN_VALUE;
+    SortedSet<PeerId> before = context.live;
     Neighbourhood now = context.enter(newGeneration, new TreeSet<>(nowLive));
     method.rewire(now, context.generation);
-    inbox.rewire(now, context.live, context.generation, effects);
+    inbox.rewire(before, effects);
     rounds.rewired(first);
     bootstrap.candidates(now, context.live);
     TreeSet<PeerId> all = new TreeSet<>(now.from());
@@ -193,8 +192,9 @@ public final class PeerWorker implements Peer {
 
   private void pulled(Pull pull, Effects effects) {
     Header h = pull.header();
-    if (h.run() != plan.run()) {
-      refused(h, Refusal.WRONG_RUN, "run=" + h.run() + " (expected " + plan.run() + ")", effects);
+    Outcome.Refused refusal = validator.checkRun(h);
+    if (refusal != null) {
+      refused(h, refusal.reason(), refusal.detail(), effects);
     } else if (context.phase == Phase.JOINING) {
       bootstrap.markJoining(h.sender());
       if (bootstrap.mustSeed(context.self)) {
@@ -212,7 +212,7 @@ public final class PeerWorker implements Peer {
     Header h = answer.header();
     effects.ended(h, Ending.HEARD);
     if (context.phase == Phase.JOINING) {
-      x.copyFrom(answer.parameters().vector());
+      context.x.copyFrom(answer.parameters().vector());
       context.round = h.round();
       if (h.generation() == context.generation) {
         context.tick = h.version();
@@ -261,16 +261,7 @@ public final class PeerWorker implements Peer {
 
   private void update(Update update, ExchangeTag tag, Lease values, Effects effects) {
     Header h = update.header();
-    Outcome.Refused refusal = validator.checkFormat(update, tag, values.vector());
-    if (refusal == null && !tag.isAnswer()) {
-      refusal =
-          context.phase == Phase.DONE
-              ? new Outcome.Refused(Refusal.RUN_OVER, "all " + plan.rounds() + " rounds are done")
-              : validator.checkPosition(h, tag);
-    }
-    if (refusal == null) {
-      refusal = validator.checkFinite(h, values.vector());
-    }
+    Outcome.Refused refusal = validator.check(update, tag, values.vector());
     if (refusal != null) {
       refused(h, refusal.reason(), refusal.detail(), effects);
       values.close();
@@ -288,7 +279,7 @@ public final class PeerWorker implements Peer {
 
   @Override
   public FlatVector parameters() {
-    return method.trainingPoint(x);
+    return method.trainingPoint(context.x);
   }
 
   @Override

@@ -28,4 +28,8 @@ public record RoundReceipt(
     sketch = sketch == null || sketch.length > Sketcher.MOST_COORDINATES ? new byte[0] : sketch;
     share = share > 0 && share < 1 ? share : 1; // Earlier releases send none.
   }
+
+  RoundReceipt withAveraged(Map<Integer, Long> other) {
+    return new RoundReceipt(dealt, sequence, Map.copyOf(other), sketch, fault, share);
+  }
 }
