@@ -499,7 +499,7 @@ final class StableCrowdsTest {
       public void finished(Decision.Mixed round, RoundReceipt receipt) {
         roster.finished(round.withShare(receipt.share()), receipt, simulator.now());
         recordWeights();
-        // The first weights come only when every peer in the graph has reported a round.
+        // Peers that silent ones keep apart get no weights, so the count begins with the first.
         unweighed = flights.isEmpty() ? Math.max(unweighed, round.round()) : unweighed;
         if (round.round() >= Math.min(unweighed, 4 * ROUNDS) + ROUNDS) {
           finished = true;

@@ -33,6 +33,12 @@ public final class PeerPaces {
   private static final int REMEMBERED_EXCHANGES = 5;
 
   /**
+   * New paces wait for a worker's first report only for so many rounds of the others, because it
+   * may be very slow or dead.
+   */
+  private static final int PATIENCE = 3;
+
+  /**
    * What the graph and the run allow.
    *
    * @param longest by the number of workers, the largest factor, beyond which a worker would
@@ -55,6 +61,9 @@ public final class PeerPaces {
   private double exchange;
   private double tokensOfStep = Double.NaN;
   private int untilChange;
+
+  /** The reports since the last change during which a worker had not been heard yet. */
+  private int waited;
 
   /**
    * @param runWideSchedule whether the learning-rate schedule counts the steps of all workers, not
@@ -109,11 +118,18 @@ public final class PeerPaces {
    *
    * @param heard the workers in the graph that have reported a round
    * @param live the number of all workers in the graph
+   * @param cutOff whether the round was averaged with no neighbour. Silent workers can split a
+   *     tree, and weights for a common average would only slow down a worker that is on its own
    */
-  boolean isDue(List<PeerMember> heard, int live) {
-    if (heard.size() < live || --untilChange > 0) {
+  boolean isDue(List<PeerMember> heard, int live, boolean cutOff) {
+    if (heard.size() < live) {
+      if (limits == null || cutOff || ++waited < PATIENCE * heard.size()) {
+        return false;
+      }
+    } else if (--untilChange > 0) {
       return false;
     }
+    waited = 0;
     // Once a round is enough, and all workers then change in the same one.
     untilChange = limits == null ? 0 : live;
     measureExchange(heard);

@@ -159,9 +159,10 @@ public final class PeerRoster {
     }
     paces.finished(member, round.report(), share, at);
     List<PeerMember> heard = those(m -> m.place == Place.IN && m.rounds > 0);
-    if (paces.isDue(heard, ledger.size())) {
+    if (paces.isDue(heard, ledger.size(), round.fresh() == 0)) {
       review();
-      paces.change(those(m -> m.place == Place.IN), workers::pace);
+      // The averages lack those who are not heard yet, so they must have no share in the weights.
+      paces.change(heard, workers::pace);
     }
     leaveOutIfSlow(member, at);
     if (receipt != null) { // It may have been the first to get a slow neighbour's last round.

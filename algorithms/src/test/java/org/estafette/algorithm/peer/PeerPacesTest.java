@@ -36,7 +36,7 @@ class PeerPacesTest {
     paces.finished(members.get(worker.slot()), report, 1, at);
     List<PeerMember> heard = members.stream().limit(live).filter(m -> m.rounds > 0).toList();
     Map<PeerId, RoundPace> told = new HashMap<>();
-    if (paces.isDue(heard, live)) {
+    if (paces.isDue(heard, live, false)) {
       paces.change(heard, told::put);
     }
     return told;
