@@ -2,6 +2,11 @@
  * Workers without a server: relay trees and gossip over any graph, in rounds or at each worker's
  * own pace.
  *
+ * <p>A {@link PeerWorker} runs a {@link PeerMethod} on the graph of a {@link GraphView}, and a
+ * {@link CoordinatedPeer} makes it follow the run's coordinator. There, the {@link PeerRoster}
+ * decides who takes part, {@link PeerPaces} asks the scheduler for work and weights, the {@link
+ * StepDealer} hands out the samples, and the {@link PeerLedger} knows whose work is in the model.
+ *
  * <p>Allowed here: neighbours, mixing weights, vectors, what is averaged and when. Not allowed:
  * clocks, threads, sockets, drivers, how local steps are taken.
  */
