@@ -228,7 +228,7 @@ final class Inbox {
     for (IncomingEdge e : edges.values()) {
       if (awaited(e)
           && !arrived(e)
-          && !((plan.ordered() || e.overrun) && e.ahead(context.generation, need))) {
+          && !((plan.ordered() || e.overrun) && e.newestQueued(context.generation) > need)) {
         return false;
       }
     }
@@ -329,7 +329,7 @@ final class Inbox {
     long next = tick + 1;
     for (IncomingEdge e : edges.values()) {
       if (!async && (behind || e.overrun)) {
-        long newest = e.newestRound(context.generation);
+        long newest = IncomingEdge.roundOf(e.newestQueued(context.generation));
         next = Math.max(next, newest + (plan.pace() == Pace.OVERLAPPED ? 1 : 0));
       }
       e.overrun = false;

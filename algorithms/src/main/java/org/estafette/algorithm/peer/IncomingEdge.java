@@ -2,6 +2,7 @@ package org.estafette.algorithm.peer;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import org.estafette.algorithm.ExchangeTag;
 import org.estafette.algorithm.Header;
@@ -28,6 +29,10 @@ final class IncomingEdge {
 
   private static final int EXCHANGE_BITS = 16;
   private static final long NOTHING = -1;
+  private static final Comparator<Waiting> ORDER =
+      Comparator.comparingLong(Waiting::generation)
+          .thenComparingLong(Waiting::position)
+          .thenComparingInt(w -> w.tag().part());
 
   final PeerId id;
 
@@ -103,43 +108,24 @@ final class IncomingEdge {
     return null;
   }
 
-  /** Whether a message of this generation for a later position is queued. */
-  boolean ahead(long generation, long position) {
-    for (Waiting w : waiting) {
-      if (w.generation() == generation && w.position() > position) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  /** The newest queued round of this generation; −1 for none. */
-  long newestRound(long generation) {
-    long round = NOTHING;
+  /** The newest queued position of this generation; −1 for none. */
+  long newestQueued(long generation) {
+    long position = NOTHING;
     for (Waiting w : waiting) {
       if (w.generation() == generation) {
-        round = Math.max(round, w.header().version());
+        position = Math.max(position, w.position());
       }
     }
-    return round;
+    return position;
   }
 
   /** Inserts a message in order. */
   void add(Waiting message) {
     int at = waiting.size();
-    while (at > 0 && before(message, waiting.get(at - 1))) {
+    while (at > 0 && ORDER.compare(message, waiting.get(at - 1)) < 0) {
       at--;
     }
     waiting.add(at, message);
-  }
-
-  private static boolean before(Waiting a, Waiting b) {
-    if (a.generation() != b.generation()) {
-      return a.generation() < b.generation();
-    }
-    return a.position() != b.position()
-        ? a.position() < b.position()
-        : a.tag().part() < b.tag().part();
   }
 
   /** Number of different positions queued. */

@@ -80,15 +80,6 @@ public final class PeerWorker implements Peer {
   }
 
   /**
-   * @deprecated pass a {@link GraphView}
-   */
-  @Deprecated
-  public static PeerWorker starting(
-      PeerPlan plan, Surroundings graph, PeerMethod method, FlatVector x) {
-    return starting(plan, (GraphView) graph, method, x);
-  }
-
-  /**
    * A worker that joins an active run and first asks another one for parameters.
    *
    * @param x vector of the model's length and precision; its content is used only if nobody answers
@@ -96,15 +87,6 @@ public final class PeerWorker implements Peer {
   public static PeerWorker joining(
       PeerPlan plan, GraphView graphView, PeerMethod method, FlatVector x) {
     return new PeerWorker(plan, graphView, method, x, true);
-  }
-
-  /**
-   * @deprecated pass a {@link GraphView}
-   */
-  @Deprecated
-  public static PeerWorker joining(
-      PeerPlan plan, Surroundings graph, PeerMethod method, FlatVector x) {
-    return joining(plan, (GraphView) graph, method, x);
   }
 
   @Override
@@ -194,7 +176,7 @@ public final class PeerWorker implements Peer {
     Header h = pull.header();
     Outcome.Refused refusal = validator.checkRun(h);
     if (refusal != null) {
-      refused(h, refusal.reason(), refusal.detail(), effects);
+      effects.decided(new Decision.Refused(h, refusal.reason(), refusal.detail()));
     } else if (context.phase == Phase.JOINING) {
       bootstrap.markJoining(h.sender());
       if (bootstrap.mustSeed(context.self)) {
@@ -249,11 +231,8 @@ public final class PeerWorker implements Peer {
       case NeighbourShare s -> update(s, s.tag(), s.values(), effects);
       case KeyMessage keys -> {} // Only for secure aggregation.
       case Update other -> {
-        refused(
-            other.header(),
-            Refusal.WRONG_SHAPE,
-            other.getClass().getSimpleName() + " (expected a message from a neighbour)",
-            effects);
+        String detail = other.getClass().getSimpleName() + " (expected a message from a neighbour)";
+        effects.decided(new Decision.Refused(other.header(), Refusal.WRONG_SHAPE, detail));
         other.discard();
       }
     }
@@ -263,7 +242,7 @@ public final class PeerWorker implements Peer {
     Header h = update.header();
     Outcome.Refused refusal = validator.check(update, tag, values.vector());
     if (refusal != null) {
-      refused(h, refusal.reason(), refusal.detail(), effects);
+      effects.decided(new Decision.Refused(h, refusal.reason(), refusal.detail()));
       values.close();
     } else if (tag.isAnswer()) {
       answered((NeighbourModel) update, effects);
@@ -271,10 +250,6 @@ public final class PeerWorker implements Peer {
       inbox.keep(new IncomingEdge.Waiting(h, tag, values), effects);
       rounds.advance(false, effects);
     }
-  }
-
-  private void refused(Header h, Refusal why, String detail, Effects effects) {
-    effects.decided(new Decision.Refused(h, why, detail));
   }
 
   @Override

@@ -91,7 +91,8 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, Pe
                 new Reports(id));
     peers.put(id, peer);
     monitor.present(id);
-    roster.joined(id, new PeerRoster.Abilities(true, false, parts.engine().divides()), secondsPerStep);
+    roster.joined(
+        id, new PeerRoster.Abilities(true, false, parts.engine().divides()), secondsPerStep);
     if (started) {
       roster.enter(List.of(id), _ -> !fetches, now());
       keepTicking();
