@@ -52,9 +52,10 @@ public final class SampleScheduler implements Scheduler {
   }
 
   /**
-   * The part of the shared batch that the fastest machine takes, in whole samples. Only machines
-   * that are known to help count. The crowd's batch falls as the crowd grows: an equal one measured
-   * a sixth slower, because the first updates agree so much that only shorter steps gain time.
+   * The part of the shared batch that the fastest machine takes, in whole samples. Once the first
+   * round is over, only machines that are known to help count. The crowd's batch falls as the crowd
+   * grows: an equal one measured a sixth slower, because the first updates agree so much that only
+   * shorter steps gain time.
    */
   private double shareOfFastest(List<Pace> paces, long batches) {
     RoundPlan free = RoundPlan.free(paces, batches);
@@ -64,6 +65,9 @@ public final class SampleScheduler implements Scheduler {
       return 1;
     }
     double together = useful.stream().mapToDouble(pace -> fastest.step() / pace.step()).sum();
+    if (Double.isNaN(plan.fastestStep())) {
+      together = paces.size(); // The first machine is back, and the others may be just behind it.
+    }
     double parts = fastest.parts();
     return Math.max(1, Math.round(Math.max(leastShare, 1 / (together * together)) * parts)) / parts;
   }

@@ -1,8 +1,8 @@
 package org.estafette.algorithm.server;
 
-import java.util.function.Predicate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;

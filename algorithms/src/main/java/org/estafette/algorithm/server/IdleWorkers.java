@@ -1,6 +1,5 @@
 package org.estafette.algorithm.server;
 
-import org.estafette.algorithm.scheduler.Round;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -9,6 +8,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.Effects;
+import org.estafette.algorithm.scheduler.Round;
 import org.estafette.algorithm.scheduler.Work;
 
 /**

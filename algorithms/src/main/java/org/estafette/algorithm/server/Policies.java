@@ -1,8 +1,8 @@
 package org.estafette.algorithm.server;
 
-import org.estafette.algorithm.legacy.LegacyScheduler.Waiting;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.legacy.LegacyScheduler;
+import org.estafette.algorithm.legacy.LegacyScheduler.Waiting;
 import org.estafette.algorithm.outer.PhasedOuter;
 import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.scheduler.Agreement;

@@ -28,7 +28,8 @@ class PeerPacesTest {
   }
 
   private static PeerPaces bySpeed(LocalSteps schedule) {
-    return new PeerPaces(LegacyScheduler.bySpeed(schedule, LegacyScheduler.Waiting.NOBODY), true, null);
+    return new PeerPaces(
+        LegacyScheduler.bySpeed(schedule, LegacyScheduler.Waiting.NOBODY), true, null);
   }
 
   private Map<PeerId, RoundPace> finished(

@@ -219,7 +219,8 @@ public final class DecentralizedExchange extends Exchange {
           setup().plan().feed() == FeedKind.EPOCHS
               ? new LocalSteps.Fixed(ConfiguredPeers.plan(config, 0).steps())
               : schedule;
-      return new PeerPaces(LegacyScheduler.bySpeed(steps, LegacyScheduler.Waiting.NOBODY), runWide, null);
+      return new PeerPaces(
+          LegacyScheduler.bySpeed(steps, LegacyScheduler.Waiting.NOBODY), runWide, null);
     }
     int neighbours = ConfiguredPeers.maxNeighbours(config);
     IntToDoubleFunction longest =
