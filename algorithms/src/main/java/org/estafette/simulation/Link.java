@@ -44,6 +44,17 @@ public record Link(double latency, double secondsPerElement) {
         };
   }
 
+  /** Bytes of the tensor that a message carries; the rest is too small to count. */
+  static long tensorBytes(Message message) {
+    return switch (message) {
+      case GlobalModel m -> bytes(m.parameters());
+      case PseudoGradient p -> bytes(p);
+      case NeighbourModel m -> bytes(m.parameters());
+      case NeighbourShare s -> bytes(s.values());
+      default -> 0;
+    };
+  }
+
   /** Bytes that a tensor takes. */
   static long bytes(Lease tensor) {
     EncodedVector.Payload encoded = EncodedVector.payload(tensor);

@@ -190,6 +190,29 @@ public final class PeerSimulator extends Simulator<Peer> {
     schedule(at, who, node(who).incarnation, new ScheduledEvent.Call(call));
   }
 
+  /** Loads the lines, if there are any, with bytes to or from the coordinator. */
+  public void carry(PeerId from, PeerId to, long bytes) {
+    if (network.lines != null) {
+      network.lines.begin(now, from, to, new SharedLines.Transfer(bytes, () -> {}, _ -> {}));
+    }
+  }
+
+  /** Whether bytes are on their way to the coordinator. */
+  public boolean carriesToCoordinator() {
+    SharedLines lines = network.lines;
+    return lines != null && nodes.stream().anyMatch(n -> lines.waiting(n.id, PeerId.SERVER) > 0);
+  }
+
+  /**
+   * Lets the time pass until the coordinator has all that is on its way there. The workers do
+   * nothing meanwhile, so the simulation cannot be run any further.
+   */
+  public void finishCarrying() {
+    while (carriesToCoordinator()) {
+      endTransfer(Double.POSITIVE_INFINITY);
+    }
+  }
+
   private List<Peer> peers() {
     return nodes.stream().filter(n -> n.live).map(n -> n.setup().participant()).toList();
   }

@@ -249,6 +249,9 @@ public final class ServerSimulator extends Simulator<ServerWorker> {
     if (!plan.faults().isEmpty()) {
       throw new IllegalStateException("a simulation with faults cannot be saved");
     }
+    if (plan.lines() != null) {
+      throw new IllegalStateException("a simulation with shared lines cannot be saved");
+    }
     List<SimulationState.WorkerSnapshot> workers = new ArrayList<>();
     for (SimulatedNode<ServerWorker> n : nodes) {
       workers.add(

@@ -8,15 +8,25 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Update;
 import org.estafette.fault.ActiveFaults;
+import org.jspecify.annotations.Nullable;
 
 /** Delivers, delays, loses and duplicates messages according to the plan and the active faults. */
 final class SimulatedNetwork {
+  /** A real channel refuses further tensors for a peer for which so many wait. */
+  private static final int MOST_WAITING = 16;
+
   private final Simulator<?> simulator;
+
+  /** Null if transfers share nothing. */
+  final @Nullable SharedLines lines;
+
   private long pushBytes;
   private long answerBytes;
 
   SimulatedNetwork(Simulator<?> simulator) {
     this.simulator = simulator;
+    SimulationPlan.Lines planned = simulator.plan.lines();
+    this.lines = planned == null ? null : new SharedLines(planned);
   }
 
   /**
@@ -29,7 +39,7 @@ final class SimulatedNetwork {
     double delay = plan.links().between(from.id.slot(), to.slot()).delay(message);
     ActiveFaults.Impairment impairment =
         simulator.activeFaults.impairment(simulator.now, from.id, to);
-    double at = simulator.now + delay + impairment.delay();
+    boolean repeated = false;
     if (message instanceof Update update) {
       simulator.history.sent(simulator.now, to, update);
       if (update instanceof PseudoGradient push && to.isServer()) {
@@ -47,14 +57,50 @@ final class SimulatedNetwork {
         lose(to, update, impairment.lost());
         return;
       }
-      if (plan.losses().duplicates(sender, to.slot(), number)) {
+      if (lines != null && lines.waiting(from.id, to) >= MOST_WAITING) {
+        lose(to, update, "the queue for this peer is full");
+        return;
+      }
+      repeated = plan.losses().duplicates(sender, to.slot(), number);
+    } else if (!impairment.arrives()) {
+      return;
+    }
+    boolean twice = repeated;
+    Runnable passLink = () -> passLink(to, incarnation, message, delay, impairment, twice);
+    // Nobody takes the bytes for a dead receiver, so they load no line.
+    if (lines == null || !simulator.node(to).live) {
+      passLink.run();
+      return;
+    }
+    lines.begin(
+        simulator.now,
+        from.id,
+        to,
+        new SharedLines.Transfer(
+            Link.tensorBytes(message),
+            passLink,
+            why -> {
+              if (message instanceof Update update) {
+                lose(to, update, why);
+              }
+            }));
+  }
+
+  private void passLink(
+      PeerId to,
+      int incarnation,
+      Message message,
+      double delay,
+      ActiveFaults.Impairment impairment,
+      boolean repeated) {
+    double at = simulator.now + delay + impairment.delay();
+    if (message instanceof Update update) {
+      if (repeated) {
         duplicate(simulator.now + 2 * delay + impairment.delay(), to, incarnation, update);
       }
       if (impairment.twice()) {
         duplicate(at + impairment.duplicateDelay(), to, incarnation, update);
       }
-    } else if (!impairment.arrives()) {
-      return;
     }
     simulator.schedule(at, to, incarnation, new ScheduledEvent.Arrival(message));
   }

@@ -3,6 +3,7 @@ package org.estafette.simulation;
 import java.util.List;
 import java.util.Locale;
 import org.estafette.fault.FaultPlan;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The environment of a simulated run.
@@ -15,6 +16,7 @@ import org.estafette.fault.FaultPlan;
  * @param deaths workers that die
  * @param joins workers that join after the start
  * @param faults other faults to inject
+ * @param lines which a message passes before its link; null if transfers share nothing
  */
 public record SimulationPlan(
     int workers,
@@ -23,7 +25,49 @@ public record SimulationPlan(
     double detection,
     List<Death> deaths,
     List<Join> joins,
-    FaultPlan faults) {
+    FaultPlan faults,
+    @Nullable Lines lines) {
+  /** What a machine can send and receive, in bytes per second. */
+  public record Line(double upload, double download) {
+    /** It holds nothing up. */
+    public static final Line UNLIMITED =
+        new Line(Double.POSITIVE_INFINITY, Double.POSITIVE_INFINITY);
+
+    public Line {
+      if (!(upload > 0 && download > 0)) {
+        throw new IllegalArgumentException(
+            "line upload=" + upload + ", download=" + download + " (expected > 0)");
+      }
+    }
+  }
+
+  /**
+   * The line of each machine, which all its transfers share.
+   *
+   * @param coordinator that of the server, if there is one
+   * @param workers one for each slot
+   * @param firstBeside whether slot 0 is on the coordinator's machine, and has its line instead
+   */
+  public record Lines(Line coordinator, List<Line> workers, boolean firstBeside) {
+    public Lines {
+      workers = List.copyOf(workers);
+    }
+
+    /**
+     * The bytes per second at which a worker's push and an answer of the same size travel on
+     * average, if all workers want their share of the coordinator's line at once.
+     */
+    public double toServerAndBack(int slot) {
+      if (firstBeside && slot == 0) {
+        return Double.POSITIVE_INFINITY;
+      }
+      int distant = workers.size() - (firstBeside ? 1 : 0);
+      double up = Math.min(workers.get(slot).upload(), coordinator.download() / distant);
+      double down = Math.min(workers.get(slot).download(), coordinator.upload() / distant);
+      return 2 / (1 / up + 1 / down);
+    }
+  }
+
   /**
    * A worker that dies.
    *
@@ -64,6 +108,22 @@ public record SimulationPlan(
           "all " + workers + " workers join later (expected at least one from the start)");
     }
     faults.check(workers);
+    if (lines != null && lines.workers().size() != workers) {
+      throw new IllegalArgumentException(
+          "lines=" + lines.workers().size() + " (expected one for each of " + workers + " slots)");
+    }
+  }
+
+  /** A plan in which transfers share nothing. */
+  public SimulationPlan(
+      int workers,
+      Links links,
+      MessageLoss losses,
+      double detection,
+      List<Death> deaths,
+      List<Join> joins,
+      FaultPlan faults) {
+    this(workers, links, losses, detection, deaths, joins, faults, null);
   }
 
   private static void checkSlot(String what, int slot, double at, int workers) {
@@ -87,21 +147,21 @@ public record SimulationPlan(
 
   /** A copy with these losses. */
   public SimulationPlan losing(MessageLoss value) {
-    return new SimulationPlan(workers, links, value, detection, deaths, joins, faults);
+    return new SimulationPlan(workers, links, value, detection, deaths, joins, faults, lines);
   }
 
   /** A copy with these deaths, of which the others learn after {@code seconds}. */
   public SimulationPlan dying(double seconds, List<Death> value) {
-    return new SimulationPlan(workers, links, losses, seconds, value, joins, faults);
+    return new SimulationPlan(workers, links, losses, seconds, value, joins, faults, lines);
   }
 
   /** A copy with these joins. */
   public SimulationPlan joining(List<Join> value) {
-    return new SimulationPlan(workers, links, losses, detection, deaths, value, faults);
+    return new SimulationPlan(workers, links, losses, detection, deaths, value, faults, lines);
   }
 
   /** A copy with these faults. */
   public SimulationPlan faulty(FaultPlan value) {
-    return new SimulationPlan(workers, links, losses, detection, deaths, joins, value);
+    return new SimulationPlan(workers, links, losses, detection, deaths, joins, value, lines);
   }
 }

@@ -49,7 +49,7 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
   final SimulatedNode<P> serverNode;
 
   final PriorityQueue<ScheduledEvent> queue = new PriorityQueue<>();
-  private final SimulatedNetwork network;
+  final SimulatedNetwork network;
   final WorkerFactory<P> factory;
   private final SimulationListener listener;
   double now;
@@ -112,6 +112,11 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
     long before = handled;
     while (!until.getAsBoolean()) {
       ScheduledEvent next = queue.peek();
+      // The events of this moment come first, so that the lines are shared out once for them all.
+      if ((next == null || next.time() > now)
+          && endTransfer(next == null ? horizon : Math.min(horizon, next.time()))) {
+        continue;
+      }
       if (next == null || next.time() > horizon) {
         break;
       }
@@ -137,6 +142,19 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
       }
     }
     return handled - before;
+  }
+
+  /** Goes on to the next end of a transfer on the lines, if there is one by then. */
+  final boolean endTransfer(double latest) {
+    SharedLines lines = network.lines;
+    if (lines == null || Double.isInfinite(lines.nextEnd()) || lines.nextEnd() > latest) {
+      return false;
+    }
+    now = Math.max(now, lines.nextEnd());
+    injector.endExpired(now);
+    handled++;
+    lines.endNext();
+    return true;
   }
 
   private void handle(SimulatedNode<P> node, ScheduledEvent.What what) {
@@ -266,6 +284,9 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
     }
     history.died(now, node.id, node.incarnation);
     node.die();
+    if (network.lines != null) {
+      network.lines.died(now, who);
+    }
     participant(node).close();
     if (!node.id.isServer()) {
       announceDeath();
@@ -355,6 +376,9 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
       }
     }
     queue.clear();
+    if (network.lines != null) {
+      network.lines.clear("the simulation was closed");
+    }
     for (SimulatedNode<P> n : nodes) {
       if (n.live) {
         n.die();
