@@ -142,9 +142,10 @@ final class SimulateCommand implements Callable<Integer> {
         }
         if (run.cannotResume()) {
           throw new ConfigException(
-              "--resume: a simulated run with faults, nodes or overlap cannot be resumed (expected"
-                  + " a run without estafette.faults.plan and simulation.nodes, with"
-                  + " exchange.overlap = false)");
+              "--resume: a simulated run with faults, nodes, lines or overlap cannot be resumed"
+                  + " (expected a run without estafette.faults.plan, simulation.nodes and"
+                  + " simulation.lines, with exchange.overlap = false; or continue from its model"
+                  + " with `estafette train --resume`)");
         }
         resume(folder, checkpoints, run, out);
       } else {

@@ -25,6 +25,9 @@ public final class ConfigWriter {
   /** The same for release 0.6.0. */
   private static final List<String> NEWEST = List.of(ROOT + "simulation.fixed-share");
 
+  /** No release before 0.7.0 knows these either, but only a simulation sets them. */
+  private static final List<String> LINES = List.of(ROOT + "simulation.lines");
+
   private ConfigWriter() {}
 
   /**
@@ -39,7 +42,7 @@ public final class ConfigWriter {
         all = all.withValue(ROOT + setting.key(), withReason(setting));
       }
     }
-    all = withoutUnused(RECENT, all);
+    all = withoutUnused(LINES, withoutUnused(RECENT, all));
     // An earlier standby must refuse epochs and fine-tunes, whose parts of batches it would
     // miscount.
     boolean parts =

@@ -8,7 +8,11 @@ import org.estafette.algorithm.method.Range;
 import org.estafette.simulation.SimulationPlan;
 import org.jspecify.annotations.Nullable;
 
-/** {@code estafette.simulation}; times are in seconds. */
+/**
+ * {@code estafette.simulation}; times are in seconds.
+ *
+ * @param lines null if each pair has a link of its own
+ */
 public record SimulationSection(
     double latency,
     double bandwidth,
@@ -17,14 +21,23 @@ public record SimulationSection(
     double fixedShare,
     List<SimulationPlan.Death> deaths,
     List<Node> nodes,
-    SimulatedStagesSection stages) {
+    SimulatedStagesSection stages,
+    SimulationPlan.@Nullable Lines lines) {
   /**
    * A machine with one worker that joins the run. Tuning does not know of it.
    *
    * @param speed relative to {@code workers.step-seconds}
    * @param bandwidth bytes per second; 0 for infinite
+   * @param upload of its line, in the same unit; null for that of the other machines
+   * @param download the same
    */
-  public record Node(double at, double speed, double latency, double bandwidth) {}
+  public record Node(
+      double at,
+      double speed,
+      double latency,
+      double bandwidth,
+      @Nullable Double upload,
+      @Nullable Double download) {}
 
   private static final Option<Double> LATENCY =
       seconds("simulation.latency", "Message delay between worker and server.");
@@ -56,15 +69,17 @@ public record SimulationSection(
       Option.list(
           "simulation.nodes",
           "a list of { at = seconds >= 0, speed = a number above 0, latency = seconds >= 0,"
-              + " bandwidth = bytes per second >= 0 }, each key optional",
+              + " bandwidth, upload or download = bytes per second >= 0 }, each key optional",
           SimulationSection::node,
           "Machines that join, each with its own link and the next slot: [{ at = 60, speed = 0.5,"
-              + " latency = 0.025, bandwidth = 2.5e6 }], in seconds.");
+              + " latency = 0.025, bandwidth = 2.5e6 }], in seconds. An upload and a download in"
+              + " place of the bandwidth give it a line, as in simulation.lines.");
 
   static final Keys KEYS =
       new Keys()
           .section("simulation", "In virtual time.")
           .add(LATENCY, BANDWIDTH, SERVER_SECONDS, JITTER, FIXED_SHARE, DEATHS, NODES)
+          .include(SimulatedLinesSection.KEYS)
           .include(RegionsSection.SIMULATED_KEYS)
           .include(SimulatedStagesSection.KEYS);
 
@@ -74,6 +89,21 @@ public record SimulationSection(
     if (deaths.stream().anyMatch(death -> death.slot() >= workers + nodes.size())) {
       throw v.invalid(DEATHS, DEATHS.expected());
     }
+    SimulationPlan.Lines lines = SimulatedLinesSection.read(v, workers, nodes);
+    if (lines != null && v.get(BANDWIDTH) > 0) {
+      throw v.invalid(
+          BANDWIDTH,
+          "0 in a run with simulation.lines or a node's upload or download, since it gives each"
+              + " pair a link of its own; set simulation.lines.upload and"
+              + " simulation.lines.download instead");
+    }
+    if (lines != null && nodes.stream().anyMatch(node -> node.bandwidth() > 0)) {
+      throw v.invalid(
+          NODES,
+          "no bandwidth in a run with simulation.lines or a node's upload or download, since it"
+              + " gives each pair a link of its own; give the node an upload and a download"
+              + " instead");
+    }
     return new SimulationSection(
         v.get(LATENCY),
         v.get(BANDWIDTH),
@@ -82,7 +112,8 @@ public record SimulationSection(
         v.get(FIXED_SHARE),
         deaths,
         nodes,
-        SimulatedStagesSection.read(v, workers, v.get(BANDWIDTH), v.get(LATENCY)));
+        SimulatedStagesSection.read(v, workers, v.get(BANDWIDTH), v.get(LATENCY)),
+        lines);
   }
 
   private static Option<Double> seconds(String name, String meaning) {
@@ -105,7 +136,13 @@ public record SimulationSection(
   /** Null if it is not one. */
   private static @Nullable Node node(Object given) {
     if (!(given instanceof Map<?, ?> keys)
-        || !Set.of("at", "speed", "latency", "bandwidth").containsAll(keys.keySet())) {
+        || !Set.of("at", "speed", "latency", "bandwidth", "upload", "download")
+            .containsAll(keys.keySet())) {
+      return null;
+    }
+    double upload = number(keys.get("upload"), 0);
+    double download = number(keys.get("download"), 0);
+    if (!(upload >= 0 && download >= 0)) {
       return null;
     }
     Node node =
@@ -113,7 +150,9 @@ public record SimulationSection(
             number(keys.get("at"), 0),
             number(keys.get("speed"), 1),
             number(keys.get("latency"), 0),
-            number(keys.get("bandwidth"), 0));
+            number(keys.get("bandwidth"), 0),
+            keys.get("upload") == null ? null : upload,
+            keys.get("download") == null ? null : download);
     return node.at() >= 0 && node.speed() > 0 && node.latency() >= 0 && node.bandwidth() >= 0
         ? node
         : null;

@@ -31,7 +31,10 @@ import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.run.RunParts;
 import org.jspecify.annotations.Nullable;
 
-/** The coordinator of a simulated run without a server. Its messages take no time. */
+/**
+ * The coordinator of a simulated run without a server. Its messages take no time. The models that
+ * it gets and sends load the lines, but only the final ones are waited for.
+ */
 final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, PeerRoster.Workers {
   private final RunParts parts;
   private final RunMonitor monitor;
@@ -47,6 +50,14 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, Pe
   private boolean ticking;
   private long stepsBefore;
   private long graph;
+
+  /** Whether a worker that finds no neighbour with the model gets it from the coordinator. */
+  private boolean sendsModel;
+
+  /** The version of the run when the workers last sent their models. */
+  private long carriedVersion;
+
+  private double checkpointAt;
 
   /**
    * @param resume null for a new run
@@ -64,6 +75,7 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, Pe
 
     this.mean = parts.model().initialParameters();
     this.consensus = new Consensus(mean);
+    this.sendsModel = resume != null || !parts.model().seeded();
     if (resume != null) {
       mean.copyFrom(Objects.requireNonNull(resume.vectors().get(ServerState.PARAMETERS)));
     }
@@ -75,6 +87,9 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, Pe
     boolean fetches = ledger.hasHolder();
     if (!fetches) {
       stepsBefore = parts.peers().stepsBefore(ledger.inMean());
+      if (sendsModel) {
+        simulator.get().carry(PeerId.SERVER, id, modelBytes());
+      }
     }
     Float32Vector first = Float32Vector.allocate(mean.length());
     first.copyFrom(mean);
@@ -210,8 +225,49 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, Pe
 
   private void settle() {
     while (ledger.settle(false, now())) {
+      carryModels();
       takeMean();
     }
+  }
+
+  /**
+   * Loads the lines as a validation does. A real coordinator asks for no models while it waits for
+   * earlier ones, except at the end.
+   *
+   * @param last whether the run is over once the models have arrived
+   */
+  void carryForValidation(boolean last) {
+    if (last || !simulator.get().carriesToCoordinator()) {
+      carryModels();
+    }
+    if (last) {
+      simulator.get().finishCarrying();
+    }
+  }
+
+  /** Loads the lines if a real run would save a checkpoint now. */
+  void carryForCheckpoint() {
+    if (now() - checkpointAt >= parts.config().output().checkpoint().every().toNanos() / 1e9) {
+      checkpointAt = now();
+      carryForValidation(false);
+    }
+  }
+
+  private void carryModels() {
+    if (carriedVersion == monitor.now().version()) {
+      return;
+    }
+    carriedVersion = monitor.now().version();
+    peers.forEach((id, peer) -> {
+      if (ledger.has(id) && peer.hasModel()) {
+        simulator.get().carry(id, PeerId.SERVER, modelBytes());
+        sendsModel = true;
+      }
+    });
+  }
+
+  private long modelBytes() {
+    return (long) Float.BYTES * mean.length();
   }
 
   @Override

@@ -102,6 +102,9 @@ public final class SimulatedRun implements AutoCloseable {
   /** They join, and have the slots after the run's own workers. */
   private final List<SimulationSection.Node> nodes;
 
+  /** Null if each pair has a link of its own. */
+  private final SimulationPlan.@Nullable Lines lines;
+
   /** Null with a server. */
   private final @Nullable SimulatedPeers peers;
 
@@ -118,7 +121,7 @@ public final class SimulatedRun implements AutoCloseable {
    *
    * @param monitor receives the decisions of the server or, without one, of the workers
    * @throws IllegalArgumentException if a fault names the server in a run without one
-   * @throws ConfigException if this run cannot have its regions or its nodes
+   * @throws ConfigException if this run cannot have its regions, its nodes or its lines
    */
   public SimulatedRun(RunParts parts, RunMonitor monitor) {
     this(parts, monitor, null);
@@ -177,6 +180,8 @@ public final class SimulatedRun implements AutoCloseable {
           "estafette.simulation.nodes in a run with regions (expected a single server, which the"
               + " nodes join; use workers.count instead)");
     }
+    this.lines = config.simulation().lines();
+    checkLines(config, places);
     this.pool =
         VectorPool.unbounded("simulation", Precision.FLOAT32, parts.model().layout().length());
     this.validator = Validator.of(parts, checkpoints, false, monitor.activity()::set);
@@ -193,6 +198,24 @@ public final class SimulatedRun implements AutoCloseable {
             ? serverSimulator()
             : new PeerSimulator(
                 plan(), this::peer, pool::lease, peers, HistoryListener.NONE, monitor::fault);
+  }
+
+  private static void checkLines(RunConfig config, SimulatedRegions places) {
+    if (config.simulation().lines() == null) {
+      return;
+    }
+    if (places.count() > 1 || places.servers() != null) {
+      throw new ConfigException(
+          "estafette.simulation.lines in a run with regions (expected only one of the two: the"
+              + " machines of a region reach each other without their lines; set"
+              + " simulation.bandwidth for the links between regions instead)");
+    }
+    if (config.simulation().stages().chains() > 0) {
+      throw new ConfigException(
+          "estafette.simulation.lines, or a node's upload or download, in a run with stages"
+              + " (expected only one of the two: a chain's machines have lines of their own; set"
+              + " simulation.stages.bandwidths and simulation.bandwidth instead)");
+    }
   }
 
   private Server newServer() {
@@ -285,7 +308,8 @@ public final class SimulatedRun implements AutoCloseable {
         IntStream.range(0, nodes.size())
             .mapToObj(i -> new SimulationPlan.Join(nodes.get(i).at(), config.workers().count() + i))
             .toList(),
-        faults);
+        faults,
+        lines);
   }
 
   private static Link link(double latency, double bandwidth) {
@@ -293,6 +317,9 @@ public final class SimulatedRun implements AutoCloseable {
   }
 
   private Link between(int from, int to, Link usual) {
+    if (lines != null && lines.firstBeside() && Math.max(from, to) == 0) {
+      return Link.INSTANT;
+    }
     Link one = linkOf(Math.max(from, to), usual);
     if (node(Math.min(from, to)) == null) {
       return one;
@@ -340,6 +367,10 @@ public final class SimulatedRun implements AutoCloseable {
     // events.
     double timeout =
         faults.isEmpty() ? Double.POSITIVE_INFINITY : config.workers().timeout().toNanos() / 1e9;
+    if (lines != null) {
+      // As a real worker does, it waits for the tensors too, or copies would fill its line.
+      timeout += 2.0 * Float.BYTES * parts.model().layout().length() / lines.toServerAndBack(slot);
+    }
     // Within a region, links are fast.
     PushEncoder encoder = regions == null ? encoder(slot) : null;
     if (slot < chains.length) {
@@ -403,6 +434,9 @@ public final class SimulatedRun implements AutoCloseable {
     }
     SimulationSection.Node node = node(slot);
     double bandwidth = node == null ? config.simulation().bandwidth() : node.bandwidth();
+    if (lines != null) {
+      bandwidth = lines.toServerAndBack(slot);
+    }
     if (encoder != null && bandwidth > 0 && slot >= chains.length) {
       encoder.link(bandwidth);
     }
@@ -509,6 +543,9 @@ public final class SimulatedRun implements AutoCloseable {
         nextValidation = monitor.now().tokens() + validationTokens();
         validate(textIsDue(), false);
       }
+      if (peers != null) {
+        peers.carryForCheckpoint();
+      }
       monitor.reviewMachines(now(), this::whyUnused);
       progress.accept(simulator.now());
       if (handled == 0) {
@@ -548,7 +585,9 @@ public final class SimulatedRun implements AutoCloseable {
   }
 
   private void validate(boolean sample, boolean last) {
-
+    if (peers != null) {
+      peers.carryForValidation(last && finished());
+    }
     long version = monitor.now().version();
     long tokens = monitor.now().tokens();
     Modules live = parts.paths().isPresent() ? SharedModules.of(server().state()) : null;
@@ -582,13 +621,14 @@ public final class SimulatedRun implements AutoCloseable {
   }
 
   /**
-   * Whether the simulation cannot be saved and resumed. This is the case with faults or nodes,
-   * without a server, with overlapped exchange or servers of regions (the workers are never at
-   * rest), and with secure aggregation (which keeps secrets).
+   * Whether the simulation cannot be saved and resumed. This is the case with faults, nodes or
+   * shared lines, without a server, with overlapped exchange or servers of regions (the workers are
+   * never at rest), and with secure aggregation (which keeps secrets).
    */
   public boolean cannotResume() {
     return !faults.isEmpty()
         || !nodes.isEmpty()
+        || lines != null
         || overlapped
         || config.exchange().overlap() == ExchangeSection.Overlap.ON
         || parts.plan().has(Privacy.MASKS)
