@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * <p>An exchange may take most of a step instead in two cases. A worker that overlaps merges the
  * answer only after that step anyway. And fragments hold most of a push back for several rounds,
  * which costs more than such a wait, or than the overlap that it brings about.
+ *
+ * <p>A run {@linkplain #fromScratch from scratch} has many more steps than a fine-tune, and loses
+ * less by rounds of a few steps than by a codec below 2 bits.
  */
 @AutoService(CodecProvider.class)
 public final class AutoProvider implements CodecProvider {
@@ -38,6 +41,25 @@ public final class AutoProvider implements CodecProvider {
   /** The rest is for latency, encoding, and steps that are shorter than the last. */
   private static final double SHARE_OF_STEP = 0.7;
 
+  private static final int TWO_BITS = 1;
+
+  /** An exchange in 2 bits may take so many steps in any case. */
+  private final double stepsInTwoBits;
+
+  /** The rule for fine-tunes, scripts and released settings. */
+  public AutoProvider() {
+    this(0);
+  }
+
+  private AutoProvider(double stepsInTwoBits) {
+    this.stepsInTwoBits = stepsInTwoBits;
+  }
+
+  /** The rule for a crowd that trains from scratch. */
+  public static AutoProvider fromScratch() {
+    return new AutoProvider(3);
+  }
+
   @Override
   public MethodInfo methodInfo() {
     return MethodInfo.of(
@@ -48,7 +70,7 @@ public final class AutoProvider implements CodecProvider {
 
   @Override
   public PushCodec create(Request request) {
-    return new Codec(request);
+    return new Codec(request, stepsInTwoBits);
   }
 
   @Override
@@ -61,6 +83,7 @@ public final class AutoProvider implements CodecProvider {
     private final Supplier<Float32Vector> errors;
     private final List<PushCodec> codecs;
     private final int flushEvery;
+    private final double stepsInTwoBits;
 
     /** One error buffer shared by all codecs; null until a push has been compressed. */
     private @Nullable ErrorFeedback feedback;
@@ -75,7 +98,8 @@ public final class AutoProvider implements CodecProvider {
     private boolean overlaps;
     private double bytesPerSecond = Double.POSITIVE_INFINITY;
 
-    Codec(Request request) {
+    Codec(Request request, double stepsInTwoBits) {
+      this.stepsInTwoBits = stepsInTwoBits;
       this.layout = request.layout();
       this.flushEvery = request.flushEvery();
       this.errors = request.errors();
@@ -121,6 +145,12 @@ public final class AutoProvider implements CodecProvider {
       return 2 * bytes / bytesPerSecond <= Math.max(SHARE_OF_ROUND * seconds, ofStep);
     }
 
+    private boolean suits(int codec) {
+      long bytes = codecs.get(codec).maxBytes();
+      return fitsLink(bytes, overlaps || codec == codecs.size() - 2)
+          || (codec == TWO_BITS && 2 * bytes / bytesPerSecond < stepsInTwoBits * stepSeconds);
+    }
+
     /** An accumulated error must still be sent, so there is no way back to float32. */
     @Override
     public boolean encodesNext() {
@@ -134,9 +164,7 @@ public final class AutoProvider implements CodecProvider {
       }
       int chosen = 0;
       int fragments = codecs.size() - 1;
-      while (!flushes
-          && chosen < fragments
-          && !fitsLink(codecs.get(chosen).maxBytes(), overlaps || chosen == fragments - 1)) {
+      while (!flushes && chosen < fragments && !suits(chosen)) {
         chosen++;
       }
       writer = CODECS.get(chosen);

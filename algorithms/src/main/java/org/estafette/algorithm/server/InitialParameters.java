@@ -5,13 +5,13 @@ import org.estafette.algorithm.Pull;
 import org.estafette.memory.Float32Vector;
 
 /**
- * Parameters that every node can compute, such as new adapters from the seed. A worker on a slow
+ * Parameters that every node can compute, such as random weights from the seed. A worker on a slow
  * link offers them in its pull, and then gets the difference from them instead of whole parameters.
  * Nobody keeps them, because they are rarely needed and as large as the model.
  *
  * <p>The offer stands among the pull's codecs, where earlier releases ignore it.
  *
- * <p>A worker with a codec offers the initial parameters if whole adapters would take more than a
+ * <p>A worker with a codec offers the initial parameters if whole ones would take more than a
  * second, and gets the difference in 4 bits. A node that has not measured its link does so from 4
  * MB on, and asks for exact parameters if the link proves fast.
  *

@@ -31,7 +31,16 @@ class AutoProviderTest {
   })
   void itShouldTakeTheMildestCodecThatTheLinkCarries(
       double pushSteps, int steps, boolean overlaps, String codec) {
-    CodecProvider auto = new AutoProvider();
+    assertThat(chosen(new AutoProvider(), pushSteps, steps, overlaps)).isEqualTo(codec);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0.04, none", "0.15, 8-bit", "15, 2-bit", "120, fragments"})
+  void fromScratchItShouldKeepTwoBitsWhileAnExchangeTakesAFewSteps(double pushSteps, String codec) {
+    assertThat(chosen(AutoProvider.fromScratch(), pushSteps, 1, false)).isEqualTo(codec);
+  }
+
+  private static String chosen(CodecProvider auto, double pushSteps, int steps, boolean overlaps) {
     OptionValues values = OptionValues.of(auto.methodInfo().options(), Map.of());
     PushEncoder encoder =
         PushEncoder.of(auto, new CodecProvider.Request(LAYOUT, 1, values)).orElseThrow();
@@ -41,7 +50,7 @@ class AutoProviderTest {
     try (EncodedVector push =
         new EncodedVector(Lease.unpooled(Float32Vector.allocate(LAYOUT.length())))) {
       EncodedVector.Payload sent = encoder.encode(push, 0, 0, 1);
-      assertThat(sent == null ? "none" : sent.encoding().codec()).isEqualTo(codec);
+      return sent == null ? "none" : sent.encoding().codec();
     }
   }
 }

@@ -1,5 +1,6 @@
 package org.estafette.training.method;
 
+import org.estafette.algorithm.codec.AutoProvider;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -70,7 +71,15 @@ public final class ConfiguredCodecs {
    */
   public Optional<PushEncoder> pushes(PersistentMemory memory) {
     return MethodKind.CODEC.make(
-        choice, provider -> PushEncoder.of(provider, pushRequest(provider), memory));
+        choice, provider -> PushEncoder.of(forThisRun(provider), pushRequest(provider), memory));
+  }
+
+  private CodecProvider forThisRun(CodecProvider provider) {
+    boolean fromScratch =
+        config.server().outer().byAgreement()
+            && config.model().init().isEmpty()
+            && !config.model().external();
+    return provider instanceof AutoProvider && fromScratch ? AutoProvider.fromScratch() : provider;
   }
 
   /**

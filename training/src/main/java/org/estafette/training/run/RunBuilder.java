@@ -148,7 +148,7 @@ public final class RunBuilder {
       }
       ConfiguredPrivacy privacy = new ConfiguredPrivacy(plan, model.layout(), feed.budget()::steps);
       ConfiguredCodecs codecs =
-          new ConfiguredCodecs(config, model.layout(), devices.of(0), newAdapters(model, size));
+          new ConfiguredCodecs(config, model.layout(), devices.of(0), seeded(config, model, size));
       Exchange exchange = exchange(new Exchange.Setup(plan, feed, model.spec(), codecs, privacy));
       Supplier<WorkerNeed> least =
           new Lazy<>(() -> MachinePlanner.leastOfWorker(inputs, plan, model, exchange));
@@ -202,11 +202,12 @@ public final class RunBuilder {
   }
 
   /**
-   * Null unless the run trains adapters that follow from the seed. For a whole model, the memory
-   * plan has no room to compute the initial parameters beside the current ones.
+   * Null unless the trained parameters follow from the seed. Whole models of released settings
+   * travel as they always did.
    */
-  private static @Nullable InitialParameters newAdapters(ConfiguredModel model, RunSize size) {
-    if (!size.adapters() || !model.seeded()) {
+  private static @Nullable InitialParameters seeded(
+      RunConfig config, ConfiguredModel model, RunSize size) {
+    if (!model.seeded() || !(size.adapters() || config.server().outer().byAgreement())) {
       return null;
     }
     return new InitialParameters(

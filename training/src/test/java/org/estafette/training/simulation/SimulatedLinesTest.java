@@ -72,6 +72,18 @@ final class SimulatedLinesTest {
   }
 
   @Test
+  void randomWeightsShouldNotTravelWholeUnlessTheSettingsAreReleasedOnes() throws Exception {
+    String slow = "exchange.codec=auto outer.rule=sgd @download=1e3 ";
+
+    Outcome seeded = run(slow + "outer.weight=by-agreement");
+    Outcome released = run(slow + "outer.weight=by-speed");
+
+    double wholeDownload = seeded.model() / 1e3;
+    assertThat(released.firstPush("worker-1") - seeded.firstPush("worker-1"))
+        .isGreaterThan(0.8 * wholeDownload);
+  }
+
+  @Test
   void workersShouldShareTheLineOfTheServer() throws Exception {
     Outcome free = run("strategy=sync" + HOMES);
     Outcome shared =
