@@ -80,7 +80,8 @@ public final class NodeFootprint {
   private Footprint ofPort(PortPlan port) {
     return vectors("channel", "answers to the workers here", answersHere(port))
         .plus(ofCodec())
-        .plus(vectors("codec", "initial parameters", remote > 0 && codecs.computesInitial() ? 1 : 0))
+        .plus(
+            vectors("codec", "initial parameters", remote > 0 && codecs.computesInitial() ? 1 : 0))
         .plus(decoding(codecs.alwaysEncodes() ? codecs.pushMemory(false).push() : 0))
         .plus(streams(remote));
   }

@@ -1,12 +1,12 @@
 package org.estafette.training.method;
 
-import org.estafette.algorithm.codec.AutoProvider;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.algorithm.codec.AutoProvider;
 import org.estafette.algorithm.codec.CodecProvider;
 import org.estafette.algorithm.codec.Encoding;
 import org.estafette.algorithm.codec.FeedbackUse;

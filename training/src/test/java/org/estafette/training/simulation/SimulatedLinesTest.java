@@ -86,8 +86,7 @@ final class SimulatedLinesTest {
   @Test
   void workersShouldShareTheLineOfTheServer() throws Exception {
     Outcome free = run("strategy=sync" + HOMES);
-    Outcome shared =
-        run("strategy=sync @coordinator-upload=1e4 @coordinator-download=2e4" + HOMES);
+    Outcome shared = run("strategy=sync @coordinator-upload=1e4 @coordinator-download=2e4" + HOMES);
     double model = free.model();
     assertThat(free.ended()).isCloseTo(5 * (model / 4e4 + 5 + model / 1e4), within(1e-6));
     assertThat(shared.ended()).isCloseTo(5 * (4 * model / 1e4 + 5 + 4 * model / 2e4), within(1e-6));
