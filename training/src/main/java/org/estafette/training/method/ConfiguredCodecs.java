@@ -76,9 +76,7 @@ public final class ConfiguredCodecs {
 
   private CodecProvider forThisRun(CodecProvider provider) {
     boolean fromScratch =
-        config.server().outer().byAgreement()
-            && config.model().init().isEmpty()
-            && !config.model().external();
+        initial != null && config.model().init().isEmpty() && config.server().outer().byAgreement();
     return provider instanceof AutoProvider && fromScratch ? AutoProvider.fromScratch() : provider;
   }
 
