@@ -147,9 +147,10 @@ final class CommonRoundsSimTest implements SimulationListener {
   void aPauseOfTheWorkerThatDoesMostShouldCostItNoFurtherWait() {
     stepSeconds = new double[] {1, 4};
 
-    run(false, slot -> slot == 1, new FaultPlan.Timed(FAULT_AT, new Fault.Freeze(FIRST, 0.9)));
+    run(false, slot -> slot == 1, new FaultPlan.Timed(FAULT_AT, new Fault.Freeze(FIRST, 1.2)));
 
-    assertThat(idleSecondsOfFirst(OUTAGE)).isLessThanOrEqualTo(0.9);
+    // The pause ends 0.7 s after the step was due.
+    assertThat(idleSecondsOfFirst(OUTAGE)).isBetween(0.69, 0.71);
   }
 
   @Test

@@ -46,7 +46,7 @@ public final class AutoProvider implements CodecProvider {
   /** An exchange in 2 bits may take so many steps in any case. */
   private final double stepsInTwoBits;
 
-  /** The rule for fine-tunes, scripts and released settings. */
+  /** The rule for all runs but those {@linkplain #fromScratch from scratch}. */
   public AutoProvider() {
     this(0);
   }

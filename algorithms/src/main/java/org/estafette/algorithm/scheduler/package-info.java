@@ -35,8 +35,8 @@
  *
  * All updates that are in flight at one moment together move the model no farther than one of them
  * would. With the agreement ρ, their weights satisfy ρ·(Σw)² + (1 − ρ)·Σw² ≤ 1. {@link InFlight}
- * keeps that true while machines come and go. If their {@link OptimizerLimits} already takes longer
- * steps in a crowd, as in an asynchronous fine-tune, ρ counts as 1.
+ * keeps that true while machines come and go. If their learning rate already grows with the crowd,
+ * as in an asynchronous fine-tune, ρ counts as 1; see {@link OptimizerLimits}.
  *
  * <h2>Where to begin</h2>
  *

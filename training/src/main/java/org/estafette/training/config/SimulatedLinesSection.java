@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 /** Reads {@code estafette.simulation.lines}. */
 final class SimulatedLinesSection {
   private static final Option<Double> UPLOAD = rate("upload", "a worker's machine can send");
-  private static final Option<Double> DOWNLOAD = rate("download", "it can receive");
+  private static final Option<Double> DOWNLOAD = rate("download", "a worker's machine can receive");
   private static final Option<Double> COORDINATOR_UPLOAD =
       rate("coordinator-upload", "the coordinator's machine can send");
   private static final Option<Double> COORDINATOR_DOWNLOAD =
-      rate("coordinator-download", "it can receive");
+      rate("coordinator-download", "the coordinator's machine can receive");
   private static final Option<Boolean> FIRST_BESIDE =
       Option.flag(
           "simulation.lines.first-beside",

@@ -81,7 +81,10 @@ public final class NodeFootprint {
     return vectors("channel", "answers to the workers here", answersHere(port))
         .plus(ofCodec())
         .plus(
-            vectors("codec", "initial parameters", remote > 0 && codecs.computesInitial() ? 1 : 0))
+            vectors(
+                "codec",
+                "initial adapters",
+                remote > 0 && codecs.computesInitialAdapters() ? 1 : 0))
         .plus(decoding(codecs.alwaysEncodes() ? codecs.pushMemory(false).push() : 0))
         .plus(streams(remote));
   }

@@ -36,7 +36,9 @@ record WorkerFootprint(Exchange.Setup setup, Engine.Site site) {
         !overlaps ? 0 : (codec.keepsAnswer() ? 1 : 0) + (site != Engine.Site.GPU ? 1 : 0);
     return vectors("start of the round", starts + overlapped)
         .plus(push(overlaps))
-        .plus(vectors("initial parameters", slowLink && setup.codecs().computesInitial() ? 1 : 0))
+        .plus(
+            vectors(
+                "initial adapters", slowLink && setup.codecs().computesInitialAdapters() ? 1 : 0))
         .plus(Footprint.of(HOLDER, "personal tensors", Place.HOST, Float.BYTES * personal))
         .plus(Footprint.of(HOLDER, "error feedback", Place.HOST, codec.state()))
         .plus(Footprint.of(HOLDER, "encoded push", Place.HOST, codec.push()));

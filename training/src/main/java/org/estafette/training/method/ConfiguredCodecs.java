@@ -113,9 +113,12 @@ public final class ConfiguredCodecs {
         choice, p -> p.createForAnswers(request(p)).map(PushCodec::maxBytes).orElse(0L));
   }
 
-  /** Whether an answer to another machine may be a difference from the initial parameters. */
-  public boolean computesInitial() {
-    return initial != null && !choice.name().equals("none");
+  /**
+   * Whether an answer to another machine may be a difference from the initial adapters. Memory is
+   * not planned for a whole model's, or runs that fitted in earlier releases would be refused.
+   */
+  public boolean computesInitialAdapters() {
+    return initial != null && !config.model().init().isEmpty() && !choice.name().equals("none");
   }
 
   /** Whether every push is encoded, however fast the link is. */

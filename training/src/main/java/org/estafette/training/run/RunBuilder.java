@@ -202,8 +202,8 @@ public final class RunBuilder {
   }
 
   /**
-   * Null unless the trained parameters follow from the seed. Whole models of released settings
-   * travel as they always did.
+   * Null unless the trained parameters follow from the seed. A whole model is made from it only in
+   * a run with weights by agreement, so that other simulations keep their results.
    */
   private static @Nullable InitialParameters seeded(
       RunConfig config, ConfiguredModel model, RunSize size) {
