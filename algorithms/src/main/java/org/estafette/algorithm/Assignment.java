@@ -12,10 +12,20 @@ import org.jspecify.annotations.Nullable;
  * @param reason how the number of steps was chosen, for the log and the worker statistics
  * @param overlapped the order for round + 1 if the worker may start it before this round's push is
  *     answered; null if it must wait for the answer
+ * @param format how the server would like the push; null if it has no wish
  */
 @API(status = API.Status.STABLE)
 public record Assignment(
-    long round, TrainOrder order, String reason, @Nullable TrainOrder overlapped) {
+    long round,
+    TrainOrder order,
+    String reason,
+    @Nullable TrainOrder overlapped,
+    @Nullable PushFormat format) {
+  /** A round that leaves the codec to the worker. */
+  public Assignment(long round, TrainOrder order, String reason, @Nullable TrainOrder overlapped) {
+    this(round, order, reason, overlapped, null);
+  }
+
   /** A round after which the worker waits for the answer. */
   public Assignment(long round, TrainOrder order, String reason) {
     this(round, order, reason, null);
@@ -23,7 +33,7 @@ public record Assignment(
 
   /** This assignment for one phase of a multi-exchange round. */
   public Assignment atStage(int phase) {
-    return new Assignment(round, order.atStage(phase), reason, overlapped);
+    return new Assignment(round, order.atStage(phase), reason, overlapped, format);
   }
 
   /**

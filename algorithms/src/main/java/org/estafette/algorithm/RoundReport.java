@@ -13,6 +13,8 @@ import org.estafette.memory.Coverage;
  * @param shard data shard
  * @param counted terms of the loss: the tokens that count in it, or pairs of preferences
  * @param coverage the parameters that the round trained; the server ignores the rest of the push
+ * @param headStart if the round was overlapped, the seconds from the push before until its answer;
+ *     otherwise 0
  */
 @API(status = API.Status.STABLE)
 public record RoundReport(
@@ -22,7 +24,20 @@ public record RoundReport(
     double meanLoss,
     int shard,
     long counted,
-    Coverage coverage) {
+    Coverage coverage,
+    double headStart) {
+  /** A round that began with the server's answer. */
+  public RoundReport(
+      int steps,
+      long tokens,
+      double seconds,
+      double meanLoss,
+      int shard,
+      long counted,
+      Coverage coverage) {
+    this(steps, tokens, seconds, meanLoss, shard, counted, coverage, 0);
+  }
+
   /** A round that trained all parameters. */
   public RoundReport(
       int steps, long tokens, double seconds, double meanLoss, int shard, long counted) {
@@ -32,6 +47,11 @@ public record RoundReport(
   /** A round in which every token counts. */
   public RoundReport(int steps, long tokens, double seconds, double meanLoss, int shard) {
     this(steps, tokens, seconds, meanLoss, shard, tokens);
+  }
+
+  /** The same for a round that began so many seconds before the server's answer arrived. */
+  public RoundReport withHeadStart(double other) {
+    return new RoundReport(steps, tokens, seconds, meanLoss, shard, counted, coverage, other);
   }
 
   /** Whether the round read tokens, but had nothing to learn from: equal rewards, for example. */

@@ -58,10 +58,18 @@ public record SimulationPlan(
      * average, if all workers want their share of the coordinator's line at once.
      */
     public double toServerAndBack(int slot) {
+      return speed(slot, workers.size() - (firstBeside ? 1 : 0));
+    }
+
+    /** The same if no other worker uses it. */
+    public double alone(int slot) {
+      return speed(slot, 1);
+    }
+
+    private double speed(int slot, int distant) {
       if (firstBeside && slot == 0) {
         return Double.POSITIVE_INFINITY;
       }
-      int distant = workers.size() - (firstBeside ? 1 : 0);
       double up = Math.min(workers.get(slot).upload(), coordinator.download() / distant);
       double down = Math.min(workers.get(slot).download(), coordinator.upload() / distant);
       return 2 / (1 / up + 1 / down);

@@ -40,6 +40,7 @@ public enum Label {
   JOB,
   JOINED,
   LEFT_OUT,
+  LINK,
   LOADED,
   LOST,
   MACHINES,

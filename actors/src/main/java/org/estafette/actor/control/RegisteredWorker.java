@@ -1,6 +1,9 @@
 package org.estafette.actor.control;
 
 import akka.actor.typed.ActorRef;
+import java.util.OptionalInt;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.PeerId;
 import org.estafette.channel.Endpoint;
@@ -16,6 +19,25 @@ import org.estafette.channel.Endpoint;
  */
 public record RegisteredWorker(
     PeerId id, String key, int incarnation, ActorRef<WorkerMessage> actor, Endpoint endpoint) {
+  /**
+   * Keys of workers in this process, in processes of their own, of chains and of module servers.
+   */
+  private static final Pattern STARTED =
+      Pattern.compile("(?:local|process|chain|modules)-(\\d{1,5})");
+
+  /** The number in the key of a worker that the run has started itself; empty for any other. */
+  public static OptionalInt numberInRun(String key) {
+    Matcher started = STARTED.matcher(key);
+    return started.matches()
+        ? OptionalInt.of(Integer.parseInt(started.group(1)))
+        : OptionalInt.empty();
+  }
+
+  /** Whether the key is one that the run gives to the workers that it starts itself. */
+  public static boolean startedByRun(String key) {
+    return numberInRun(key).isPresent();
+  }
+
   /** Whether it is reached through the gateway. */
   public boolean guest() {
     return endpoint.guest() != 0;

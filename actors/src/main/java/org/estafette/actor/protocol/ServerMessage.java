@@ -88,10 +88,11 @@ public sealed interface ServerMessage {
   }
 
   /**
-   * What a worker has sent and received since it registered, for display only.
+   * What a worker has sent and received since it registered.
    *
    * @param ping the stamp of the {@link WorkerMessage.Ping} that this answers; null for none
    * @param codec of the last tensor that it sent; null before the first
+   * @param padding that of the ping; null for none, and from releases that drop it
    */
   record LinkReport(
       int slot,
@@ -99,7 +100,8 @@ public sealed interface ServerMessage {
       @Nullable Long ping,
       long sentBytes,
       long receivedBytes,
-      @Nullable String codec)
+      @Nullable String codec,
+      @Nullable String padding)
       implements ServerMessage, ControlMessage {
     /** A petabyte: far from what a sum of many could overflow with. */
     private static final long MAX_BYTES = 1L << 50;

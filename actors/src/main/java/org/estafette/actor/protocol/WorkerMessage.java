@@ -141,7 +141,7 @@ public sealed interface WorkerMessage {
       double stride,
       long reached,
       double share,
-      int bits,
+      double bits,
       boolean overlaps)
       implements WorkerMessage, ControlMessage {}
 
@@ -264,8 +264,10 @@ public sealed interface WorkerMessage {
    * @param stamp to be sent back
    * @param whyUnused why the run goes on without this worker, and what would help; null if it does
    *     not, and from releases that do not say
+   * @param padding to be sent back too, so that the answer's delay shows the speed of the line
    */
-  record Ping(long stamp, @Nullable String whyUnused) implements WorkerMessage, ControlMessage {}
+  record Ping(long stamp, @Nullable String whyUnused, @Nullable String padding)
+      implements WorkerMessage, ControlMessage {}
 
   /** Another worker has registered with this one's key, and has its slot now. */
   record Replaced() implements WorkerMessage, ControlMessage {

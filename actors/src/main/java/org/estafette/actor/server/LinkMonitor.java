@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -13,8 +14,10 @@ import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.record.WorkerLink;
 import org.estafette.algorithm.PeerId;
+import org.estafette.training.monitor.Line;
 import org.estafette.training.monitor.LiveRun;
 import org.estafette.training.monitor.WorkerMachines;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Measures the round trip to each worker with control messages, which members and guests get alike,
@@ -33,6 +36,7 @@ final class LinkMonitor {
   private final LiveRun live;
   private final LongSupplier nanos;
   private final Map<PeerId, Link> links = new HashMap<>();
+  private final LineProbes probes = new LineProbes();
 
   /**
    * @param before what the earlier incarnations have sent and received
@@ -50,7 +54,7 @@ final class LinkMonitor {
     WorkerLink known = machines.link(worker.id());
     WorkerLink before = known == null ? new WorkerLink(null, 0, 0, null) : known;
     links.put(worker.id(), new Link(worker, before, new ArrayDeque<>()));
-    ping(worker, "");
+    ping(worker, "", null);
   }
 
   void left(RegisteredWorker worker) {
@@ -58,18 +62,35 @@ final class LinkMonitor {
   }
 
   void pingAll() {
-    pingAll(_ -> "");
+    pingAll(_ -> "", List.of());
   }
 
-  /** Also tells the workers that the run does not use why that is so. */
-  void pingAll(Function<PeerId, String> whyUnused) {
-    links.forEach((id, link) -> ping(link.worker(), whyUnused.apply(id)));
+  /**
+   * Also tells the workers that the run does not use why that is so.
+   *
+   * @param slow the workers whose lines are worth a probe
+   */
+  void pingAll(Function<PeerId, String> whyUnused, List<PeerId> slow) {
+    PeerId probed = probes.next(slow, nanos.getAsLong() / 1e9);
+    links.forEach((id, link) ->
+        ping(link.worker(), whyUnused.apply(id), id.equals(probed) ? LineProbes.padding() : null));
   }
 
-  private void ping(RegisteredWorker worker, String whyUnused) {
+  private void ping(RegisteredWorker worker, String whyUnused, @Nullable String padding) {
     worker
         .actor()
-        .tell(new WorkerMessage.Ping(nanos.getAsLong(), whyUnused.isEmpty() ? null : whyUnused));
+        .tell(
+            new WorkerMessage.Ping(
+                nanos.getAsLong(), whyUnused.isEmpty() ? null : whyUnused, padding));
+  }
+
+  /** Null until the worker's line has been probed. */
+  @Nullable Line line(PeerId worker) {
+    Link link = links.get(worker);
+    double speed = probes.bytesPerSecond(worker);
+    return link == null || link.roundTrips().isEmpty() || Double.isNaN(speed)
+        ? null
+        : new Line(speed, Collections.min(link.roundTrips()));
   }
 
   void on(ServerMessage.LinkReport m) {
@@ -79,7 +100,10 @@ final class LinkMonitor {
     }
     Deque<Double> roundTrips = link.roundTrips();
     Long ping = m.ping();
-    if (ping != null) {
+    if (ping != null && m.padding() != null) {
+      double plain = roundTrips.isEmpty() ? 0 : Collections.min(roundTrips);
+      probes.returned(link.worker().id(), (nanos.getAsLong() - ping) / 1e9 - plain);
+    } else if (ping != null) {
       roundTrips.addLast(Math.max(0, nanos.getAsLong() - ping) / 1e9);
       if (roundTrips.size() > SAMPLES) {
         roundTrips.removeFirst();

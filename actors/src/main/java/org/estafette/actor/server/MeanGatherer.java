@@ -128,7 +128,7 @@ final class MeanGatherer implements AutoCloseable {
         asked.stream()
             .max(
                 Comparator.comparing((RegisteredWorker w) ->
-                        round(w.id()) > 0 && WorkerRegistry.startedByRun(w.key()))
+                        round(w.id()) > 0 && RegisteredWorker.startedByRun(w.key()))
                     .thenComparingLong(w -> round(w.id())))
             .orElse(null);
     request(asked, sender, when, timeout);

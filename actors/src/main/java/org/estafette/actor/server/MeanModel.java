@@ -20,6 +20,7 @@ import org.estafette.actor.server.MeanGatherer.When;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.peer.PeerProgress;
+import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
@@ -161,6 +162,16 @@ final class MeanModel implements ModelSource {
   @Override
   public String whyUnused(PeerId worker) {
     return coordinator.whyUnused(worker);
+  }
+
+  @Override
+  public ExchangeTimes exchangeTimes() {
+    return coordinator.exchangeTimes();
+  }
+
+  @Override
+  public void probed(PeerId worker, double bytesPerSecond) {
+    coordinator.probed(worker, bytesPerSecond);
   }
 
   @Override

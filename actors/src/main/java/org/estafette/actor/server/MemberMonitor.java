@@ -192,7 +192,7 @@ final class MemberMonitor {
   private void goneWithoutWorker(Member member, String node) {
     for (String role : member.getRoles()) {
       String key = role.startsWith(KEY_ROLE) ? role.substring(KEY_ROLE.length()) : "";
-      if (!key.isEmpty() && !failed.remove(key) && !WorkerRegistry.startedByRun(key)) {
+      if (!key.isEmpty() && !failed.remove(key) && !RegisteredWorker.startedByRun(key)) {
         String how = leaving.contains(member.address()) ? "it left" : "it became unreachable";
         notJoined(
             PlainText.line(key, PlainText.NAME) + " at " + node,
@@ -204,7 +204,7 @@ final class MemberMonitor {
   /** The coordinator reports the failures of its own workers in more detail. */
   void on(ServerMessage.NodeFailed m) {
     failed.add(m.key());
-    if (!WorkerRegistry.startedByRun(m.key())) {
+    if (!RegisteredWorker.startedByRun(m.key())) {
       notJoined(m.host(), m.reason());
     }
   }
@@ -224,7 +224,7 @@ final class MemberMonitor {
     if (node.hasGlobalScope()) {
       working.add(node);
     }
-    boolean local = !worker.guest() && WorkerRegistry.startedByRun(worker.key());
+    boolean local = !worker.guest() && RegisteredWorker.startedByRun(worker.key());
     if (facts == null) {
       return new WorkerMachine(node(worker), null, null, null, local);
     }

@@ -5,6 +5,7 @@ import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
@@ -64,6 +65,14 @@ interface ModelSource extends AutoCloseable {
   default String whyUnused(PeerId worker) {
     return "";
   }
+
+  /** What the workers' exchanges take. */
+  default ExchangeTimes exchangeTimes() {
+    return ExchangeTimes.NONE;
+  }
+
+  /** The line between a worker and the coordinator has been measured. */
+  default void probed(PeerId worker, double bytesPerSecond) {}
 
   /** A worker has joined; it was welcomed before. */
   default void joined(RegisteredWorker worker) {}

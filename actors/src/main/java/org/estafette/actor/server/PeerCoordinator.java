@@ -24,6 +24,7 @@ import org.estafette.algorithm.peer.PeerProgress;
 import org.estafette.algorithm.peer.PeerRoster;
 import org.estafette.algorithm.peer.RoundPace;
 import org.estafette.algorithm.peer.RoundReceipt;
+import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.training.monitor.RunMonitor;
 
 /**
@@ -176,6 +177,14 @@ final class PeerCoordinator {
   /** Why the worker is too slow to take part, and what would help; otherwise empty. */
   String whyUnused(PeerId worker) {
     return roster.whyUnused(worker);
+  }
+
+  ExchangeTimes exchangeTimes() {
+    return roster.exchangeTimes();
+  }
+
+  void probed(PeerId worker, double bytesPerSecond) {
+    roster.probed(worker, bytesPerSecond);
   }
 
   // Reports.

@@ -30,6 +30,7 @@ import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.exchange.CentralExchange;
@@ -41,6 +42,8 @@ import org.estafette.training.feature.regions.HierarchicalExchange;
 import org.estafette.training.feed.StepBudget;
 import org.estafette.training.machine.ProcessUsage;
 import org.estafette.training.model.ConfiguredModel;
+import org.estafette.training.monitor.Line;
+import org.estafette.training.monitor.LineAdvice;
 import org.estafette.training.monitor.RunControl.Reply;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.monitor.UnpushedSteps;
@@ -135,6 +138,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   private final MemberMonitor nodes;
   private final LinkMonitor links;
   private final UnusedWorkers unused;
+  private final LineAdvice advice;
   private final ModelSource model;
   private final WorkerRequests requests;
 
@@ -207,6 +211,15 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             setup.hosts()::cameFrom);
     this.links = new LinkMonitor(monitor.machines(), setup.log().live(), System::nanoTime);
     this.unused = new UnusedWorkers(monitor);
+    this.advice =
+        new LineAdvice(
+            setup.parts().model().layout().length(),
+            !withoutServer,
+            text ->
+                monitor.event(
+                    setup.log().clock().getAsDouble(),
+                    Metric.RunKind.NOTE,
+                    EventTopic.LINK.text(text)));
     timers.startTimerWithFixedDelay(new ServerMessage.PingDue(), LinkMonitor.INTERVAL);
     this.model =
         switch (setup.parts().exchange()) {
@@ -289,7 +302,21 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     }
     return parts.engine().scores()
         ? new Evaluator(Validator.of(parts, setup.checkpoints(), true, monitor.activity()::set), io)
-        : new WorkerEvaluator(requests, workers, setup.checkpoints(), parts, io);
+        : new WorkerEvaluator(
+            requests,
+            workers,
+            setup.checkpoints(),
+            parts,
+            this::mayHaveSlowLine,
+            setup.log().clock(),
+            io);
+  }
+
+  /** Only the scheduler of new runs measures exchanges, so no line counts as slow in other runs. */
+  private boolean mayHaveSlowLine(RegisteredWorker worker) {
+    return setup.config().server().outer().byAgreement()
+        && (worker.guest() || !worker.endpoint().onThisMachine())
+        && !model.exchangeTimes().isUncompressed(worker.id());
   }
 
   @Override
@@ -309,7 +336,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       if (Rewards.isFatal(e)) {
         // Other machines wait for the resume.
         workers.all().stream()
-            .filter(w -> WorkerRegistry.startedByRun(w.key()))
+            .filter(w -> RegisteredWorker.startedByRun(w.key()))
             .forEach(w -> w.actor().tell(new WorkerMessage.RunOver("a reward has failed")));
         return Behaviors.stopped(); // Akka would print the user's traceback once more.
       }
@@ -349,7 +376,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       }
       case ServerMessage.MachinesJoined m -> gate.machinesJoined();
       case ServerMessage.PingDue m -> {
-        links.pingAll(model::whyUnused);
+        reviewLines();
         model.tick();
         if (ending == null) {
           unused.update(setup.log().clock().getAsDouble(), workers.all(), model::whyUnused);
@@ -518,6 +545,19 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     if (scoring != null) {
       scoring.joined(worker, m.facts());
     }
+  }
+
+  private void reviewLines() {
+    ExchangeTimes times = ending == null ? model.exchangeTimes() : ExchangeTimes.NONE;
+    List<PeerId> slow = LineAdvice.slowWorkers(times);
+    links.pingAll(model::whyUnused, slow);
+    for (PeerId worker : slow) {
+      Line line = links.line(worker);
+      if (line != null) {
+        model.probed(worker, line.bytesPerSecond());
+      }
+    }
+    advice.review(setup.log().clock().getAsDouble(), () -> times, links::line);
   }
 
   private void deregister(ServerMessage.Deregister m) {

@@ -28,6 +28,7 @@ import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.View;
 import org.estafette.algorithm.path.ModuleStore;
+import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.algorithm.server.RoundCoordinator;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerState;
@@ -214,8 +215,13 @@ final class ServerDriver implements ModelSource {
   }
 
   @Override
+  public ExchangeTimes exchangeTimes() {
+    return ended ? ExchangeTimes.NONE : server.exchangeTimes();
+  }
+
+  @Override
   public void welcome(RegisteredWorker worker) {
-    if (WorkerRegistry.startedByRun(worker.key())) {
+    if (RegisteredWorker.startedByRun(worker.key())) {
       server.startedByCoordinator(worker.id());
     }
     worker

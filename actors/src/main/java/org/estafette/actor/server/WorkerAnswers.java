@@ -79,7 +79,7 @@ final class WorkerAnswers implements AutoCloseable {
 
     Source(RegisteredWorker worker) {
       this.worker = worker;
-      this.queue = rewards.queue(vocabulary, WorkerRegistry.startedByRun(worker.key()), this);
+      this.queue = rewards.queue(vocabulary, RegisteredWorker.startedByRun(worker.key()), this);
     }
 
     @Override

@@ -10,6 +10,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.DoubleSupplier;
+import java.util.function.Predicate;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.ModelPurpose;
 import org.estafette.actor.protocol.ServerMessage;
@@ -30,14 +32,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * Evaluates a model that only the training processes can compute: sends the parameters to one
  * worker after another until one has validation data. Workers take turns, because evaluating
- * interrupts their training. Used by the actor's thread.
+ * interrupts their training. Those on slow lines are asked last, and rarely. Used by the actor's
+ * thread.
  */
 final class WorkerEvaluator implements ModelEvaluator {
+  /** The most of a slow line's time that the models to validate may take. */
+  private static final double SHARE_OF_LINE = 0.05;
+
   private final WorkerRequests requests;
   private final WorkerRegistry workers;
   private final LowestLoss lowest;
   private final Executor io;
   private final RunParts parts;
+  private final Predicate<RegisteredWorker> onSlowLine;
+  private final DoubleSupplier clock;
   private final Set<RegisteredWorker> withoutData = new HashSet<>();
 
   /** The last request to each worker. */
@@ -57,12 +65,19 @@ final class WorkerEvaluator implements ModelEvaluator {
   /** Whether the best model of an earlier start, if there is one, has been measured in this one. */
   private boolean bestIsCurrent;
 
+  /** When a slow line may carry the next model. */
+  private double lineFreeAt = Double.NEGATIVE_INFINITY;
+
   WorkerEvaluator(
       WorkerRequests requests,
       WorkerRegistry workers,
       StateCheckpoints checkpoints,
       RunParts parts,
+      Predicate<RegisteredWorker> onSlowLine,
+      DoubleSupplier clock,
       Executor io) {
+    this.onSlowLine = onSlowLine;
+    this.clock = clock;
     this.parts = parts;
     this.lowest = new LowestLoss(checkpoints, Trend.Start.SCRIPT);
     this.io = io;
@@ -97,9 +112,13 @@ final class WorkerEvaluator implements ModelEvaluator {
     RegisteredWorker worker =
         workers.evaluators().stream()
             .filter(w -> !withoutData.contains(w))
-            .min(Comparator.comparingLong(w -> lastRequests.getOrDefault(w.id(), 0L)))
+            .min(
+                Comparator.comparing(onSlowLine::test)
+                    .thenComparingLong(w -> lastRequests.getOrDefault(w.id(), 0L)))
             .orElse(null);
-    if (worker == null) {
+    boolean slow = worker != null && onSlowLine.test(worker);
+    double askedAt = clock.getAsDouble();
+    if (worker == null || (slow && !request.last() && askedAt < lineFreeAt)) {
       parameters.close();
       request.result().complete(null);
       return;
@@ -111,7 +130,16 @@ final class WorkerEvaluator implements ModelEvaluator {
     if (request.last() && !untrained.containsKey(worker.id()) && askForUntrained(worker, request)) {
       return;
     }
-    long id = requests.await(worker, Duration.ZERO, m -> answered(worker, m, request));
+    long id =
+        requests.await(
+            worker,
+            Duration.ZERO,
+            m -> {
+              if (slow && m != null && m.measured()) {
+                lineFreeAt = askedAt + (clock.getAsDouble() - askedAt) / SHARE_OF_LINE;
+              }
+              answered(worker, m, request);
+            });
     lastRequests.put(worker.id(), id);
     requests.send(worker, id, parameters.retain(), ModelPurpose.EVALUATE);
   }

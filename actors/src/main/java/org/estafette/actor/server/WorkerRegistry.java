@@ -9,8 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.WorkerMessage;
@@ -26,12 +24,6 @@ final class WorkerRegistry {
   private static final int PER_GENERATION = 1000;
 
   private static final int REMEMBERED = 1024;
-
-  /**
-   * Keys of workers in this process, in processes of their own, of chains and of module servers.
-   */
-  private static final Pattern STARTED =
-      Pattern.compile("(?:local|process|chain|modules)-(\\d{1,5})");
 
   private final Map<String, Integer> slots = new HashMap<>();
   private final BitSet taken = new BitSet();
@@ -112,14 +104,8 @@ final class WorkerRegistry {
     return older.contains(worker.id());
   }
 
-  /** Whether the key is one that the run gives to the workers that it starts itself. */
-  static boolean startedByRun(String key) {
-    return STARTED.matcher(key).matches();
-  }
-
   private int takeSlot(String key) {
-    Matcher started = STARTED.matcher(key);
-    int wanted = started.matches() ? Integer.parseInt(started.group(1)) : 0;
+    int wanted = RegisteredWorker.numberInRun(key).orElse(0);
     int slot = taken.get(wanted) ? taken.nextClearBit(0) : wanted;
     taken.set(slot);
     return slot;

@@ -3,6 +3,7 @@ package org.estafette.actor.worker;
 import java.util.Map;
 import java.util.TreeMap;
 import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.worker.WorkerListener.Phase;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.train.TrainedRound;
@@ -114,13 +115,14 @@ final class ProgressReporter implements AutoCloseable {
     return figures;
   }
 
-  void pinged(long stamp, @Nullable String whyUnused) {
+  void pinged(WorkerMessage.Ping ping) {
+    String whyUnused = ping.whyUnused();
     pinged = true;
     PeerId self = slot.id();
     if (self != null && whyUnused != null) {
       listener.unused(self, whyUnused);
     }
-    reportLink(stamp);
+    reportLink(ping);
   }
 
   /** Sends the last figures; a run of an older release, which does not ping, gets none. */
@@ -135,7 +137,7 @@ final class ProgressReporter implements AutoCloseable {
     server.tell(new ServerMessage.NodeFailed(setup.key(), setup.facts().host(), why));
   }
 
-  private void reportLink(@Nullable Long ping) {
+  private void reportLink(WorkerMessage.@Nullable Ping ping) {
     PeerId self = slot.id();
     if (self != null) {
       Traffic.Count count = slot.traffic();
@@ -143,10 +145,11 @@ final class ProgressReporter implements AutoCloseable {
           new ServerMessage.LinkReport(
               self.slot(),
               slot.incarnation(),
-              ping,
+              ping == null ? null : ping.stamp(),
               count.sent(),
               count.received(),
-              count.codec()));
+              count.codec(),
+              ping == null ? null : ping.padding()));
     }
   }
 

@@ -134,7 +134,8 @@ final class RegionExchange implements AutoCloseable {
                 m.stamp(),
                 count.sent(),
                 count.received(),
-                count.codec()));
+                count.codec(),
+                null));
       }
       case WorkerMessage.NotSent m ->
           log.warn(

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.Decision;
@@ -22,6 +23,7 @@ import org.estafette.algorithm.Update;
 import org.estafette.algorithm.View;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.PushEncoder;
+import org.estafette.algorithm.server.InitialParameters;
 import org.estafette.algorithm.server.LocalSgdWorker;
 import org.estafette.algorithm.server.RegionWorker;
 import org.estafette.algorithm.server.ServerWorker;
@@ -47,6 +49,8 @@ final class ServerExchange implements WorkerExchange {
   /** Encodes the pushes of all the worker's incarnations; null if they are not encoded. */
   private final @Nullable PushEncoder encoder;
 
+  private final Supplier<@Nullable InitialParameters> ofScript;
+
   private @Nullable Endpoint serverEndpoint;
 
   /** Sequence number of the newest push since the last registration. */
@@ -70,7 +74,9 @@ final class ServerExchange implements WorkerExchange {
       WorkerFaults faults,
       WorkerInbox inbox,
       DoubleSupplier clock,
-      @Nullable PushEncoder encoder) {
+      @Nullable PushEncoder encoder,
+      Supplier<@Nullable InitialParameters> ofScript) {
+    this.ofScript = ofScript;
     this.context = context;
     this.setup = setup;
     this.server = server;
@@ -138,8 +144,7 @@ final class ServerExchange implements WorkerExchange {
     setup.port().register(id, sink);
 
     negotiateCodec(w);
-    participant =
-        inRegion(setup.parts().servers().newWorker(setup.run(), timeout(), Double.NaN, encoder));
+    participant = inRegion(newWorker());
     context
         .getLog()
         .info(
@@ -151,6 +156,13 @@ final class ServerExchange implements WorkerExchange {
     onEvent(
         new Event.Started(
             new View(id, w.incarnation(), w.generation(), new TreeSet<>()), clock.getAsDouble()));
+  }
+
+  private ServerWorker newWorker() {
+    InitialParameters own = ofScript.get();
+    return own != null && encoder != null
+        ? setup.parts().servers().newScriptWorker(setup.run(), timeout(), encoder, own)
+        : setup.parts().servers().newWorker(setup.run(), timeout(), Double.NaN, encoder);
   }
 
   private ServerWorker inRegion(ServerWorker worker) {

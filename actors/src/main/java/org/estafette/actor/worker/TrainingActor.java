@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.estafette.actor.control.PausableTimers;
+import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
@@ -120,6 +121,11 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
             .map(rewards -> rewards.connect(setup.index(), sampled))
             .orElse((_, _) -> {});
     setup.parts().rewards().ifPresent(r -> thread.excludeWait(() -> r.idleNanos(setup.index())));
+    if (encoder != null
+        && !RegisteredWorker.startedByRun(key)
+        && setup.config().server().outer().byAgreement()) {
+      thread.askScript();
+    }
     setup.threads().start(thread);
     this.server = new ServerRegistration(context, timers, setup);
     this.slot = new WorkerSlot(setup, thread, faults, context.getSelf()::tell);
@@ -128,7 +134,16 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
         setup.parts().exchange() instanceof DecentralizedExchange
             ? new PeerExchange(context, setup, server, slot, local, faults, inbox, clock)
             : new ServerExchange(
-                context, setup, server, slot, local, faults, inbox, clock, encoder);
+                context,
+                setup,
+                server,
+                slot,
+                local,
+                faults,
+                inbox,
+                clock,
+                encoder,
+                thread::ofScript);
     this.progress = new ProgressReporter(setup, server, slot, local);
   }
 
@@ -212,7 +227,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
       case WorkerMessage.ScorerAnswered m -> server.tell(m.answer());
       case WorkerMessage.Graded m -> graded.accept(m.id(), m.rewards());
       case WorkerMessage.RunNamed m -> progress.runNamed(m.name());
-      case WorkerMessage.Ping m -> progress.pinged(m.stamp(), m.whyUnused());
+      case WorkerMessage.Ping m -> progress.pinged(m);
       default -> exchange.onMessage(message);
     }
     return this;

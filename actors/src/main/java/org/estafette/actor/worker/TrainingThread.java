@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.algorithm.server.InitialParameters;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
@@ -90,6 +91,8 @@ final class TrainingThread extends Thread {
   private volatile double speed = 1;
   private volatile boolean loaded;
   private volatile boolean wantsModel;
+  private volatile @Nullable InitialParameters ofScript;
+  private boolean asksScript;
   private volatile boolean released;
   private volatile @Nullable Lease finalModel;
   private boolean ended;
@@ -218,6 +221,16 @@ final class TrainingThread extends Thread {
     return wantsModel;
   }
 
+  /** Asks a script for its own initial parameters. Call it before the thread starts. */
+  void askScript() {
+    asksScript = true;
+  }
+
+  /** What the script has answered; null if there is none, or it was not asked. */
+  @Nullable InitialParameters ofScript() {
+    return ofScript;
+  }
+
   /** Whether the code after a script's loop runs or is about to, which takes its time. */
   boolean afterLoop() {
     return released || finalModel != null;
@@ -264,6 +277,9 @@ final class TrainingThread extends Thread {
     try (LocalTrainer t = trainer.get()) {
       loaded = true;
       wantsModel = t instanceof ExternalTrainer script && script.wantsModel();
+      if (asksScript && t instanceof ExternalTrainer script) {
+        ofScript = script.ownParameters();
+      }
       tell.accept(new WorkerMessage.Ready());
       for (Task task = tasks.take(); !(task instanceof End); task = next()) {
         if (task instanceof Train train) {

@@ -184,10 +184,10 @@ final class ControlMessagesTest {
                     3, 5, 0, 0, 0, Double.NaN, 0, 0, Refusal.DIVERGED, "NaN")),
             List.of(new ServerMessage.RegionNote(3, Metric.Kind.QUARANTINED, "why")),
             new ServerMessage.OpenRound(1, 2, 3, 0.5, 0)),
-        new ServerMessage.LinkReport(1, 2, Long.MIN_VALUE, 3, 4, "8-bit"),
-        new ServerMessage.LinkReport(1, 2, null, 0, 0, null),
+        new ServerMessage.LinkReport(1, 2, Long.MIN_VALUE, 3, 4, "8-bit", "padding"),
+        new ServerMessage.LinkReport(1, 2, null, 0, 0, null, null),
         new WorkerMessage.RunNamed("tour"),
-        new WorkerMessage.Ping(-5, "it is slow"),
+        new WorkerMessage.Ping(-5, "it is slow", "padding"),
         new WorkerMessage.ModelPromised(),
         new ServerMessage.Register(
             "a", worker.getRef(), both, false, new NodeFacts("", "", "", false).validating()),

@@ -40,7 +40,9 @@ final class LinkMonitorTest {
   private WorkerLink answer(int incarnation, long millis, long sent) {
     WorkerMessage.Ping ping = (WorkerMessage.Ping) inbox.receiveMessage();
     nanos += millis * 1_000_000;
-    links.on(new ServerMessage.LinkReport(0, incarnation, ping.stamp(), sent, 2 * sent, "none"));
+    links.on(
+        new ServerMessage.LinkReport(
+            0, incarnation, ping.stamp(), sent, 2 * sent, "none", ping.padding()));
     return monitor.machines().link(ID);
   }
 
@@ -64,7 +66,7 @@ final class LinkMonitorTest {
     links.pingAll();
     assertThat(inbox.hasMessages()).isFalse();
     join(2);
-    links.on(new ServerMessage.LinkReport(0, 1, null, 7777, 7777, "late"));
+    links.on(new ServerMessage.LinkReport(0, 1, null, 7777, 7777, "late", null));
     assertThat(answer(2, 30, 5)).isEqualTo(new WorkerLink(0.03, 105, 210, "none"));
   }
 }

@@ -23,52 +23,50 @@ import org.jspecify.annotations.Nullable;
  * answer only after that step anyway. And fragments hold most of a push back for several rounds,
  * which costs more than such a wait, or than the overlap that it brings about.
  *
- * <p>A run {@linkplain #fromScratch from scratch} has many more steps than a fine-tune, and loses
- * less by rounds of a few steps than by a codec below 2 bits.
+ * <p>That rule holds until the server's scheduler has measured the exchanges, and names the
+ * {@linkplain PushCodec#bits bits}. The worker then only decides whether to begin compressing,
+ * since only it can tell a slow link from slow copies.
  */
 @AutoService(CodecProvider.class)
 public final class AutoProvider implements CodecProvider {
   private static final List<CodecProvider> CODECS =
       List.of(
           new EightBitProvider(),
+          new FourBitProvider(),
           new TwoBitProvider(),
           new OneBitProvider(),
           new FragmentsProvider());
+
+  /** The bits that each of these codecs sends for a parameter. */
+  private static final List<Double> BITS = List.of(8.0, 4.0, 2.0, 1.0, 0.25);
+
+  /** Only the scheduler chooses this one. */
+  private static final int FOUR_BITS = 1;
 
   private static final double SHARE_OF_ROUND = 0.1;
 
   /** The rest is for latency, encoding, and steps that are shorter than the last. */
   private static final double SHARE_OF_STEP = 0.7;
 
-  private static final int TWO_BITS = 1;
-
-  /** An exchange in 2 bits may take so many steps in any case. */
-  private final double stepsInTwoBits;
-
-  /** The rule for all runs but those {@linkplain #fromScratch from scratch}. */
-  public AutoProvider() {
-    this(0);
-  }
-
-  private AutoProvider(double stepsInTwoBits) {
-    this.stepsInTwoBits = stepsInTwoBits;
-  }
-
-  /** The rule for a crowd that trains from scratch. */
-  public static AutoProvider fromScratch() {
-    return new AutoProvider(3);
+  /** The bits for a parameter in an encoding that this codec writes; NaN for any other. */
+  public static double bitsOf(Encoding encoding) {
+    for (int i = 0; i < CODECS.size(); i++) {
+      if (CODECS.get(i).encoding().equals(encoding)) {
+        return BITS.get(i);
+      }
+    }
+    return Double.NaN;
   }
 
   @Override
   public MethodInfo methodInfo() {
     return MethodInfo.of(
-        "auto",
-        "The first of none, 8-bit, 2-bit, 1-bit and fragments that the worker's link can take.");
+        "auto", "As many bits as the worker's link can take, from none down to fragments.");
   }
 
   @Override
   public PushCodec create(Request request) {
-    return new Codec(request, stepsInTwoBits);
+    return new Codec(request);
   }
 
   @Override
@@ -81,7 +79,6 @@ public final class AutoProvider implements CodecProvider {
     private final Supplier<Float32Vector> errors;
     private final List<PushCodec> codecs;
     private final int flushEvery;
-    private final double stepsInTwoBits;
 
     /** One error buffer shared by all codecs; null until a push has been compressed. */
     private @Nullable ErrorFeedback feedback;
@@ -94,10 +91,10 @@ public final class AutoProvider implements CodecProvider {
     private double seconds = Double.NaN;
     private double stepSeconds;
     private boolean overlaps;
+    private double bits;
     private double bytesPerSecond = Double.POSITIVE_INFINITY;
 
-    Codec(Request request, double stepsInTwoBits) {
-      this.stepsInTwoBits = stepsInTwoBits;
+    Codec(Request request) {
       this.layout = request.layout();
       this.flushEvery = request.flushEvery();
       this.errors = request.errors();
@@ -137,6 +134,11 @@ public final class AutoProvider implements CodecProvider {
       bytesPerSecond = measured;
     }
 
+    @Override
+    public void bits(double chosen) {
+      bits = chosen;
+    }
+
     /** Whether a round trip of that many bytes is quick enough. */
     private boolean fitsLink(long bytes, boolean mayTakeStep) {
       double ofStep = mayTakeStep ? SHARE_OF_STEP * stepSeconds : 0;
@@ -144,9 +146,10 @@ public final class AutoProvider implements CodecProvider {
     }
 
     private boolean suits(int codec) {
-      long bytes = codecs.get(codec).maxBytes();
-      return fitsLink(bytes, overlaps || codec == codecs.size() - 2)
-          || (codec == TWO_BITS && 2 * bytes / bytesPerSecond < stepsInTwoBits * stepSeconds);
+      return bits > 0
+          ? BITS.get(codec) <= bits
+          : codec != FOUR_BITS
+              && fitsLink(codecs.get(codec).maxBytes(), overlaps || codec == codecs.size() - 2);
     }
 
     /** An accumulated error must still be sent, so there is no way back to float32. */

@@ -271,6 +271,16 @@ public final class PushEncoder implements PushPreparation {
     }
   }
 
+  /** See {@link PushCodec#bits}. */
+  public synchronized void bits(double chosen) {
+    codec.bits(chosen);
+  }
+
+  /** Whether it sends the bits that the server asks for. */
+  public boolean adapts() {
+    return provider instanceof AutoProvider;
+  }
+
   /** What it was last told of the {@link #link}; infinite before that. */
   public synchronized double bytesPerSecond() {
     return bytesPerSecond;

@@ -6,13 +6,17 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.IntToDoubleFunction;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.scheduler.Contribution;
+import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.algorithm.scheduler.LinkPlan;
 import org.estafette.algorithm.scheduler.Pace;
 import org.estafette.algorithm.scheduler.RoundPlan;
@@ -56,6 +60,7 @@ public final class PeerPaces {
       IntToDoubleFunction longest, double together, long batches, int parts, boolean ownShards) {}
 
   private final Scheduler scheduler;
+  final PeerLines lines;
   private final boolean runWideSchedule;
   private final @Nullable Limits limits;
 
@@ -75,6 +80,13 @@ public final class PeerPaces {
    * @param limits null for a legacy scheduler, whose paces follow each report at once
    */
   public PeerPaces(Scheduler scheduler, boolean runWideSchedule, @Nullable Limits limits) {
+    this(scheduler, runWideSchedule, limits, new PeerLines(0, Float.SIZE));
+  }
+
+  /** The same for workers whose lines are judged like this. */
+  public PeerPaces(
+      Scheduler scheduler, boolean runWideSchedule, @Nullable Limits limits, PeerLines lines) {
+    this.lines = lines;
     this.scheduler = scheduler;
     this.runWideSchedule = runWideSchedule;
     this.limits = limits;
@@ -150,7 +162,10 @@ public final class PeerPaces {
           .map(worker -> worker.transfer)
           .filter(Objects::nonNull)
           .min(Comparator.comparingDouble(Transfer::seconds))
-          .ifPresent(scheduler::exchanged);
+          .ifPresent(quickest -> {
+            scheduler.exchanged(quickest);
+            lines.exchanged(quickest, heard);
+          });
     }
     exchanges.add(heard.stream().mapToDouble(worker -> worker.overhead).min().orElse(0));
     if (exchanges.size() > (limits == null ? 1 : REMEMBERED_EXCHANGES)) {
@@ -183,6 +198,25 @@ public final class PeerPaces {
     scheduler.replan(
         () -> workers.stream().map(this::paceToPlan).toList(),
         limits == null ? Long.MAX_VALUE : limits.batches());
+  }
+
+  /** Those of the workers whose lines are too slow for the run. */
+  Set<PeerMember> tooFar(List<PeerMember> workers) {
+    return limits == null
+        ? Set.of()
+        : lines.tooFar(
+            workers, RoundPlan.free(workers.stream().map(this::pace).toList(), limits.batches()));
+  }
+
+  /** What exchanges take for those in the graph, and would take for the others. */
+  ExchangeTimes exchangeTimes(List<PeerMember> inGraph, Set<PeerMember> tooFar) {
+    Map<PeerId, Transfer> times = new TreeMap<>();
+    LinkPlan link = scheduler.link();
+    if (link != null && inGraph.size() > 1) {
+      inGraph.forEach(worker -> times.put(worker.id, new Transfer(link.bits(), link.seconds())));
+    }
+    tooFar.forEach(worker -> times.put(worker.id, lines.exchange(worker)));
+    return new ExchangeTimes(scheduler.plan().fastestStep(), times);
   }
 
   /** Whether a worker should leave the graph, or stay out of it. */

@@ -16,6 +16,7 @@ import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.guard.Outliers;
 import org.estafette.algorithm.peer.PeerMember.Place;
+import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.algorithm.scheduler.Sketcher;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Precision;
@@ -23,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides who takes part in a run without a server. A worker is left out of the graph if its
- * updates are unusable, or if it is too slow for the scheduler's rounds. Its trial steps show when
- * it can return.
+ * updates are unusable, or if it or its line is too slow for the scheduler's rounds. Its trial
+ * steps and the probes of its line show when it can return.
  */
 public final class PeerRoster {
   /**
@@ -68,6 +69,9 @@ public final class PeerRoster {
 
   /** The workers for which the graph has no place. */
   private Set<PeerMember> surplus = Set.of();
+
+  /** The workers whose lines are too slow. */
+  private Set<PeerMember> far = Set.of();
 
   /**
    * @param usesAll whether no worker is too slow
@@ -177,7 +181,7 @@ public final class PeerRoster {
   }
 
   private boolean mustWait(PeerMember member) {
-    return paces.isTooSlow(member) || surplus.contains(member);
+    return paces.isTooSlow(member) || surplus.contains(member) || far.contains(member);
   }
 
   /** A worker that opposes the others is only named, as by a server: its data may just differ. */
@@ -253,6 +257,16 @@ public final class PeerRoster {
     review();
   }
 
+  /** The coordinator has measured the line between a worker and itself. */
+  public void probed(PeerId worker, double bytesPerSecond) {
+    paces.lines.probed(worker, bytesPerSecond);
+  }
+
+  /** What the workers' exchanges take, or would take. */
+  public ExchangeTimes exchangeTimes() {
+    return paces.exchangeTimes(those(member -> member.place == Place.IN), far);
+  }
+
   /** Plans anew, and calls those back that the plan has use for. */
   private void review() {
     // A fast worker whose updates are unusable must not displace the sound ones.
@@ -267,7 +281,9 @@ public final class PeerRoster {
             .sorted(Comparator.comparingDouble(merit).reversed())
             .skip(places)
             .collect(Collectors.toSet());
-    paces.replan(usable.stream().filter(member -> !surplus.contains(member)).toList());
+    List<PeerMember> placed = usable.stream().filter(member -> !surplus.contains(member)).toList();
+    far = paces.tooFar(placed);
+    paces.replan(placed.stream().filter(member -> !far.contains(member)).toList());
     slow.stream().filter(member -> !mustWait(member)).forEach(this::callBack);
   }
 
@@ -292,6 +308,6 @@ public final class PeerRoster {
         ? "the run's graph was chosen for a few workers, and takes only the "
             + places
             + " fastest; start it with --job, or with --nodes-only and the number of --workers"
-        : paces.whyTooSlow(member);
+        : far.contains(member) ? paces.lines.why(member) : paces.whyTooSlow(member);
   }
 }

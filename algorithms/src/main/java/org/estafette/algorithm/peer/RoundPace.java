@@ -15,7 +15,7 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.STABLE)
 public record RoundPace(
-    int steps, double length, double stride, double share, int bits, boolean overlaps) {
+    int steps, double length, double stride, double share, double bits, boolean overlaps) {
   /** For a method that does not compress. */
   public RoundPace(int steps, double length, double stride, double share) {
     this(steps, length, stride, share, 0, false);

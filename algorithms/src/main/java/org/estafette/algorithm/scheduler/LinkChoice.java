@@ -6,37 +6,39 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses a {@link LinkPlan} from the exchanges that a crowd has measured, and follows a link that
+ * Chooses a {@link LinkPlan} from the exchanges that have been measured, and follows a link that
  * changes. Fewer bits allow shorter rounds, but hold more of each update back for the next one. So
  * it takes the most bits whose exchange is short for a run of this length.
  */
 public final class LinkChoice {
   /**
-   * @param steps of the fastest machine that the bytes of an exchange may take in {@link
-   *     #USUAL_RUN}. The limits for 4 and 2 bits come from a few runs of a small GPT, and the
-   *     others are estimates
+   * @param steps of the fastest machine that the bytes of an exchange may take in a {@linkplain
+   *     RoundPlan#scaledStep usual run}. The limits below 8 bits come from runs of a small GPT, and
+   *     the others are estimates
    */
-  private record Level(int bits, double steps) {}
+  private record Level(double bits, double steps) {}
 
   private static final List<Level> LEVELS =
       List.of(
           new Level(Float.SIZE, 0.1),
           new Level(8, 1),
-          new Level(4, 3),
-          new Level(2, 8),
-          new Level(1, Double.POSITIVE_INFINITY));
-
-  /** In steps. The limits grow with the root of a run's length, as its critical batch does. */
-  private static final double USUAL_RUN = 1000;
-
-  /** Waiting for up to this part of a step costs less than an update that is a round late. */
-  private static final double LONGEST_STALL = 0.25;
+          new Level(4, 1.5),
+          new Level(2, 1.5),
+          new Level(1, 3),
+          new Level(Transfer.FEWEST_BITS, Double.POSITIVE_INFINITY));
 
   /** Measured times vary, so the present choice has limits that are so much wider. */
   private static final double INERTIA = 1.25;
 
+  /** Twice the bits are tried once if so many steps of latency would explain an exchange. */
+  private static final double HOPEFUL_LATENCY = 3;
+
   /** One slow exchange may be a pause, so the median of so many counts. */
   private static final int REMEMBERED = 3;
+
+  /** What a simulation saves. */
+  public record State(
+      List<Double> recent, @Nullable Transfer measured, double latency, @Nullable LinkPlan plan) {}
 
   private final List<Level> levels;
   private final Deque<Double> recent = new ArrayDeque<>();
@@ -58,13 +60,20 @@ public final class LinkChoice {
     return new LinkChoice(LEVELS);
   }
 
+  /**
+   * Chooses for a worker that compresses its pushes. It owes its error, so float32 is ruled out.
+   */
+  public static LinkChoice ofPushes() {
+    return new LinkChoice(LEVELS.subList(1, LEVELS.size()));
+  }
+
   /** Keeps the bits that the user has chosen. */
-  public static LinkChoice withBits(int bits) {
+  public static LinkChoice withBits(double bits) {
     return new LinkChoice(List.of(new Level(bits, Double.POSITIVE_INFINITY)));
   }
 
   /** Takes in an exchange during which nobody waited for another's steps. */
-  void record(Transfer exchange) {
+  public void record(Transfer exchange) {
     if (!exchange.isPlausible()) {
       return;
     }
@@ -85,23 +94,24 @@ public final class LinkChoice {
   /**
    * Chooses anew for the steps of that run.
    *
-   * @param mayOverlap false if the user has chosen the rounds, and expects them to be synchronous
+   * @param longestStall the steps for which machines rather wait than train on a stale model
    */
-  void replan(RoundPlan run, boolean mayOverlap) {
+  public void replan(RoundPlan run, double longestStall) {
     Transfer known = measured;
     double step = run.fastestStep();
     if (known == null || !(step > 0)) {
       return;
     }
-    double scale = step * Math.sqrt(run.runSteps() / USUAL_RUN);
+    double scale = run.scaledStep();
     for (int i = 0; i < levels.size(); i++) {
       Level level = levels.get(i);
       boolean isNext = i + 1 == levels.size() || levels.get(i + 1).bits() <= known.bits();
-      double fixed = latencyIn(known, isNext ? step : 0);
+      boolean doubles = level.bits() == 2 * known.bits();
+      double fixed = latencyIn(known, doubles ? HOPEFUL_LATENCY * step : isNext ? step : 0);
       double bytes = (known.seconds() - fixed) * level.bits() / known.bits();
       if (!(bytes > level.steps() * scale * (level.bits() == known.bits() ? INERTIA : 1))) {
-        double stall = LONGEST_STALL * step / (plan != null && plan.overlaps() ? INERTIA : 1);
-        plan = new LinkPlan(level.bits(), fixed + bytes, mayOverlap && fixed + bytes > stall);
+        double stall = longestStall * step / (plan != null && plan.overlaps() ? INERTIA : 1);
+        plan = new LinkPlan(level.bits(), fixed + bytes, fixed + bytes > stall);
         return;
       }
     }
@@ -116,7 +126,21 @@ public final class LinkChoice {
   }
 
   /** Null until an exchange and a step have been measured. */
-  @Nullable LinkPlan plan() {
+  public @Nullable LinkPlan plan() {
     return plan;
+  }
+
+  /** The state to save. */
+  public State state() {
+    return new State(List.copyOf(recent), measured, latency, plan);
+  }
+
+  /** Goes on from a saved state. */
+  public void restore(State saved) {
+    recent.clear();
+    recent.addAll(saved.recent());
+    measured = saved.measured();
+    latency = saved.latency();
+    plan = saved.plan();
   }
 }

@@ -10,10 +10,12 @@ import org.jspecify.annotations.Nullable;
  * @param parts into which the machine can divide a batch; 1 if it takes only whole ones
  * @param exchange what sending an update and receiving the answer add to a round
  * @param punctual whether its update arrives when it is expected. That is not so if its steps vary
- *     widely, or if it trains while its update travels
+ *     widely, or if nobody measures the exchanges that it overlaps
  * @param mayWait whether the run can do without it, and its speed is measured well enough to say so
  * @param leastStep if the step is not known, the least that it can take now that its first round
  *     has been out for a while; infinite if no help can be expected from the machine
+ * @param hidden the time of an exchange during which the machine takes the next round's steps. Its
+ *     rounds cannot be shorter
  */
 public record Pace(
     double step,
@@ -22,7 +24,8 @@ public record Pace(
     double exchange,
     boolean punctual,
     boolean mayWait,
-    double leastStep) {
+    double leastStep,
+    double hidden) {
   /** Keeps rounding errors from dropping a sample that fits exactly. */
   private static final double TIE = 1e-6;
 
@@ -34,7 +37,7 @@ public record Pace(
       double exchange,
       boolean punctual,
       boolean mayWait) {
-    this(step, fixedShare, parts, exchange, punctual, mayWait, Double.POSITIVE_INFINITY);
+    this(step, fixedShare, parts, exchange, punctual, mayWait, Double.POSITIVE_INFINITY, 0);
   }
 
   /** Whether the machine's speed has been measured or announced. */
@@ -55,6 +58,16 @@ public record Pace(
   /** The time that its steps take for that work. */
   public double seconds(Work work) {
     return work.steps() * step * (fixedShare + (1 - fixedShare) * work.share());
+  }
+
+  /** The time of an exchange, whether or not the machine trains meanwhile. */
+  double link() {
+    return Math.max(exchange, hidden);
+  }
+
+  /** The time of a round with that work, including its exchange. */
+  double roundSeconds(Work work) {
+    return Math.max(seconds(work) + exchange, hidden);
   }
 
   /** The most work that it can do in that time; null if even the smallest takes longer. */
@@ -79,21 +92,30 @@ public record Pace(
       return this;
     }
     double seconds = seconds(new Work(1, (double) fewer / parts));
-    return new Pace(seconds, fixedShare * step / seconds, fewer, exchange, punctual, mayWait);
+    return new Pace(
+        seconds,
+        fixedShare * step / seconds,
+        fewer,
+        exchange,
+        punctual,
+        mayWait,
+        leastStep,
+        hidden);
   }
 
-  /** The same machine with another time for an exchange. */
-  Pace withExchange(double other) {
-    return new Pace(step, fixedShare, parts, other, punctual, mayWait, leastStep);
+  /** The same machine with other times for an exchange. */
+  public Pace withExchange(double stall, double overlapped) {
+    return new Pace(step, fixedShare, parts, stall, punctual, mayWait, leastStep, overlapped);
   }
 
   /** The same machine with another time for a step. */
   public Pace withStep(double other) {
-    return new Pace(other, fixedShare, parts, exchange, punctual, mayWait);
+    return new Pace(
+        other, fixedShare, parts, exchange, punctual, mayWait, Double.POSITIVE_INFINITY, hidden);
   }
 
   /** The same machine if all that is known of its step is that it takes at least so long. */
   public Pace withStepOfAtLeast(double seconds) {
-    return new Pace(Double.NaN, fixedShare, parts, exchange, punctual, mayWait, seconds);
+    return new Pace(Double.NaN, fixedShare, parts, exchange, punctual, mayWait, seconds, hidden);
   }
 }

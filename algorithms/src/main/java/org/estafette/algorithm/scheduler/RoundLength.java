@@ -56,16 +56,16 @@ final class RoundLength {
     this.schedule = schedule;
   }
 
-  /**
-   * The plan that follows {@code before}, for a run of so many batches.
-   *
-   * @param hidden the seconds of an exchange that travels during the next round
-   */
-  RoundPlan plan(List<Pace> all, long batches, double hidden, RoundPlan before) {
+  /** The plan that follows {@code before}, for a run of so many batches. */
+  RoundPlan plan(List<Pace> all, long batches, RoundPlan before) {
     RoundPlan free = RoundPlan.free(all, batches);
     List<Pace> paces =
         all.stream()
-            .filter(pace -> pace.known() && (timing == Timing.SYNCHRONOUS || !free.waits(pace)))
+            .filter(pace ->
+                pace.known()
+                    && !(timing == Timing.SYNCHRONOUS
+                        ? pace.mayWait() && free.isTooFar(pace)
+                        : free.waits(pace)))
             .toList();
     Pace fastest = paces.stream().min(Comparator.comparingDouble(Pace::step)).orElse(null);
     if (fastest == null
@@ -74,7 +74,7 @@ final class RoundLength {
       return free;
     }
     Candidate best = new Candidate(0, 0, 0);
-    for (int steps : stepsToTry(paces, fastest, hidden, free.runSteps())) {
+    for (int steps : stepsToTry(paces, fastest, free.runSteps())) {
       for (double slack : SLACKS) {
         Candidate tried = rate(paces, fastest, steps, slack);
         double worth = tried.worth() * (steps == before.steps() ? INERTIA : 1);
@@ -97,16 +97,21 @@ final class RoundLength {
             speed, speed, speed, 0, pace.exchange(), () -> LocalSteps.Share.WHOLE));
   }
 
-  private Set<Integer> stepsToTry(List<Pace> paces, Pace fastest, double hidden, double runSteps) {
+  private static int stepsToHide(Pace pace, Pace fastest, double runSteps) {
     // Machines must merge a few times in a run, even if they then have to wait.
-    double hiding = Math.min(hidden / fastest.step(), runSteps / RoundPlan.FEWEST_ROUNDS);
-    int fewest = Math.max(stepsForLink(fastest, fastest), (int) Math.ceil(hiding - IDLE_STEPS));
+    double steps = Math.min(pace.hidden() / fastest.step(), runSteps / RoundPlan.FEWEST_ROUNDS);
+    return (int) Math.ceil(steps - IDLE_STEPS);
+  }
+
+  private Set<Integer> stepsToTry(List<Pace> paces, Pace fastest, double runSteps) {
+    int fewest = Math.max(stepsForLink(fastest, fastest), stepsToHide(fastest, fastest, runSteps));
     Set<Integer> steps = new TreeSet<>(List.of(fewest));
     for (int more = fewest + 1;
         more <= Math.min(MOST_STEPS, runSteps / RoundPlan.FEWEST_ROUNDS);
         more++) {
       steps.add(more);
     }
+    paces.forEach(pace -> steps.add(Math.max(fewest, stepsToHide(pace, fastest, runSteps))));
     if (timing == Timing.SYNCHRONOUS) {
       Pace farthest = Collections.max(paces, Comparator.comparingDouble(Pace::exchange));
       steps.add(Math.max(fewest, stepsForLink(farthest, fastest)));
@@ -122,7 +127,8 @@ final class RoundLength {
   }
 
   private Candidate rate(List<Pace> paces, Pace fastest, int steps, double slack) {
-    double limit = (steps + slack) * fastest.step() + fastest.exchange();
+    double limit =
+        Math.max((steps + slack) * fastest.step() + fastest.exchange(), fastest.hidden());
     double seconds = 0;
     double inRound = 0;
     double outside = 0;
@@ -130,7 +136,7 @@ final class RoundLength {
       double freshness = Weights.freshness(fastest.step() / pace.seconds(pace.smallest()));
       Work work = timing == Timing.DEADLINE ? sharedWork(pace, limit) : workOrWait(pace, limit);
       if (work != null) {
-        seconds = Math.max(seconds, pace.seconds(work) + pace.exchange());
+        seconds = Math.max(seconds, pace.roundSeconds(work));
         inRound += freshness * work.batches();
       } else if (timing == Timing.DEADLINE) {
         outside += freshness * WORTH_IF_LATE / pace.step();
@@ -145,12 +151,20 @@ final class RoundLength {
   /** Null if the machine would wait. One that must not wait holds up the round instead. */
   private static @Nullable Work workOrWait(Pace pace, double seconds) {
     Work work = pace.fit(seconds - pace.exchange());
-    return work != null || pace.mayWait() ? work : pace.smallest();
+    if (pace.mayWait()) {
+      return hides(pace, seconds) ? work : null;
+    }
+    return work != null ? work : pace.smallest();
+  }
+
+  private static boolean hides(Pace pace, double seconds) {
+    return pace.hidden() <= seconds * RoundPlan.TIE;
   }
 
   /** A machine's work in a round with a deadline; null if rounds of its own are worth more. */
   static @Nullable Work sharedWork(Pace pace, double seconds) {
-    Work work = pace.punctual() ? pace.fit(seconds - pace.exchange()) : null;
+    Work work =
+        pace.punctual() && hides(pace, seconds) ? pace.fit(seconds - pace.exchange()) : null;
     return work != null && work.batches() * pace.step() >= WORTH_IF_LATE * seconds ? work : null;
   }
 }

@@ -13,6 +13,8 @@ import java.util.Locale;
  * @param runSteps that the fastest machine takes in the whole run
  * @param machines in the run, including those that wait
  * @param share of a batch that the fastest machine takes in a step
+ * @param longestExchange a machine whose exchange takes more seconds than this waits; 0 for no
+ *     limit
  */
 public record RoundPlan(
     Timing timing,
@@ -22,11 +24,12 @@ public record RoundPlan(
     double limit,
     double runSteps,
     int machines,
-    double share) {
+    double share,
+    double longestExchange) {
 
   /** The plan of a run that knows no machine, or lets all of them train as they please. */
   public static final RoundPlan NONE =
-      new RoundPlan(Timing.FREE, 0, 0, Double.NaN, Double.POSITIVE_INFINITY, Double.NaN, 0, 1);
+      new RoundPlan(Timing.FREE, 0, 0, Double.NaN, Double.POSITIVE_INFINITY, Double.NaN, 0, 1, 0);
 
   /** A step that outlasts more of the fastest machine's teaches next to nothing. */
   private static final double MOST_LATE_STEPS = 10;
@@ -34,8 +37,17 @@ public record RoundPlan(
   /** Even a slow machine should see so many models in a run, or it only uses up samples. */
   static final double FEWEST_ROUNDS = 8;
 
+  /** In steps of the fastest machine. */
+  private static final double USUAL_RUN = 1000;
+
+  /** In a usual run, a small GPT gains nothing from machines whose exchanges take more steps. */
+  private static final double MOST_EXCHANGE_STEPS = 10;
+
+  /** An exchange that takes up to this factor longer is on a link of the same kind. */
+  private static final double LIKE_LINK = 1.5;
+
   /** Keeps rounding errors from deciding who waits. */
-  private static final double TIE = 1 + 1e-6;
+  static final double TIE = 1 + 1e-6;
 
   /** The plan in which every machine takes rounds of its own, for a run of so many batches. */
   public static RoundPlan free(List<Pace> paces, long batches) {
@@ -49,22 +61,45 @@ public record RoundPlan(
     }
     double runSteps = batches / (speeds * fastest);
     double late = Math.clamp(runSteps / FEWEST_ROUNDS, Weights.FRESH_STEPS, MOST_LATE_STEPS);
-    return new RoundPlan(Timing.FREE, 0, 0, fastest, late * fastest, runSteps, paces.size(), 1);
+    return new RoundPlan(
+        Timing.FREE,
+        0,
+        0,
+        fastest,
+        late * fastest,
+        runSteps,
+        paces.size(),
+        1,
+        longestExchange(paces, fastest, runSteps));
+  }
+
+  /** The fastest machine never waits, so any link that is about as good as its own will do. */
+  private static double longestExchange(List<Pace> paces, double fastestStep, double runSteps) {
+    double own =
+        paces.stream()
+            .filter(pace -> pace.step() <= TIE * fastestStep)
+            .mapToDouble(Pace::link)
+            .min()
+            .orElse(Double.NaN);
+    double most = Math.max(LIKE_LINK * own, MOST_EXCHANGE_STEPS * scaled(fastestStep, runSteps));
+    return most > 0 ? most : 0;
   }
 
   /** This plan with a common round. */
   RoundPlan withRound(Timing other, int ofFastest, double length) {
     double most = other == Timing.SYNCHRONOUS ? length : limit;
-    return new RoundPlan(other, ofFastest, length, fastestStep, most, runSteps, machines, share);
+    return new RoundPlan(
+        other, ofFastest, length, fastestStep, most, runSteps, machines, share, longestExchange);
   }
 
   /** This plan with a limit that does not depend on the length of the run. */
   public RoundPlan withFixedLimit(double most) {
-    return new RoundPlan(timing, steps, seconds, fastestStep, most, Double.NaN, machines, share);
+    return new RoundPlan(timing, steps, seconds, fastestStep, most, Double.NaN, machines, share, 0);
   }
 
   RoundPlan withShare(double other) {
-    return new RoundPlan(timing, steps, seconds, fastestStep, limit, runSteps, machines, other);
+    return new RoundPlan(
+        timing, steps, seconds, fastestStep, limit, runSteps, machines, other, longestExchange);
   }
 
   /** Whether machines share a round. */
@@ -82,11 +117,19 @@ public record RoundPlan(
 
   /** Whether even the machine's smallest work would do the run more harm than good. */
   public boolean waits(Pace pace) {
-    return pace.mayWait() && shortest(pace) > TIE * limit;
+    return pace.mayWait() && (shortest(pace) > TIE * limit || isTooFar(pace));
+  }
+
+  /** Whether the machine's exchanges take so long that its updates would come too late. */
+  public boolean isTooFar(Pace pace) {
+    return longestExchange > 0 && pace.link() > longestExchange;
   }
 
   /** Tells a machine that {@link #waits} why it does, and what would help. */
   public String whyWaits(Pace pace) {
+    if (isTooFar(pace)) {
+      return whyTooFar(pace.link() / fastestStep, longestExchange / fastestStep);
+    }
     double late = shortest(pace) / fastestStep;
     return String.format(
         Locale.ROOT,
@@ -100,8 +143,32 @@ public record RoundPlan(
             : "a GPU or more free cores");
   }
 
+  /** The same for a machine whose exchange takes so many of the fastest one's steps. */
+  public static String whyTooFar(double steps, double most) {
+    return String.format(
+        Locale.ROOT,
+        "an exchange over its line takes as long as %.0f steps of the fastest worker (expected at"
+            + " most %.0f), so its updates would come too late to help; a faster line, fewer"
+            + " trained parameters or a longer run would help",
+        steps,
+        most);
+  }
+
+  /**
+   * The seconds that stand for one step in a limit that was measured in a usual run. Such limits
+   * grow with the root of a run's length, as its critical batch does.
+   */
+  public double scaledStep() {
+    return scaled(fastestStep, runSteps);
+  }
+
+  private static double scaled(double step, double runSteps) {
+    return step * Math.sqrt(runSteps / USUAL_RUN);
+  }
+
   /** A machine with rounds of its own makes them long enough for its link. */
   private double shortest(Pace pace) {
-    return pace.seconds(pace.smallest()) + (timing == Timing.SYNCHRONOUS ? pace.exchange() : 0);
+    Work least = pace.smallest();
+    return timing == Timing.SYNCHRONOUS ? pace.roundSeconds(least) : pace.seconds(least);
   }
 }

@@ -19,6 +19,9 @@ public final class SampleScheduler implements Scheduler {
   /** A machine whose time mostly does not depend on the batch gains nothing from a smaller one. */
   private static final double MOST_FIXED_SHARE = 0.5;
 
+  /** Peers that wait for up to this part of a step lose less than by an update that is late. */
+  private static final double LONGEST_STALL = 0.25;
+
   private final LocalSteps schedule;
 
   /** False if the user has chosen the steps of a round, so that only the weights are left. */
@@ -61,16 +64,17 @@ public final class SampleScheduler implements Scheduler {
     double share = choosesWork && leastShare < 1 ? shareOfFastest(all, batches) : 1;
     long smaller = (long) (batches / share);
     List<Pace> usual = all.stream().map(pace -> pace.withBatch(share)).toList();
-    links.replan(RoundPlan.free(usual, smaller), choosesWork);
-    LinkPlan link = links.plan();
+    // Whoever has chosen the rounds expects them to be synchronous.
+    links.replan(
+        RoundPlan.free(usual, smaller), choosesWork ? LONGEST_STALL : Double.POSITIVE_INFINITY);
     usual = usual.stream().map(this::overLink).toList();
-    plan = length.plan(usual, smaller, link == null ? 0 : link.hidden(), plan).withShare(share);
+    plan = length.plan(usual, smaller, plan).withShare(share);
   }
 
   /** The machine with the exchange that has been planned for all, if there is one. */
   private Pace overLink(Pace pace) {
     LinkPlan link = links.plan();
-    return link == null ? pace : pace.withExchange(link.stall());
+    return link == null ? pace : pace.withExchange(link.stall(), link.hidden());
   }
 
   @Override

@@ -137,7 +137,9 @@ public final class StepTimes {
         parts,
         terms.exchange(),
         !terms.overlaps() && error < PUNCTUAL,
-        terms.dispensable() && provesSlow(whole * timeShare(1.0 / parts), rounds));
+        terms.dispensable()
+            && (provesSlow(whole * timeShare(1.0 / parts), rounds)
+                || terms.exchange() > COLD_SECONDS));
   }
 
   /**

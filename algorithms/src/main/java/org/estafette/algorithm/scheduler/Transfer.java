@@ -5,12 +5,15 @@ import org.apiguardian.api.API;
 /**
  * How long an exchange of compressed updates has taken.
  *
- * @param bits of each parameter; 32 if they were not compressed
+ * @param bits of each parameter; 32 if they were not compressed, and below 1 for a fragment
  */
 @API(status = API.Status.STABLE)
-public record Transfer(int bits, double seconds) {
+public record Transfer(double bits, double seconds) {
   /** The bits for a link that has not been measured. What they leave out follows later. */
   public static final int FIRST_BITS = 1;
+
+  /** One bit for each element of a quarter of the model. */
+  public static final double FEWEST_BITS = 0.25;
 
   /** Whether the numbers can be true; nobody vouches for those of a guest. */
   boolean isPlausible() {

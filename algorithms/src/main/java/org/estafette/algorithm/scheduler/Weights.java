@@ -126,7 +126,9 @@ final class Weights {
       flight.set(1, Math.max(1, machines), Math.max(1, machines));
     }
     agreement.add(push.header().sender().slot(), sketcher.of(delta), flight.own(), machines);
-    momentum.pushed(push.report().steps(), flight.own() / flight.sum());
+    // Overlapped updates are a round late already, and momentum would make them overshoot.
+    boolean late = push.report().headStart() > 0;
+    momentum.pushed(late ? 0 : push.report().steps(), flight.own() / flight.sum());
   }
 
   /** The weight of an asynchronous push. */

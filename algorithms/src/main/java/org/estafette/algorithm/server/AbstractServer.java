@@ -24,7 +24,9 @@ import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.View;
+import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.outer.PhasedOuter;
+import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.algorithm.scheduler.LongRoundMomentum;
 import org.estafette.algorithm.scheduler.RoundPlan;
 import org.estafette.algorithm.server.Activity.Voided;
@@ -242,6 +244,7 @@ abstract class AbstractServer implements Server {
         new Header(plan.run(), PeerId.SERVER, 0, ++sent, generation, version, worker.roundNumber());
     if (assignment == null) {
       worker.startWaiting();
+      worker.timings.link.waits();
     } else {
       assignment = phased == null ? assignment : assignment.atStage(phased.phase());
       effects.decided(new Decision.Assigned(worker.id(), assignment, version));
@@ -384,7 +387,8 @@ abstract class AbstractServer implements Server {
         new SavedWorkers(workers).details(common),
         crew.scheduler().state(crew),
         crew.scheduler().plan(),
-        common.deadline());
+        common.deadline(),
+        common.turnToSave());
   }
 
   void restoreSchedule(ScheduleState state) {
@@ -420,11 +424,17 @@ abstract class AbstractServer implements Server {
     return known == null ? "" : sharing.slowWorkers.whyUnused(known);
   }
 
+  @Override
+  public final ExchangeTimes exchangeTimes() {
+    return sharing.slowWorkers.exchangeTimes();
+  }
+
   /** Learns the speeds of the sender's steps and link from a push. */
-  final void measure(KnownWorker sender, RoundReport report, double at) {
+  final void measure(KnownWorker sender, PseudoGradient push, double at) {
+    RoundReport report = push.report();
     sender.timings.pushed(report, sender.round().share(), at);
     if (sender.training() || sender.activity() == Voided.OVERTAKEN) {
-      sender.timings.measureLink(sender.round(), report.seconds());
+      sender.timings.measureLink(sender.round(), report, EncodedVector.encoding(push.delta()));
     }
   }
 

@@ -4,9 +4,11 @@ import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.scheduler.Pace;
 import org.estafette.algorithm.scheduler.RoundPlan;
 import org.estafette.algorithm.scheduler.Scheduler;
 import org.estafette.algorithm.scheduler.Work;
+import org.estafette.algorithm.train.TrainOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +25,10 @@ final class CommonRound {
 
   private final Set<KnownWorker> members = new HashSet<>();
   private double deadline = Double.NaN;
+  private long turn;
+
+  /** Whether a worker has got this turn. */
+  private boolean taken;
 
   CommonRound(Scheduler scheduler, SlowWorkers slowWorkers, double patience) {
     this.scheduler = scheduler;
@@ -34,6 +40,8 @@ final class CommonRound {
   void begin(double now) {
     slowWorkers.replan(now);
     members.clear();
+    turn += taken ? 1 : 0;
+    taken = false;
     RoundPlan plan = scheduler.plan();
     deadline = plan.common() ? now + plan.seconds() : Double.NaN;
   }
@@ -46,6 +54,29 @@ final class CommonRound {
   /** The work with which the worker can join the round now; null if it cannot. */
   @Nullable Work workFor(KnownWorker worker, double now) {
     return exists() ? scheduler.sharedWork(slowWorkers.pace(worker), deadline - now) : null;
+  }
+
+  /** The worker's work in the round after this one; null if it has no part in that. */
+  @Nullable Work nextWorkFor(KnownWorker worker) {
+    return scheduler.sharedWork(slowWorkers.pace(worker), scheduler.plan().seconds());
+  }
+
+  /** Whether the worker is meant to take part. */
+  boolean includes(KnownWorker worker) {
+    return scheduler.plan().includes(slowWorkers.pace(worker));
+  }
+
+  /** Gives a worker the {@linkplain org.estafette.algorithm.PushFormat#turn turn} of this round. */
+  long takeTurn() {
+    taken = true;
+    return turn;
+  }
+
+  /** Whether the push of an overlapped round, whose base is sent now, belongs to this round. */
+  boolean isInTime(KnownWorker worker, TrainOrder order, double now) {
+    Pace pace = slowWorkers.pace(worker);
+    double steps = pace.seconds(new Work(order.steps(), order.share()));
+    return scheduler.plan().includes(pace) && now + Math.max(steps, pace.hidden()) <= end();
   }
 
   /** Records whether the work that a worker has just begun belongs to this round. */
@@ -76,9 +107,7 @@ final class CommonRound {
    * then begins at once, because they lose less by missing that one than it would by waiting.
    */
   boolean yieldsTo(KnownWorker worker) {
-    return !isMember(worker)
-        && worker.batchesOfAll() < 2
-        && scheduler.plan().includes(slowWorkers.pace(worker));
+    return !isMember(worker) && worker.batchesOfAll() < 2 && includes(worker);
   }
 
   /**
@@ -88,7 +117,7 @@ final class CommonRound {
   boolean holds(KnownWorker worker, double now) {
     RoundPlan plan = scheduler.plan();
     return isMember(worker)
-        || (plan.includes(slowWorkers.pace(worker))
+        || (includes(worker)
             && (2 * (deadline - now) < plan.seconds() || workFor(worker, now) == null));
   }
 
@@ -97,9 +126,17 @@ final class CommonRound {
     return exists() ? deadline : null;
   }
 
+  ScheduleState.Turn turnToSave() {
+    return new ScheduleState.Turn(turn, taken);
+  }
+
   /** Goes on from a saved simulation, whose workers have been restored. */
   void restore(ScheduleState saved, KnownWorkers workers) {
     deadline = Objects.requireNonNullElse(saved.deadline(), Double.NaN);
+    if (saved.turn() != null) {
+      turn = saved.turn().number();
+      taken = saved.turn().taken();
+    }
     members.clear();
     saved.workers().stream()
         .filter(ScheduleState.Worker::inCommonRound)

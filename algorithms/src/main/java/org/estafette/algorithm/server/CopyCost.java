@@ -15,7 +15,7 @@ record CopyCost(long parameters) {
   private static final double SECONDS_PER_PARAMETER = 2e-9;
 
   /** The share of a round that an exchange usually may take. */
-  private static final double USUAL_SHARE = 0.3;
+  static final double USUAL_SHARE = 0.3;
 
   /** Longer rounds keep devices busier, but learn less per step (docs/results-research.md). */
   private static final double SHARE_AMONG_SEVERAL = 0.15;

@@ -2,6 +2,7 @@ package org.estafette.algorithm.server;
 
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
@@ -42,11 +43,14 @@ import org.jspecify.annotations.Nullable;
 public final class EncodingServer extends ForwardingServer {
   private static final String KNOWN = "known-";
   private static final String HAS_INITIAL = "@initial";
+  private static final String TURN = "turn-";
 
   /**
    * This difference holds all that the run has learned, and 4 bits keep about 99 % of its energy.
    */
   private static final Encoding FROM_INITIAL = new FourBitProvider().encoding();
+
+  static final int BITS_FROM_INITIAL = 4;
 
   private static final Encoding LIGHT = new EightBitProvider().encoding();
 
@@ -78,6 +82,9 @@ public final class EncodingServer extends ForwardingServer {
 
     /** The shard of the latest answer that had a round. */
     private int shard;
+
+    /** The turn that its next push takes; −1 for the number of its round. */
+    private long turn = -1;
 
     /** Whether it has offered the initial parameters. */
     private boolean hasInitial;
@@ -175,6 +182,7 @@ public final class EncodingServer extends ForwardingServer {
       return;
     }
     Receiver receiver = receivers.computeIfAbsent(worker, w -> new Receiver());
+    receiver.hasInitial &= initial != null && initial.last();
     if (receiver.encoder == null || !receiver.encoder.encoding().equals(encoding)) {
       receiver.encoder = encoders.apply(encoding).orElse(null);
     }
@@ -212,19 +220,23 @@ public final class EncodingServer extends ForwardingServer {
       long base = receiver.answer;
       receiver.answer = model.header().sequence();
       receiver.request = model.answers();
+      // The header carries the next round's number, and this answers the round before.
+      long turn = receiver.turn < 0 ? model.header().round() - 1 : receiver.turn;
+      receiver.turn = next == null || next.format() == null ? -1 : next.format().turn();
       PushEncoder encoder = receiver.encoder;
       if (known != null && encoder != null) {
+        encoder.round(turn, Double.NaN);
         return difference(model, known.vector(), base, encoder, to, receiver);
       }
       if (fromInitial && ofFirstAnswers == null) {
         ofFirstAnswers = encoders.apply(FROM_INITIAL).orElse(null);
       }
       PushEncoder first = fromInitial ? ofFirstAnswers : null;
-      if (first == null || initial == null) {
+      Float32Vector start = first == null || initial == null ? null : initial.values().orElse(null);
+      if (first == null || start == null) {
         receiver.setKnown(model.parameters().retain());
         return model;
       }
-      Float32Vector start = initial.values().get();
       GlobalModel answer = difference(model, start, InitialParameters.BASE, first, to, receiver);
 
       Pages.discard(start);
@@ -241,8 +253,6 @@ public final class EncodingServer extends ForwardingServer {
       Lease lease = lease();
       Float32Vector difference = (Float32Vector) lease.vector();
       difference.difference(model.parameters().vector(), known);
-      // The header carries the next round's number; this answers the previous round.
-      encoder.round(model.header().round() - 1, Double.NaN);
       EncodedVector.Payload payload =
           encoder.encodeAnswer(difference, to.slot(), receiver.answer, base);
       if (payload == null) {
@@ -274,7 +284,8 @@ public final class EncodingServer extends ForwardingServer {
         .forEach((worker, r) -> {
           if (r.known != null) {
             Object encoding = r.encoder == null ? "" : r.encoder.encoding();
-            String offered = r.hasInitial ? HAS_INITIAL : "";
+            String offered =
+                (r.hasInitial ? HAS_INITIAL : "") + (r.turn < 0 ? "" : "@" + TURN + r.turn);
             vectors.put(
                 KNOWN + worker.slot() + "@" + r.answer + "@" + r.request + "@" + encoding + offered,
                 r.known.vector());
@@ -291,7 +302,7 @@ public final class EncodingServer extends ForwardingServer {
         .forEach((name, vector) -> {
           if (name.startsWith(KNOWN)) {
             others.remove(name);
-            restore(name.substring(KNOWN.length()).split("@", 5), vector);
+            restore(name.substring(KNOWN.length()).split("@", -1), vector);
           }
         });
     super.restore(state.with(others));
@@ -308,7 +319,13 @@ public final class EncodingServer extends ForwardingServer {
     receiver.answer = Long.parseLong(name[1]);
     receiver.request = Long.parseLong(name[2]);
     receiver.encoder = Encoding.parse(name[3]).flatMap(encoders).orElse(null);
-    receiver.hasInitial = name.length > 4;
+    for (String more : List.of(name).subList(4, name.length)) {
+      if (more.startsWith(TURN)) {
+        receiver.turn = Long.parseLong(more.substring(TURN.length()));
+      } else {
+        receiver.hasInitial = true;
+      }
+    }
     FlatVector copy = vector.precision().zeros(vector.length());
     copy.copyFrom(vector);
     receiver.setKnown(Lease.unpooled(copy));

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SequencedMap;
 import java.util.stream.Stream;
+import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Event;
@@ -17,6 +18,7 @@ import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Pull;
+import org.estafette.algorithm.PushFormat;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.PushEncoder;
@@ -91,8 +93,11 @@ public final class EncodingWorker extends ForwardingWorker {
       if (h.generation() < generation) {
         return "epoch=" + h.generation() + " (expected >= " + generation + ")";
       }
-      if (model.base() == InitialParameters.BASE && initial != null) {
-        Float32Vector start = initial.values().get();
+      Float32Vector start =
+          model.base() == InitialParameters.BASE && initial != null
+              ? initial.values().orElse(null)
+              : null;
+      if (start != null) {
         model.parameters().vector().axpy(1, start);
         Pages.release(start);
       } else if (model.base() != 0) {
@@ -183,16 +188,20 @@ public final class EncodingWorker extends ForwardingWorker {
   /** A link that has not been measured counts as slow until the answer has measured it. */
   private Pull offering(Pull pull) {
     measuring = null;
-    if (initial == null || isFast(pull)) {
+    String offer = initial == null || isFast(pull) ? null : initial.offer().orElse(null);
+    if (offer == null) {
       return withCodecs(pull);
     }
     measuring = Double.isNaN(encoder.bytesPerSecond()) ? pull : null;
-    return withCodecs(pull, initial.offer());
+    return withCodecs(pull, offer);
   }
 
   private Pull withCodecs(Pull pull, String... more) {
     List<String> codecs =
-        Stream.concat(Stream.of(encoder.encoding().toString()), Stream.of(more)).toList();
+        Stream.concat(
+                Stream.of(encoder.encoding().toString(), PlannedLink.offer(encoder.adapts())),
+                Stream.of(more))
+            .toList();
     return new Pull(pull.header(), pull.secondsPerStep(), pull.diverged(), codecs);
   }
 
@@ -201,7 +210,10 @@ public final class EncodingWorker extends ForwardingWorker {
    * bytes.
    */
   private Event encodable(Event.RoundTrained e) {
-    encoder.round(e.round(), e.seconds());
+    Assignment round = super.state().current();
+    PushFormat format = round == null ? null : round.format();
+    encoder.round(format == null ? e.round() : format.turn(), e.seconds());
+    encoder.bits(format == null ? 0 : format.bits());
     encoder.step(e.seconds() / Math.max(1, e.result().steps()), e.overlaps());
     return new Event.RoundTrained(
         e.round(), e.result(), e.seconds(), new EncodedVector(e.delta()), e.overlaps(), e.at());
@@ -343,6 +355,7 @@ public final class EncodingWorker extends ForwardingWorker {
     super.restore(state);
     incarnation = state.incarnation();
     encoder.restore(state.codec());
+
     state
         .codec()
         .forEach((name, saved) -> {

@@ -4,6 +4,7 @@ import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Event;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
+import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +66,11 @@ public class ForwardingServer implements Server {
   @Override
   public String whyUnused(PeerId worker) {
     return to.whyUnused(worker);
+  }
+
+  @Override
+  public ExchangeTimes exchangeTimes() {
+    return to.exchangeTimes();
   }
 
   @Override

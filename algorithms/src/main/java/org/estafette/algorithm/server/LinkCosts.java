@@ -1,14 +1,16 @@
 package org.estafette.algorithm.server;
 
+import org.estafette.algorithm.scheduler.LinkPlan;
 import org.estafette.algorithm.scheduler.Scheduler;
 import org.estafette.algorithm.train.ScaledRate;
+import org.jspecify.annotations.Nullable;
 
 /** What a worker's link costs it in each round, and whether it hides that by overlapping. */
 final class LinkCosts {
   /**
-   * An exchange counts as at least so many steps, which by default makes overlapped rounds four
-   * steps long. From scratch, shorter ones overshoot, since they are a whole round late. A
-   * fine-tune has too few steps for such rounds, so it has no such minimum.
+   * An exchange counts as at least so many steps, which by default makes a worker's own overlapped
+   * rounds four steps long. From scratch, shorter ones overshoot, since they are a whole round
+   * late. A fine-tune has too few steps for such rounds, so it has no such minimum.
    */
   private static final double LEAST_EXCHANGE_STEPS = 1;
 
@@ -16,16 +18,24 @@ final class LinkCosts {
   private final ActiveWorkers active;
   private final SharedModel model;
   private final Scheduler scheduler;
+  private final boolean synchronous;
 
-  LinkCosts(ServerPlan plan, ActiveWorkers active, SharedModel model, Scheduler scheduler) {
-    this.scheduler = scheduler;
+  LinkCosts(ServerPlan plan, Policies<?> policies, SharedModel model) {
+    this.scheduler = policies.scheduler();
+    this.synchronous = policies.sharing() instanceof SyncSharing;
     this.plan = plan;
-    this.active = active;
+    this.active = policies.workers().active;
     this.model = model;
   }
 
   /** The seconds that an exchange costs the worker, or what they are worth if it overlaps. */
   double seconds(KnownWorker worker) {
+    LinkPlan link = plannedLink(worker);
+    if (link != null) {
+      return link.overlaps() && mayOverlap()
+          ? Math.max(OverlapEstimator.cost(link.seconds()), leastCost())
+          : link.seconds();
+    }
     if (!shouldOverlap(worker, plan.localSteps().fastest())) {
       return overhead(worker);
     }
@@ -34,8 +44,25 @@ final class LinkCosts {
 
   /** Whether the worker overlaps its exchanges from a round of so many steps on. */
   boolean overlaps(KnownWorker worker, int steps) {
+    LinkPlan link = plannedLink(worker);
+    if (link != null) {
+      return plan.overlapAbove() == 0 || (link.overlaps() && mayOverlap());
+    }
     // A round that was lengthened for the copies is too short for the rest of an exchange.
     return shouldOverlap(worker, leastCost() > 0 ? plan.localSteps().fastest() : steps);
+  }
+
+  private @Nullable LinkPlan plannedLink(KnownWorker worker) {
+    return plan.byAgreement() ? worker.timings.link.plan() : null;
+  }
+
+  /** The seconds that an overlapped round must last for the sake of a worker's copies. */
+  double shortestOverlap() {
+    return costOfCopies() / CopyCost.USUAL_SHARE;
+  }
+
+  private boolean mayOverlap() {
+    return !(active.count() == 1 && plan.localSteps().longRoundsAlone());
   }
 
   /** Until a link is measured, the copies alone spare a fast worker more rounds of one step. */
@@ -51,12 +78,14 @@ final class LinkCosts {
         : measured;
   }
 
-  /** Once a worker overlaps, the hidden wait is no longer measured, so it never switches back. */
+  /** Without a plan, an overlapped exchange is not measured, so a worker never switches back. */
   private boolean shouldOverlap(KnownWorker worker, int steps) {
     if (worker.round().overlaps() || plan.overlapAbove() == 0) {
       return true;
     }
-    return !(active.count() == 1 && plan.localSteps().longRoundsAlone())
+    // Workers of earlier releases expect no overlap in synchronous rounds, and get no plan.
+    return mayOverlap()
+        && !(synchronous && plan.byAgreement())
         && overhead(worker) > plan.overlapAbove() * steps * worker.timings.steps.step(usualShare());
   }
 

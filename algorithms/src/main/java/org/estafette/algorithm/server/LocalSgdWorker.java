@@ -71,6 +71,11 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
   /** The round reported as diverged and not answered yet; 0 for none. */
   private long divergedRound;
 
+  private double pushedAt;
+
+  /** See {@link RoundReport#headStart}. */
+  private double headStart;
+
   /**
    * A worker for the run with number {@code run}.
    *
@@ -96,7 +101,7 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
         generation = e.view().generation();
         pull(effects);
       }
-      case Event.Received e -> received(e.message(), effects);
+      case Event.Received e -> received(e.message(), e.at(), effects);
       case Event.RoundTrained e -> trained(e, effects);
       case Event.RoundDropped e ->
           effects.decided(
@@ -145,7 +150,7 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
     dropUnanswered();
   }
 
-  private void received(Message message, Effects effects) {
+  private void received(Message message, double at, Effects effects) {
     if (!(message instanceof GlobalModel model)) {
       if (message instanceof Update update) {
         update.discard();
@@ -188,7 +193,9 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
     current = assignment;
     // Without an assignment the worker keeps listening: it may get the steps of a lost worker.
     waiting = assignment == null;
+    headStart = 0;
     if (begun != null && assignment != null && sameWork(begun, assignment)) {
+      headStart = at - pushedAt;
       effects.endOverlap(assignment.round(), assignment.overlapped());
       return;
     }
@@ -247,7 +254,8 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
       diverged(e, effects);
       return;
     }
-    RoundReport report = e.report(assignment.order().shard());
+    RoundReport report = e.report(assignment.order().shard()).withHeadStart(headStart);
+    pushedAt = e.at();
     Header header = header(++sequence, e.round());
     if (Double.isFinite(timeout)) {
       Lease copy = e.delta().retain();

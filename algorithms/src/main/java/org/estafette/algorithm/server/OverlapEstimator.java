@@ -53,6 +53,11 @@ final class OverlapEstimator {
 
   /** The equivalent cost in seconds of blocking. */
   double cost() {
-    return WEIGHT * seconds;
+    return cost(seconds);
+  }
+
+  /** The same for an exchange of so many seconds. */
+  static double cost(double hidden) {
+    return WEIGHT * hidden;
   }
 }

@@ -166,7 +166,7 @@ public final class ParameterServer extends AbstractServer {
     KnownWorker sender = crew.sender(push);
     Outcome.Refused expired = rules.expired(push, sender, crew, at);
     if (expired != null) {
-      measure(sender, push.report(), at); // Or its next round would expire too.
+      measure(sender, push, at); // Or its next round would expire too.
     }
     return expired;
   }
@@ -200,7 +200,7 @@ public final class ParameterServer extends AbstractServer {
     long staleness = version - h.version();
     version++;
     tokens += report.tokens();
-    measure(sender, report, at);
+    measure(sender, push, at);
     if (sender.training()) {
       held.roundTook(sender.timings.cycle());
     }

@@ -30,9 +30,13 @@ import org.jspecify.annotations.Nullable;
  * Synchronous rounds, the baseline: DiLoCo (arXiv 2311.08105, Algorithm 1), or FedAvg if the outer
  * rule is SGD with rate 1. A round ends when every live participant has pushed; the mean over the
  * pushes that arrived makes one outer step.
+ *
+ * <p>A worker that overlaps is given each round together with the one before. It takes its steps
+ * while its push and the answer travel, so its gradients are up to one round old.
  */
 public final class RoundCoordinator extends AbstractServer {
   private static final String QUORUM = "quorum";
+  private static final String SLOW_LINKS = "slow-links";
 
   /** How a round's pushes are weighted. */
   public enum Averaging {
@@ -73,6 +77,9 @@ public final class RoundCoordinator extends AbstractServer {
   private boolean running;
   private boolean awaitingQuorum = true;
   private boolean held;
+
+  /** Whether the timer {@link #SLOW_LINKS} is set. */
+  private boolean limitsWait;
 
   /** A coordinator that averages the pushes. */
   public RoundCoordinator(
@@ -141,9 +148,9 @@ public final class RoundCoordinator extends AbstractServer {
       int quorum,
       double quorumTimeout) {
     super(plan, policies, model, phased);
-    if (plan.overlaps()) {
+    if (plan.overlaps() && (phased != null || aggregation.aggregatesEmptyRounds())) {
       throw new IllegalArgumentException(
-          "overlapped rounds (expected none: a synchronous round begins when all have"
+          "overlapped rounds (expected none: this method chooses a round only when all have"
               + " pushed)");
     }
     this.sharing = policies.sharing();
@@ -161,7 +168,21 @@ public final class RoundCoordinator extends AbstractServer {
   void onTimer(String timer, double at, Effects effects) {
     if (timer.equals(QUORUM) && !running && !finished) {
       begin(at, effects);
+    } else if (timer.equals(SLOW_LINKS) && running && !arrived.isEmpty()) {
+      for (KnownWorker w : workers.all()) {
+        if (hasUnknownLink(w)) {
+          // Its push will show the speed of its link, and it is on trial until then.
+          budget.voidRound(w, Voided.OVERTAKEN);
+          expected.remove(w.id());
+        }
+      }
+      advance(at, effects);
     }
+  }
+
+  /** Whether the round waits for a worker whose link may be too slow for the run. */
+  private boolean hasUnknownLink(KnownWorker w) {
+    return phased == null && w.training() && sharing.slowWorkers.hasUnknownLink(w);
   }
 
   @Override
@@ -200,6 +221,7 @@ public final class RoundCoordinator extends AbstractServer {
       return;
     }
     outcomes.remove(worker.id());
+    budget.reclaim(worker); // A worker that asks anew is not on its overlapped round.
     worker.startWaiting();
     advance(at, effects);
   }
@@ -232,7 +254,7 @@ public final class RoundCoordinator extends AbstractServer {
       if (why.reason() == Refusal.ROUND_OVER
           && worker != null
           && worker.activity() == Voided.OVERTAKEN) {
-        measure(worker, push.report(), at);
+        measure(worker, push, at);
       }
       if (why.reason() == Refusal.DUPLICATE && worker != null && worker.live()) {
         // The answer is to the worker's newest message, not to this older copy.
@@ -253,12 +275,18 @@ public final class RoundCoordinator extends AbstractServer {
     guard.recordAndWeigh(push, checked, worker, effects);
     worker.receipts.recordSeen(h);
     crew.scheduler().accepted(push, worker, crew);
-    measure(worker, push.report(), at);
+    measure(worker, push, at);
     budget.complete(worker, push.report());
-    worker.startWaiting();
+    if (!worker.holdsSteps()) {
+      worker.startWaiting();
+    }
     tokens += push.report().tokens();
     expected.remove(worker.id());
     arrived.put(worker.id(), push);
+    if (arrived.size() == 1 && workers.any(this::hasUnknownLink)) {
+      limitsWait = true;
+      effects.setTimer(SLOW_LINKS, sharing.slowWorkers.patience(worker));
+    }
     advance(at, effects);
   }
 
@@ -302,7 +330,7 @@ public final class RoundCoordinator extends AbstractServer {
     if (held || running || finished || workers.all().size() < needed) {
       return;
     }
-    if (workers.all().stream().filter(KnownWorker::waiting).count() >= needed) {
+    if (workers.all().stream().filter(RoundCoordinator::awaitsRound).count() >= needed) {
       begin(at, effects);
     }
   }
@@ -333,10 +361,15 @@ public final class RoundCoordinator extends AbstractServer {
     }
   }
 
+  /** A worker that overlaps has begun its next round already, and needs only its base. */
+  private static boolean awaitsRound(KnownWorker w) {
+    return w.waiting() || (w.holdsSteps() && !w.training());
+  }
+
   /** Whether a worker can take part in the next exchange. */
   private boolean takesPart(KnownWorker w) {
-    return w.waiting()
-        && !isOnTrial(w)
+    return awaitsRound(w)
+        && (w.holdsSteps() || !isOnTrial(w))
         && (phased == null || phased.phase() == 0 || phaseParticipants.contains(w.id()));
   }
 
@@ -411,6 +444,10 @@ public final class RoundCoordinator extends AbstractServer {
   private void close(Effects effects) {
     int n = arrived.size();
     running = false;
+    if (limitsWait) {
+      limitsWait = false;
+      effects.cancelTimer(SLOW_LINKS);
+    }
     if (phased != null) {
       phaseParticipants.clear();
       phaseParticipants.addAll(arrived.keySet());

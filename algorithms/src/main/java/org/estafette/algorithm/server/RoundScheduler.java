@@ -1,7 +1,9 @@
 package org.estafette.algorithm.server;
 
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import org.estafette.algorithm.Assignment;
+import org.estafette.algorithm.PushFormat;
 import org.estafette.algorithm.data.StepNumbers;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.scheduler.Round;
@@ -51,7 +53,7 @@ final class RoundScheduler {
       SharedModel model,
       CommonRound common) {
     this.common = common;
-    this.links = new LinkCosts(plan, policies.workers().active, model, policies.scheduler());
+    this.links = new LinkCosts(plan, policies, model);
     this.plan = plan;
     this.crew = crew;
     this.active = policies.workers().active;
@@ -126,7 +128,8 @@ final class RoundScheduler {
     if (order == null) {
       order = order(worker, round.work(), round.shard(), budget.startOfResent(round), 0);
     }
-    return new Assignment(worker.roundNumber(), order, "the same round again", worker.overlapped());
+    return new Assignment(
+        worker.roundNumber(), order, "the same round again", worker.overlapped(), format(worker));
   }
 
   private Assignment assign(
@@ -134,7 +137,11 @@ final class RoundScheduler {
     SlowWorkers.getsRound(worker);
     worker.participation.passOver(crew.scheduler().isAbsent(worker, crew));
     boolean overlaps = links.overlaps(worker, order.steps());
-    common.assigned(worker, origin == Origin.COMMON && !overlaps);
+    common.assigned(
+        worker,
+        origin == Origin.PREFETCHED
+            ? common.isInTime(worker, order, at)
+            : origin == Origin.COMMON && !overlaps);
     worker.begin(
         new Round(
             order.steps(),
@@ -148,11 +155,20 @@ final class RoundScheduler {
             origin == Origin.PREFETCHED,
             overlaps,
             overlaps || origin == Origin.BACKUP ? order : null));
+    boolean shared =
+        origin == Origin.COMMON || (origin == Origin.PREFETCHED && common.includes(worker));
+    worker.timings.link.begins(
+        shared ? OptionalLong.of(common.takeTurn()) : OptionalLong.empty(),
+        links.shortestOverlap());
     crew.scheduler().assigned(worker, crew);
     if (overlaps) {
       prefetch(worker, at);
     }
-    return new Assignment(worker.roundNumber(), order, reason, worker.overlapped());
+    return new Assignment(worker.roundNumber(), order, reason, worker.overlapped(), format(worker));
+  }
+
+  private @Nullable PushFormat format(KnownWorker worker) {
+    return plan.byAgreement() ? worker.timings.link.format() : null;
   }
 
   /** Adds the overlapped round, which follows the current one, if there are steps for it. */
@@ -164,7 +180,8 @@ final class RoundScheduler {
     if (worker.standing.quarantined() || worker.participation.aside()) {
       return; // Its current round is only a trial.
     }
-    Work wanted = ownWork(worker, shard, at);
+    Work shared = common.nextWorkFor(worker);
+    Work wanted = shared != null ? shared : ownWork(worker, shard, at);
     int steps = sharing.grantOverlapped(worker, wanted, at);
     if (steps != 0) {
       worker.prefetch(reserve(worker, shard, wanted.withSteps(steps)));

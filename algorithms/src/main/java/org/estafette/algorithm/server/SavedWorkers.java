@@ -138,7 +138,8 @@ final class SavedWorkers {
         w.training() ? round.fixedOrder() : null,
         round.share() == 1 ? null : round.share(),
         w.timings.steps.state(),
-        common.isMember(w));
+        common.isMember(w),
+        w.timings.link.state());
   }
 
   /** Completes the workers that were just restored. */

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param weights null unless they are by agreement
  * @param plan null in the states of earlier releases
  * @param deadline of the common round; null if there is none
+ * @param turn null in the states of earlier releases
  */
 public record ScheduleState(
     double reviewedAt,
@@ -29,7 +30,10 @@ public record ScheduleState(
     List<Worker> workers,
     Scheduler.@Nullable State weights,
     @Nullable RoundPlan plan,
-    @Nullable Double deadline) {
+    @Nullable Double deadline,
+    @Nullable Turn turn) {
+  /** Of the common round, and whether a worker has got it. */
+  public record Turn(long number, boolean taken) {}
 
   /** That of the server; null if its policies keep nothing. */
   public static @Nullable ScheduleState of(Server server) {
@@ -73,5 +77,6 @@ public record ScheduleState(
       @Nullable TrainOrder order,
       @Nullable Double share,
       StepTimes.@Nullable State times,
-      boolean inCommonRound) {}
+      boolean inCommonRound,
+      PlannedLink.@Nullable State link) {}
 }

@@ -5,6 +5,7 @@ import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Participant;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
+import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,11 @@ public interface Server extends Participant {
   /** Why the run goes on without that worker, and what would help; empty if it is of use. */
   default String whyUnused(PeerId worker) {
     return "";
+  }
+
+  /** What its workers' exchanges take, as far as it measures that. */
+  default ExchangeTimes exchangeTimes() {
+    return ExchangeTimes.NONE;
   }
 
   /** Number of versions published so far. */

@@ -1,12 +1,20 @@
 package org.estafette.algorithm.server;
 
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.scheduler.ExchangeTimes;
+import org.estafette.algorithm.scheduler.LinkPlan;
 import org.estafette.algorithm.scheduler.Pace;
 import org.estafette.algorithm.scheduler.Round;
 import org.estafette.algorithm.scheduler.RoundPlan;
 import org.estafette.algorithm.scheduler.Scheduler;
 import org.estafette.algorithm.scheduler.StepTimes;
+import org.estafette.algorithm.scheduler.Transfer;
 import org.estafette.algorithm.server.Activity.Voided;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Shows the scheduler the workers' paces, and sets those aside that its plan finds too slow. They
@@ -19,6 +27,9 @@ final class SlowWorkers {
 
   /** A wait or a round that is shorter may be a cold start or the end, and is not worth a word. */
   private static final double NOTABLE_SECONDS = 30;
+
+  /** A link that is only just fast enough would come and go, so it must be faster to return. */
+  private static final double LINK_MARGIN = 1.25;
 
   /** What the reviews have found of one worker. */
   static final class Rating {
@@ -39,6 +50,7 @@ final class SlowWorkers {
   private final StepBudget budget;
   private final Scheduler scheduler;
   private final int parts;
+  private final ServerPlan plan;
 
   private double reviewedAt;
 
@@ -53,6 +65,7 @@ final class SlowWorkers {
     this.scheduler = scheduler;
     this.parts = plan.byAgreement() ? plan.batch().samples() : 1;
     this.enabled = enabled;
+    this.plan = plan;
   }
 
   /** The worker's pace, as it has been measured. */
@@ -61,13 +74,24 @@ final class SlowWorkers {
   }
 
   private Pace pace(KnownWorker worker, double leastStep) {
+    LinkPlan link = link(worker);
     StepTimes.Terms terms =
         new StepTimes.Terms(
             workers.divides(worker) ? parts : 1,
-            Math.max(0, worker.timings.usualOverhead()),
-            worker.round().overlaps(),
+            link == null ? Math.max(0, worker.timings.usualOverhead()) : link.seconds(),
+            worker.round().overlaps() && link == null,
             enabled && !workers.hasOwnData(worker));
-    return worker.timings.steps.pace(terms, worker.roundNumber(), leastStep);
+    Pace pace = worker.timings.steps.pace(terms, worker.roundNumber(), leastStep);
+    if (link == null) {
+      return pace;
+    }
+    double margin = worker.participation.aside() ? LINK_MARGIN : 1;
+    return pace.withExchange(margin * link.stall(), margin * worker.timings.link.hidden());
+  }
+
+  /** How the scheduler uses the worker's link; null if it has no plan for that. */
+  private @Nullable LinkPlan link(KnownWorker worker) {
+    return plan.byAgreement() ? worker.timings.link.plan() : null;
   }
 
   /** A round that is still out shows how slow a worker is before its push does. */
@@ -83,6 +107,10 @@ final class SlowWorkers {
 
   /** Has the scheduler plan anew, for the workers whose updates are usable. */
   void replan(double now) {
+    if (plan.byAgreement()) {
+      RoundPlan last = scheduler.plan();
+      workers.all().forEach(w -> w.timings.link.replan(last, plan.overlapAbove()));
+    }
     scheduler.replan(
         () ->
             workers.all().stream()
@@ -94,7 +122,10 @@ final class SlowWorkers {
 
   /** A fast worker whose pushes are of no use must not displace the sound ones. */
   private Pace paceToPlan(KnownWorker worker, double now) {
-    if (worker.standing.suspect() || worker.activity() == Voided.OVERTAKEN) {
+    // Without those on slow links, the run would look longer, and long enough for these links.
+    boolean overtaken =
+        worker.activity() == Voided.OVERTAKEN && !scheduler.plan().isTooFar(pace(worker));
+    if (worker.standing.suspect() || overtaken) {
       return pace(worker).withStep(Double.NaN);
     }
     return worker.timings.speedKnown()
@@ -148,13 +179,44 @@ final class SlowWorkers {
     return now < worker.timings.sentAt() + (1 + STEPS_BETWEEN_TRIALS) * trial;
   }
 
-  /** Whether the worker has yet to show its speed in a run that can go on without it. */
+  /** Whether the worker has yet to show its speed or link in a run that can go on without it. */
   boolean isUntried(KnownWorker worker) {
+    boolean isNew = !worker.timings.speedKnown() && !worker.hasShard();
+    boolean wasLate = worker.activity().voided() == Voided.OVERTAKEN && hasUnknownLink(worker);
     return enabled
-        && !worker.timings.speedKnown()
-        && !worker.hasShard()
+        && (isNew || wasLate)
         && !workers.hasOwnData(worker)
-        && workers.any(w -> w.participation.active() && w.timings.speedKnown());
+        && workers.any(w ->
+            w != worker
+                && w.participation.active()
+                && w.timings.speedKnown()
+                && (isNew || w.activity().voided() == null));
+  }
+
+  /** Whether the worker's link may yet turn out too slow for the run. */
+  boolean hasUnknownLink(KnownWorker worker) {
+    return enabled && !workers.hasOwnData(worker) && !worker.timings.link.isMeasured();
+  }
+
+  /** The seconds after a round's first push for which a worker with such a link is awaited. */
+  double patience(KnownWorker first) {
+    Pace pace = pace(first);
+    double link =
+        RoundPlan.free(List.of(pace), budget.total() / Math.max(1, workers.active.count()))
+            .longestExchange();
+    return Math.max(NOTABLE_SECONDS, link);
+  }
+
+  /** The planned exchanges of all live workers. */
+  ExchangeTimes exchangeTimes() {
+    Map<PeerId, Transfer> times = new TreeMap<>();
+    for (KnownWorker w : workers.all()) {
+      Transfer exchange = w.timings.link.exchange();
+      if (w.live() && plan.byAgreement() && exchange != null) {
+        times.put(w.id(), exchange);
+      }
+    }
+    return new ExchangeTimes(scheduler.plan().fastestStep(), times);
   }
 
   /** Records that the worker gets a round, which is its trial if it is set aside. */

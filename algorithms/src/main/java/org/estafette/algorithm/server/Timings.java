@@ -3,9 +3,11 @@ package org.estafette.algorithm.server;
 import java.util.function.DoubleConsumer;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.RoundReport;
+import org.estafette.algorithm.codec.Encoding;
 import org.estafette.algorithm.scheduler.Round;
 import org.estafette.algorithm.scheduler.StepTimes;
 import org.estafette.algorithm.scheduler.Work;
+import org.jspecify.annotations.Nullable;
 
 /** What a server has measured of one worker's steps and link. All times are in seconds. */
 final class Timings {
@@ -19,6 +21,7 @@ final class Timings {
 
   final OverlapEstimator overlap = new OverlapEstimator();
   final StepTimes steps = new StepTimes();
+  final PlannedLink link = new PlannedLink();
 
   private final Estimate estimate;
   private final DoubleConsumer speedChanged;
@@ -26,6 +29,10 @@ final class Timings {
   private double exchange;
   private double sentAt;
   private double pushedAt;
+
+  /** How long the latest push had been here when it was answered. */
+  private double held;
+
   private boolean predictable;
   private boolean warmingUp;
 
@@ -43,6 +50,7 @@ final class Timings {
       measuredStep(pull.secondsPerStep());
     }
     warmingUp = !pull.codecs().isEmpty();
+    link.pulled(pull);
     getsWholeModel();
   }
 
@@ -54,6 +62,7 @@ final class Timings {
   /** Starts the clock of a round, also of one that is sent again. */
   void sent(double at) {
     sentAt = at;
+    held = at - pushedAt;
   }
 
   /** Records a sound push, whose steps had that share of a batch. */
@@ -63,14 +72,21 @@ final class Timings {
       measuredStep(report.secondsPerStep());
     } else if (share == 1 || report.tokens() > 0) { // The last part of an epoch may be empty.
       double before = speed();
-      double delay = predictable ? cycle() - report.seconds() - usualOverhead() : 0;
+      double delay =
+          predictable && report.headStart() == 0 ? cycle() - report.seconds() - usualOverhead() : 0;
       steps.record(new Work(report.steps(), share), report.seconds(), delay);
       speedChanged.accept(before);
     }
   }
 
-  /** Measures the link by the round that was just pushed, whose steps took {@code training}. */
-  void measureLink(Round round, double training) {
+  /** Measures the link by the round that was just pushed, which came in that encoding. */
+  void measureLink(Round round, RoundReport report, @Nullable Encoding encoding) {
+    double training = report.seconds();
+    link.pushed(
+        encoding,
+        !round.prefetched()
+            ? Math.max(0, cycle() - training)
+            : report.headStart() > 0 ? Math.max(0, report.headStart() - held) : Double.NaN);
     if (warmingUp) {
       warmingUp = false;
       return;
@@ -94,6 +110,7 @@ final class Timings {
     overhead = 0;
     exchange = 0;
     overlap.restore(0, 0);
+    link.forget();
   }
 
   private void measuredStep(double seconds) {
@@ -192,6 +209,9 @@ final class Timings {
     exchange = saved.exchange();
     pushedAt = saved.pushedAt();
     predictable = saved.predictable();
+    if (saved.link() != null) {
+      link.restore(saved.link());
+    }
     if (saved.times() != null) {
       steps.restore(saved.times());
     }

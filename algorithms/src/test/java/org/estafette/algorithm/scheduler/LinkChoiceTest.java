@@ -17,7 +17,7 @@ final class LinkChoiceTest {
 
   private SampleScheduler scheduler = scheduler(LinkChoice.free());
   private long steps = 1000;
-  private int bits = Transfer.FIRST_BITS;
+  private double bits = Transfer.FIRST_BITS;
 
   private static SampleScheduler scheduler(LinkChoice links) {
     return new SampleScheduler(
@@ -39,12 +39,14 @@ final class LinkChoiceTest {
     "0.01, 32, false, 1",
     "0.5, 8, false, 1",
     "3, 8, true, 1",
-    "16, 4, true, 2",
-    "64, 2, true, 4",
-    "240, 1, true, 8"
+    "10, 4, true, 2",
+    "20, 2, true, 2",
+    "64, 1, true, 2",
+    "240, 0.25, true, 2",
+    "1000, 0.25, true, 8"
   })
   void aSlowerLinkShouldGetFewerBitsAndRoundsThatHideIt(
-      double cost, int expected, boolean overlaps, int round) {
+      double cost, double expected, boolean overlaps, int round) {
     LinkPlan plan = after(6, cost, 0);
     assertThat(plan.bits()).isEqualTo(expected);
     assertThat(plan.overlaps()).isEqualTo(overlaps);
@@ -61,7 +63,7 @@ final class LinkChoiceTest {
   @Test
   void aLinkThatChangesShouldBeFollowedInBothDirections() {
     assertThat(after(6, 0.01, 0.02).bits()).isEqualTo(32);
-    assertThat(after(4, 240, 0.02).bits()).isEqualTo(1);
+    assertThat(after(4, 240, 0.02).bits()).isEqualTo(Transfer.FEWEST_BITS);
     LinkPlan again = after(8, 0.01, 0.02);
     assertThat(again.bits()).isEqualTo(32);
     assertThat(again.overlaps()).isFalse();
@@ -76,7 +78,7 @@ final class LinkChoiceTest {
   @Test
   void aLongerRunShouldAffordMoreBits() {
     steps = 100_000;
-    assertThat(after(6, 200, 0).bits()).isEqualTo(4);
+    assertThat(after(6, 100, 0).bits()).isEqualTo(4);
   }
 
   @Test

@@ -88,7 +88,7 @@ class EncodingServerTest {
   }
 
   private static InitialParameters initial(double value) {
-    return new InitialParameters(
+    return InitialParameters.ofSeed(
         () -> {
           Float32Vector values = Float32Vector.allocate(LENGTH);
           values.fill(value);

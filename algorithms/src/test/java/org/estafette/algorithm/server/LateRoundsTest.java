@@ -123,8 +123,9 @@ class LateRoundsTest {
   private static KnownWorker measured(
       KnownWorkers workers, int slot, double step, double exchange) {
     KnownWorker worker = workers.add(PeerId.worker(slot));
-    worker.timings.pushed(new RoundReport(1, 1, step, 1, 0), 1, step + exchange);
-    worker.timings.measureLink(worker.round(), step);
+    RoundReport report = new RoundReport(1, 1, step, 1, 0);
+    worker.timings.pushed(report, 1, step + exchange);
+    worker.timings.measureLink(worker.round(), report, null);
     return worker;
   }
 

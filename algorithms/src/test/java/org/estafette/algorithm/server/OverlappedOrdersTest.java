@@ -1,7 +1,6 @@
 package org.estafette.algorithm.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import org.estafette.algorithm.Assignment;
@@ -397,16 +396,26 @@ class OverlappedOrdersTest {
   }
 
   @Test
-  void synchronousRoundsShouldRefuseOverlap() {
-    assertThatThrownBy(() ->
-            new RoundCoordinator(
-                ServerRig.plan(10).withOverlap(true),
-                Float64Vector.zeros(ServerRig.DIMENSION),
-                outer(),
-                RoundCoordinator.Averaging.UNIFORM,
-                1,
-                1))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("overlapped rounds");
+  void aSynchronousRoundShouldComeWithTheNextOneAndWaitForAllPushes() {
+    RoundCoordinator server =
+        new RoundCoordinator(
+            ServerRig.plan(1000).withOverlap(true),
+            Float64Vector.zeros(ServerRig.DIMENSION),
+            outer(),
+            RoundCoordinator.Averaging.UNIFORM,
+            2,
+            1);
+    try (ServerRig rig = new ServerRig(server).start(2)) {
+      TrainOrder second = of(rig, 0).overlapped();
+      assertThat(second).isEqualTo(order(10, 0, 10));
+
+      rig.give(rig.push(0, 2, 1));
+      assertThat(server.version()).isZero();
+      rig.give(rig.push(1, 2, 1));
+
+      assertThat(server.version()).isEqualTo(1);
+      assertThat(of(rig, 0).order()).isEqualTo(second);
+      assertThat(of(rig, 0).overlapped()).isEqualTo(order(10, 0, 20));
+    }
   }
 }

@@ -31,22 +31,31 @@ class AutoProviderTest {
   })
   void itShouldTakeTheMildestCodecThatTheLinkCarries(
       double pushSteps, int steps, boolean overlaps, String codec) {
-    assertThat(chosen(new AutoProvider(), pushSteps, steps, overlaps)).isEqualTo(codec);
+    assertThat(chosen(pushSteps, steps, overlaps, 0)).isEqualTo(codec);
   }
 
   @ParameterizedTest
-  @CsvSource({"0.04, none", "0.15, 8-bit", "15, 2-bit", "120, fragments"})
-  void fromScratchItShouldKeepTwoBitsWhileAnExchangeTakesAFewSteps(double pushSteps, String codec) {
-    assertThat(chosen(AutoProvider.fromScratch(), pushSteps, 1, false)).isEqualTo(codec);
+  @CsvSource({
+    "120, 8, 8-bit",
+    "120, 4, 4-bit",
+    "1, 1, 1-bit",
+    "1, 0.25, fragments",
+    "0.04, 2, none"
+  })
+  void itShouldSendTheBitsThatTheServerAsksForUnlessTheLinkIsFast(
+      double pushSteps, double bits, String codec) {
+    assertThat(chosen(pushSteps, 1, false, bits)).isEqualTo(codec);
   }
 
-  private static String chosen(CodecProvider auto, double pushSteps, int steps, boolean overlaps) {
+  private static String chosen(double pushSteps, int steps, boolean overlaps, double bits) {
+    CodecProvider auto = new AutoProvider();
     OptionValues values = OptionValues.of(auto.methodInfo().options(), Map.of());
     PushEncoder encoder =
         PushEncoder.of(auto, new CodecProvider.Request(LAYOUT, 1, values)).orElseThrow();
     encoder.link(Float.BYTES * LAYOUT.length() / pushSteps);
     encoder.round(1, steps);
     encoder.step(1, overlaps);
+    encoder.bits(bits);
     try (EncodedVector push =
         new EncodedVector(Lease.unpooled(Float32Vector.allocate(LAYOUT.length())))) {
       EncodedVector.Payload sent = encoder.encode(push, 0, 0, 1);

@@ -233,6 +233,17 @@ final class CrowdRules {
             : run.text("exchange.codec").matches("auto|[1248]-bit"));
   }
 
+  /**
+   * Whether a synchronous run leaves its rounds to the scheduler, and its pushes are plain ones.
+   */
+  static boolean mayOverlapRounds(Draft run) {
+    return run.hasStrategy("sync")
+        && byAgreement(run)
+        && !run.is("exchange.codec", "none")
+        && !TuningRules.mayHavePhases(run)
+        && run.hasDefault("privacy.secure-aggregation");
+  }
+
   /** Whether the run has no server, and its method is the compressed all-reduce. */
   static boolean reducesAll(Draft run) {
     return !run.hasServer()

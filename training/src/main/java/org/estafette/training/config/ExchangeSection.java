@@ -45,8 +45,8 @@ public record ExchangeSection(
       Option.flag(
               "exchange.overlap",
               false,
-              "Keep training during an exchange (docs/slow-links.md). \"auto\": if it takes over a"
-                  + " tenth of a round. Only \"async\".")
+              "Keep training during an exchange with a server (docs/slow-links.md). \"auto\": if it"
+                  + " would slow the worker down.")
           .map(on -> on ? Overlap.ON : Overlap.OFF)
           .or("auto", Overlap.AUTO);
   private static final Option<ErrorFeedback> FEEDBACK =
@@ -93,13 +93,12 @@ public record ExchangeSection(
 
   static ExchangeSection read(SectionReader v, StrategyKind strategy) {
     Overlap overlap = v.get(OVERLAP);
-    if (overlap != Overlap.OFF && strategy != StrategyKind.ASYNC) {
+    if (overlap != Overlap.OFF && strategy != StrategyKind.ASYNC && strategy != StrategyKind.SYNC) {
       throw v.invalid(
           OVERLAP,
           "false with strategy = "
               + strategy
-              + ": synchronous rounds wait, and relay.overlap and gossip.overlap are for workers"
-              + " without a server");
+              + ": relay.overlap and gossip.overlap are for workers without a server");
     }
     int bits = v.get(BITS);
     if (bits != 32 && strategy != StrategyKind.ASYNC && strategy != StrategyKind.SYNC) {

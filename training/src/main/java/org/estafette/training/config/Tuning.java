@@ -56,6 +56,11 @@ public final class Tuning {
   /** Where a joining node finds values that the first release does not know. */
   private static final String SENT = ROOT + "tuned";
 
+  /**
+   * Earlier releases refuse overlap in synchronous rounds, but ignore a key that they do not know.
+   */
+  private static final String SENT_SYNC_OVERLAP = ROOT + "exchange.sync-overlap";
+
   private static final String SENT_WEIGHT = SENT + "." + CrowdRules.WEIGHT;
   private static final ConfigValue AGREEMENT_AS_NUMBER =
       ConfigValueFactory.fromAnyRef(ServerPlan.BY_AGREEMENT);
@@ -239,9 +244,18 @@ public final class Tuning {
       // number.
       rest = rest.withoutPath(ROOT + CrowdRules.WEIGHT).withValue(SENT_WEIGHT, AGREEMENT_AS_NUMBER);
     }
-    if (rest.hasPath(SENT + ".exchange.overlap")) {
+    String overlap = ROOT + "exchange.overlap";
+    if (sent.hasPath(ROOT + "strategy")
+        && sent.getString(ROOT + "strategy").equals("sync")
+        && sent.hasPath(overlap)
+        && sent.getString(overlap).equals("auto")) {
+      rest =
+          rest.withoutPath(overlap)
+              .withoutPath(SENT + ".exchange.overlap")
+              .withValue(SENT_SYNC_OVERLAP, sent.getValue(overlap));
+    } else if (rest.hasPath(SENT + ".exchange.overlap")) {
       // Workers on those nodes may get prefetched rounds too, and need the buffers.
-      rest = rest.withValue(ROOT + "exchange.overlap", ConfigValueFactory.fromAnyRef(true));
+      rest = rest.withValue(overlap, ConfigValueFactory.fromAnyRef(true));
     }
     return rest.withValue(ROOT + KEY, ConfigValueFactory.fromAnyRef("off"));
   }
@@ -253,6 +267,11 @@ public final class Tuning {
             ? received.withValue(
                 SENT_WEIGHT, ConfigValueFactory.fromAnyRef(CrowdRules.BY_AGREEMENT))
             : received;
+    if (sent.hasPath(SENT_SYNC_OVERLAP)) {
+      sent =
+          sent.withValue(ROOT + "exchange.overlap", sent.getValue(SENT_SYNC_OVERLAP))
+              .withoutPath(SENT_SYNC_OVERLAP);
+    }
     return sent.hasPath(SENT)
         ? sent.getConfig(SENT)
             .atPath("estafette")

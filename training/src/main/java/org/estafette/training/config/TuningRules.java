@@ -257,7 +257,7 @@ final class TuningRules {
           choose(
                   "exchange.overlap",
                   "auto",
-                  TuningRules::isAsync,
+                  run -> isAsync(run) || CrowdRules.mayOverlapRounds(run),
                   "communication overlaps training only on slow links")
               .detail(),
           choose(
@@ -567,7 +567,7 @@ final class TuningRules {
   }
 
   /** Such vectors cannot be compressed. A user's class is not loaded to find out. */
-  private static boolean mayHavePhases(Draft run) {
+  static boolean mayHavePhases(Draft run) {
     if (!run.hasStrategy("sync")) {
       return false;
     }

@@ -5,6 +5,8 @@ import java.util.Optional;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.random.KeyedNoise;
+import org.estafette.algorithm.server.EncodingWorker;
+import org.estafette.algorithm.server.InitialParameters;
 import org.estafette.algorithm.server.LocalSgdWorker;
 import org.estafette.algorithm.server.ParameterServer;
 import org.estafette.algorithm.server.RoundCoordinator;
@@ -89,6 +91,17 @@ public non-sealed class CentralExchange extends Exchange {
   public final ServerWorker newWorker(
       long run, double timeout, double secondsPerStep, @Nullable PushEncoder encoder) {
     return newWorker(run, timeout, secondsPerStep, encoder, ConfiguredPrivacy.randomKey());
+  }
+
+  /** A worker for a script that has made its own initial parameters. */
+  public final ServerWorker newScriptWorker(
+      long run, double timeout, PushEncoder encoder, InitialParameters own) {
+    ServerWorker plain = plainWorker(run, timeout, Double.NaN, encoder);
+    return setup()
+        .privacy()
+        .protect(
+            new EncodingWorker(plain, encoder, config.exchange().stepAhead(), own),
+            ConfiguredPrivacy.randomKey());
   }
 
   /**

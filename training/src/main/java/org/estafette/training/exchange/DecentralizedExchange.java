@@ -12,6 +12,7 @@ import org.estafette.algorithm.pace.BatchSize;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.peer.CoordinatedPeer;
 import org.estafette.algorithm.peer.PeerLedger;
+import org.estafette.algorithm.peer.PeerLines;
 import org.estafette.algorithm.peer.PeerPaces;
 import org.estafette.algorithm.peer.PeerProgress;
 import org.estafette.algorithm.peer.PeerRoster;
@@ -21,6 +22,7 @@ import org.estafette.algorithm.scheduler.LinkChoice;
 import org.estafette.algorithm.scheduler.OptimizerLimits;
 import org.estafette.algorithm.scheduler.SampleScheduler;
 import org.estafette.algorithm.scheduler.Timing;
+import org.estafette.algorithm.scheduler.Transfer;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.server.WorkerRecord;
 import org.estafette.algorithm.train.TrainOrder;
@@ -247,8 +249,10 @@ public final class DecentralizedExchange extends Exchange {
             batch.leastShare(),
             bits.isPresent() ? LinkChoice.withBits(bits.getAsInt()) : LinkChoice.free()),
         runWide,
-        new PeerPaces.Limits(
-            longest, together, budget.steps(), batch.samples(), hasUnlikeShards()));
+        new PeerPaces.Limits(longest, together, budget.steps(), batch.samples(), hasUnlikeShards()),
+        new PeerLines(
+            ConfiguredPeers.compresses(config) ? setup().model().trained().length() : 0,
+            bits.isPresent() ? bits.getAsInt() : Transfer.FEWEST_BITS));
   }
 
   private boolean hasUnlikeShards() {

@@ -24,7 +24,9 @@ public final class ServerPlans {
   /** Fraction of a round that an exchange must take for {@code overlap = auto} to overlap it. */
   private static final double OVERLAP_THRESHOLD = 0.1;
 
-  /** The same for rounds of one step, which are fresh enough to be worth some waiting. */
+  /**
+   * The same as a part of one step. Such short rounds are fresh enough to be worth some waiting.
+   */
   private static final double OVERLAP_THRESHOLD_BY_AGREEMENT = 0.6;
 
   private ServerPlans() {}

@@ -6,7 +6,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.algorithm.codec.AutoProvider;
 import org.estafette.algorithm.codec.CodecProvider;
 import org.estafette.algorithm.codec.Encoding;
 import org.estafette.algorithm.codec.FeedbackUse;
@@ -73,14 +72,7 @@ public final class ConfiguredCodecs {
     return config.withoutServer()
         ? Optional.empty()
         : MethodKind.CODEC.make(
-            choice,
-            provider -> PushEncoder.of(forThisRun(provider), pushRequest(provider), memory));
-  }
-
-  private CodecProvider forThisRun(CodecProvider provider) {
-    boolean fromScratch =
-        initial != null && config.model().init().isEmpty() && config.server().outer().byAgreement();
-    return provider instanceof AutoProvider && fromScratch ? AutoProvider.fromScratch() : provider;
+            choice, provider -> PushEncoder.of(provider, pushRequest(provider), memory));
   }
 
   /**
@@ -104,7 +96,8 @@ public final class ConfiguredCodecs {
 
   /** A worker that encodes its pushes, and reads such a server's answers. */
   public ServerWorker encoding(ServerWorker plain, PushEncoder encoder, double stepAhead) {
-    return new EncodingWorker(plain, encoder, stepAhead, initial);
+    return new EncodingWorker(
+        plain, encoder, stepAhead, config.model().external() ? null : initial);
   }
 
   /** Bytes of an encoded answer at most; 0 if only the answers on slow links are encoded. */
@@ -121,7 +114,10 @@ public final class ConfiguredCodecs {
    * not planned for a whole model's, or runs that fitted in earlier releases would be refused.
    */
   public boolean computesInitialAdapters() {
-    return initial != null && !config.model().init().isEmpty() && !choice.name().equals("none");
+    return initial != null
+        && !config.model().external()
+        && !config.model().init().isEmpty()
+        && !choice.name().equals("none");
   }
 
   /** Whether every push is encoded, however fast the link is. */

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import org.estafette.algorithm.data.Curriculum;
 import org.estafette.algorithm.train.EstimatedGradients;
 import org.estafette.algorithm.train.InnerOptimizer;
+import org.estafette.training.config.ExchangeSection;
 import org.estafette.training.config.MethodKind;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.method.ConfiguredMethods;
@@ -115,6 +116,14 @@ public enum Refinement implements Choice {
           .needs(ONE_PUSH, "a codec carries its error over from push to push")
           .needs(PLAIN_PUSHES, "a codec rounds a push")),
 
+  OVERLAPPED_ROUNDS(
+      (config, _) ->
+          config.synchronous() && config.exchange().overlap() != ExchangeSection.Overlap.OFF,
+      key("overlap in synchronous rounds", "exchange.overlap", "false")
+          .needs(ONE_PUSH, "an overlapped round begins before the server has answered")
+          .needs(VISIBLE_PUSHES, "an overlapped round begins before it is known who takes part")
+          .needs(
+              SINGLE_MODEL, "an overlapped round goes on with the parameters that the worker has")),
   CODEC_ON_DEVICE(
       (config, _) -> config.exchange().onDevice(),
       key("compression on the device", "exchange.on-device", "false")

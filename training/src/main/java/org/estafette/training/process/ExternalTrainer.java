@@ -1,6 +1,7 @@
 package org.estafette.training.process;
 
 import java.util.OptionalLong;
+import org.estafette.algorithm.server.InitialParameters;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.memory.FlatVector;
 
@@ -11,6 +12,9 @@ import org.estafette.memory.FlatVector;
 public interface ExternalTrainer extends LocalTrainer {
   /** Whether the script asks for the run's model at the end of its loop. */
   boolean wantsModel();
+
+  /** Asks the script for the parameters that it has made. Any thread may use the result. */
+  InitialParameters ownParameters();
 
   /** How many epochs the script has ended, if it is out of data and waits for the model. */
   OptionalLong outOfData();

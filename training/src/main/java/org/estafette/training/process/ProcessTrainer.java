@@ -8,6 +8,7 @@ import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.estafette.algorithm.model.Score;
+import org.estafette.algorithm.server.InitialParameters;
 import org.estafette.algorithm.train.LearningRate;
 import org.estafette.algorithm.train.RoundTally;
 import org.estafette.algorithm.train.TrainOrder;
@@ -49,6 +50,7 @@ final class ProcessTrainer implements ExternalTrainer {
   private final SharedVectors vectors;
   private final TrainerPlan plan;
   private final RoundTally tally = new RoundTally();
+  private final OwnParameters own = new OwnParameters();
   private final Consumer<JsonNode> state;
   private final Float32Vector in;
   private final Float32Vector out;
@@ -140,6 +142,7 @@ final class ProcessTrainer implements ExternalTrainer {
 
   @Override
   public TrainedRound train(TrainOrder order, BooleanSupplier interrupted) {
+    own.forget();
     shard = order.shard();
     shardStep = order.shardStep();
     // A script trains on each batch once, so rounds that were skipped must not skip any.
@@ -208,6 +211,12 @@ final class ProcessTrainer implements ExternalTrainer {
   @Override
   public boolean wantsModel() {
     return process.request().wantsModel();
+  }
+
+  @Override
+  public InitialParameters ownParameters() {
+    process.ask("write", WRITE);
+    return own.areIn(out);
   }
 
   @Override
@@ -338,14 +347,14 @@ final class ProcessTrainer implements ExternalTrainer {
   public PendingCopy startBaseUpload(FlatVector x) {
     finishDeferred();
     return defer(() -> {
-      Float32Vector own = overlapBase;
-      if (own == null) {
-        own = Float32Vector.allocate(in.length());
-        overlapBase = own;
+      Float32Vector kept = overlapBase;
+      if (kept == null) {
+        kept = Float32Vector.allocate(in.length());
+        overlapBase = kept;
       }
-      own.copyFrom(x);
-      in.difference(own, out);
-      base = own;
+      kept.copyFrom(x);
+      in.difference(kept, out);
+      base = kept;
     });
   }
 
@@ -399,6 +408,7 @@ final class ProcessTrainer implements ExternalTrainer {
 
   @Override
   public void close() {
+    own.forget();
     deferred = null;
     if (cpu != null) {
       cpu.close();

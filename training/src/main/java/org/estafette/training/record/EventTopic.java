@@ -21,6 +21,8 @@ public enum EventTopic {
 
   /** Each machine's share of the answers. */
   MACHINES("answers by machine:\n", Label.MACHINES),
+  /** A line that holds the run back. */
+  LINK("link: ", Label.LINK),
   /** A long validation. */
   VALIDATING("validating ", Label.NONE),
 

@@ -1,5 +1,6 @@
 package org.estafette.training.run;
 
+import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -148,7 +149,7 @@ public final class RunBuilder {
       }
       ConfiguredPrivacy privacy = new ConfiguredPrivacy(plan, model.layout(), feed.budget()::steps);
       ConfiguredCodecs codecs =
-          new ConfiguredCodecs(config, model.layout(), devices.of(0), seeded(config, model, size));
+          new ConfiguredCodecs(config, model.layout(), devices.of(0), initial(config, model, size));
       Exchange exchange = exchange(new Exchange.Setup(plan, feed, model.spec(), codecs, privacy));
       Supplier<WorkerNeed> least =
           new Lazy<>(() -> MachinePlanner.leastOfWorker(inputs, plan, model, exchange));
@@ -202,22 +203,36 @@ public final class RunBuilder {
   }
 
   /**
-   * Null unless the trained parameters follow from the seed. A whole model is made from it only in
-   * a run with weights by agreement, so that other simulations keep their results.
+   * Null unless workers may have the trained parameters already. That holds for a whole model only
+   * in a run with weights by agreement, so that other simulations keep their results.
    */
-  private static @Nullable InitialParameters seeded(
+  private static @Nullable InitialParameters initial(
       RunConfig config, ConfiguredModel model, RunSize size) {
-    if (!model.seeded() || !(size.adapters() || config.server().outer().byAgreement())) {
-      return null;
+    boolean byAgreement = config.server().outer().byAgreement();
+    if (config.model().external() && byAgreement) {
+      Supplier<Optional<Float32Vector>> values = () -> firstModel(model);
+      return InitialParameters.ofScript(
+          values, new Lazy<>(() -> values.get().map(RunBuilder::digest).orElse("")));
     }
-    return new InitialParameters(
-        model::initialParameters,
-        new Lazy<>(() -> {
-          Float32Vector values = model.initialParameters();
-          String digest = VectorDigests.of(values);
-          Pages.release(values);
-          return digest;
-        }));
+    return model.seeded() && (size.adapters() || byAgreement)
+        ? InitialParameters.ofSeed(
+            model::initialParameters, new Lazy<>(() -> digest(model.initialParameters())))
+        : null;
+  }
+
+  /** Empty if its file is gone, which a resumed run needs for nothing else. */
+  private static Optional<Float32Vector> firstModel(ConfiguredModel model) {
+    try {
+      return Optional.of(model.initialParameters());
+    } catch (UncheckedIOException | IllegalStateException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static String digest(Float32Vector values) {
+    String digest = VectorDigests.of(values);
+    Pages.release(values);
+    return digest;
   }
 
   static Engine engine(Engine.Setup setup, RunInputs inputs) {

@@ -20,6 +20,7 @@ import org.estafette.algorithm.peer.PeerProgress;
 import org.estafette.algorithm.peer.PeerRoster;
 import org.estafette.algorithm.peer.RoundPace;
 import org.estafette.algorithm.peer.RoundReceipt;
+import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.memory.FlatVector;
@@ -28,6 +29,7 @@ import org.estafette.simulation.Consensus;
 import org.estafette.simulation.PeerSimulator;
 import org.estafette.simulation.SimulationListener;
 import org.estafette.training.method.ConfiguredPeers;
+import org.estafette.training.monitor.Line;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.run.RunParts;
 import org.jspecify.annotations.Nullable;
@@ -83,8 +85,9 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, Pe
   }
 
   /** A worker that is about to start, and whose speed is unknown if it is NaN. */
-  Peer newPeer(int slot, double secondsPerStep) {
+  Peer newPeer(int slot, double secondsPerStep, Line line) {
     PeerId id = PeerId.worker(slot);
+    roster.probed(id, line.bytesPerSecond());
     boolean fetches = ledger.hasHolder();
     if (!fetches) {
       stepsBefore = parts.peers().stepsBefore(ledger.inMean());
@@ -203,6 +206,10 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, Pe
   /** The steps of the budget that are done. */
   long position() {
     return parts.peers().stepsDone(ledger, monitor.now().localSteps(), monitor.now().tokens());
+  }
+
+  ExchangeTimes exchangeTimes() {
+    return roster.exchangeTimes();
   }
 
   String whyUnused(PeerId worker) {

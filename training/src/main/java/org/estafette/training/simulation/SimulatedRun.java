@@ -55,6 +55,8 @@ import org.estafette.training.feature.stages.ChainMachines;
 import org.estafette.training.feature.stages.ConfiguredStages;
 import org.estafette.training.method.ConfiguredFaults;
 import org.estafette.training.method.ConfiguredMailbox;
+import org.estafette.training.monitor.Line;
+import org.estafette.training.monitor.LineAdvice;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.plan.Privacy;
 import org.estafette.training.record.EventTopic;
@@ -111,6 +113,7 @@ public final class SimulatedRun implements AutoCloseable {
   private final @Nullable ServerState resume;
   private final @Nullable Supplier<LocalTrainer> standIns;
 
+  private final LineAdvice advice;
   private long nextValidation;
 
   /** Whether a worker has kept training while its push was in flight. */
@@ -188,6 +191,11 @@ public final class SimulatedRun implements AutoCloseable {
     this.trainers = new LocalTrainer[config.workers().count() + nodes.size()];
     this.encoders = new PushEncoder[servers + trainers.length];
     this.nextValidation = validationTokens();
+    this.advice =
+        new LineAdvice(
+            parts.model().layout().length(),
+            !config.withoutServer(),
+            text -> monitor.event(now(), Metric.RunKind.NOTE, EventTopic.LINK.text(text)));
 
     this.peers =
         parts.exchange() instanceof DecentralizedExchange
@@ -290,16 +298,19 @@ public final class SimulatedRun implements AutoCloseable {
     return (PeerSimulator) simulator;
   }
 
-  private SimulationPlan plan() {
+  private Links links() {
     SimulationSection s = config.simulation();
     Link link = link(s.latency(), s.bandwidth());
-    Links links =
-        places.count() == 1
-            ? (from, to) -> between(from, to, link)
-            : (from, to) -> places.of(from) == places.of(to) ? Link.INSTANT : link;
+    return places.count() == 1
+        ? (from, to) -> between(from, to, link)
+        : (from, to) -> places.of(from) == places.of(to) ? Link.INSTANT : link;
+  }
+
+  private SimulationPlan plan() {
+    SimulationSection s = config.simulation();
     return new SimulationPlan(
         servers + trainers.length,
-        links,
+        links(),
         MessageLoss.NONE,
         0,
         s.deaths().stream()
@@ -446,7 +457,8 @@ public final class SimulatedRun implements AutoCloseable {
   private SimulatedWorkerParts<Peer> peer(int slot, int incarnation) {
     return new SimulatedWorkerParts<>(
         Objects.requireNonNull(peers)
-            .newPeer(slot, nodes.isEmpty() ? stepSeconds(slot) : Double.NaN),
+            .newPeer(
+                slot, nodes.isEmpty() ? stepSeconds(slot) : Double.NaN, line(PeerId.worker(slot))),
         ConfiguredMailbox.create(config),
         trainer(slot, null),
         stepTime(slot, incarnation));
@@ -547,11 +559,21 @@ public final class SimulatedRun implements AutoCloseable {
         peers.carryForCheckpoint();
       }
       monitor.reviewMachines(now(), this::whyUnused);
+      advice.review(
+          now(), peers == null ? server()::exchangeTimes : peers::exchangeTimes, this::line);
       progress.accept(simulator.now());
       if (handled == 0) {
         break; // No events are left: all workers are gone.
       }
     }
+  }
+
+  /** What a coordinator's probe of the worker would find. */
+  private Line line(PeerId worker) {
+    int slot = worker.slot();
+    Link link = links().between(PeerId.SERVER.slot(), slot);
+    double speed = lines == null ? Float.BYTES / link.secondsPerElement() : lines.alone(slot);
+    return new Line(speed, 2 * link.latency());
   }
 
   String whyUnused(PeerId worker) {

@@ -17,6 +17,7 @@ import org.estafette.algorithm.NeighbourShare;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
+import org.estafette.algorithm.PushFormat;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.Update;
@@ -55,6 +56,9 @@ public final class UpdateCodec {
   /** Precedes the coverage of a push that does not cover all parameters. */
   private static final byte COVERAGE = 'C';
 
+  /** Precedes the head start of an overlapped round. */
+  private static final byte HEAD_START = 'H';
+
   /** An assignment that includes the round after the next. */
   private static final byte TWO_ROUNDS = 2;
 
@@ -74,6 +78,9 @@ public final class UpdateCodec {
 
   /** The shares of both orders. They precede the reason, where earlier releases only log them. */
   private static final Pattern SHARES = Pattern.compile("batch shares (\\S+) (\\S+): (.*)");
+
+  /** The same for the format of the push. */
+  private static final Pattern FORMAT = Pattern.compile("bits (\\S+), turn (\\d+): (.*)");
 
   private UpdateCodec() {}
 
@@ -96,7 +103,7 @@ public final class UpdateCodec {
             .putDouble(r.meanLoss())
             .putInt(r.shard());
         boolean encoded = encoding(b, push.delta());
-        if (r.counted() != r.tokens() || !r.coverage().isAll()) {
+        if (r.counted() != r.tokens() || !r.coverage().isAll() || r.headStart() > 0) {
           // It follows the codec's fields, which an empty name marks as unused.
           if (!encoded) {
             text(b, "");
@@ -107,6 +114,9 @@ public final class UpdateCodec {
         if (!r.coverage().isAll()) {
           byte[] coverage = CoverageBytes.write(r.coverage());
           b.put(COVERAGE).putShort((short) coverage.length).put(coverage);
+        }
+        if (r.headStart() > 0) {
+          b.put(HEAD_START).putDouble(r.headStart());
         }
       }
       case GlobalModel model -> {
@@ -224,14 +234,30 @@ public final class UpdateCodec {
       b.position(b.position() + 2 * Long.BYTES);
       r =
           new RoundReport(
-              r.steps(), r.tokens(), r.seconds(), r.meanLoss(), r.shard(), counted, coverage(b));
+              r.steps(),
+              r.tokens(),
+              r.seconds(),
+              r.meanLoss(),
+              r.shard(),
+              counted,
+              coverage(b),
+              headStart(b));
     }
     boolean encoded = encoding != null && !encoding.codec().isEmpty();
     return new Read(new PseudoGradient(header, payload, r), encoded ? encoding : null);
   }
 
+  /** Reads the mark of an optional field, if that comes next. */
+  private static boolean follows(ByteBuffer b, byte mark) {
+    return b.hasRemaining() && b.get(b.position()) == mark && b.get() == mark;
+  }
+
+  private static double headStart(ByteBuffer b) {
+    return follows(b, HEAD_START) ? b.getDouble() : 0;
+  }
+
   private static Coverage coverage(ByteBuffer b) {
-    if (!b.hasRemaining() || b.get() != COVERAGE) {
+    if (!follows(b, COVERAGE)) {
       return Coverage.ALL;
     }
     byte[] bytes = new byte[Short.toUnsignedInt(b.getShort())];
@@ -322,11 +348,13 @@ public final class UpdateCodec {
     order(b, a.order());
     double share = a.order().share();
     double next = a.overlapped() == null ? 1 : a.overlapped().share();
-    text(
-        b,
-        share == 1 && next == 1
+    PushFormat format = a.format();
+    String reason =
+        format == null
             ? a.reason()
-            : "batch shares " + share + " " + next + ": " + a.reason());
+            : "bits " + format.bits() + ", turn " + format.turn() + ": " + a.reason();
+    text(
+        b, share == 1 && next == 1 ? reason : "batch shares " + share + " " + next + ": " + reason);
     if (a.order().phase() > 0) {
       b.putInt(a.order().phase());
     } else if (a.overlapped() != null) {
@@ -358,6 +386,13 @@ public final class UpdateCodec {
               round.order().withShare(Double.parseDouble(shares.group(1))),
               shares.group(3),
               next == null ? null : next.withShare(Double.parseDouble(shares.group(2))));
+    }
+    Matcher named = FORMAT.matcher(round.reason());
+    if (named.matches()) {
+      PushFormat format =
+          new PushFormat(Double.parseDouble(named.group(1)), Long.parseLong(named.group(2)));
+      round =
+          new Assignment(round.round(), round.order(), named.group(3), round.overlapped(), format);
     }
     return rounds == PHASE ? round.atStage(b.getInt()) : round;
   }

@@ -375,12 +375,12 @@ final class ConfigReaderTest {
   }
 
   @Test
-  void overlapShouldBeOffAndForTheAsynchronousServerOnly() {
+  void overlapShouldBeOffAndForRunsWithAServerOnly() {
     assertThat(with("tuning", "off").exchange().overlap()).isEqualTo(ExchangeSection.Overlap.OFF);
     RunConfig on = with("exchange.overlap", "true");
     assertThat(on.exchange().overlap()).isEqualTo(ExchangeSection.Overlap.ON);
     assertThat(on.strategy()).endsWith(" overlapped");
-    for (String strategy : new String[] {"sync", "relay", "gossip"}) {
+    for (String strategy : new String[] {"relay", "gossip"}) {
       assertThatThrownBy(() -> with("exchange.overlap", "true", "strategy", strategy))
           .isInstanceOf(ConfigException.class)
           .hasMessageContaining("estafette.exchange.overlap")

@@ -126,7 +126,9 @@ final class ReleasedConfigurationTest {
                 || FormerDefaults.has(e.getKey())
                 // What it ignores, and what is not for it.
                 || e.getKey().startsWith("estafette.tuned.")
-                || e.getKey().equals("estafette.tuning"));
+                || e.getKey().equals("estafette.tuning")
+                // It does not overlap synchronous rounds, so it is right to name this key.
+                || e.getKey().equals("estafette.exchange.sync-overlap"));
     assertThat(ConfigReader.joined(sent, Settings.NONE).source().withoutPath("estafette.tuning"))
         .isEqualTo(config.source().withoutPath("estafette.tuning"));
   }

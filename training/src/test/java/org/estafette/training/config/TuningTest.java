@@ -45,7 +45,9 @@ final class TuningTest {
     assertThat(config.localSteps().schedule().name()).isEqualTo("by-cost");
     assertThat(config.server().grace().window().open()).isTrue();
     assertThat(config.exchange().overlap()).isEqualTo(ExchangeSection.Overlap.AUTO);
-    assertThat(with("strategy=sync").exchange().overlap()).isEqualTo(ExchangeSection.Overlap.OFF);
+    assertThat(with("strategy=sync").exchange().overlap()).isEqualTo(ExchangeSection.Overlap.AUTO);
+    assertThat(with("strategy=sync", "outer.rule=nesterov").exchange().overlap())
+        .isEqualTo(ExchangeSection.Overlap.OFF);
   }
 
   @ParameterizedTest

@@ -68,6 +68,9 @@ final class AllReducePeer implements Peer {
    */
   private static final double STEP_AHEAD = 0.8;
 
+  /** The same for its earlier updates whose fragments have not had their turn. */
+  private static final double STEP_AHEAD_OF_WAITING = 0.5;
+
   /**
    * @param length see {@link RoundPace#length}
    */
@@ -95,7 +98,7 @@ final class AllReducePeer implements Peer {
   private Position position = Position.NONE;
   private long round;
 
-  private int bits = Transfer.FIRST_BITS;
+  private double bits = Transfer.FIRST_BITS;
   private boolean keepsBits;
   private boolean overlaps;
 
@@ -114,7 +117,10 @@ final class AllReducePeer implements Peer {
 
   private double now;
   private double beganAt;
-  private int bitsOfExchange;
+  private double bitsOfExchange;
+
+  /** The worker's own updates whose fragments have not had their turn; null without fragments. */
+  private @Nullable Float32Vector waiting;
 
   /**
    * Whether each hop waits until its own message has arrived. A worker that begins late has the
@@ -346,8 +352,8 @@ final class AllReducePeer implements Peer {
     position = new Position(position.generation(), tick, 0);
     exchanging = true;
     beganAt = now;
-    bitsOfExchange = bits;
-    toConfirm = overlaps && bits == 1 && workers.size() > 2;
+    bitsOfExchange = model.possible(bits);
+    toConfirm = overlaps && bits < 1 && workers.size() > 2;
     Trained update = carried == null ? unsent : null;
     if (update != null) {
       unsent = null;
@@ -368,11 +374,21 @@ final class AllReducePeer implements Peer {
       FlatVector delta = lease.vector();
       // The length counts on a mean over so many workers, of whom some may have left.
       model.add(Math.min(1, update.length() / workers.size()), delta);
+      if (bitsOfExchange < 1 && waiting == null) {
+        waiting = Float32Vector.allocate(delta.length());
+      }
+      if (waiting != null) {
+        waiting.axpy(1, delta);
+      }
       if (overlaps
           && workers.size() > 1
           && model.isComplete()
           && roundInProgress() < plan.rounds()) {
-        delta.scale(-STEP_AHEAD);
+        double earlier = waiting == null ? 0 : STEP_AHEAD_OF_WAITING;
+        delta.scale(earlier - STEP_AHEAD);
+        if (waiting != null) {
+          delta.axpy(-earlier, waiting);
+        }
         delta.axpy(1, model.parameters());
         train(delta, effects);
       }
@@ -430,6 +446,9 @@ final class AllReducePeer implements Peer {
   private void endExchange(Effects effects) {
     exchanging = false;
     round = roundInProgress();
+    if (waiting != null) {
+      model.clearFragment(waiting, ModelSlices.fragmentIn(position, bitsOfExchange));
+    }
     lastTransfer = new Transfer(bitsOfExchange, now - beganAt);
     if (now - beganAt < timeout() / 4) {
       patience = Math.max(1, patience / 2);

@@ -40,7 +40,7 @@ public final class AllReduceProvider implements PeerProvider {
 
   @Override
   public int vectors(Request request, int neighbours) {
-    return 2;
+    return 3; // The third is only for fragments.
   }
 
   @Override

@@ -1,5 +1,6 @@
 package org.estafette.methods.peer.allreduce;
 
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT_UNALIGNED;
 import static java.lang.foreign.ValueLayout.JAVA_LONG_UNALIGNED;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT_UNALIGNED;
@@ -30,6 +31,12 @@ record ModelSlices(long length, int count) {
   /** A slice is compared and repaired in so many windows, one in each round. */
   static final int WINDOWS = 16;
 
+  /** On the slowest lines, a round carries only one of so many fragments of each slice. */
+  static final int FRAGMENTS = 4;
+
+  /** Stands for all fragments. */
+  static final int WHOLE = -1;
+
   /** With fewer elements in a slice, the heads would not leave a message room in one vector. */
   static final int SHORTEST = 32;
 
@@ -58,13 +65,31 @@ record ModelSlices(long length, int count) {
    * The start of a record.
    *
    * @param bits of each element of the update; 0 if there is none
+   * @param fragment of the slice that the update covers, or {@link #WHOLE}
    * @param checksum see {@link Checksums}
    */
-  record Head(int slice, int bits, Exact exact, long checksum) {}
+  record Head(int slice, int bits, int fragment, Exact exact, long checksum) {
+    /** A record without an update. */
+    Head(int slice, Exact exact, long checksum) {
+      this(slice, 0, WHOLE, exact, checksum);
+    }
+
+    /** A record with an update in so many bits, of which less than one means a fragment. */
+    static Head of(int slice, double bits, Position at, Exact exact, long checksum) {
+      return new Head(slice, (int) Math.max(1, bits), fragmentIn(at, bits), exact, checksum);
+    }
+  }
+
+  /** The fragment that all workers send in that round. */
+  static int fragmentIn(Position at, double bits) {
+    return bits < 1 ? Math.floorMod(at.tick(), FRAGMENTS) : WHOLE;
+  }
 
   /** Whether workers know updates in so many bits. */
-  static boolean supports(int bits) {
-    return bits == PLAIN || CODECS.containsKey(bits);
+  static boolean supports(double bits) {
+    return bits == PLAIN
+        || bits == 1.0 / FRAGMENTS
+        || (bits == (int) bits && CODECS.containsKey((int) bits));
   }
 
   /** The slices to which the records of a message refer. */
@@ -88,6 +113,32 @@ record ModelSlices(long length, int count) {
   /** A view of one slice of a vector. */
   Float32Vector slice(Float32Vector all, int slice) {
     return view(all.segment(), Float.BYTES * start(slice), size(slice));
+  }
+
+  /** A view of one fragment of a slice. */
+  Float32Vector fragment(Float32Vector all, int slice, int fragment) {
+    long from = fragment == WHOLE ? 0 : fragmentStart(slice, fragment);
+    return view(all.segment(), Float.BYTES * (start(slice) + from), size(slice, fragment));
+  }
+
+  /** A view of the elements that a record's update covers. */
+  Float32Vector updated(Float32Vector all, Head head) {
+    return fragment(all, head.slice(), head.fragment());
+  }
+
+  private long fragmentStart(int slice, int fragment) {
+    return size(slice) / GRAIN * fragment / FRAGMENTS * GRAIN;
+  }
+
+  private long size(int slice, int fragment) {
+    return fragment == WHOLE
+        ? size(slice)
+        : fragmentStart(slice, fragment + 1) - fragmentStart(slice, fragment);
+  }
+
+  /** Whether no fragment is empty. */
+  boolean hasFragments() {
+    return length / count >= (long) GRAIN * (FRAGMENTS + 1);
   }
 
   /** A view of the parameters that a record has exactly. */
@@ -130,7 +181,7 @@ record ModelSlices(long length, int count) {
   }
 
   private Layout layout(Head head) {
-    return Layout.of("slice", Math.toIntExact(size(head.slice())));
+    return Layout.of("slice", Math.toIntExact(size(head.slice(), head.fragment())));
   }
 
   /** Codecs for answers round to the nearest, and leave the error to their caller. */
@@ -152,7 +203,8 @@ record ModelSlices(long length, int count) {
     record.set(JAVA_INT_UNALIGNED, 0, count);
     record.set(JAVA_INT_UNALIGNED, 4, head.slice());
     record.set(JAVA_SHORT_UNALIGNED, 8, (short) head.bits());
-    record.set(JAVA_SHORT_UNALIGNED, 10, (short) head.exact().ordinal());
+    record.set(JAVA_BYTE, 10, (byte) head.exact().ordinal());
+    record.set(JAVA_BYTE, 11, (byte) head.fragment());
     record.set(JAVA_LONG_UNALIGNED, 12, head.checksum());
   }
 
@@ -165,11 +217,17 @@ record ModelSlices(long length, int count) {
         new Head(
             record.get(JAVA_INT_UNALIGNED, 4),
             record.get(JAVA_SHORT_UNALIGNED, 8),
-            EXACT[record.get(JAVA_SHORT_UNALIGNED, 10)],
+            record.get(JAVA_BYTE, 11),
+            EXACT[record.get(JAVA_BYTE, 10)],
             record.get(JAVA_LONG_UNALIGNED, 12));
     if (record.get(JAVA_INT_UNALIGNED, 0) != count
         || head.slice() < 0
         || head.slice() >= count
+        || (head.fragment() != WHOLE
+            && (head.fragment() < 0
+                || head.fragment() >= FRAGMENTS
+                || head.bits() != 1
+                || !hasFragments()))
         || bytes(head, window) > Math.min(mostBytes(), record.byteSize())) {
       throw new IllegalArgumentException(head + " (expected a whole record of " + this + ")");
     }

@@ -78,6 +78,18 @@ final class SlicedModel {
     ownerLacks.clear();
   }
 
+  /** These bits, or one if the slices are too short for fragments. */
+  double possible(double bits) {
+    return bits < 1 && !slices.hasFragments() ? 1 : bits;
+  }
+
+  /** Sets one fragment of each slice of a vector to zero. */
+  void clearFragment(Float32Vector all, int fragment) {
+    for (int slice = 0; slice < slices.count(); slice++) {
+      slices.fragment(all, slice, fragment).fill(0);
+    }
+  }
+
   /** Gives up its model, because the others have gone on without it. */
   void forget() {
     missing.set(0, hops.workers());
@@ -105,7 +117,7 @@ final class SlicedModel {
    * @param scratch as long as the model
    * @return its bytes
    */
-  long compose(Position at, int bits, MemorySegment message, Float32Vector scratch) {
+  long compose(Position at, double bits, MemorySegment message, Float32Vector scratch) {
     int hop = at.hop();
     if (hop == hops.levels()) {
       applyOwnSum(at, bits, scratch);
@@ -123,12 +135,12 @@ final class SlicedModel {
   }
 
   private long giveAway(
-      Position at, int slice, int bits, MemorySegment record, Float32Vector scratch) {
+      Position at, int slice, double bits, MemorySegment record, Float32Vector scratch) {
     long checksum = checksum(at, slice);
     Head head =
         ownerLacks.get(slice) && !missing.get(slice)
-            ? new Head(slice, 0, Exact.ALL, checksum)
-            : new Head(slice, bits, Exact.NONE, checksum);
+            ? new Head(slice, Exact.ALL, checksum)
+            : Head.of(slice, bits, at, Exact.NONE, checksum);
     takeUnsent(head, record, scratch);
     return finish(head, at, record);
   }
@@ -137,15 +149,15 @@ final class SlicedModel {
     if (missing.get(slice)) {
       return Checksums.MISSING;
     }
-    Float32Vector window = slices.exact(x, new Head(slice, 0, Exact.WINDOW, 0), at.window());
+    Float32Vector window = slices.exact(x, new Head(slice, Exact.WINDOW, 0), at.window());
     return checksums.with(at, slice, checksums.of(window));
   }
 
   /** Moves what the record's bits can hold of the unsent update into the record and the scratch. */
   private void takeUnsent(Head head, MemorySegment record, Float32Vector scratch) {
     if (head.bits() > 0) {
-      Float32Vector rest = finiteUnsent(head.slice());
-      Float32Vector sent = slices.slice(scratch, head.slice());
+      Float32Vector rest = orZero(slices.updated(unsent, head));
+      Float32Vector sent = slices.updated(scratch, head);
       sent.copyFrom(rest);
       slices.writeUpdate(head, sent, record);
       rest.axpy(-1, sent);
@@ -153,8 +165,7 @@ final class SlicedModel {
   }
 
   /** Finite updates can add up to infinity, which would never leave again. */
-  private Float32Vector finiteUnsent(int slice) {
-    Float32Vector update = slices.slice(unsent, slice);
+  private static Float32Vector orZero(Float32Vector update) {
     if (!update.isFinite()) {
       update.fill(0);
     }
@@ -167,22 +178,22 @@ final class SlicedModel {
     return slices.bytes(head, at.window());
   }
 
-  private void applyOwnSum(Position at, int bits, Float32Vector scratch) {
+  private void applyOwnSum(Position at, double bits, Float32Vector scratch) {
     int slice = hops.rank();
     long checksum = checksum(at, slice);
     MemorySegment record = relayedAt(0);
     Head head;
     if (missing.get(slice)) {
-      head = new Head(slice, 0, Exact.NONE, Checksums.MISSING);
+      head = new Head(slice, Exact.NONE, Checksums.MISSING);
     } else if (checksum == Checksums.MISSING || bits == ModelSlices.PLAIN) {
-      head = new Head(slice, 0, Exact.ALL, 0);
-      Float32Vector sum = finiteUnsent(slice);
+      head = new Head(slice, Exact.ALL, 0);
+      Float32Vector sum = orZero(slices.slice(unsent, slice));
       slices.slice(x, slice).axpy(-1, sum);
       sum.fill(0);
     } else {
-      head = new Head(slice, bits, checksum == Checksums.DIFFER ? Exact.WINDOW : Exact.NONE, 0);
+      head = Head.of(slice, bits, at, checksum == Checksums.DIFFER ? Exact.WINDOW : Exact.NONE, 0);
       takeUnsent(head, record, scratch);
-      slices.slice(x, slice).axpy(-1, slices.slice(scratch, slice));
+      slices.updated(x, head).axpy(-1, slices.updated(scratch, head));
       clearPadding();
     }
     finish(head, at, record);
@@ -222,9 +233,9 @@ final class SlicedModel {
       Float32Vector exact = finite(cut.exactIn(record, head, at.window()));
       int slice = head.slice();
       if (head.bits() > 0) {
-        Float32Vector update = cut.slice(scratch, slice);
+        Float32Vector update = cut.updated(scratch, head);
         cut.readUpdate(head, record, update);
-        cut.slice(gathers ? x : unsent, slice).axpy(gathers ? -1 : 1, finite(update));
+        cut.updated(gathers ? x : unsent, head).axpy(gathers ? -1 : 1, finite(update));
       }
       if (!gathers) {
         checksums.heard(at, slice, head.checksum());

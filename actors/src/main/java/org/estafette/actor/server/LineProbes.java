@@ -1,0 +1,85 @@
+package org.estafette.actor.server;
+
+import java.util.ArrayDeque;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import org.estafette.algorithm.PeerId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Measures the speed of workers' lines with padded pings. Exchanges cannot tell whose line is slow,
+ * since all of them travel at once, and a worker that is left out has none.
+ */
+final class LineProbes {
+  /** A control message may have 256 KiB, and this takes 10 ms there and back at 100 Mbit/s. */
+  private static final int BYTES = 64 << 10;
+
+  /** Other traffic only ever slows a probe down, so the fastest of a few counts. */
+  private static final int SAMPLES = 2;
+
+  private static final double SECONDS_BETWEEN_PROBES = 30;
+
+  /** The most of a slow line's time that repeated probes may take. */
+  private static final double SHARE_OF_LINE = 0.01;
+
+  private static final double SHORTEST_SECONDS = 1e-4;
+
+  private final Map<PeerId, Probed> workers = new HashMap<>();
+
+  private static final class Probed {
+    final Deque<Double> speeds = new ArrayDeque<>();
+    int sent;
+    double sentAt = Double.NEGATIVE_INFINITY;
+  }
+
+  /** Random, so that compression cannot shorten it by much. */
+  static String padding() {
+    byte[] bytes = new byte[BYTES / 4 * 3];
+    ThreadLocalRandom.current().nextBytes(bytes);
+    return Base64.getEncoder().encodeToString(bytes);
+  }
+
+  /** The one of these workers to probe now, so that probes share no line; null if none is due. */
+  @Nullable PeerId next(Collection<PeerId> wanted, double now) {
+    PeerId next =
+        wanted.stream()
+            .filter(id -> of(id).sent < SAMPLES || now >= of(id).sentAt + pause(id))
+            .min(Comparator.comparingDouble(id -> of(id).sentAt))
+            .orElse(null);
+    if (next != null) {
+      of(next).sent++;
+      of(next).sentAt = now;
+    }
+    return next;
+  }
+
+  private double pause(PeerId worker) {
+    double seconds = BYTES / bytesPerSecond(worker) / SHARE_OF_LINE;
+    return seconds > SECONDS_BETWEEN_PROBES ? seconds : SECONDS_BETWEEN_PROBES;
+  }
+
+  private Probed of(PeerId worker) {
+    return workers.computeIfAbsent(worker, _ -> new Probed());
+  }
+
+  /** A probe is back, and has taken so many seconds more than a plain ping. */
+  void returned(PeerId worker, double seconds) {
+    Deque<Double> speeds = of(worker).speeds;
+    speeds.add(2 * BYTES / Math.max(SHORTEST_SECONDS, seconds));
+    if (speeds.size() > SAMPLES) {
+      speeds.remove();
+    }
+  }
+
+  /** NaN until enough probes are back. */
+  double bytesPerSecond(PeerId worker) {
+    Deque<Double> speeds = of(worker).speeds;
+    return speeds.size() < SAMPLES ? Double.NaN : Collections.max(speeds);
+  }
+}
