@@ -8,6 +8,8 @@ import subprocess
 import sys
 from typing import NoReturn
 
+from lines import INTERFACE
+
 _ENTERED = "ESTAFETTE_RACE_NAMESPACE"
 
 
@@ -28,10 +30,10 @@ def enter() -> None:
 
 
 def require() -> None:
-    """Ends the program unless loopback is its only interface that is up."""
+    """Ends the program if an interface is up that could lead out of the race."""
     links = json.loads(subprocess.check_output(["ip", "-json", "link", "show", "up"]))
     names = [link["ifname"] for link in links if link]
-    if names != ["lo"]:
+    if any(name != "lo" and name.partition("-")[0] != INTERFACE for name in names):
         _refuse(f"the network interfaces are {names} (expected only lo)")
 
 

@@ -58,6 +58,14 @@ class GPT(nn.Module):
         return F.cross_entropy(logits.flatten(0, 1), rows[:, 1:].flatten())
 
 
+def fragments(model: nn.Module, count: int) -> list[nn.Module]:
+    """Deals the tensors into parts of about equal size."""
+    parts = [nn.ParameterList() for _ in range(count)]
+    for tensor in sorted(model.parameters(), key=Tensor.numel, reverse=True):
+        min(parts, key=lambda part: sum(held.numel() for held in part)).append(tensor)
+    return list(parts)
+
+
 def read(text: Path) -> tuple[Tensor, Tensor]:
     """Returns the training rows, and validation rows from all over the text's last tenth."""
     tokens = torch.frombuffer(bytearray(text.read_bytes()), dtype=torch.uint8)

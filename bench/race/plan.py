@@ -30,10 +30,23 @@ class Plan:
     """The fastest machine's steps in one of torchft's rounds."""
     outer_rate: float = 1.0
     outer_momentum: float = 0.0
+    cost: int = 0
+    """The fastest machine's steps in which a model goes up and down a line; 0 for loopback."""
+    fragments: int = 1
+    """Each of torchft's rounds exchanges one of so many parts of the model."""
+    overlap: float = 0.0
+    """The share of a round's steps during which torchft's exchange travels."""
+    keep: float = 0.0
+    """The share of its own parameters that a machine of torchft keeps after an exchange."""
 
     @property
     def machines(self) -> int:
         return 1 if self.side in ("lone", "bound") else len(SPEEDS)
+
+    @property
+    def has_lines(self) -> bool:
+        """Whether each machine runs in a network namespace of its own."""
+        return self.real_time and self.cost > 0
 
     @property
     def sequences(self) -> int:
@@ -52,11 +65,14 @@ class Plan:
 
     @property
     def charged_seconds(self) -> float:
-        """The time of a run that does not sleep: its steps count, and its exchanges are free."""
+        """The time of a run that does not sleep: that of its steps, and of its bytes."""
         if self.side != "torchft":
             return self.steps * STEP_SECONDS
         slowest = max(steps / speed for steps, speed in zip(self.steps_by_speed, SPEEDS))
-        return self.rounds * slowest * STEP_SECONDS
+        # In a ring, each machine sends nearly two fragments, and receives as much meanwhile.
+        exchange = self.cost * (self.machines - 1) / self.machines / self.fragments
+        steps = slowest + max(0.0, exchange - self.overlap * slowest)
+        return self.rounds * steps * STEP_SECONDS
 
 
 def schedule(step: int, steps: int) -> float:

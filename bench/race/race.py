@@ -37,6 +37,12 @@ ROUND_STEPS = (6, 8, 12, 24, 48)
 """With fewer than 6, the others would wait for the slowest machine's only step."""
 OUTER_RATES = (0.5, 0.7, 1.0, 1.4, 2.0, 2.8)
 OUTER_MOMENTA = (0.0, 0.3, 0.5, 0.7, 0.9)
+LONG_ROUNDS = (12, 24, 36, 48, 60, 100, 150, 200, 300)
+"""For shaped lines, where one fragment travels in each round."""
+FRAGMENTS = (1, 2, 4, 7)
+"""Seven of the model's largest tensor make the whole."""
+OVERLAPS = (0.0, 0.5, 1.0)
+KEPT_SHARES = (0.0, 0.25, 0.5, 0.75)
 LEAST_TEXT_BYTES = 100_000
 
 
@@ -47,8 +53,9 @@ class NotCached(Exception):
 class Race:
     """Tunes the sides, and measures them against the lone machine."""
 
-    def __init__(self, runs: Runs, steps: int) -> None:
+    def __init__(self, runs: Runs, steps: int, cost: int) -> None:
         self.runs = runs
+        self.cost = cost
         self.steps = steps
 
     def one_optimizer(self, side: str, steps: int, seed: int) -> Plan:
@@ -70,18 +77,22 @@ class Race:
 
     def estafette(self, seed: int) -> Plan:
         rate = self.one_optimizer("lone", self.steps, seed).rate
-        return Plan("estafette", self.steps, seed, rate, real_time=True, curve=True)
+        return Plan("estafette", self.steps, seed, rate, real_time=True, curve=True, cost=self.cost)
 
     def torchft(self, seed: int, result: Callable[[Plan], Result]) -> Plan:
-        """Returns the settings with the best speedup in runs that are charged only for steps."""
+        """Returns the settings with the best speedup in runs that are charged for steps and bytes."""
 
         def plan(point: Point) -> Plan:
-            rate, round_steps, outer_rate, momentum = point
+            rate, round_steps, outer_rate, momentum, fragments, overlap, keep = point
             return replace(
                 Plan("torchft", self.steps, TUNING_SEED, rate),
                 round_steps=int(round_steps),
                 outer_rate=outer_rate,
                 outer_momentum=momentum,
+                cost=self.cost,
+                fragments=int(fragments),
+                overlap=overlap,
+                keep=keep,
             )
 
         def cost(point: Point) -> float:
@@ -91,8 +102,12 @@ class Race:
                 return -math.inf if trial.loss < self.lone(self.steps, TUNING_SEED).loss else 0
             return -speedup
 
-        axes = [RATES, ROUND_STEPS, OUTER_RATES, OUTER_MOMENTA]
-        best = descend(axes, (0.004, 12, 1.0, 0.3), cost)
+        if self.cost:
+            axes = [RATES, LONG_ROUNDS, OUTER_RATES, OUTER_MOMENTA, FRAGMENTS, OVERLAPS, KEPT_SHARES]
+            best = descend(axes, (0.004, 48, 1.0, 0.3, 4, 1.0, 0.5), cost)
+        else:
+            axes = [RATES, ROUND_STEPS, OUTER_RATES, OUTER_MOMENTA, (1,), (0.0,), (0.0,)]
+            best = descend(axes, (0.004, 12, 1.0, 0.3, 1, 0.0, 0.0), cost)
         return replace(plan(best), seed=seed, real_time=True, curve=True)
 
     def cached(self, plan: Plan) -> Result:
@@ -179,6 +194,12 @@ def arguments() -> argparse.Namespace:
     add("--seeds", type=int, default=3, help="the number of seeds (3)")
     add("--steps", type=int, default=600, help="the length, in steps of the fastest machine (600)")
     add(
+        "--cost",
+        type=int,
+        default=0,
+        help="shapes the lines, so that a model goes up and down in so many steps (0: loopback)",
+    )
+    add(
         "--sides",
         type=lambda names: names.split(","),
         default=list(SIDES),
@@ -195,10 +216,12 @@ def arguments() -> argparse.Namespace:
     add(
         "--out",
         type=path,
-        default=ROOT / "bench/results/race.json",
-        help="the results, with the figure beside them (bench/results/race.json)",
+        help="the results, with the figure beside them (bench/results/race[-COST].json)",
     )
     args = parser.parse_args()
+    args.out = args.out or ROOT / f"bench/results/race{f'-{args.cost}' * bool(args.cost)}.json"
+    if args.cost < 0:
+        parser.error(f"--cost {args.cost} (expected at least 0)")
     if not set(args.sides) <= set(SIDES):
         parser.error(f"--sides {','.join(args.sides)} (expected estafette, torchft or both)")
     if args.seeds < 1 or args.steps < 20:
@@ -221,7 +244,7 @@ def main() -> None:
     # PyTorch takes seconds to import, so this comes after the restart in the namespace.
     from runs import Runs
 
-    race = Race(Runs(args.data, args.cache, args.estafette, args.set), args.steps)
+    race = Race(Runs(args.data, args.cache, args.estafette, args.set), args.steps, args.cost)
     seeds = [race.rows(seed, args.sides) for seed in range(1, args.seeds + 1)]
     report = {
         "benchmark": "race",
@@ -230,6 +253,7 @@ def main() -> None:
         "data": args.data.name,
         "speeds": SPEEDS,
         "step_seconds": STEP_SECONDS,
+        "cost": args.cost,
         "estafette_settings": args.set,
         "seeds": seeds,
     }

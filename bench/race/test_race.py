@@ -63,6 +63,12 @@ def test_a_round_is_charged_for_its_slowest_machine() -> None:
     assert plan.charged_seconds == pytest.approx(plan.rounds * 0.15 / 0.17)
 
 
+@pytest.mark.parametrize(("overlap", "steps"), [(0.0, 145), (0.25, 120), (1.0, 100)])
+def test_a_round_is_charged_for_the_bytes_that_it_does_not_hide(overlap: float, steps: int) -> None:
+    plan = Plan("torchft", 600, 1, 0.003, round_steps=100, cost=240, fragments=4, overlap=overlap)
+    assert plan.charged_seconds == pytest.approx(plan.rounds * steps * 0.15)
+
+
 def test_the_schedule_rises_to_one_and_falls_to_a_tenth() -> None:
     rates = [schedule(step, 600) for step in (0, 17, 309, 599)]
     assert rates == pytest.approx([1 / 18, 1, 0.55, 0.1], abs=1e-4)

@@ -7,6 +7,7 @@ optimizer and the step, and differ only in the loop around the step.
 from __future__ import annotations
 
 import json
+import os
 import sys
 import time
 from collections.abc import Iterator
@@ -19,13 +20,22 @@ from torch import Tensor
 from torch.distributed import TCPStore  # type: ignore[attr-defined]
 from torch.nn.utils import parameters_to_vector
 
+import lines
 import loopback
-from model import GPT, read, validate
+from model import GPT, fragments, read, validate
 from plan import BATCH, CONTEXT, CURVE_POINTS, SPEEDS, STEP_SECONDS, Plan, schedule
 
-LIGHTHOUSE = "127.0.0.1:29510"
+LIGHTHOUSE_PORT = 29510
 FIRST_STORE_PORT = 29520
 TIMEOUT = timedelta(minutes=2)
+
+
+def read_plan(folder: Path) -> Plan:
+    return Plan(**json.loads((folder / "plan.json").read_text()))
+
+
+def address(plan: Plan, machine: int) -> str:
+    return lines.address(machine) if plan.has_lines else "127.0.0.1"
 
 
 class Trainer:
@@ -33,7 +43,7 @@ class Trainer:
 
     def __init__(self, text: Path, folder: Path) -> None:
         self.folder = folder
-        self.plan = Plan(**json.loads((folder / "plan.json").read_text()))
+        self.plan = read_plan(folder)
         self.training, self.validation = read(text)
         torch.set_num_threads(1)
         torch.manual_seed(self.plan.seed)
@@ -84,6 +94,8 @@ class Trainer:
         """Returns when all machines have started, so that no side is charged for its imports."""
         with (self.folder / "ready").open("ab") as ready:
             ready.write(b".")
+        if self.plan.side == "estafette" and self.plan.has_lines:
+            return  # Nodes start their scripts only after the first has joined, so the run waits.
         deadline = time.monotonic() + TIMEOUT.total_seconds()
         while (count := (self.folder / "ready").stat().st_size) < self.plan.machines:
             if time.monotonic() > deadline:
@@ -131,7 +143,7 @@ def with_estafette(trainer: Trainer) -> None:
     trainer.wait_for_all()
     worker = estafette.join(trainer.model, optimizer=trainer.optimizer)
     worker.evaluate(evaluate)
-    trainer.machine = worker.shard
+    trainer.machine = lines.own_number() if trainer.plan.has_lines else worker.shard
     for batch in worker.share(loader, epochs=None, seed=trainer.plan.seed):
         loss = trainer.step(batch, worker.learning_rate_scale)
         worker.step(loss, tokens=len(batch) * CONTEXT)
@@ -144,8 +156,11 @@ def with_torchft(trainer: Trainer) -> None:
     from torchft.local_sgd import DiLoCo  # type: ignore[import-not-found]
 
     plan, port = trainer.plan, FIRST_STORE_PORT + trainer.machine
+    host = address(plan, trainer.machine)
+    if plan.has_lines:
+        os.environ["GLOO_SOCKET_IFNAME"] = lines.INTERFACE
     # The manager hangs unless its replica hosts a store.
-    store = TCPStore("127.0.0.1", port, is_master=True, wait_for_workers=False)
+    store = TCPStore(host, port, is_master=True, wait_for_workers=False)
     manager = Manager(
         pg=ProcessGroupGloo(timeout=TIMEOUT),
         load_state_dict=trainer.model.load_state_dict,
@@ -156,20 +171,31 @@ def with_torchft(trainer: Trainer) -> None:
         quorum_timeout=TIMEOUT,
         rank=0,
         world_size=1,
-        store_addr="127.0.0.1",
+        store_addr=host,
         store_port=store.port,
-        lighthouse_addr=f"http://{LIGHTHOUSE}",
-        hostname="127.0.0.1",
+        lighthouse_addr=f"http://{address(plan, 0)}:{LIGHTHOUSE_PORT}",
+        hostname=host,
         replica_id=f"machine-{trainer.machine}",
         # The seed makes all replicas equal. The first quorum would discard three first rounds.
         init_sync=False,
     )
     momentum = plan.outer_momentum
-    outer = torch.optim.SGD(
-        trainer.model.parameters(), plan.outer_rate, momentum, nesterov=momentum > 0
-    )
+    parts = fragments(trainer.model, plan.fragments)
+    outer = [
+        torch.optim.SGD(part.parameters(), plan.outer_rate, momentum, nesterov=momentum > 0)
+        for part in parts
+    ]
     steps, rows = plan.steps_by_speed[trainer.machine], trainer.rows()
-    with DiLoCo(manager, [trainer.model], trainer.optimizer, outer, steps, use_bucketization=True):
+    with DiLoCo(
+        manager,
+        parts,
+        trainer.optimizer,
+        outer,
+        steps * plan.fragments,
+        use_bucketization=True,
+        fragment_sync_delay=min(steps - 1, round(plan.overlap * steps)),
+        fragment_update_alpha=plan.keep,
+    ):
         trainer.wait_for_all()
         for done in range(plan.rounds):
             for step in range(done * steps, (done + 1) * steps):
@@ -192,21 +218,22 @@ def alone(trainer: Trainer) -> None:
     trainer.finish()
 
 
-def lighthouse() -> None:
+def lighthouse(plan: Plan) -> None:
     """Serves torchft's quorums until the process is ended."""
     loopback.require()
     from torchft.coordination import LighthouseServer  # type: ignore[import-not-found]
 
     # With a lower minimum, unequal machines miss each other and train separate models.
-    server = LighthouseServer(bind=LIGHTHOUSE, min_replicas=len(SPEEDS), quorum_tick_ms=10)
+    bind = f"{address(plan, 0)}:{LIGHTHOUSE_PORT}"
+    server = LighthouseServer(bind=bind, min_replicas=len(SPEEDS), quorum_tick_ms=10)
     print(f"the lighthouse is at {server.address()}", flush=True)
     while True:
         time.sleep(60)
 
 
 def main(arguments: list[str]) -> None:
-    if arguments == ["lighthouse"]:
-        return lighthouse()
+    if arguments[0] == "lighthouse":
+        return lighthouse(read_plan(Path(arguments[1])))
     trainer = Trainer(Path(arguments[0]), Path(arguments[1]))
     if len(arguments) > 2:
         trainer.machine = int(arguments[2])

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import org.estafette.algorithm.PeerId;
+import org.estafette.training.monitor.Line;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +19,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class LineProbes {
   /** A control message may have 256 KiB, and this takes 10 ms there and back at 100 Mbit/s. */
-  private static final int BYTES = 64 << 10;
+  private static final int MOST_BYTES = 64 << 10;
+
+  private static final int LEAST_BYTES = 16 << 10;
 
   /** Other traffic only ever slows a probe down, so the fastest of a few counts. */
   private static final int SAMPLES = 2;
@@ -30,19 +33,29 @@ final class LineProbes {
 
   private static final double SHORTEST_SECONDS = 1e-4;
 
+  private final int bytes;
   private final Map<PeerId, Probed> workers = new HashMap<>();
 
   private static final class Probed {
     final Deque<Double> speeds = new ArrayDeque<>();
     int sent;
+    double roundTrip = Double.POSITIVE_INFINITY;
     double sentAt = Double.NEGATIVE_INFINITY;
   }
 
+  /**
+   * A probe for a small model is no longer than its update in one bit, which the line must carry
+   * too.
+   */
+  LineProbes(long parameters) {
+    this.bytes = Math.clamp(parameters / Byte.SIZE, LEAST_BYTES, MOST_BYTES);
+  }
+
   /** Random, so that compression cannot shorten it by much. */
-  static String padding() {
-    byte[] bytes = new byte[BYTES / 4 * 3];
-    ThreadLocalRandom.current().nextBytes(bytes);
-    return Base64.getEncoder().encodeToString(bytes);
+  String padding() {
+    byte[] random = new byte[bytes / 4 * 3];
+    ThreadLocalRandom.current().nextBytes(random);
+    return Base64.getEncoder().encodeToString(random);
   }
 
   /** The one of these workers to probe now, so that probes share no line; null if none is due. */
@@ -60,7 +73,7 @@ final class LineProbes {
   }
 
   private double pause(PeerId worker) {
-    double seconds = BYTES / bytesPerSecond(worker) / SHARE_OF_LINE;
+    double seconds = bytes / bytesPerSecond(worker) / SHARE_OF_LINE;
     return seconds > SECONDS_BETWEEN_PROBES ? seconds : SECONDS_BETWEEN_PROBES;
   }
 
@@ -71,14 +84,26 @@ final class LineProbes {
   /** A probe is back, and has taken so many seconds more than a plain ping. */
   void returned(PeerId worker, double seconds) {
     Deque<Double> speeds = of(worker).speeds;
-    speeds.add(2 * BYTES / Math.max(SHORTEST_SECONDS, seconds));
+    speeds.add(2 * bytes / Math.max(SHORTEST_SECONDS, seconds));
     if (speeds.size() > SAMPLES) {
       speeds.remove();
     }
   }
 
+  /** A plain ping is back. Queues on a full line only ever delay it, so the quickest counts. */
+  void pinged(PeerId worker, double seconds) {
+    of(worker).roundTrip = Math.min(of(worker).roundTrip, seconds);
+  }
+
+  /** Null until the worker's line has been probed. */
+  @Nullable Line line(PeerId worker) {
+    double speed = bytesPerSecond(worker);
+    double roundTrip = of(worker).roundTrip;
+    return Double.isNaN(speed) || Double.isInfinite(roundTrip) ? null : new Line(speed, roundTrip);
+  }
+
   /** NaN until enough probes are back. */
-  double bytesPerSecond(PeerId worker) {
+  private double bytesPerSecond(PeerId worker) {
     Deque<Double> speeds = of(worker).speeds;
     return speeds.size() < SAMPLES ? Double.NaN : Collections.max(speeds);
   }

@@ -36,14 +36,15 @@ final class LinkMonitor {
   private final LiveRun live;
   private final LongSupplier nanos;
   private final Map<PeerId, Link> links = new HashMap<>();
-  private final LineProbes probes = new LineProbes();
+  private final LineProbes probes;
 
   /**
    * @param before what the earlier incarnations have sent and received
    */
   private record Link(RegisteredWorker worker, WorkerLink before, Deque<Double> roundTrips) {}
 
-  LinkMonitor(WorkerMachines machines, LiveRun live, LongSupplier nanos) {
+  LinkMonitor(WorkerMachines machines, LiveRun live, LineProbes probes, LongSupplier nanos) {
+    this.probes = probes;
     this.machines = machines;
     this.live = live;
     this.nanos = nanos;
@@ -73,7 +74,7 @@ final class LinkMonitor {
   void pingAll(Function<PeerId, String> whyUnused, List<PeerId> slow) {
     PeerId probed = probes.next(slow, nanos.getAsLong() / 1e9);
     links.forEach((id, link) ->
-        ping(link.worker(), whyUnused.apply(id), id.equals(probed) ? LineProbes.padding() : null));
+        ping(link.worker(), whyUnused.apply(id), id.equals(probed) ? probes.padding() : null));
   }
 
   private void ping(RegisteredWorker worker, String whyUnused, @Nullable String padding) {
@@ -86,11 +87,7 @@ final class LinkMonitor {
 
   /** Null until the worker's line has been probed. */
   @Nullable Line line(PeerId worker) {
-    Link link = links.get(worker);
-    double speed = probes.bytesPerSecond(worker);
-    return link == null || link.roundTrips().isEmpty() || Double.isNaN(speed)
-        ? null
-        : new Line(speed, Collections.min(link.roundTrips()));
+    return links.containsKey(worker) ? probes.line(worker) : null;
   }
 
   void on(ServerMessage.LinkReport m) {
@@ -105,6 +102,7 @@ final class LinkMonitor {
       probes.returned(link.worker().id(), (nanos.getAsLong() - ping) / 1e9 - plain);
     } else if (ping != null) {
       roundTrips.addLast(Math.max(0, nanos.getAsLong() - ping) / 1e9);
+      probes.pinged(link.worker().id(), roundTrips.getLast());
       if (roundTrips.size() > SAMPLES) {
         roundTrips.removeFirst();
       }

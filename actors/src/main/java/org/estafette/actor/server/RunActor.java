@@ -209,7 +209,12 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             log,
             setup.config().network().cluster().quickDetection(),
             setup.hosts()::cameFrom);
-    this.links = new LinkMonitor(monitor.machines(), setup.log().live(), System::nanoTime);
+    this.links =
+        new LinkMonitor(
+            monitor.machines(),
+            setup.log().live(),
+            new LineProbes(setup.parts().model().layout().length()),
+            System::nanoTime);
     this.unused = new UnusedWorkers(monitor);
     this.advice =
         new LineAdvice(

@@ -3,12 +3,14 @@ package org.estafette.actor.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestInbox;
+import java.util.List;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.record.WorkerLink;
 import org.estafette.algorithm.PeerId;
 import org.estafette.channel.Endpoint;
+import org.estafette.training.monitor.Line;
 import org.estafette.training.monitor.LiveRun;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.record.PreviousRun;
@@ -27,7 +29,8 @@ final class LinkMonitorTest {
           () -> PreviousRun.NONE);
   private final TestInbox<WorkerMessage> inbox = TestInbox.create();
   private long nanos;
-  private final LinkMonitor links = new LinkMonitor(monitor.machines(), live, () -> nanos);
+  private final LinkMonitor links =
+      new LinkMonitor(monitor.machines(), live, new LineProbes(1_000_000), () -> nanos);
 
   private RegisteredWorker join(int incarnation) {
     RegisteredWorker worker =
@@ -68,5 +71,21 @@ final class LinkMonitorTest {
     join(2);
     links.on(new ServerMessage.LinkReport(0, 1, null, 7777, 7777, "late", null));
     assertThat(answer(2, 30, 5)).isEqualTo(new WorkerLink(0.03, 105, 210, "none"));
+  }
+
+  @Test
+  void twoPaddedPingsShouldMeasureASlowLineAndThenLeaveItAlone() {
+    join(1);
+    answer(1, 100, 0);
+    for (long millis : List.of(5000L, 2100L)) {
+      assertThat(links.line(ID)).isNull();
+      links.pingAll(_ -> "", List.of(ID));
+      answer(1, millis, 0);
+    }
+    assertThat(links.line(ID)).isEqualTo(new Line(64 << 10, 0.1));
+
+    nanos += 60_000_000_000L;
+    links.pingAll(_ -> "", List.of(ID));
+    assertThat(((WorkerMessage.Ping) inbox.receiveMessage()).padding()).isNull();
   }
 }

@@ -193,10 +193,17 @@ public final class PeerPaces {
     return worker.place == PeerMember.Place.SLOW ? MARGIN : 1;
   }
 
-  /** Has the scheduler plan for these workers, of whom some may be left out now. */
-  void replan(List<PeerMember> workers) {
+  /**
+   * Has the scheduler plan for these workers, of whom some may be left out now.
+   *
+   * @param far those whose lines are too slow, so that the plan must not count on their speed
+   */
+  void replan(List<PeerMember> workers, Set<PeerMember> far) {
     scheduler.replan(
-        () -> workers.stream().map(this::paceToPlan).toList(),
+        () ->
+            workers.stream()
+                .map(w -> far.contains(w) ? pace(w).withStep(Double.NaN) : paceToPlan(w))
+                .toList(),
         limits == null ? Long.MAX_VALUE : limits.batches());
   }
 

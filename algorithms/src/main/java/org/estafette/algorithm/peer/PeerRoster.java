@@ -283,7 +283,7 @@ public final class PeerRoster {
             .collect(Collectors.toSet());
     List<PeerMember> placed = usable.stream().filter(member -> !surplus.contains(member)).toList();
     far = paces.tooFar(placed);
-    paces.replan(placed.stream().filter(member -> !far.contains(member)).toList());
+    paces.replan(placed, far);
     slow.stream().filter(member -> !mustWait(member)).forEach(this::callBack);
   }
 

@@ -36,9 +36,42 @@ public final class LinkChoice {
   /** One slow exchange may be a pause, so the median of so many counts. */
   private static final int REMEMBERED = 3;
 
+  /** More bits that are given up within so many exchanges were a mistake. */
+  private static final int BRIEF = 8;
+
+  /** The exchanges until they are tried again, which double with each further mistake. */
+  private static final int FIRST_PAUSE = 64;
+
+  /**
+   * How the bits have changed. Lines let short bursts through at once, so that small exchanges can
+   * promise more than large ones keep.
+   *
+   * @param rose whether the latest change was to more bits
+   * @param since the exchanges after it
+   * @param pause so many must pass before the bits may rise
+   */
+  public record Changes(boolean rose, long since, long pause) {
+    Changes after(double from, double to) {
+      if (from == to) {
+        return new Changes(rose, since + 1, pause);
+      }
+      boolean mistake = to < from && rose && since < BRIEF;
+      return new Changes(
+          to > from, 0, mistake ? Math.max(FIRST_PAUSE, 2 * pause) : to > from ? pause : 0);
+    }
+
+    boolean mayRise() {
+      return rose || since >= pause;
+    }
+  }
+
   /** What a simulation saves. */
   public record State(
-      List<Double> recent, @Nullable Transfer measured, double latency, @Nullable LinkPlan plan) {}
+      List<Double> recent,
+      @Nullable Transfer measured,
+      double latency,
+      Changes changes,
+      @Nullable LinkPlan plan) {}
 
   private final List<Level> levels;
   private final Deque<Double> recent = new ArrayDeque<>();
@@ -49,6 +82,7 @@ public final class LinkChoice {
   /** The part of an exchange that fewer bits do not save; NaN until two levels have been tried. */
   private double latency = Double.NaN;
 
+  private Changes changes = new Changes(false, 0, 0);
   private @Nullable LinkPlan plan;
 
   private LinkChoice(List<Level> levels) {
@@ -78,6 +112,7 @@ public final class LinkChoice {
       return;
     }
     Transfer before = measured;
+    changes = changes.after(before == null ? exchange.bits() : before.bits(), exchange.bits());
     if (before != null && before.bits() != exchange.bits()) {
       double ofBit = (exchange.seconds() - before.seconds()) / (exchange.bits() - before.bits());
       latency = Math.max(0, exchange.seconds() - Math.max(0, ofBit) * exchange.bits());
@@ -105,6 +140,9 @@ public final class LinkChoice {
     double scale = run.scaledStep();
     for (int i = 0; i < levels.size(); i++) {
       Level level = levels.get(i);
+      if (level.bits() > known.bits() && !changes.mayRise() && i + 1 < levels.size()) {
+        continue;
+      }
       boolean isNext = i + 1 == levels.size() || levels.get(i + 1).bits() <= known.bits();
       boolean doubles = level.bits() == 2 * known.bits();
       double fixed = latencyIn(known, doubles ? HOPEFUL_LATENCY * step : isNext ? step : 0);
@@ -132,7 +170,7 @@ public final class LinkChoice {
 
   /** The state to save. */
   public State state() {
-    return new State(List.copyOf(recent), measured, latency, plan);
+    return new State(List.copyOf(recent), measured, latency, changes, plan);
   }
 
   /** Goes on from a saved state. */
@@ -141,6 +179,7 @@ public final class LinkChoice {
     recent.addAll(saved.recent());
     measured = saved.measured();
     latency = saved.latency();
+    changes = saved.changes();
     plan = saved.plan();
   }
 }

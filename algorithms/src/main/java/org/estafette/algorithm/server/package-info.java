@@ -25,8 +25,8 @@
  *
  * <p>Streaming DiLoCo (arXiv 2501.18512) instead mixes the late outer update with the local
  * parameters, which counts part of the steps twice or not at all; eager updates (arXiv 2502.12996)
- * apply the worker's own share at once. Both are for synchronous rounds, where the orders of
- * overlapped rounds would have to be revoked whenever a member dies.
+ * apply the worker's own share at once. Here synchronous rounds overlap by the same rule as
+ * asynchronous ones.
  *
  * <p>The server assigns two rounds at a time ({@code Assignment.overlapped}), because steps, shard,
  * position and schedule depend on the other workers. The next round's steps are taken from the

@@ -62,7 +62,7 @@ final class LinkChoiceTest {
 
   @Test
   void aLinkThatChangesShouldBeFollowedInBothDirections() {
-    assertThat(after(6, 0.01, 0.02).bits()).isEqualTo(32);
+    assertThat(after(20, 0.01, 0.02).bits()).isEqualTo(32);
     assertThat(after(4, 240, 0.02).bits()).isEqualTo(Transfer.FEWEST_BITS);
     LinkPlan again = after(8, 0.01, 0.02);
     assertThat(again.bits()).isEqualTo(32);
@@ -103,5 +103,17 @@ final class LinkChoiceTest {
     scheduler.exchanged(new Transfer(2, Double.NaN));
     scheduler.replan(() -> PACES, 1000);
     assertThat(scheduler.link()).isNull();
+  }
+
+  @Test
+  void aLineThatLetsSmallBurstsThroughShouldRarelyGetLargeOnes() {
+    int large = 0;
+    for (int round = 0; round < 300; round++) {
+      large += bits < 1 ? 0 : 1;
+      after(1, bits < 1 ? 30 : 240, 0);
+    }
+
+    assertThat(large).isLessThanOrEqualTo(5);
+    assertThat(after(300, 0.01, 0).bits()).isEqualTo(32);
   }
 }

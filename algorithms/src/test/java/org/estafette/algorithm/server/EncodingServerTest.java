@@ -59,14 +59,7 @@ class EncodingServerTest {
   private final LargestElement codec = new LargestElement(true);
   private final PushEncoder decoder = codec.answerEncoder(LENGTH);
   private final Float32Vector x = Float32Vector.allocate(LENGTH);
-  private final EncodingServer server =
-      new EncodingServer(
-          new StubServer(),
-          encoding ->
-              encoding.codec().equals("largest")
-                  ? Optional.of(codec.answerEncoder(LENGTH))
-                  : Optional.of(fourBits()),
-          initial(5));
+  private EncodingServer server = server(initial(5));
 
   /** What the worker's inner participant has loaded last. */
   private final Float32Vector loaded = Float32Vector.allocate(LENGTH);
@@ -82,6 +75,16 @@ class EncodingServerTest {
   private final PushEncoder encoder = codec.encoder(LENGTH);
   private EncodingWorker worker = worker(initial(5));
   private boolean changesPath;
+
+  private EncodingServer server(InitialParameters initial) {
+    return new EncodingServer(
+        new StubServer(),
+        encoding ->
+            encoding.codec().equals("largest")
+                ? Optional.of(codec.answerEncoder(LENGTH))
+                : Optional.of(fourBits()),
+        initial);
+  }
 
   private EncodingWorker worker(InitialParameters initial) {
     return new EncodingWorker(new LocalSgdWorker(7, 3, 0.5), encoder, 1, initial);
@@ -442,5 +445,24 @@ class EncodingServerTest {
       server.on(new Event.Received(new Pull(h, 1, false, List.of("other/1")), 0), fromServer);
       assertThat(EncodedVector.payload(fromServer.sent.getLast().model().parameters())).isNull();
     }
+  }
+
+  @Test
+  void aScriptsOwnParametersShouldSaveOnlyTheFirstWholeModel() {
+    InitialParameters ofScript = InitialParameters.ofScript(initial(5)::values, () -> "all 5");
+    server = server(ofScript);
+    worker = worker(ofScript);
+    learn();
+    encoder.link(SLOW);
+    join();
+    assertThat(deliver()).isEqualTo("4-bit");
+
+    train();
+    ask();
+    worker.on(new Event.TimerFired("answer", 9), effects);
+    ask();
+
+    assertThat(deliver()).as("the script has trained, so they are gone").isEqualTo("whole");
+    assertThat(hasExactParameters()).isTrue();
   }
 }

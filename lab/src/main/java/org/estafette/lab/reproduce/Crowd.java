@@ -72,6 +72,12 @@ record Crowd(String name, List<Double> speeds) {
   /** Trains a tiny GPT with tuning. The fastest machine computes a sequence a second. */
   VirtualRun train(String text, long seed, int batch, long sequences, Map<String, String> settings)
       throws UnreadableDataException {
+    return VirtualRun.of(name, settings(text, seed, batch, sequences, settings));
+  }
+
+  /** Those of such a run. */
+  Map<String, String> settings(
+      String text, long seed, int batch, long sequences, Map<String, String> settings) {
     Map<String, String> all = new LinkedHashMap<>();
     all.put("data.path", ConfigUtil.quoteString(text));
     all.put("seed", Long.toString(seed));
@@ -89,6 +95,6 @@ record Crowd(String name, List<Double> speeds) {
     all.put("workers.speeds", speeds.toString());
     all.put("workers.step-seconds", Integer.toString(batch));
     all.putAll(settings);
-    return VirtualRun.of(name, all);
+    return all;
   }
 }

@@ -71,6 +71,8 @@ public final class Experiments {
           onText(text -> speedup(text, 2)),
           onText(Experiments::largeSpeedup),
           onText(CrowdSpeedup::new),
+          onText(LinkSpeedup::new),
+          onText(LinkMethods::new),
           onText(text -> new Compression(text, false)),
           onText(text -> new Compression(text, true)));
 

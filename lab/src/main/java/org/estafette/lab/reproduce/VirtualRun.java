@@ -68,8 +68,8 @@ record VirtualRun(
     }
   }
 
-  /** Waits for a run that another thread computes. */
-  static VirtualRun await(Future<VirtualRun> run) {
+  /** Waits for what another thread computes. */
+  static <T> T await(Future<T> run) {
     try {
       return run.get();
     } catch (InterruptedException e) {

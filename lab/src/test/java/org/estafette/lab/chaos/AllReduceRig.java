@@ -46,10 +46,10 @@ final class AllReduceRig {
   /** 16 times a prime, so that the slices differ in length. */
   static final int LENGTH = 16 * 1031;
 
-  private static final double RATE = 0.2;
+  double rate = 0.2;
 
   int rounds = 40;
-  int bits = 2;
+  double bits = 2;
   boolean overlaps;
   double timeout = 3;
   int length = LENGTH;
@@ -151,7 +151,7 @@ final class AllReduceRig {
               gradient.difference(at, gradient);
               return gradient.squaredNorm() / 2;
             },
-            _ -> RATE);
+            _ -> rate);
     return new SimulatedWorkerParts<>(
         peer,
         Delivery.EACH.newMailbox(64),

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.scheduler.Transfer;
 import org.estafette.fault.Fault;
 import org.estafette.fault.FaultPlan;
 import org.estafette.history.Violation;
@@ -43,7 +44,8 @@ final class AllReduceTest {
 
   @ParameterizedTest
   @CsvSource({"8, false, 0.01", "4, true, 0.05", "2, false, 0.15", "1, true, 0.4"})
-  void compressedUpdatesShouldReachTheOptimumWithOneModel(int bits, boolean overlaps, double most) {
+  void compressedUpdatesShouldReachTheOptimumWithOneModel(
+      double bits, boolean overlaps, double most) {
     rig.bits = bits;
     rig.overlaps = overlaps;
     rig.run(network(6));
@@ -160,5 +162,36 @@ final class AllReduceTest {
     rig.rounds = 3;
     rig.run(network(workers));
     assertThat(rig.error(workers)).isCloseTo(0.8 * 0.8 * 0.8, within(1e-6));
+  }
+
+  @Test
+  void fragmentsShouldTakeAQuarterOfTheBytesAndKeepOneModel() {
+    AllReduceRig whole = new AllReduceRig();
+    whole.bits = 1;
+    whole.run(network(4));
+    rig.bits = Transfer.FEWEST_BITS;
+    rig.overlaps = true;
+    rig.rate = 0.05;
+
+    rig.run(network(4));
+
+    assertThat(rig.sentBytes.get(0)).isLessThan(whole.sentBytes.get(0) / 3);
+    assertThat(rig.error(4)).isLessThan(0.5);
+    assertThat(rig.distinctModels()).isOne();
+  }
+
+  @Test
+  void fragmentsShouldSurviveLostMessagesAndAJoin() {
+    rig.bits = Transfer.FEWEST_BITS;
+    rig.overlaps = true;
+    rig.rate = 0.05;
+    rig.rounds = 50;
+    Fault cut = new Fault.Cut(PeerId.worker(0), PeerId.worker(1), 4);
+
+    assertThat(
+            rig.check(
+                network(4).faulty(fault(2, cut)).joining(List.of(new SimulationPlan.Join(9.5, 3)))))
+        .isEmpty();
+    assertThat(rig.distinctModels()).isOne();
   }
 }

@@ -10,8 +10,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.training.monitor.RunMonitor;
+import org.estafette.training.record.EventTopic;
 import org.estafette.training.record.Metric;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.run.TinyRuns;
@@ -28,6 +30,10 @@ final class SimulatedLinesTest {
           + " exchange.overlap=false evaluation.sample=0 evaluation.every=1 checkpoint.every=1h ";
   private static final String HOMES = " @upload=1e4 @download=4e4 ";
 
+  private static final String SCHEDULED =
+      "tuning=on tokens=12800 local-steps.count=1 local-steps.schedule=by-cost exchange.codec=auto"
+          + " outer.weight=by-agreement ";
+
   @TempDir Path dir;
 
   /**
@@ -36,6 +42,22 @@ final class SimulatedLinesTest {
    * @param ended when the final model was validated
    */
   private record Outcome(double model, double trained, double ended, List<Metric> metrics) {
+    long tokensOf(String worker) {
+      return metrics.stream()
+          .mapToLong(
+              m -> m instanceof Metric.PushRecord p && p.worker().equals(worker) ? p.tokens() : 0)
+          .sum();
+    }
+
+    List<String> advice() {
+      return metrics.stream()
+          .flatMap(m ->
+              m instanceof Metric.RunEvent e && EventTopic.of(e).orElse(null) == EventTopic.LINK
+                  ? Stream.of(e.text())
+                  : Stream.empty())
+          .toList();
+    }
+
     double firstPush(String worker) {
       return metrics.stream()
           .filter(m -> m instanceof Metric.PushRecord p && p.worker().equals(worker))
@@ -190,5 +212,42 @@ final class SimulatedLinesTest {
     assertThatThrownBy(() -> run(settings))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining(advice);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"async", "sync"})
+  void machinesShouldTrainWhileTheirBytesTravel(String strategy) throws Exception {
+    String slow =
+        SCHEDULED + "simulation.latency=1s @upload=1e4 @download=1e4 strategy=" + strategy;
+
+    assertThat(run(slow + " exchange.overlap=auto").trained())
+        .as("100 steps for each of four")
+        .isLessThan(120);
+    assertThat(run(slow).trained()).isGreaterThan(125);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"async", "sync", "gossip", "relay"})
+  void aHopelessLineShouldBeNamedAndNotSlowTheOthersDown(String strategy) throws Exception {
+    String overlap = strategy.endsWith("sync") ? " exchange.overlap=auto" : "";
+    Outcome run =
+        run(
+            SCHEDULED
+                + "tokens=25600 workers.count=2 simulation.nodes=[{upload:8,download:1e5}]"
+                + " strategy="
+                + strategy
+                + overlap);
+
+    assertThat(run.trained()).as("400 steps for each of two").isLessThan(440);
+    assertThat(run.tokensOf("worker-2")).isLessThan(run.tokensOf("worker-0") / 10);
+    assertThat(run.advice()).singleElement().asString().contains("the line of worker-2");
+  }
+
+  @Test
+  void overlappedSynchronousRoundsShouldRefuseMasks() {
+    assertThatThrownBy(
+            () -> run("strategy=sync exchange.overlap=true privacy.secure-aggregation=true"))
+        .hasMessageContaining("exchange.overlap")
+        .hasMessageContaining("privacy.secure-aggregation");
   }
 }

@@ -18,6 +18,7 @@ import org.estafette.algorithm.NeighbourShare;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
+import org.estafette.algorithm.PushFormat;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.Update;
@@ -41,6 +42,17 @@ final class UpdateCodecTest {
         new PseudoGradient(push, PAYLOAD, new RoundReport(20, 40_960, 1.25, 3.5, 1)),
         new PseudoGradient(
             push, PAYLOAD, new RoundReport(1, 1, Double.POSITIVE_INFINITY, Double.NaN, 0)),
+        new GlobalModel(
+            model,
+            PAYLOAD,
+            11,
+            new Outcome.Welcome(),
+            new Assignment(
+                10,
+                work.order().withShare(0.5),
+                "with a format",
+                work.order(),
+                new PushFormat(0.25, 7))),
         new NeighbourModel(push, ExchangeTag.MODEL, PAYLOAD),
         new NeighbourModel(push, new ExchangeTag(3, 1, 15), PAYLOAD),
         new NeighbourShare(push, new ExchangeTag(0, 1, 0.125), PAYLOAD),
@@ -69,6 +81,17 @@ final class UpdateCodecTest {
     assertThat(head).hasSizeLessThanOrEqualTo(UpdateCodec.MAX_BYTES);
     assertThat(UpdateCodec.read(ByteBuffer.wrap(head), PAYLOAD).update()).isEqualTo(update);
     assertThat(UpdateCodec.payload(update)).isSameAs(PAYLOAD);
+  }
+
+  @Test
+  void anOverlappedPushShouldSayWhenItsBaseArrived() throws Exception {
+    Header header = new Header(7, PeerId.worker(3), 2, 11, 5, 42, 9);
+    Update push =
+        new PseudoGradient(
+            header, PAYLOAD, new RoundReport(2, 64, 1.25, 3.5, 1).withHeadStart(0.75));
+
+    assertThat(UpdateCodec.read(ByteBuffer.wrap(UpdateCodec.write(push)), PAYLOAD).update())
+        .isEqualTo(push);
   }
 
   @Test

@@ -1,0 +1,117 @@
+package org.estafette.algorithm.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import org.estafette.algorithm.Header;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.Pull;
+import org.estafette.algorithm.PushFormat;
+import org.estafette.algorithm.codec.CodecProvider;
+import org.estafette.algorithm.codec.EightBitProvider;
+import org.estafette.algorithm.codec.FourBitProvider;
+import org.estafette.algorithm.codec.FragmentsProvider;
+import org.estafette.algorithm.codec.OneBitProvider;
+import org.estafette.algorithm.codec.TwoBitProvider;
+import org.estafette.algorithm.scheduler.LinkPlan;
+import org.estafette.algorithm.scheduler.Pace;
+import org.estafette.algorithm.scheduler.RoundPlan;
+import org.junit.jupiter.api.Test;
+
+/** One worker with the codec auto, in a run of 1,000 steps of a second. */
+final class PlannedLinkTest {
+  private static final RoundPlan RUN =
+      RoundPlan.free(List.of(new Pace(1, 0, 1, 0, true, true)), 1000);
+  private static final Map<Double, CodecProvider> CODECS =
+      Map.of(
+          8.0,
+          new EightBitProvider(),
+          4.0,
+          new FourBitProvider(),
+          2.0,
+          new TwoBitProvider(),
+          1.0,
+          new OneBitProvider(),
+          0.25,
+          new FragmentsProvider());
+
+  private final PlannedLink link = new PlannedLink();
+  private double bits = 1;
+
+  private void pull(String... codecs) {
+    link.pulled(
+        new Pull(new Header(1, PeerId.worker(0), 1, 1, 1, 0, 0), 1, false, List.of(codecs)));
+  }
+
+  /** Pushes in the bits that were asked for, over a link on which float32 takes that long. */
+  private void exchange(int rounds, double cost) {
+    for (int round = 0; round < rounds; round++) {
+      push(cost * bits / Float.SIZE);
+    }
+  }
+
+  private void push(double seconds) {
+    link.pushed(Objects.requireNonNull(CODECS.get(bits)).encoding(), seconds);
+    link.replan(RUN, 0.6);
+    PushFormat format = link.format();
+    bits = format == null || format.bits() == 0 ? bits : format.bits();
+  }
+
+  private LinkPlan plan() {
+    return Objects.requireNonNull(link.plan());
+  }
+
+  @Test
+  void aLinkThatChangesShouldBeFollowedInBothDirections() {
+    pull("auto", PlannedLink.offer(true));
+    exchange(12, 2);
+    assertThat(plan()).isEqualTo(new LinkPlan(8, 0.5, false));
+
+    exchange(8, 240);
+    assertThat(plan()).isEqualTo(new LinkPlan(0.25, 1.875, true));
+
+    exchange(20, 1);
+    assertThat(plan()).isEqualTo(new LinkPlan(8, 0.25, false));
+  }
+
+  @Test
+  void theWholeModelAfterAWaitShouldNotMakeTheLinkLookSlower() {
+    pull("auto", PlannedLink.offer(true));
+    exchange(8, 2400);
+
+    for (int trial = 0; trial < 3; trial++) {
+      link.waits();
+      push(240 / 2.0 * (1 + bits / Float.SIZE));
+    }
+
+    assertThat(plan().seconds()).isCloseTo(1.875, within(1e-9));
+  }
+
+  @Test
+  void aWorkerOfAnEarlierReleaseShouldGetNoPlan() {
+    pull("auto");
+    exchange(6, 240);
+
+    assertThat(link.plan()).isNull();
+    assertThat(link.format()).isNull();
+  }
+
+  @Test
+  void aWorkerShouldTakeTheTurnOfTheOthersButStillSendEveryFragment() {
+    pull("auto", PlannedLink.offer(true));
+    exchange(3, 240);
+
+    List<Long> turns = new ArrayList<>();
+    for (long common = 100; common < 140; common += 4) {
+      link.begins(OptionalLong.of(common), 0);
+      turns.add(Objects.requireNonNull(link.format()).turn());
+    }
+
+    assertThat(turns).containsExactly(100L, 101L, 102L, 103L, 104L, 105L, 106L, 107L, 132L, 133L);
+  }
+}

@@ -1,0 +1,83 @@
+package org.estafette.lab.reproduce;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import org.estafette.lab.experiment.Experiment;
+import org.estafette.lab.experiment.ExperimentResult;
+import org.estafette.lab.experiment.ExperimentResult.Claim;
+import org.estafette.lab.experiment.ExperimentResult.Table;
+
+/** Our default against the published methods for poor links, each with tuned settings. */
+final class LinkMethods implements Experiment {
+  private final String text;
+
+  LinkMethods(String text) {
+    this.text = text;
+  }
+
+  @Override
+  public String name() {
+    return "link-methods";
+  }
+
+  @Override
+  public String about() {
+    return "On poor links, the default reaches a loss at least as soon as delayed Nesterov,"
+        + " SparseLoCo, Streaming DiLoCo and HeLoCo, each tuned.";
+  }
+
+  @Override
+  public ExperimentResult run(Effort effort, Progress progress) {
+    List<PublishedMethod> methods =
+        Stream.of(PublishedMethod.values()).filter(m -> m != PublishedMethod.DILOCO).toList();
+    List<Claim> claims = new ArrayList<>();
+    List<List<Object>> rows = new ArrayList<>();
+    try (LinkRuns runs = new LinkRuns(text, effort, progress)) {
+      for (LinkCase links :
+          effort.quick() ? List.of(new LinkCase(LinkCase.FOUR, 30)) : LinkCase.CELLS) {
+        Map<PublishedMethod, Future<LinkRuns.Speedups>> started = new LinkedHashMap<>();
+        methods.forEach(
+            method -> started.put(method, runs.start(links, () -> method.tune(links, runs))));
+        LinkRuns.Speedups ours = VirtualRun.await(runs.start(links, Map::of));
+        progress.line(links + ", the default: " + ours);
+        rows.add(List.of(links.toString(), "the default", ours.mean(), ours.toString(), ""));
+        started.forEach((method, future) -> {
+          LinkRuns.Speedups theirs = VirtualRun.await(future);
+          String tuned = method.describe(links, theirs.settings());
+          progress.line(links + ", " + method.title + ": " + theirs + " with " + tuned);
+          rows.add(
+              List.of(links.toString(), method.title, theirs.mean(), theirs.toString(), tuned));
+        });
+        PublishedMethod best =
+            Collections.max(methods, Comparator.comparingDouble(m -> mean(started, m)));
+        claims.add(
+            Claim.ofGoal(
+                links + ": the default is at least as soon as each published method",
+                ours.mean() >= mean(started, best),
+                "%.2f against %.2f for %s",
+                ours.mean(),
+                mean(started, best),
+                best.title));
+      }
+    }
+    Table table =
+        new Table(
+            "methods",
+            LinkRuns.MODEL,
+            List.of("machines and cost", "method", "speedup", "each seed", "tuned settings"),
+            rows);
+    return new ExperimentResult(claims, List.of(table), List.of());
+  }
+
+  private static double mean(
+      Map<PublishedMethod, Future<LinkRuns.Speedups>> started, PublishedMethod method) {
+    return VirtualRun.await(Objects.requireNonNull(started.get(method))).mean();
+  }
+}

@@ -1,0 +1,150 @@
+package org.estafette.lab.reproduce;
+
+import com.typesafe.config.ConfigUtil;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.estafette.memory.Layout;
+
+/**
+ * A published method for poor links. Each gets Muon, all shards, and steps by speed, so that only
+ * the exchange differs from ours. Its rounds, rates and momentum are tuned.
+ */
+enum PublishedMethod {
+  DILOCO("DiLoCo", 1, Map.of("strategy", "sync", "outer.rule", "nesterov")),
+  DELAYED_NESTEROV(
+      "delayed Nesterov with DyLU",
+      1,
+      Map.of("strategy", "async", "outer.rule", "delayed-nesterov")),
+  SPARSE_LOCO(
+      "SparseLoCo",
+      0.125,
+      Map.of(
+          "strategy",
+          "sync",
+          "outer.rule",
+          "sgd",
+          "exchange.codec",
+          "top-k",
+          "exchange.step-ahead",
+          "0")),
+  STREAMING_DILOCO(
+      "Streaming DiLoCo",
+      1 / 30.0,
+      Map.of(
+          "strategy",
+          "sync",
+          "outer.rule",
+          "nesterov",
+          "exchange.codec",
+          "fragments",
+          "exchange.fragment-bits",
+          "4",
+          "exchange.step-ahead",
+          "1",
+          "exchange.overlap",
+          "true")),
+  HELOCO("HeLoCo", 1, Map.of("strategy", "async", "outer.rule", HeLoCo.class.getName()));
+
+  private static final String ROUND = "local-steps.count";
+
+  /** A setting, its values in order, and the index at which the search begins. */
+  private record Axis(String key, List<? extends Number> values, int first) {}
+
+  final String title;
+
+  /** The search begins with rounds of this part of the link's cost. */
+  private final double round;
+
+  @SuppressWarnings("ImmutableEnumChecker") // It comes from Map.of.
+  private final Map<String, String> own;
+
+  PublishedMethod(String title, double round, Map<String, String> own) {
+    this.title = title;
+    this.round = round;
+    this.own = own;
+  }
+
+  private List<Axis> axes(LinkCase links) {
+    List<Integer> rounds = List.of(1, 2, 4, 8, 15, 30, 60, 120, 240, 480, 960);
+    int first = (int) rounds.stream().filter(steps -> steps < round * links.cost()).count();
+    int workers = links.crowd().speeds().size();
+    List<Axis> axes = new ArrayList<>();
+    axes.add(new Axis(ROUND, rounds, Math.min(first, rounds.size() - 1)));
+    if (this == SPARSE_LOCO) {
+      axes.add(new Axis("exchange.share", List.of(1 / 32.0, 1 / 8.0, 1 / 4.0), 1));
+    }
+    // HeLoCo's step for one push is divided by the root of the number of workers only.
+    axes.add(
+        new Axis(
+            "outer.rate",
+            List.of(0.18, 0.25, 0.35, 0.5, 0.7, 1, 1.4, 2, 2.8, 4),
+            this != HELOCO ? 5 : workers > 4 ? 2 : 3));
+    if (this != SPARSE_LOCO) {
+      axes.add(new Axis("outer.momentum", List.of(0, 0.3, 0.6, 0.9), this == HELOCO ? 2 : 1));
+    }
+    axes.add(new Axis("inner.rate", List.of(0.0025, 0.005, 0.01, 0.02, 0.04), 2));
+    return axes;
+  }
+
+  private Map<String, String> fixed(Layout layout) {
+    Map<String, String> settings =
+        new HashMap<>(
+            Map.of(
+                "local-steps.schedule",
+                "dylu",
+                "outer.weight",
+                "1",
+                "exchange.codec",
+                "none",
+                "exchange.overlap",
+                "false",
+                "shards.choice",
+                "least-visited"));
+    settings.putAll(own);
+    if ("sync".equals(own.get("strategy"))) {
+      // Only this schedule gives synchronous workers steps by speed.
+      settings.putAll(Map.of("local-steps.schedule", "by-cost", "local-steps.share", "1"));
+    }
+    if (this == HELOCO) {
+      settings.put("outer.weight", "auto");
+      settings.put("outer.options." + HeLoCo.STARTS, ConfigUtil.quoteString(HeLoCo.starts(layout)));
+    }
+    return settings;
+  }
+
+  /** Moves along each axis in turn, for as long as the speedup rises, and returns the settings. */
+  Map<String, String> tune(LinkCase links, LinkRuns runs) {
+    List<Axis> axes = axes(links);
+    Map<String, String> best = fixed(runs.layout());
+    axes.forEach(axis -> best.put(axis.key(), axis.values().get(axis.first()).toString()));
+    double most = runs.speedup(links, best, runs.tuningSeed());
+    for (Axis axis : axes) {
+      int at = axis.first();
+      for (int direction : List.of(1, -1)) {
+        for (int i = axis.first() + direction;
+            at == i - direction && i >= 0 && i < axis.values().size();
+            i += direction) {
+          Map<String, String> tried = new HashMap<>(best);
+          tried.put(axis.key(), axis.values().get(i).toString());
+          double speedup = runs.speedup(links, tried, runs.tuningSeed());
+          if (speedup > most) {
+            most = speedup;
+            at = i;
+            best.putAll(tried);
+          }
+        }
+      }
+    }
+    return best;
+  }
+
+  /** Those of the settings that were searched for. */
+  String describe(LinkCase links, Map<String, String> settings) {
+    return axes(links).stream()
+        .map(axis -> axis.key() + " " + settings.get(axis.key()))
+        .collect(Collectors.joining(", "));
+  }
+}

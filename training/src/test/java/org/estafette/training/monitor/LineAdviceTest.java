@@ -1,0 +1,79 @@
+package org.estafette.training.monitor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.scheduler.ExchangeTimes;
+import org.estafette.algorithm.scheduler.Transfer;
+import org.junit.jupiter.api.Test;
+
+/** An exchange has a megabit each way, and the fastest step takes a second. */
+final class LineAdviceTest {
+  private static final double MEGABIT = 125_000;
+
+  private final List<String> said = new ArrayList<>();
+  private final LineAdvice advice = new LineAdvice(1_000_000, true, said::add);
+  private final Map<PeerId, Transfer> times = new TreeMap<>();
+  private final Map<PeerId, Line> lines = new TreeMap<>();
+  private double now;
+
+  private void worker(int slot, double seconds, double megabits, double roundTrip) {
+    times.put(PeerId.worker(slot), new Transfer(1, seconds));
+    lines.put(PeerId.worker(slot), new Line(megabits * MEGABIT, roundTrip));
+  }
+
+  private void review(int count) {
+    for (int i = 0; i < count; i++) {
+      now += 60;
+      advice.review(now, () -> new ExchangeTimes(1, times), lines::get);
+    }
+  }
+
+  @Test
+  void aNarrowLineShouldBeNamedOnce() {
+    worker(0, 0.1, 100, 0.01);
+    worker(1, 4, 0.5, 0.01);
+    review(5);
+
+    assertThat(said)
+        .containsExactly(
+            "the run is held back by the line of worker-1: only 0.5 Mbit/s get through, and an"
+                + " exchange takes as long as 4.0 steps of the fastest worker; a faster line or"
+                + " fewer trained parameters, as with LoRA, would help");
+  }
+
+  @Test
+  void workersThatShareTheCoordinatorsLineShouldBeToldOfRelay() {
+    for (int slot = 0; slot < 8; slot++) {
+      worker(slot, 8, 2, 0.01);
+    }
+    review(2);
+
+    assertThat(said)
+        .singleElement()
+        .asString()
+        .contains("the coordinator's line: 8 workers share 2 Mbit/s", "strategy = relay");
+  }
+
+  @Test
+  void latencyShouldNotBeTakenForANarrowLine() {
+    worker(0, 3.1, 100, 3);
+    review(2);
+
+    assertThat(said).singleElement().asString().contains("the distance to worker-0");
+  }
+
+  @Test
+  void neitherOnePauseNorABusyMachineShouldBeBlamedOnALine() {
+    worker(0, 4, 0.5, 0.01);
+    review(1);
+    worker(0, 4, 1000, 0.01);
+    review(3);
+
+    assertThat(said).isEmpty();
+  }
+}
