@@ -317,11 +317,15 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             io);
   }
 
-  /** Only the scheduler of new runs measures exchanges, so no line counts as slow in other runs. */
+  /** A link to a server is measured after a few rounds, unless the run keeps the released rules. */
   private boolean mayHaveSlowLine(RegisteredWorker worker) {
-    return setup.config().server().outer().byAgreement()
-        && (worker.guest() || !worker.endpoint().onThisMachine())
-        && !model.exchangeTimes().isUncompressed(worker.id());
+    ExchangeTimes times = model.exchangeTimes();
+    boolean unmeasured =
+        !setup.config().withoutServer()
+            && setup.config().server().outer().byAgreement()
+            && !times.ofWorkers().containsKey(worker.id());
+    return (worker.guest() || !worker.endpoint().onThisMachine())
+        && (unmeasured || LineAdvice.slowWorkers(times).contains(worker.id()));
   }
 
   @Override

@@ -14,10 +14,4 @@ import org.estafette.algorithm.PeerId;
 public record ExchangeTimes(double fastestStep, Map<PeerId, Transfer> ofWorkers) {
   /** For a run that measures none. */
   public static final ExchangeTimes NONE = new ExchangeTimes(Double.NaN, Map.of());
-
-  /** Whether the worker's link is known to be fast enough for whole vectors. */
-  public boolean isUncompressed(PeerId worker) {
-    Transfer exchange = ofWorkers.get(worker);
-    return exchange != null && exchange.bits() == Float.SIZE;
-  }
 }

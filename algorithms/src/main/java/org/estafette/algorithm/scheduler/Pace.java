@@ -108,6 +108,11 @@ public record Pace(
     return new Pace(step, fixedShare, parts, stall, punctual, mayWait, leastStep, overlapped);
   }
 
+  /** The same machine if the run can do without it, however little is known of its steps. */
+  public Pace dispensable() {
+    return new Pace(step, fixedShare, parts, exchange, punctual, true, leastStep, hidden);
+  }
+
   /** The same machine with another time for a step. */
   public Pace withStep(double other) {
     return new Pace(

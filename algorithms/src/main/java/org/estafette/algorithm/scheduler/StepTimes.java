@@ -137,9 +137,7 @@ public final class StepTimes {
         parts,
         terms.exchange(),
         !terms.overlaps() && error < PUNCTUAL,
-        terms.dispensable()
-            && (provesSlow(whole * timeShare(1.0 / parts), rounds)
-                || terms.exchange() > COLD_SECONDS));
+        terms.dispensable() && provesSlow(whole * timeShare(1.0 / parts), rounds));
   }
 
   /**

@@ -261,7 +261,8 @@ final class AdmissionGuard {
     Voided voided = worker.activity().voided();
     if (voided == Voided.OVERTAKEN) {
       return new Outcome.Refused(
-          Refusal.ROUND_OVER, "round " + h.round() + " was late, and another worker has done it");
+          Refusal.ROUND_OVER,
+          "round " + h.round() + " was late, and the run has gone on without it");
     }
     boolean assigned = worker.training() || voided == Voided.ON_PROBATION;
     if (bindsRounds && (!assigned || h.round() != worker.roundNumber())) {

@@ -182,7 +182,7 @@ public final class EncodingServer extends ForwardingServer {
       return;
     }
     Receiver receiver = receivers.computeIfAbsent(worker, w -> new Receiver());
-    receiver.hasInitial &= initial != null && initial.last();
+    receiver.hasInitial &= initial != null && initial.lasts();
     if (receiver.encoder == null || !receiver.encoder.encoding().equals(encoding)) {
       receiver.encoder = encoders.apply(encoding).orElse(null);
     }

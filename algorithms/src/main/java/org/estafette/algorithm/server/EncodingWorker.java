@@ -355,7 +355,6 @@ public final class EncodingWorker extends ForwardingWorker {
     super.restore(state);
     incarnation = state.incarnation();
     encoder.restore(state.codec());
-
     state
         .codec()
         .forEach((name, saved) -> {

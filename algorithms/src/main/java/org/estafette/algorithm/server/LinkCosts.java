@@ -62,12 +62,12 @@ final class LinkCosts {
   }
 
   private boolean mayOverlap() {
-    return !(active.count() == 1 && plan.localSteps().longRoundsAlone());
+    return synchronous || !(active.count() == 1 && plan.localSteps().longRoundsAlone());
   }
 
   /** Until a link is measured, the copies alone spare a fast worker more rounds of one step. */
   private double overhead(KnownWorker worker) {
-    // Overlap is never switched off again, so one slow exchange must not switch it on.
+    // Without a plan, overlap stays on, so one slow exchange must not switch it on.
     double measured =
         plan.byAgreement() ? worker.timings.usualOverhead() : worker.timings.overhead();
     return measured == 0
@@ -80,13 +80,16 @@ final class LinkCosts {
 
   /** Without a plan, an overlapped exchange is not measured, so a worker never switches back. */
   private boolean shouldOverlap(KnownWorker worker, int steps) {
-    if (worker.round().overlaps() || plan.overlapAbove() == 0) {
+    if (plan.overlapAbove() == 0) {
       return true;
     }
-    // Workers of earlier releases expect no overlap in synchronous rounds, and get no plan.
-    return mayOverlap()
-        && !(synchronous && plan.byAgreement())
-        && overhead(worker) > plan.overlapAbove() * steps * worker.timings.steps.step(usualShare());
+    if (synchronous && plan.byAgreement()) {
+      return false; // Earlier releases get no plan, and expect no overlap in such rounds.
+    }
+    return worker.round().overlaps()
+        || (mayOverlap()
+            && overhead(worker)
+                > plan.overlapAbove() * steps * worker.timings.steps.step(usualShare()));
   }
 
   private double usualShare() {

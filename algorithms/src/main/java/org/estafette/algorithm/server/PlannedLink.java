@@ -34,6 +34,7 @@ final class PlannedLink {
       double answerBits,
       double wholeBits,
       boolean waited,
+      double shortestOverlap,
       long turn,
       int sinceJump,
       LinkChoice.State choice) {}
@@ -76,10 +77,11 @@ final class PlannedLink {
     List<String> codecs = pull.codecs();
     adapts = codecs.contains(ADAPTS);
     earlierRelease = !codecs.isEmpty() && !adapts && !codecs.contains(KEEPS_CODEC);
-    pushBits = Double.NaN;
+    if (!waited) { // A worker that waits asks again after each timeout.
+      pushBits = Double.NaN;
+    }
     answerBits = codecs.isEmpty() ? Float.SIZE : Double.NaN;
     wholeBits = InitialParameters.offersSeed(pull) ? EncodingServer.BITS_FROM_INITIAL : Float.SIZE;
-    waited = false;
   }
 
   /** The worker has got no round, so its next one comes with a whole model. */
@@ -101,10 +103,12 @@ final class PlannedLink {
       chooses = !chooses;
       choice = chooses ? LinkChoice.ofPushes() : LinkChoice.withBits(Float.SIZE);
     }
-    if (waited && chooses) {
+    if (waited && encoding != null) {
       // Only such trials can show that the link of a worker that waits has become faster.
-      choice.record(new Transfer(bits, seconds * 2 * bits / (bits + wholeBits)));
-    } else if (bits == answerBits && !(waited && compresses)) {
+      double known = AutoProvider.bitsOf(encoding);
+      double sent = Double.isNaN(known) ? Transfer.FEWEST_BITS : known;
+      choice.record(new Transfer(bits, seconds * 2 * sent / (sent + wholeBits)));
+    } else if (bits == answerBits) {
       choice.record(new Transfer(bits, seconds));
     }
     waited = false;
@@ -178,6 +182,7 @@ final class PlannedLink {
         answerBits,
         wholeBits,
         waited,
+        shortestOverlap,
         turn,
         sinceJump,
         choice.state());
@@ -193,6 +198,7 @@ final class PlannedLink {
     answerBits = saved.answerBits();
     wholeBits = saved.wholeBits();
     waited = saved.waited();
+    shortestOverlap = saved.shortestOverlap();
     choice = chooses ? LinkChoice.ofPushes() : LinkChoice.withBits(Float.SIZE);
     choice.restore(saved.choice());
   }

@@ -180,6 +180,13 @@ public final class RoundCoordinator extends AbstractServer {
     }
   }
 
+  private void cancelLimit(Effects effects) {
+    if (limitsWait) {
+      limitsWait = false;
+      effects.cancelTimer(SLOW_LINKS);
+    }
+  }
+
   /** Whether the round waits for a worker whose link may be too slow for the run. */
   private boolean hasUnknownLink(KnownWorker w) {
     return phased == null && w.training() && sharing.slowWorkers.hasUnknownLink(w);
@@ -196,6 +203,7 @@ public final class RoundCoordinator extends AbstractServer {
     arrived.values().forEach(PseudoGradient::discard);
     arrived.clear();
     running = false;
+    cancelLimit(effects);
     restartPhases();
     // All workers will pull soon; a round with only the first one would make the others wait.
     awaitingQuorum = true;
@@ -444,10 +452,7 @@ public final class RoundCoordinator extends AbstractServer {
   private void close(Effects effects) {
     int n = arrived.size();
     running = false;
-    if (limitsWait) {
-      limitsWait = false;
-      effects.cancelTimer(SLOW_LINKS);
-    }
+    cancelLimit(effects);
     if (phased != null) {
       phaseParticipants.clear();
       phaseParticipants.addAll(arrived.keySet());

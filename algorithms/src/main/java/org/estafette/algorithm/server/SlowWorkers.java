@@ -31,6 +31,9 @@ final class SlowWorkers {
   /** A link that is only just fast enough would come and go, so it must be faster to return. */
   private static final double LINK_MARGIN = 1.25;
 
+  /** An exchange that takes longer proves a slow link, even while the code is being compiled. */
+  private static final double COLD_EXCHANGE_SECONDS = 4;
+
   /** What the reviews have found of one worker. */
   static final class Rating {
     /** Whether it was set aside when it got its latest round. */
@@ -84,6 +87,9 @@ final class SlowWorkers {
     Pace pace = worker.timings.steps.pace(terms, worker.roundNumber(), leastStep);
     if (link == null) {
       return pace;
+    }
+    if (terms.dispensable() && link.seconds() > COLD_EXCHANGE_SECONDS) {
+      pace = pace.dispensable();
     }
     double margin = worker.participation.aside() ? LINK_MARGIN : 1;
     return pace.withExchange(margin * link.stall(), margin * worker.timings.link.hidden());

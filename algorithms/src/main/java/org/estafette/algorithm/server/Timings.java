@@ -28,6 +28,7 @@ final class Timings {
   private double overhead;
   private double exchange;
   private double sentAt;
+  private double sentBefore;
   private double pushedAt;
 
   /** How long the latest push had been here when it was answered. */
@@ -61,6 +62,7 @@ final class Timings {
 
   /** Starts the clock of a round, also of one that is sent again. */
   void sent(double at) {
+    sentBefore = sentAt;
     sentAt = at;
     held = at - pushedAt;
   }
@@ -79,14 +81,18 @@ final class Timings {
     }
   }
 
+  /** NaN if the worker does not say. A guest may say anything, so the server's clock limits it. */
+  private double hiddenExchange(RoundReport report) {
+    return report.headStart() > 0
+        ? Math.min(report.headStart(), pushedAt - sentBefore) - held
+        : Double.NaN;
+  }
+
   /** Measures the link by the round that was just pushed, which came in that encoding. */
   void measureLink(Round round, RoundReport report, @Nullable Encoding encoding) {
     double training = report.seconds();
     link.pushed(
-        encoding,
-        !round.prefetched()
-            ? Math.max(0, cycle() - training)
-            : report.headStart() > 0 ? Math.max(0, report.headStart() - held) : Double.NaN);
+        encoding, Math.max(0, round.prefetched() ? hiddenExchange(report) : cycle() - training));
     if (warmingUp) {
       warmingUp = false;
       return;

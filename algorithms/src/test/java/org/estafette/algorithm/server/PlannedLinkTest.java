@@ -86,6 +86,7 @@ final class PlannedLinkTest {
 
     for (int trial = 0; trial < 3; trial++) {
       link.waits();
+      pull("auto", PlannedLink.offer(true));
       push(240 / 2.0 * (1 + bits / Float.SIZE));
     }
 
