@@ -125,7 +125,11 @@ final class CheckpointScheduler {
 
   /** Whether somebody waits for the checkpoint, or it has been due for a whole interval. */
   boolean urgent() {
-    return overdue || !requests.isEmpty();
+    return overdue || isRequested();
+  }
+
+  boolean isRequested() {
+    return !requests.isEmpty();
   }
 
   boolean inProgress() {

@@ -19,6 +19,7 @@ import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.server.MeanGatherer.When;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.peer.ModelTraffic;
 import org.estafette.algorithm.peer.PeerProgress;
 import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.algorithm.server.ServerState;
@@ -72,6 +73,8 @@ final class MeanModel implements ModelSource {
 
   /** Whether the latest request was for the parameters of only one worker. */
   private boolean askedOne;
+
+  private final ModelTraffic traffic = new ModelTraffic();
 
   /** Whether any worker had parameters when they were asked last. */
   private boolean answered;
@@ -301,6 +304,15 @@ final class MeanModel implements ModelSource {
   }
 
   @Override
+  public boolean sparesLines() {
+    return outdated
+        && !pausable.paused()
+        && !gatherer.isPending()
+        && workers.all().stream().noneMatch(w -> RegisteredWorker.startedByRun(w.key()))
+        && traffic.rests(now(), coordinator.exchangeTimes());
+  }
+
+  @Override
   public boolean settle(List<PeerId> going) {
     if (coordinator.hasHolderBesides(going)) {
       return true;
@@ -328,6 +340,7 @@ final class MeanModel implements ModelSource {
     // Only at the end of a round do all workers of an all-reduce have the same model.
     askedOne = when != When.AT_ONCE && ConfiguredPeers.compresses(config);
     if (askedOne) {
+      traffic.asked(now());
       gatherer.requestFromOne(coordinator.beginMean(), when, config.workers().timeout());
     } else {
       gatherer.request(coordinator.beginMean(), when, config.workers().timeout());
@@ -354,6 +367,7 @@ final class MeanModel implements ModelSource {
       }
     }
     outdated = false;
+
     PeerProgress progress = coordinator.endMean(from.answered());
     ParameterMean.Result result = from.result();
     answered = result != null;

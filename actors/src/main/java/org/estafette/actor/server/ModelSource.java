@@ -111,6 +111,11 @@ interface ModelSource extends AutoCloseable {
   /** Whether a checkpoint can be taken now; false while an open round holds pushes. */
   boolean atRest();
 
+  /** Whether fetching the state now would take too much of slow lines. */
+  default boolean sparesLines() {
+    return false;
+  }
+
   /**
    * The current state; its vectors are not copies. If it must first be gathered from the workers,
    * requests it and returns null until they have answered.

@@ -325,7 +325,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             && setup.config().server().outer().byAgreement()
             && !times.ofWorkers().containsKey(worker.id());
     return (worker.guest() || !worker.endpoint().onThisMachine())
-        && (unmeasured || LineAdvice.slowWorkers(times).contains(worker.id()));
+        && (unmeasured || times.isSlowForModels(worker.id()));
   }
 
   @Override
@@ -481,6 +481,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   private void validateAndSave() {
     boolean save = checkpoints.due() && model.atRest();
     boolean validate = validations.due();
+    if ((save || validate) && !checkpoints.isRequested() && model.sparesLines()) {
+      return;
+    }
     if (PortPlan.large(setup.model().layout().length() * Float.BYTES)) {
       // Each holds on to a version, so they begin together or take turns.
       save &=

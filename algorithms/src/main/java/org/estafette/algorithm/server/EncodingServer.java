@@ -45,12 +45,19 @@ public final class EncodingServer extends ForwardingServer {
   private static final String HAS_INITIAL = "@initial";
   private static final String TURN = "turn-";
 
-  /**
-   * This difference holds all that the run has learned, and 4 bits keep about 99 % of its energy.
-   */
-  private static final Encoding FROM_INITIAL = new FourBitProvider().encoding();
+  /** The number of the worker's round is its turn. */
+  private static final long OWN_TURN = -1;
 
-  static final int BITS_FROM_INITIAL = 4;
+  /** Its latest answer had no round, and it has sent nothing since. */
+  private static final long NO_ROUND = -2;
+
+  /**
+   * A difference from the initial parameters, or from those before a wait, holds much of what the
+   * run has learned. 4 bits keep about 99 % of its energy.
+   */
+  private static final Encoding LONG_GAP = new FourBitProvider().encoding();
+
+  static final int BITS_OF_LONG_GAP = 4;
 
   private static final Encoding LIGHT = new EightBitProvider().encoding();
 
@@ -64,7 +71,7 @@ public final class EncodingServer extends ForwardingServer {
   private final @Nullable InitialParameters initial;
   private final long mostKnownBytes;
   private final Map<PeerId, Receiver> receivers = new HashMap<>();
-  private @Nullable PushEncoder ofFirstAnswers;
+  private @Nullable PushEncoder ofLongGaps;
 
   /** A worker that can receive differences. */
   private static final class Receiver {
@@ -83,8 +90,8 @@ public final class EncodingServer extends ForwardingServer {
     /** The shard of the latest answer that had a round. */
     private int shard;
 
-    /** The turn that its next push takes; −1 for the number of its round. */
-    private long turn = -1;
+    /** The turn that its next push takes, {@link #OWN_TURN} or {@link #NO_ROUND}. */
+    private long turn = OWN_TURN;
 
     /** Whether it has offered the initial parameters. */
     private boolean hasInitial;
@@ -183,6 +190,7 @@ public final class EncodingServer extends ForwardingServer {
     }
     Receiver receiver = receivers.computeIfAbsent(worker, w -> new Receiver());
     receiver.hasInitial &= initial != null && initial.lasts();
+    receiver.turn = Math.max(receiver.turn, OWN_TURN);
     if (receiver.encoder == null || !receiver.encoder.encoding().equals(encoding)) {
       receiver.encoder = encoders.apply(encoding).orElse(null);
     }
@@ -215,23 +223,27 @@ public final class EncodingServer extends ForwardingServer {
       boolean fromInitial = receiver.hasInitial && (repeated || receiver.known == null);
       // The difference from other parameters would be too large to compress.
       boolean whole = repeated || !sameParameters(shard, receiver.shard);
-      Lease known = whole ? null : receiver.known;
+      boolean woken =
+          repeated
+              && receiver.turn == NO_ROUND
+              && next != null
+              && next.format() != null
+              && sameParameters(shard, receiver.shard);
+      Lease known = whole && !woken ? null : receiver.known;
       receiver.shard = shard;
       long base = receiver.answer;
       receiver.answer = model.header().sequence();
       receiver.request = model.answers();
       // The header carries the next round's number, and this answers the round before.
       long turn = receiver.turn < 0 ? model.header().round() - 1 : receiver.turn;
-      receiver.turn = next == null || next.format() == null ? -1 : next.format().turn();
-      PushEncoder encoder = receiver.encoder;
+      receiver.turn =
+          next == null ? NO_ROUND : next.format() == null ? OWN_TURN : next.format().turn();
+      PushEncoder encoder = woken ? forLongGaps() : receiver.encoder;
       if (known != null && encoder != null) {
         encoder.round(turn, Double.NaN);
         return difference(model, known.vector(), base, encoder, to, receiver);
       }
-      if (fromInitial && ofFirstAnswers == null) {
-        ofFirstAnswers = encoders.apply(FROM_INITIAL).orElse(null);
-      }
-      PushEncoder first = fromInitial ? ofFirstAnswers : null;
+      PushEncoder first = fromInitial ? forLongGaps() : null;
       Float32Vector start = first == null || initial == null ? null : initial.values().orElse(null);
       if (first == null || start == null) {
         receiver.setKnown(model.parameters().retain());
@@ -241,6 +253,13 @@ public final class EncodingServer extends ForwardingServer {
 
       Pages.discard(start);
       return answer;
+    }
+
+    private @Nullable PushEncoder forLongGaps() {
+      if (ofLongGaps == null) {
+        ofLongGaps = encoders.apply(LONG_GAP).orElse(null);
+      }
+      return ofLongGaps;
     }
 
     private GlobalModel difference(
@@ -285,7 +304,7 @@ public final class EncodingServer extends ForwardingServer {
           if (r.known != null) {
             Object encoding = r.encoder == null ? "" : r.encoder.encoding();
             String offered =
-                (r.hasInitial ? HAS_INITIAL : "") + (r.turn < 0 ? "" : "@" + TURN + r.turn);
+                (r.hasInitial ? HAS_INITIAL : "") + (r.turn == OWN_TURN ? "" : "@" + TURN + r.turn);
             vectors.put(
                 KNOWN + worker.slot() + "@" + r.answer + "@" + r.request + "@" + encoding + offered,
                 r.known.vector());

@@ -58,7 +58,7 @@ final class PlannedLink {
 
   private double answerBits = Double.NaN;
 
-  /** Of an answer that does not build on the one before. */
+  /** Of the answer that ends a wait. */
   private double wholeBits = Float.SIZE;
 
   /** Whether it has been answered without a round since its latest push. */
@@ -81,12 +81,15 @@ final class PlannedLink {
       pushBits = Double.NaN;
     }
     answerBits = codecs.isEmpty() ? Float.SIZE : Double.NaN;
-    wholeBits = InitialParameters.offersSeed(pull) ? EncodingServer.BITS_FROM_INITIAL : Float.SIZE;
+    wholeBits = InitialParameters.offersSeed(pull) ? EncodingServer.BITS_OF_LONG_GAP : Float.SIZE;
   }
 
-  /** The worker has got no round, so its next one comes with a whole model. */
+  /** The worker has got no round, so its next one comes with all that it has missed. */
   void waits() {
-    waited = !Double.isNaN(pushBits);
+    if (!waited && !Double.isNaN(pushBits)) {
+      waited = true;
+      wholeBits = EncodingServer.BITS_OF_LONG_GAP;
+    }
   }
 
   /**

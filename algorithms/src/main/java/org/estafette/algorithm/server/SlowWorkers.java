@@ -253,12 +253,14 @@ final class SlowWorkers {
       return plan.waits(pace(worker)) ? plan.whyWaits(pace(worker)) : "";
     }
     if (worker.participation.aside()) {
-      return String.format(
-          Locale.ROOT,
-          "its round is not back after %.0f s, in which the others have taken %,d steps; a faster"
-              + " link, a GPU or more free cores would help",
-          reviewedAt - worker.round().assignedAt(),
-          budget.done() - worker.round().doneBefore());
+      return roundSeconds(worker, reviewedAt) < 1
+          ? ""
+          : String.format(
+              Locale.ROOT,
+              "its round is not back after %.0f s, in which the others have taken %,d steps; a"
+                  + " faster link, a GPU or more free cores would help",
+              reviewedAt - worker.round().assignedAt(),
+              budget.done() - worker.round().doneBefore());
     }
     return "the others will be done before its next step would arrive; "
         + (worker.timings.exchange() > worker.timings.secondsPerStep()

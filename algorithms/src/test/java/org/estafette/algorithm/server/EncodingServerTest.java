@@ -19,6 +19,7 @@ import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Pull;
+import org.estafette.algorithm.PushFormat;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.View;
 import org.estafette.algorithm.codec.CodecProvider;
@@ -39,6 +40,7 @@ import org.estafette.memory.Precision;
 import org.estafette.memory.VectorPool;
 import org.estafette.testing.LargestElement;
 import org.estafette.testing.PooledEffects;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -75,6 +77,8 @@ class EncodingServerTest {
   private final PushEncoder encoder = codec.encoder(LENGTH);
   private EncodingWorker worker = worker(initial(5));
   private boolean changesPath;
+  private boolean hasRounds = true;
+  private @Nullable PushFormat format;
 
   private EncodingServer server(InitialParameters initial) {
     return new EncodingServer(
@@ -142,13 +146,17 @@ class EncodingServerTest {
   /** Answers everything with the parameters as they are. */
   private final class StubServer implements Server {
     private long sent;
+    private @Nullable Header asked;
 
     @Override
     public void on(Event event, Effects effects) {
       if (event instanceof Event.Received r) {
+        asked = r.message().header();
+      }
+      if (asked != null) {
         Lease lease = effects.lease();
         lease.vector().copyFrom(x);
-        Header h = r.message().header();
+        Header h = asked;
         effects.send(
             h.sender(),
             new GlobalModel(
@@ -156,8 +164,11 @@ class EncodingServerTest {
                 lease,
                 h.sequence(),
                 new Outcome.Applied(sent, 0, 1),
-                new Assignment(sent, new TrainOrder(1, 0, 0, 0, 1), "test")));
-        if (r.message() instanceof org.estafette.algorithm.Update u) {
+                hasRounds
+                    ? new Assignment(sent, new TrainOrder(1, 0, 0, 0, 1), "test", null, format)
+                    : null));
+        if (event instanceof Event.Received r
+            && r.message() instanceof org.estafette.algorithm.Update u) {
           u.discard();
         }
       }
@@ -256,7 +267,8 @@ class EncodingServerTest {
 
   private FlatVector decode(EncodedVector.Payload payload) {
 
-    return (payload.base() == InitialParameters.BASE ? fourBits() : decoder).decode(payload);
+    return (payload.encoding().equals(fourBits().encoding()) ? fourBits() : decoder)
+        .decode(payload);
   }
 
   /** Delivers the last answer, and returns the name of its codec. */
@@ -464,5 +476,24 @@ class EncodingServerTest {
 
     assertThat(deliver()).as("the script has trained, so they are gone").isEqualTo("whole");
     assertThat(hasExactParameters()).isTrue();
+  }
+
+  @Test
+  void aWorkerThatHasWaitedShouldGetWhatItMissedInFourBits() {
+    format = new PushFormat(0, 1);
+    x.fill(5);
+    join();
+    deliver();
+    train();
+    hasRounds = false;
+    ask();
+    deliver();
+    learn();
+    hasRounds = true;
+
+    server.on(new Event.TimerFired("wake", 9), fromServer);
+
+    assertThat(deliver()).isEqualTo("4-bit");
+    assertThat(loaded.get(1)).isCloseTo(5.3001, within(0.1));
   }
 }

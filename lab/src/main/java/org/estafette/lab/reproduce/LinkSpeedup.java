@@ -19,9 +19,11 @@ import org.estafette.lab.experiment.ExperimentResult.Table;
 
 /** The speedup of unequal machines by the bandwidth of their lines. */
 final class LinkSpeedup implements Experiment {
-  private static final List<String> STRATEGIES = List.of("async", "sync", "gossip", "relay");
-  private static final List<String> DRAWN =
-      List.of("async", PublishedMethod.DILOCO.title, "gossip", "relay");
+  /** On slow links, these two are the same all-reduce. */
+  private static final String PEERS = "gossip and relay";
+
+  private static final List<String> STRATEGIES = List.of("async", "sync", PEERS);
+  private static final List<String> DRAWN = List.of("async", PublishedMethod.DILOCO.title, PEERS);
 
   /** For async, in the order of {@link LinkCase#CELLS}. */
   private static final List<Double> GOALS = List.of(1.9, 1.5, 3.5, 2.5);
@@ -73,7 +75,7 @@ final class LinkSpeedup implements Experiment {
                 row.links(),
                 () ->
                     STRATEGIES.contains(row.method())
-                        ? Map.of("strategy", row.method())
+                        ? Map.of("strategy", row.method().equals(PEERS) ? "relay" : row.method())
                         : PublishedMethod.DILOCO.tune(row.links(), runs)));
       }
       started.forEach((row, future) -> {
@@ -99,7 +101,7 @@ final class LinkSpeedup implements Experiment {
     }
     cases.forEach(links -> STRATEGIES.forEach(strategy -> rows.add(new Row(links, strategy))));
     if (!quick) {
-      Stream.of("async", "relay").forEach(strategy -> rows.add(new Row(SHARED, strategy)));
+      Stream.of("async", PEERS).forEach(strategy -> rows.add(new Row(SHARED, strategy)));
     }
     costs.forEach(
         cost -> DRAWN.forEach(method -> rows.add(new Row(new LinkCase(drawn, cost), method))));
@@ -131,7 +133,7 @@ final class LinkSpeedup implements Experiment {
               async,
               others));
     }
-    double relay = mean(means, SHARED, "relay");
+    double relay = mean(means, SHARED, PEERS);
     double server = mean(means, SHARED, "async");
     claims.add(
         Claim.ofGoal(

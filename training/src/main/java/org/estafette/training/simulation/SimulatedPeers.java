@@ -14,6 +14,7 @@ import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.peer.CoordinatedPeer;
 import org.estafette.algorithm.peer.DealtRound;
+import org.estafette.algorithm.peer.ModelTraffic;
 import org.estafette.algorithm.peer.Peer;
 import org.estafette.algorithm.peer.PeerLedger;
 import org.estafette.algorithm.peer.PeerProgress;
@@ -56,6 +57,8 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, Pe
 
   /** Whether a worker that finds no neighbour with the model gets it from the coordinator. */
   private boolean sendsModel;
+
+  private final ModelTraffic traffic = new ModelTraffic();
 
   /** The version of the run when the workers last sent their models. */
   private long carriedVersion;
@@ -245,7 +248,8 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, Pe
    * @param last whether the run is over once the models have arrived
    */
   void carryForValidation(boolean last) {
-    if (last || !simulator.get().carriesToCoordinator()) {
+    if (last || !(simulator.get().carriesToCoordinator() || sparesLines())) {
+      traffic.asked(now());
       carryModels(ConfiguredPeers.compresses(parts.config()) ? 1 : peers.size());
     }
     if (last) {
@@ -253,8 +257,14 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, Pe
     }
   }
 
+  private boolean sparesLines() {
+    var lines = parts.config().simulation().lines();
+    return lines != null && !lines.firstBeside() && traffic.rests(now(), roster.exchangeTimes());
+  }
+
   /** Loads the lines if a real run would save a checkpoint now. */
   void carryForCheckpoint() {
+
     if (now() - checkpointAt >= parts.config().output().checkpoint().every().toNanos() / 1e9) {
       checkpointAt = now();
       carryForValidation(false);

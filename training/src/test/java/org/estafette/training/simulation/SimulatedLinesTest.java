@@ -250,4 +250,12 @@ final class SimulatedLinesTest {
         .hasMessageContaining("exchange.overlap")
         .hasMessageContaining("privacy.secure-aggregation");
   }
+
+  @Test
+  void checkpointsShouldNotKeepTheSlowLinesOfPeersFull() throws Exception {
+    String peers =
+        SCHEDULED + "tokens=25600 model.gpt.width=48 strategy=relay @upload=4e3 @download=4e3";
+
+    assertThat(run(peers + " checkpoint.every=5s").ended()).isLessThan(1.05 * run(peers).ended());
+  }
 }
