@@ -81,7 +81,10 @@ public record RoundPlan(
             .mapToDouble(Pace::link)
             .min()
             .orElse(Double.NaN);
-    double most = Math.max(LIKE_LINK * own, MOST_EXCHANGE_STEPS * scaled(fastestStep, runSteps));
+    double ofRun =
+        Math.max(
+            Weights.FRESH_STEPS * fastestStep, MOST_EXCHANGE_STEPS * scaled(fastestStep, runSteps));
+    double most = Math.max(LIKE_LINK * own, ofRun);
     return most > 0 ? most : 0;
   }
 
