@@ -27,6 +27,9 @@ public final class LinkChoice {
           new Level(1, 3),
           new Level(Transfer.FEWEST_BITS, Double.POSITIVE_INFINITY));
 
+  /** No round is shorter than a step, so even the shortest run can give one bit that long. */
+  private static final double LEAST_SCALE = 1 / 3.0;
+
   /** Measured times vary, so the present choice has limits that are so much wider. */
   private static final double INERTIA = 1.25;
 
@@ -48,20 +51,23 @@ public final class LinkChoice {
    *
    * @param rose whether the latest change was to more bits
    * @param since the exchanges after it
-   * @param pause so many must pass before the bits may rise
+   * @param pause so many must pass before the bits may rise, unless the link gets much faster
+   * @param promise the seconds of an exchange before the latest rise
    */
-  public record Changes(boolean rose, long since, long pause) {
-    Changes after(double from, double to) {
-      if (from == to) {
-        return new Changes(rose, since + 1, pause);
+  public record Changes(boolean rose, long since, long pause, double promise) {
+    Changes after(Transfer from, double to) {
+      if (from.bits() == to) {
+        return new Changes(rose, since + 1, pause, promise);
       }
-      boolean mistake = to < from && rose && since < BRIEF;
+      if (to > from.bits()) {
+        return new Changes(true, 0, pause, from.seconds());
+      }
       return new Changes(
-          to > from, 0, mistake ? Math.max(FIRST_PAUSE, 2 * pause) : to > from ? pause : 0);
+          false, 0, rose && since < BRIEF ? Math.max(FIRST_PAUSE, 2 * pause) : 0, promise);
     }
 
-    boolean mayRise() {
-      return rose || since >= pause;
+    boolean mayRise(Transfer now) {
+      return rose || since >= pause || 2 * now.seconds() < promise;
     }
   }
 
@@ -82,7 +88,7 @@ public final class LinkChoice {
   /** The part of an exchange that fewer bits do not save; NaN until two levels have been tried. */
   private double latency = Double.NaN;
 
-  private Changes changes = new Changes(false, 0, 0);
+  private Changes changes = new Changes(false, 0, 0, 0);
   private @Nullable LinkPlan plan;
 
   private LinkChoice(List<Level> levels) {
@@ -112,7 +118,7 @@ public final class LinkChoice {
       return;
     }
     Transfer before = measured;
-    changes = changes.after(before == null ? exchange.bits() : before.bits(), exchange.bits());
+    changes = changes.after(before == null ? exchange : before, exchange.bits());
     if (before != null && before.bits() != exchange.bits()) {
       double ofBit = (exchange.seconds() - before.seconds()) / (exchange.bits() - before.bits());
       latency = Math.max(0, exchange.seconds() - Math.max(0, ofBit) * exchange.bits());
@@ -137,10 +143,10 @@ public final class LinkChoice {
     if (known == null || !(step > 0)) {
       return;
     }
-    double scale = run.scaledStep();
+    double scale = Math.max(run.scaledStep(), LEAST_SCALE * step);
     for (int i = 0; i < levels.size(); i++) {
       Level level = levels.get(i);
-      if (level.bits() > known.bits() && !changes.mayRise() && i + 1 < levels.size()) {
+      if (level.bits() > known.bits() && !changes.mayRise(known) && i + 1 < levels.size()) {
         continue;
       }
       boolean isNext = i + 1 == levels.size() || levels.get(i + 1).bits() <= known.bits();

@@ -55,6 +55,7 @@ final class AdmissionGuard {
   private final boolean expectsMovement;
 
   private final boolean normalized;
+  private final double leastEncodedRate;
 
   /**
    * Whether a first round with a rate may not move: the rate of its first step is still 0 on the
@@ -101,6 +102,8 @@ final class AdmissionGuard {
     this.bindsRounds = sharedData || model.needsRound();
     this.mayStartStill = server.rate() instanceof ScaledRate || honest.mayStartStill();
     this.normalized = server.stepScale() == StepScale.NORMALIZED;
+    this.leastEncodedRate =
+        server.byAgreement() ? server.stepScale().peakRate(server.rate(), server.budget()) / 10 : 0;
     this.history =
         normalized
             ? new NormHistory(
@@ -312,7 +315,7 @@ final class AdmissionGuard {
     }
     int slot = worker.id().slot();
     PushSize size =
-        new PushSize(slot, wholeNorm(push, squared), honest.steps(push), worker.round().rate());
+        new PushSize(slot, wholeNorm(push, squared), honest.steps(push), rateOf(push, worker));
     boolean empty = isEmptyPart(push, worker);
     Checked measured = new Checked(null, size, empty || honest.isInconclusive(push));
     String missing = empty ? null : honest.missingGradient(push, worker);
@@ -542,5 +545,14 @@ final class AdmissionGuard {
     effects.decided(new Decision.Refused(h, why.reason(), why.detail()));
     refused(h, why, Checked.unmeasured(why), effects);
     return why;
+  }
+
+  /**
+   * An encoded push also holds what earlier rounds left out, whose rate may have been far higher.
+   */
+  private double rateOf(PseudoGradient push, KnownWorker worker) {
+    double rate = worker.round().rate();
+    boolean encoded = EncodedVector.encoding(push.delta()) != null;
+    return encoded && rate > 0 && rate < leastEncodedRate ? leastEncodedRate : rate;
   }
 }

@@ -114,6 +114,6 @@ final class LinkChoiceTest {
     }
 
     assertThat(large).isLessThanOrEqualTo(5);
-    assertThat(after(300, 0.01, 0).bits()).isEqualTo(32);
+    assertThat(after(12, 0.01, 0).bits()).as("once the line is really faster").isEqualTo(32);
   }
 }
