@@ -77,10 +77,11 @@ class Race:
 
     def estafette(self, seed: int) -> Plan:
         rate = self.one_optimizer("lone", self.steps, seed).rate
-        return Plan("estafette", self.steps, seed, rate, real_time=True, curve=True, cost=self.cost)
+        plan = Plan("estafette", self.steps, seed, rate, real_time=True, curve=True)
+        return replace(plan, cost=self.cost)
 
     def torchft(self, seed: int, result: Callable[[Plan], Result]) -> Plan:
-        """Returns the settings with the best speedup in runs that are charged for steps and bytes."""
+        """Returns the best settings, from runs that are charged for their steps and bytes."""
 
         def plan(point: Point) -> Plan:
             rate, round_steps, outer_rate, momentum, fragments, overlap, keep = point
@@ -102,11 +103,12 @@ class Race:
                 return -math.inf if trial.loss < self.lone(self.steps, TUNING_SEED).loss else 0
             return -speedup
 
+        axes: list[tuple[float, ...]] = [RATES, ROUND_STEPS, OUTER_RATES, OUTER_MOMENTA]
         if self.cost:
-            axes = [RATES, LONG_ROUNDS, OUTER_RATES, OUTER_MOMENTA, FRAGMENTS, OVERLAPS, KEPT_SHARES]
+            axes = [RATES, LONG_ROUNDS, *axes[2:], FRAGMENTS, OVERLAPS, KEPT_SHARES]
             best = descend(axes, (0.004, 48, 1.0, 0.3, 4, 1.0, 0.5), cost)
         else:
-            axes = [RATES, ROUND_STEPS, OUTER_RATES, OUTER_MOMENTA, (1,), (0.0,), (0.0,)]
+            axes += [(1,), (0.0,), (0.0,)]
             best = descend(axes, (0.004, 12, 1.0, 0.3, 1, 0.0, 0.0), cost)
         return replace(plan(best), seed=seed, real_time=True, curve=True)
 

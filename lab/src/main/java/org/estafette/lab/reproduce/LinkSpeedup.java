@@ -63,7 +63,7 @@ final class LinkSpeedup implements Experiment {
 
   @Override
   public ExperimentResult run(Effort effort, Progress progress) {
-    Crowd drawn = effort.quick() ? LinkCase.FOUR : LinkCase.SIXTEEN;
+    Crowd drawn = LinkCase.FOUR;
     List<Integer> costs = effort.quick() ? List.of(240, 30) : List.of(800, 240, 30, 8);
     Map<Row, LinkRuns.Speedups> results = new LinkedHashMap<>();
     try (LinkRuns runs = new LinkRuns(text, effort, progress)) {
