@@ -64,6 +64,10 @@ record ChoiceExample(Choice choice, String page, String settings, String base, F
           of(Refinement.NEWTON, "optimizers", "inner.optimizer=newton inner.global=false"),
           of(Refinement.GOSSIP_OPTIMIZER, "gossip", "strategy=gossip gossip.method=qg"),
           of(Refinement.CODEC, "slow-links", "exchange.codec=8-bit"),
+          of(
+              Refinement.OVERLAPPED_ROUNDS,
+              "slow-links#overlap",
+              "strategy=sync exchange.overlap=true"),
           of(Refinement.CODEC_ON_DEVICE, "slow-links", "exchange.on-device=true"),
           of(
                   Refinement.ROBUST_AGGREGATION,
