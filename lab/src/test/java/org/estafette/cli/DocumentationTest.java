@@ -100,6 +100,7 @@ final class DocumentationTest {
             "dev/peers",
             "dev/release",
             "dev/site",
+            "bench/race/race.py",
             "bench/src/main/java/org/estafette/bench/finetune/FinetuneBench.java")) {
       Pattern.compile("(?<![\\w-])--[a-z][a-z-]*")
           .matcher(Files.readString(InProcessCli.ROOT.resolve(script)))
