@@ -284,7 +284,7 @@ public interface LocalSteps {
       if (now.slowestAwaited() > 0) {
         // Steps that the fastest worker takes while the slowest takes one.
         double during = Math.ceil(fastestSpeed / now.slowestAwaited() - Dynamic.ROUNDING);
-        fastest = (int) Math.clamp(during, minSteps, MAX_PER_SLOWEST_STEP);
+        fastest = (int) Math.clamp(during, minSteps, Math.max(minSteps, MAX_PER_SLOWEST_STEP));
       }
       boolean alone =
           shareAlone != share

@@ -132,4 +132,12 @@ class PaceTest {
     assertThatThrownBy(() -> new GraceWindow(Double.NaN, false)).hasMessageContaining("NaN");
     assertThat(GraceWindow.NONE.open()).isFalse();
   }
+
+  @Test
+  void aLongSynchronousRoundShouldKeepItsCount() {
+    LocalSteps.Situation now =
+        new LocalSteps.Situation(1, 1, 0.5, 0, 0, () -> LocalSteps.Share.WHOLE);
+
+    assertThat(new LocalSteps.ByCost(960, 0.3).steps(now)).isEqualTo(960);
+  }
 }
