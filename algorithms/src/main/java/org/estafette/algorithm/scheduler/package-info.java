@@ -23,7 +23,9 @@
  * about one update of each other machine. Work by speed keeps the waiting short, though it never
  * fits a round exactly.
  *
- * <p>From the time that each {@link Transfer} took, {@link LinkChoice} makes a {@link LinkPlan}: the bits to send, and whether to train meanwhile. A server has one for each worker, and peers have one for all. A round then lasts long enough to hide the exchange.
+ * <p>From the time that each {@link Transfer} took, {@link LinkChoice} makes a {@link LinkPlan}:
+ * the bits to send, and whether to train meanwhile. A server has one for each worker, and peers
+ * have one for all. A round then lasts long enough to hide the exchange.
  *
  * <h2>A machine that does not fit</h2>
  *
@@ -31,7 +33,8 @@
  * happens then depends on the {@link Timing}. With an asynchronous server it takes rounds of its
  * own, and its updates count less. It waits only if a step takes so long that it would use up
  * samples and teach nothing. In synchronous rounds, and so among peers, it waits if the round is
- * better without it. In any run, it waits if its exchanges take so long that its updates would come too late.
+ * better without it. In any run, it waits if its exchanges take so long that its updates would come
+ * too late.
  *
  * <h2>The invariant</h2>
  *
