@@ -22,6 +22,7 @@ import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
 import org.estafette.simulation.SimulationState;
 import org.estafette.training.checkpoint.StoredCheckpoint;
+import org.estafette.training.config.ExchangeSection;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.feature.paths.PathExchange;
 import org.estafette.training.method.ConfiguredMailbox;
@@ -147,7 +148,14 @@ final class SimulateCommand implements Callable<Integer> {
                   + " simulation.lines, with exchange.overlap = false; or continue from its model"
                   + " with `estafette train --resume`)");
         }
-        resume(folder, checkpoints, run, out);
+        if (beginsAnew(config, checkpoints)) {
+          out.println(
+              "  resumed from the start, because a checkpoint cannot hold overlapped rounds; the"
+                  + " result is the same");
+          run.start();
+        } else {
+          resume(folder, checkpoints, run, out);
+        }
       } else {
         run.start();
       }
@@ -185,7 +193,9 @@ final class SimulateCommand implements Callable<Integer> {
       Path checkpoint;
       if (run.cannotResume()) {
         run.end();
-        checkpoint = checkpoints.write(run.model(), monitor.counters());
+        checkpoint =
+            checkpoints.writeServerOfSimulation(
+                run.model(), monitor.counters(), !interrupted.get());
       } else {
         run.runToRest();
         checkpoint = save(checkpoints, run);
@@ -233,6 +243,16 @@ final class SimulateCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw new RunFailedException("the checkpoint could not be written: " + e.getMessage());
     }
+  }
+
+  /** Whether synchronous rounds may have overlapped, so that no checkpoint has their workers. */
+  private static boolean beginsAnew(RunConfig config, StateCheckpoints checkpoints)
+      throws IOException {
+    if (!config.synchronous() || config.exchange().overlap() != ExchangeSection.Overlap.AUTO) {
+      return false;
+    }
+    StoredCheckpoint newest = checkpoints.latest().checkpoint();
+    return newest == null || StateCheckpoints.ofInterruptedSimulation(newest);
   }
 
   private static void resume(

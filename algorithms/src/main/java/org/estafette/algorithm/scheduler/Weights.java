@@ -37,7 +37,8 @@ final class Weights {
   /** The smallest step for which the default learning rates are meant. */
   private static final double USUAL_STEP_TOKENS = 256;
 
-  private static final double LEAST_OUTER_RATE = 0.2;
+  /** In long runs, the best rate of small GPTs falls more slowly than those roots say. */
+  private static final double LEAST_OUTER_RATE = 1 / 3.0;
 
   final Agreement agreement;
   final LongRoundMomentum momentum = new LongRoundMomentum();

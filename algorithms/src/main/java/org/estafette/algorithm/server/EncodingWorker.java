@@ -1,11 +1,11 @@
 package org.estafette.algorithm.server;
 
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.SequencedMap;
-import java.util.stream.Stream;
 import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
@@ -44,6 +44,7 @@ public final class EncodingWorker extends ForwardingWorker {
 
   private final PushEncoder encoder;
   private final double stepAhead;
+  private final boolean mayOverlap;
 
   /** The parameters that encoded answers build on; null if answers are not encoded. */
   private final @Nullable LastAnswer received;
@@ -132,20 +133,23 @@ public final class EncodingWorker extends ForwardingWorker {
    * @param stepAhead γ, from 0 to 1
    */
   public EncodingWorker(ServerWorker worker, PushEncoder encoder, double stepAhead) {
-    this(worker, encoder, stepAhead, null);
+    this(worker, encoder, stepAhead, null, true);
   }
 
   /**
    * The same for a worker that offers the initial parameters if its link is slow.
    *
    * @param initial null if it cannot compute them
+   * @param mayOverlap false if its machine has no memory for overlapped rounds
    */
   public EncodingWorker(
       ServerWorker worker,
       PushEncoder encoder,
       double stepAhead,
-      @Nullable InitialParameters initial) {
+      @Nullable InitialParameters initial,
+      boolean mayOverlap) {
     super(worker);
+    this.mayOverlap = mayOverlap;
     this.initial = initial;
     this.stepAhead = stepAhead;
     this.encoder = encoder;
@@ -197,11 +201,9 @@ public final class EncodingWorker extends ForwardingWorker {
   }
 
   private Pull withCodecs(Pull pull, String... more) {
-    List<String> codecs =
-        Stream.concat(
-                Stream.of(encoder.encoding().toString(), PlannedLink.offer(encoder.adapts())),
-                Stream.of(more))
-            .toList();
+    List<String> codecs = new ArrayList<>(List.of(encoder.encoding().toString()));
+    codecs.addAll(PlannedLink.offers(encoder.adapts(), mayOverlap));
+    codecs.addAll(List.of(more));
     return new Pull(pull.header(), pull.secondsPerStep(), pull.diverged(), codecs);
   }
 

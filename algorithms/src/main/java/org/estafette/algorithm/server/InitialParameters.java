@@ -59,7 +59,7 @@ public final class InitialParameters {
   }
 
   /** Whether a worker that has trained can still make them. */
-  boolean lasts() {
+  public boolean lasts() {
     return prefix.equals(OF_SEED);
   }
 

@@ -30,7 +30,7 @@ final class LinkCosts {
 
   /** The seconds that an exchange costs the worker, or what they are worth if it overlaps. */
   double seconds(KnownWorker worker) {
-    LinkPlan link = plannedLink(worker);
+    LinkPlan link = planned(plan, worker);
     if (link != null) {
       return link.overlaps() && mayOverlap()
           ? Math.max(OverlapEstimator.cost(link.seconds()), leastCost())
@@ -44,7 +44,7 @@ final class LinkCosts {
 
   /** Whether the worker overlaps its exchanges from a round of so many steps on. */
   boolean overlaps(KnownWorker worker, int steps) {
-    LinkPlan link = plannedLink(worker);
+    LinkPlan link = planned(plan, worker);
     if (link != null) {
       return plan.overlapAbove() == 0 || (link.overlaps() && mayOverlap());
     }
@@ -52,7 +52,8 @@ final class LinkCosts {
     return shouldOverlap(worker, leastCost() > 0 ? plan.localSteps().fastest() : steps);
   }
 
-  private @Nullable LinkPlan plannedLink(KnownWorker worker) {
+  /** Null until the link is measured, and in runs whose scheduler does not plan links. */
+  static @Nullable LinkPlan planned(ServerPlan plan, KnownWorker worker) {
     return plan.byAgreement() ? worker.timings.link.plan() : null;
   }
 

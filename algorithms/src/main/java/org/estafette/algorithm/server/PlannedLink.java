@@ -21,6 +21,7 @@ final class PlannedLink {
   private static final String ADAPTS = "link:any-bits";
 
   private static final String KEEPS_CODEC = "link:own-codec";
+  private static final String NO_OVERLAP = "link:no-overlap";
 
   /** A worker that kept jumping to the others' turn might never send some of the fragments. */
   private static final int ROUNDS_BETWEEN_JUMPS = 8;
@@ -50,6 +51,9 @@ final class PlannedLink {
   /** Such a worker does not time its overlapped exchanges, so it keeps the released rules. */
   private boolean earlierRelease;
 
+  /** Its machine has no memory for that. No simulated one lacks it, so this is not saved. */
+  private boolean neverOverlaps;
+
   /** Whether its latest push was encoded, and it understands a {@link PushFormat}. */
   private boolean compresses;
 
@@ -69,13 +73,15 @@ final class PlannedLink {
   private int sinceJump = ROUNDS_BETWEEN_JUMPS;
 
   /** How a worker with a codec says that it reports its exchanges. */
-  static String offer(boolean adapts) {
-    return adapts ? ADAPTS : KEEPS_CODEC;
+  static List<String> offers(boolean adapts, boolean mayOverlap) {
+    String codec = adapts ? ADAPTS : KEEPS_CODEC;
+    return mayOverlap ? List.of(codec) : List.of(codec, NO_OVERLAP);
   }
 
   void pulled(Pull pull) {
     List<String> codecs = pull.codecs();
     adapts = codecs.contains(ADAPTS);
+    neverOverlaps = codecs.contains(NO_OVERLAP);
     earlierRelease = !codecs.isEmpty() && !adapts && !codecs.contains(KEEPS_CODEC);
     if (!waited) { // A worker that waits asks again after each timeout.
       pushBits = Double.NaN;
@@ -122,7 +128,7 @@ final class PlannedLink {
 
   /** See {@link LinkChoice#replan}. */
   void replan(RoundPlan run, double longestStall) {
-    choice.replan(run, longestStall);
+    choice.replan(run, neverOverlaps ? Double.POSITIVE_INFINITY : longestStall);
   }
 
   /** Null until the link is measured, and for a worker of an earlier release. */

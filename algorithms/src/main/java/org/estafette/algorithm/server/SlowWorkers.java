@@ -14,7 +14,6 @@ import org.estafette.algorithm.scheduler.Scheduler;
 import org.estafette.algorithm.scheduler.StepTimes;
 import org.estafette.algorithm.scheduler.Transfer;
 import org.estafette.algorithm.server.Activity.Voided;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Shows the scheduler the workers' paces, and sets those aside that its plan finds too slow. They
@@ -77,7 +76,7 @@ final class SlowWorkers {
   }
 
   private Pace pace(KnownWorker worker, double leastStep) {
-    LinkPlan link = link(worker);
+    LinkPlan link = LinkCosts.planned(plan, worker);
     StepTimes.Terms terms =
         new StepTimes.Terms(
             workers.divides(worker) ? parts : 1,
@@ -96,10 +95,6 @@ final class SlowWorkers {
   }
 
   /** How the scheduler uses the worker's link; null if it has no plan for that. */
-  private @Nullable LinkPlan link(KnownWorker worker) {
-    return plan.byAgreement() ? worker.timings.link.plan() : null;
-  }
-
   /** A round that is still out shows how slow a worker is before its push does. */
   private Pace paceAt(KnownWorker worker, double now) {
     return pace(worker, worker.training() ? leastStep(worker, now) : 0);

@@ -91,7 +91,7 @@ class EncodingServerTest {
   }
 
   private EncodingWorker worker(InitialParameters initial) {
-    return new EncodingWorker(new LocalSgdWorker(7, 3, 0.5), encoder, 1, initial);
+    return new EncodingWorker(new LocalSgdWorker(7, 3, 0.5), encoder, 1, initial, true);
   }
 
   private static InitialParameters initial(double value) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Pull;
@@ -43,9 +44,9 @@ final class PlannedLinkTest {
   private final PlannedLink link = new PlannedLink();
   private double bits = 1;
 
-  private void pull(String... codecs) {
-    link.pulled(
-        new Pull(new Header(1, PeerId.worker(0), 1, 1, 1, 0, 0), 1, false, List.of(codecs)));
+  private void pull(List<String> offers) {
+    List<String> codecs = Stream.concat(Stream.of("auto"), offers.stream()).toList();
+    link.pulled(new Pull(new Header(1, PeerId.worker(0), 1, 1, 1, 0, 0), 1, false, codecs));
   }
 
   /** Pushes in the bits that were asked for, over a link on which float32 takes that long. */
@@ -68,7 +69,7 @@ final class PlannedLinkTest {
 
   @Test
   void aLinkThatChangesShouldBeFollowedInBothDirections() {
-    pull("auto", PlannedLink.offer(true));
+    pull(PlannedLink.offers(true, true));
     exchange(12, 2);
     assertThat(plan()).isEqualTo(new LinkPlan(8, 0.5, false));
 
@@ -81,12 +82,12 @@ final class PlannedLinkTest {
 
   @Test
   void theWholeModelAfterAWaitShouldNotMakeTheLinkLookSlower() {
-    pull("auto", PlannedLink.offer(true));
+    pull(PlannedLink.offers(true, true));
     exchange(8, 2400);
 
     for (int trial = 0; trial < 3; trial++) {
       link.waits();
-      pull("auto", PlannedLink.offer(true));
+      pull(PlannedLink.offers(true, true));
       push(240 / 2.0 * (1 + bits / Float.SIZE));
     }
 
@@ -94,8 +95,16 @@ final class PlannedLinkTest {
   }
 
   @Test
+  void aWorkerWithoutMemoryForOverlapShouldOnlyCompress() {
+    pull(PlannedLink.offers(true, false));
+    exchange(8, 240);
+
+    assertThat(plan()).isEqualTo(new LinkPlan(0.25, 1.875, false));
+  }
+
+  @Test
   void aWorkerOfAnEarlierReleaseShouldGetNoPlan() {
-    pull("auto");
+    pull(List.of());
     exchange(6, 240);
 
     assertThat(link.plan()).isNull();
@@ -104,7 +113,7 @@ final class PlannedLinkTest {
 
   @Test
   void aWorkerShouldTakeTheTurnOfTheOthersButStillSendEveryFragment() {
-    pull("auto", PlannedLink.offer(true));
+    pull(PlannedLink.offers(true, true));
     exchange(3, 240);
 
     List<Long> turns = new ArrayList<>();

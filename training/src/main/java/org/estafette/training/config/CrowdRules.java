@@ -239,7 +239,7 @@ final class CrowdRules {
   static boolean mayOverlapRounds(Draft run) {
     return run.hasStrategy("sync")
         && byAgreement(run)
-        && !run.is("exchange.codec", "none")
+        && run.is("exchange.codec", "auto")
         && !TuningRules.mayHavePhases(run)
         && run.hasDefault("privacy.secure-aggregation");
   }

@@ -5,7 +5,6 @@ import java.util.Optional;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.random.KeyedNoise;
-import org.estafette.algorithm.server.EncodingWorker;
 import org.estafette.algorithm.server.InitialParameters;
 import org.estafette.algorithm.server.LocalSgdWorker;
 import org.estafette.algorithm.server.ParameterServer;
@@ -100,7 +99,7 @@ public non-sealed class CentralExchange extends Exchange {
     return setup()
         .privacy()
         .protect(
-            new EncodingWorker(plain, encoder, config.exchange().stepAhead(), own),
+            setup().codecs().encoding(plain, encoder, config.exchange().stepAhead(), own),
             ConfiguredPrivacy.randomKey());
   }
 

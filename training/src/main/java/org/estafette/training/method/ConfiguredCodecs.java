@@ -96,8 +96,16 @@ public final class ConfiguredCodecs {
 
   /** A worker that encodes its pushes, and reads such a server's answers. */
   public ServerWorker encoding(ServerWorker plain, PushEncoder encoder, double stepAhead) {
-    return new EncodingWorker(
-        plain, encoder, stepAhead, config.model().external() ? null : initial);
+    // Only a script's trainer knows the parameters that the script has made.
+    return encoding(plain, encoder, stepAhead, initial != null && initial.lasts() ? initial : null);
+  }
+
+  /** The same for a worker that can offer these initial parameters, or none. */
+  public ServerWorker encoding(
+      ServerWorker plain, PushEncoder encoder, double stepAhead, @Nullable InitialParameters own) {
+    boolean mayOverlap =
+        !config.synchronous() || config.exchange().overlap() != ExchangeSection.Overlap.OFF;
+    return new EncodingWorker(plain, encoder, stepAhead, own, mayOverlap);
   }
 
   /** Bytes of an encoded answer at most; 0 if only the answers on slow links are encoded. */
@@ -115,7 +123,7 @@ public final class ConfiguredCodecs {
    */
   public boolean computesInitialAdapters() {
     return initial != null
-        && !config.model().external()
+        && initial.lasts()
         && !config.model().init().isEmpty()
         && !choice.name().equals("none");
   }

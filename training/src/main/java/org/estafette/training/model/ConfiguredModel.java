@@ -278,6 +278,11 @@ public final class ConfiguredModel implements AutoCloseable {
     return new SavedModel(AdapterConfig.names(frozen.modules()), Map.of(), files, true);
   }
 
+  /** Whether a user's program has the model, and makes its first parameters. */
+  public boolean ofProgram() {
+    return keys.external();
+  }
+
   /**
    * Whether every node can make the {@link #initialParameters}. Otherwise only the coordinator can.
    */

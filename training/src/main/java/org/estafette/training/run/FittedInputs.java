@@ -8,6 +8,7 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.format.data.UnreadableDataException;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.training.config.ExchangeSection;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.Settings;
 import org.estafette.training.engine.torch.TorchDevices;
@@ -38,6 +39,30 @@ public record FittedInputs(RunInputs inputs, MachinePlan machine) implements Aut
    * @throws ConfigException if the run does not fit, with what would
    */
   public static FittedInputs open(Opener opener, Placement placement, boolean remote)
+      throws UnreadableDataException {
+    return onBestDevice(orWithoutOverlap(opener, placement, remote), placement, remote);
+  }
+
+  /** Synchronous rounds rather do without overlap than without a machine, or its best device. */
+  private static Opener orWithoutOverlap(Opener opener, Placement placement, boolean remote) {
+    return device -> {
+      try (RunInputs inputs = opener.open(device)) {
+        if (!mayDropOverlap(inputs.plan().config())
+            || MachinePlanner.here(inputs, placement).fitsAsAsked(remote)) {
+          inputs.retain();
+          return inputs;
+        }
+        inputs
+            .notices()
+            .accept(
+                Notice.of(
+                    Label.MEMORY, "is short, so the workers here do not train during exchanges"));
+      }
+      return opener.open(config -> with("exchange.overlap", "false").apply(device.apply(config)));
+    };
+  }
+
+  private static FittedInputs onBestDevice(Opener opener, Placement placement, boolean remote)
       throws UnreadableDataException {
     String shortage;
     boolean builtInWouldDo;
@@ -115,6 +140,14 @@ public record FittedInputs(RunInputs inputs, MachinePlan machine) implements Aut
       }
       return flushed.open(device);
     };
+  }
+
+  /** Only a worker with that codec can tell its server that it does not overlap. */
+  private static boolean mayDropOverlap(RunConfig config) {
+    ExchangeSection exchange = config.exchange();
+    return config.synchronous()
+        && exchange.overlap() == ExchangeSection.Overlap.AUTO
+        && exchange.codec().name().equals("auto");
   }
 
   /** Not recorded, because a resumed run looks at its machine anew. */

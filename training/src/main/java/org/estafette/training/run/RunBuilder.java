@@ -209,7 +209,7 @@ public final class RunBuilder {
   private static @Nullable InitialParameters initial(
       RunConfig config, ConfiguredModel model, RunSize size) {
     boolean byAgreement = config.server().outer().byAgreement();
-    if (config.model().external() && byAgreement) {
+    if (model.ofProgram() && byAgreement) {
       Supplier<Optional<Float32Vector>> values = () -> firstModel(model);
       return InitialParameters.ofScript(
           values, new Lazy<>(() -> values.get().map(RunBuilder::digest).orElse("")));

@@ -59,6 +59,7 @@ public final class StateCheckpoints {
   private static final String COUNTERS = "run.json";
   private static final String SIMULATION = "simulation.json";
   private static final String SIMULATION_VECTOR = "simulation-";
+  private static final String INTERRUPTED_SIMULATION = "interrupted_simulation";
   private static final String LENGTHS = "simulation_lengths";
   private static final String OTHER_DATA = "other_data_steps";
   private static final String GAPS = "gaps";
@@ -164,11 +165,28 @@ public final class StateCheckpoints {
    * @return the checkpoint's folder
    */
   public Path write(ServerState state, SavedCounters counters) throws IOException {
+    return write(state, counters, Map.of());
+  }
+
+  /** The same for the server of a simulation whose other parts cannot be saved. */
+  public Path writeServerOfSimulation(ServerState state, SavedCounters counters, boolean finished)
+      throws IOException {
+    return write(state, counters, finished ? Map.of() : Map.of(INTERRUPTED_SIMULATION, true));
+  }
+
+  /** Whether the checkpoint has only the server of a simulation that was interrupted. */
+  public static boolean ofInterruptedSimulation(StoredCheckpoint checkpoint) {
+    return checkpoint.attributes().containsKey(INTERRUPTED_SIMULATION);
+  }
+
+  private Path write(ServerState state, SavedCounters counters, Map<String, Object> attributes)
+      throws IOException {
     Path existing = findExisting(state);
     if (existing != null) {
       return existing;
     }
     Checkpoint.Builder b = builder(state).file(COUNTERS, JSON.writeValueAsBytes(counters));
+    attributes.forEach(b::attribute);
     if (!counters.otherDataSteps().isEmpty()) {
       b.attribute(OTHER_DATA, counters.otherDataSteps());
     }
