@@ -16,6 +16,7 @@ class TrainOptions(TypedDict, total=False):
     model: File
     data: Any
     """A path, a name on the Hub, a list of records or of paths, a Dataset or a data frame."""
+    from_scratch: bool
     lora: bool
     rank: int
     lr: float

@@ -150,7 +150,8 @@ class MaskedBatch:
         if self._recordings is None or not self._lookups.ready:
             return self._pass(rooms, rows, width)[: len(tokens)]
         key = rows, width, model.weights.address
-        logits = self._recordings.run(key, rows, lambda: self._pass(rooms, rows, width))
+        with model.experts_without_waits():
+            logits = self._recordings.run(key, rows, lambda: self._pass(rooms, rows, width))
         return logits[: len(tokens)]
 
     def _pass(self, rooms: Rooms, rows: int, width: int) -> Tensor:

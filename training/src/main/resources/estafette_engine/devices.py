@@ -62,7 +62,7 @@ def _card(name: str, card: Any, build: str) -> Message:
     # Each make has its own word for it.
     integrated = any(getattr(card, key, False) for key in ("is_integrated", "is_integrated_gpu"))
     entry = _entry(name, card.name, card.total_memory, FASTEST, build)
-    return {**entry, "integrated": integrated}
+    return {**entry, "integrated": integrated, "uuid": str(getattr(card, "uuid", ""))}
 
 
 def _cuda(index: int) -> Message:
@@ -192,9 +192,32 @@ class Device:
     def upload(self, values: npt.NDArray[np.int64 | np.float32]) -> torch.Tensor:
         """Copies without waiting for the work that the device has queued."""
         tensor = torch.from_numpy(values)
-        if self.place.type in QUEUES_COPIES:
+        if self.queues_copies:
             return tensor.pin_memory().to(self.place, non_blocking=True)
         return tensor.to(self.place)
+
+    @property
+    def queues_copies(self) -> bool:
+        return self.place.type in QUEUES_COPIES
+
+    def pinned(self, length: int) -> torch.Tensor:
+        """A buffer on the host, which the device can copy without the host's help."""
+        return torch.empty(length).pin_memory() if self.queues_copies else torch.empty(length)
+
+    def fence(self) -> Callable[[], None]:
+        """A call that waits for the work that this thread has queued so far."""
+        if self.place.type not in ("cuda", "xpu"):
+            return lambda: None
+        event = torch.Event(self.place)
+        event.record(torch.accelerator.current_stream(self.place))
+        return event.synchronize
+
+    def side_stream(self) -> contextlib.AbstractContextManager[Any]:
+        """Copies within it run beside the steps."""
+        if self.place.type not in ("cuda", "xpu"):
+            return contextlib.nullcontext()
+        torch.accelerator.set_device_index(self.place.index or 0)  # Each thread has its own.
+        return torch.Stream(self.place)
 
     def autocast(self, keeps_casts: bool = True) -> contextlib.AbstractContextManager[Any]:
         if self.dtype == torch.float32:

@@ -14,7 +14,8 @@ from torch.utils.checkpoint import checkpoint
 from transformers import DynamicCache, masking_utils
 from transformers.modeling_layers import GradientCheckpointingLayer
 
-from . import frozen, linear, passes
+from . import attention, frozen, linear, passes
+from .attention import take
 from .devices import is_out_of_memory
 from .head import Head
 from .norms import ShortNorms
@@ -76,7 +77,9 @@ class LanguageModel:
 
     def divide(self, batch: list[Unit]) -> Iterator[Pass]:
         pack = self.weights.skeleton.kernels.longest_pack
-        return passes.divide(batch, self.tokens, min(self.packable, pack), self.device.padded, pack)
+        packable = min(self.packable, pack)
+        most = self.tokens if packable and self.attends_by_rows else pack
+        return passes.divide(batch, self.tokens, packable, self.device.padded, most)
 
     def log_probabilities(self, step: Pass) -> Tensor:
         """For each example of the pass, the sum over its counted targets."""
@@ -92,7 +95,7 @@ class LanguageModel:
         padding = self.device.padded(distinct.shape[1]) - distinct.shape[1]
         places, targets = self.device.upload(np.pad(distinct, [(0, 0), (0, padding)]))
         each = self._of_targets(step, places, targets, temperature)
-        return _take(each, self.device.upload(which.ravel()))
+        return take(each, self.device.upload(which.ravel()))
 
     def _of_targets(
         self, step: Pass, places: Tensor, targets: Tensor, temperature: float
@@ -100,7 +103,7 @@ class LanguageModel:
         head = self._head
         with self.device.autocast():
             if head is not None:
-                hidden = _take(self._hidden(step), places)
+                hidden = take(self._hidden(step), places)
                 return head.at(temperature).log_probabilities(hidden, targets)
             arguments = self.arguments(step)
             with self._only(places), frozen.expanding_again():
@@ -113,17 +116,29 @@ class LanguageModel:
         mask = torch.zeros(hidden.shape, dtype=self.device.dtype, device=hidden.device)
         return mask.masked_fill_(hidden, torch.finfo(mask.dtype).min)
 
-    def arguments(self, step: Pass) -> dict[str, Any]:
+    def arguments(self, step: Pass, by_rows: bool | None = None) -> dict[str, Any]:
+        """`by_rows` decides on the attention of a pack; by default, the cheaper one is taken."""
         if step.prefix:
             return self._after_prefix(step)
         arguments: dict[str, Any] = {"input_ids": self.device.upload(step.inputs)}
-        if step.positions is not None and step.last_readers is not None:
-            last = self.device.upload(step.last_readers)
-            index = torch.arange(len(last), device=last.device)
-            hidden = (index > index[:, None]) | (index[:, None] > last)
-            arguments["attention_mask"] = self.mask(hidden)[None, None]
+        if step.positions is not None:
+            arguments["attention_mask"] = self._mask_of_pack(step, by_rows)
             arguments["position_ids"] = self.device.upload(step.positions)
         return {**arguments, "use_cache": False}
+
+    def _mask_of_pack(self, step: Pass, by_rows: bool | None) -> Tensor:
+        length, rows = step.inputs.size, attention.blocks(step.places)
+        if by_rows is None:
+            # Rows repeat a beginning that examples share, so a mask may still be cheaper.
+            pays = sum(block.size * block.shape[1] for block in rows) < length**2
+            is_long = length > self.weights.skeleton.kernels.longest_pack
+            by_rows = (pays or is_long) and self.attends_by_rows
+        if by_rows:
+            return attention.mask_for(rows, length, self.device)
+        assert step.last_readers is not None
+        last = self.device.upload(step.last_readers)
+        index = torch.arange(length, device=last.device)
+        return self.mask((index > index[:, None]) | (index[:, None] > last))[None, None]
 
     def new_cache(self) -> DynamicCache:
         return DynamicCache(config=self._model.config)
@@ -139,9 +154,9 @@ class LanguageModel:
         setattr(cache, "update_recurrent_state", lambda states, *_, **__: states)
         return {"input_ids": upload(step.inputs[:, step.prefix :].copy()), **cached}
 
-    def _hidden(self, step: Pass) -> Tensor:
+    def _hidden(self, step: Pass, by_rows: bool | None = None) -> Tensor:
         """What the output layer would get for each token."""
-        return self._before_head(self.arguments(step))
+        return self._before_head(self.arguments(step, by_rows))
 
     def _before_head(self, inputs: dict[str, Any]) -> Tensor:
         reached: list[Tensor] = []
@@ -158,7 +173,7 @@ class LanguageModel:
     def _only(self, places: Tensor | slice) -> contextlib.AbstractContextManager[Any]:
         """Has the model compute the logits of these tokens alone."""
         hook: contextlib.AbstractContextManager[Any] = self._output.register_forward_pre_hook(
-            lambda _, arguments: _take(arguments[0].flatten(0, -2), places)[None]
+            lambda _, arguments: take(arguments[0].flatten(0, -2), places)[None]
         )
         return hook
 
@@ -198,6 +213,17 @@ class LanguageModel:
 
         return Head.find(self._output, self.weights.scratch, logits)
 
+    @contextlib.contextmanager
+    def experts_without_waits(self) -> Iterator[None]:
+        """On most GPUs, `grouped_mm` waits for the device, which a CUDA graph cannot do."""
+        config = self._model.config.get_text_config(decoder=True)
+        usual = config._experts_implementation
+        config._experts_implementation = "batched_mm" if usual == "grouped_mm" else usual
+        try:
+            yield
+        finally:
+            config._experts_implementation = usual
+
     @functools.cached_property
     def short_norms(self) -> ShortNorms:
         return ShortNorms(self._model, self.device.dtype)
@@ -221,22 +247,28 @@ class LanguageModel:
         if not self.takes_masks or set(config.get("layer_types") or []) - MASKED_LAYERS:
             return 0
         longest = min([passes.LONGEST_PACK, *(config[key] for key in WINDOWS if config.get(key))])
-        try:
-            return int(longest) if self._keeps_examples_apart() else 0
-        except Exception as error:
-            if is_out_of_memory(error):
-                raise
-            return 0  # It does not take such a mask.
+        return int(longest) if self._keeps_examples_apart(False) else 0
 
-    def _keeps_examples_apart(self) -> bool:
+    @functools.cached_property
+    def attends_by_rows(self) -> bool:
+        """Whether a pack can do without a mask. Some devices would see too many shapes."""
+        is_fused = self._model.config.get_text_config(decoder=True)._attn_implementation == "sdpa"
+        return is_fused and self.device.padded is int and self._keeps_examples_apart(True)
+
+    def _keeps_examples_apart(self, by_rows: bool) -> bool:
         """Tries a pack, since convolutions and recurrences ignore masks without a word."""
         tokens = [np.array([3, 5, 7, 11]), np.array([3, 13, 17, 19])]
         pair = tuple(Example(each, each) for each in tokens)
         [pack] = passes.divide([pair], passes.LONGEST_PACK, passes.LONGEST_PACK)
         [rows] = passes.divide([pair], passes.LONGEST_PACK, 0)
-        second, [influence, *_] = self._probe(pack)
-        with torch.no_grad(), self.device.autocast():
-            alone = self._hidden(rows)[-3:].float()
+        try:
+            second, [influence, *_] = self._probe(pack, by_rows)
+            with torch.no_grad(), self.device.autocast():
+                alone = self._hidden(rows)[-3:].float()
+        except Exception as error:
+            if is_out_of_memory(error):
+                raise
+            return False  # It does not take such a mask.
         return not influence[0, 1:4].any() and self._is_close(second, alone)
 
     @functools.cached_property
@@ -265,7 +297,7 @@ class LanguageModel:
         by_token = zip(torch.cat([of_prefix[0], of_rows[1]]), of_whole[1])
         return all(self._is_close(*each) for each in [(seen, expected), *by_token])
 
-    def _probe(self, step: Pass) -> tuple[Tensor, list[Tensor]]:
+    def _probe(self, step: Pass, by_rows: bool = False) -> tuple[Tensor, list[Tensor]]:
         """The last three tokens' hidden states, and each embedded input's influence on them."""
         embedded: list[Tensor] = []
 
@@ -275,7 +307,7 @@ class LanguageModel:
 
         with torch.enable_grad(), self.device.autocast():
             with self._model.get_input_embeddings().register_forward_hook(watch):
-                last = self._hidden(step)[-3:].float()
+                last = self._hidden(step, by_rows)[-3:].float()
             total = (last * torch.linspace(1, 2, last.shape[1], device=last.device)).sum()
         influences = torch.autograd.grad(total, embedded, materialize_grads=True)
         return last.detach(), [each.float() for each in influences]
@@ -283,13 +315,6 @@ class LanguageModel:
     def _is_close(self, seen: Tensor, expected: Tensor) -> bool:
         tolerance = math.sqrt(torch.finfo(self.device.dtype).eps)
         return bool((seen - expected).norm() < tolerance * expected.norm())
-
-
-def _take(values: Tensor, rows: Tensor | slice) -> Tensor:
-    """The gradients of a repeated row add up in a fixed order, which a CPU's indexing lacks."""
-    if isinstance(rows, Tensor) and values.is_cpu:
-        return values.index_select(0, rows)
-    return values[rows]
 
 
 def _checkpointed(forward: Any, *arguments: Any, **named: Any) -> Any:

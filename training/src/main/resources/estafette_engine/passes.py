@@ -4,13 +4,13 @@ A group's answers share their prompt within a pass; sharing it across passes wou
 Models that cannot pack share it through copies of its KV cache, except with gradient checkpointing,
 LongRoPE, or a cache that loses gradients.
 
-Packs bring their own attention mask. Transformers ignores the boundaries of examples if it gets a
-mask of ones or has a cache.
+Packs bring their own attention mask, or rows for `attention`. Transformers ignores the boundaries
+of examples if it gets a mask of ones or has a cache.
 """
 
 from bisect import bisect_left
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 import numpy as np
 import numpy.typing as npt
@@ -24,7 +24,7 @@ Floats = npt.NDArray[np.float32]
 END = -2
 PADDING = -3
 
-# Attention under a mask computes every pair of tokens, so longer packs do not pay.
+# Attention under a mask computes every pair of tokens, so longer packs need rows.
 LONGEST_PACK = 2048
 
 # The keys and values of so many tokens take less memory than the activations of one.
@@ -63,6 +63,8 @@ class Pass:
     Padding belongs to an example after the last."""
     prefix: int = 0
     """So many tokens are the same in all rows, and read once. Indices leave them out."""
+    places: list[Ints] = field(default_factory=list)
+    """For each example of a pack, the indices of its tokens."""
 
 
 def read_ints(link: Link, *shape: int) -> Ints:
@@ -196,7 +198,8 @@ def _pack(examples: list[Example], padded: Callable[[int], int]) -> Pass:
         positions[0, own] = np.arange(shared, len(example))
         if end > start:
             last_readers[places[-1]] = end - 1
-    return Pass(examples, inputs, positions, last_readers, _counted(examples, places, padded))
+    counted = _counted(examples, places, padded)
+    return Pass(examples, inputs, positions, last_readers, counted, places=places)
 
 
 def _rows(examples: list[Example], padded: Callable[[int], int]) -> Pass:

@@ -8,6 +8,7 @@ from torch import Tensor
 
 from .devices import Device
 from .frozen import BLOCK, Stored
+from .link import Message
 from .model import LanguageModel
 from .optimizer import Optimizer
 from .sampler import Choice, Draw, Sampler
@@ -15,6 +16,11 @@ from .skeleton import Unsupported
 from .weights import Spec
 
 ADAMW = {"beta1": 0.9, "beta2": 0.99, "epsilon": 1e-8, "decay": 0.1, "decaysAll": False, "clip": 1}
+MUON = {
+    "momentum": 0.9, "nesterov": False, "decay": 0.1, "period": 1, "epsilon": 1e-8,
+    "iterations": [[1.5, -0.5, 0.1]],
+    "matrices": [{"offset": 16, "stride": 8, "rows": 4, "columns": 8, "turn": 0, "scale": 1}],
+}
 
 # That of Qwen3. Sums over so many take other kernels than those of the proof's model.
 VOCABULARY = 151_936
@@ -25,6 +31,10 @@ def check(device: Device) -> None:
     for name, compute in ("rounded weights", _expanded), ("the steps of AdamW", _stepped):
         if not torch.allclose(compute(device).float().cpu(), compute(cpu).float(), 1e-2, 1e-5):
             raise Unsupported(f"the device gets {name} wrong")
+    # In bfloat16, two devices round Muon's products differently.
+    seen, expected = (_stepped(each, {**ADAMW, "muon": MUON}).cpu() for each in (device, cpu))
+    if not (seen - expected).norm() < 0.02 * expected.norm():
+        raise Unsupported("the device gets the steps of Muon wrong")
     if not _chooses_well(device):
         raise Unsupported("the device gets the choice of tokens wrong")
 
@@ -63,11 +73,11 @@ def _expanded(device: Device) -> Tensor:
     return torch.cat([stored.expand(device.dtype).flatten() for stored in moved])
 
 
-def _stepped(device: Device) -> Tensor:
+def _stepped(device: Device, settings: Message = ADAMW) -> Tensor:
     """The change from two clipped steps on views of a vector, with the loss's scale if any."""
     start = torch.linspace(-1, 1, 96).to(device.place)
     values = start.clone()
-    optimizer = Optimizer(ADAMW, values, [Spec([4, 8], 16), Spec([30], 64)], device)
+    optimizer = Optimizer(settings, values, [Spec([4, 8], 16), Spec([30], 64)], device)
     for step in 1, 2:
         optimizer.gradient.copy_((step * start).cos() * optimizer.scale())
         optimizer.step(0.1)

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 import torch
 from torch import Tensor
 
+from .crossing import SharedVector
 from .devices import Device, Overflow, is_out_of_memory
 from .link import Message
 from .losses import Loss
@@ -33,8 +34,7 @@ class Replica:
     def __init__(self, model: LanguageModel) -> None:
         self.values = torch.zeros(model.weights.length, device=model.device.place)
         self.optimizer: Optimizer | None = None
-        self.mapped: Tensor | None = None
-        """A vector in memory that is shared with the node."""
+        self.shared: SharedVector | None = None
         self.queued: tuple[list[Unit], float] | None = None
         """The batch and rate of a step that is answered, but not yet taken."""
         self.failure: Message | None = None
@@ -64,6 +64,8 @@ class Replica:
     def step(self, model: LanguageModel, loss: Loss, batch: list[Unit], rate: float) -> Tensor:
         """Queues a step on the device, and returns its loss there."""
         self._losses.append(self._step(model, loss, batch, rate))
+        if self.shared is not None:
+            self.shared.after_step()
         if model.device.has_fallback:
             self._repeatable.append((batch, rate, model.device))
         return self._losses[-1]
@@ -102,7 +104,7 @@ class Replica:
 
     def _save_memory(self, model: LanguageModel, loss: Loss, gradient: _Gradient | None) -> bool:
         """Whether there was something left to try on the pass that has failed."""
-        if model.release_spare():
+        if (self.shared is not None and self.shared.release()) or model.release_spare():
             return True
         failed = self._pass
         if failed is not None and len(failed.examples) > loss.fewest_examples:

@@ -265,6 +265,10 @@ class Sampling:
         self._choice = choice
         self._passes: Iterator[None] | None = None
 
+    @property
+    def is_under_way(self) -> bool:
+        return self._passes is not None
+
     def advance(self, sampler: Sampler) -> dict[int, Draw]:
         """Takes a pass, and returns the answers that it has finished, by their index."""
         passes = self._passes or sampler.sample(list(self.open.values()), self._choice)

@@ -5,14 +5,14 @@ import math
 import mmap
 import platform
 import traceback
-from collections.abc import Iterator
 
 import peft
 import torch
 import transformers
 from torch import Tensor
 
-from . import devices, frozen, passes, proof, timing
+from . import devices, frozen, passes, proof, random_weights, timing
+from .crossing import SharedVector, Staging
 from .devices import Device
 from .grpo import Grpo
 from .link import Link, Message
@@ -23,10 +23,7 @@ from .replica import Replica
 from .sampler import Choice, Draw, Sampler, Sampling
 from .skeleton import Skeleton, Unsupported
 from .trace import trace
-from .weights import Weights
-
-# Vectors pass through a buffer of so many elements, between the socket and the device.
-STAGING = 1 << 19
+from .weights import Weights, specs_of
 
 Answer = tuple[Message, Tensor | None]
 
@@ -43,7 +40,7 @@ class Server:
         self._link = link
         self._replicas: dict[int, Replica] = {}
         self._loss: Loss = CrossEntropy()
-        self._staging = torch.empty(STAGING)
+        self._staging = Staging(Device(torch.device("cpu"), torch.float32))
         self._sampling: Sampling | None = None
 
     def serve(self) -> None:
@@ -57,14 +54,14 @@ class Server:
         answer, vector = self._answer(request)
         self._link.send({**answer, "bytes": 0 if vector is None else 4 * len(vector)})
         if vector is not None:
-            for part, staging in self._staged(vector):
-                self._link.write(staging.copy_(part).numpy().data)
+            for part in self._staging.download(vector):
+                self._link.write(part.numpy().data)
         if answer.get("queued"):
             outcome, _ = self._answer({"op": "flush", "replica": request["replica"]})
             self._replica(request).failure = None if "loss" in outcome else outcome
 
     def _answer(self, request: Message) -> Answer:
-        if self._sampling is not None and request["op"] not in ("sample", "stream"):
+        if self._sampling is not None and request["op"] not in ("sample", "stream", "check_copy"):
             self._sampling.release()  # The node has given up on it, or replaces the model.
         try:
             for replica in request.get("closed", []):
@@ -84,33 +81,20 @@ class Server:
         if self._replicas.pop(replica, None) is not None and hasattr(self, "weights"):
             self.weights.unbind()
 
-    def _staged(self, vector: Tensor) -> Iterator[tuple[Tensor, Tensor]]:
-        return ((part, self._staging[: len(part)]) for part in torch.split(vector, STAGING))
+    def _read(self, into: Tensor, adds: bool = False) -> None:
+        self._staging.upload(into, lambda buffer: self._link.read(buffer.numpy().data), adds)
 
-    def _received(self, into: Tensor, request: Message) -> Iterator[tuple[Tensor, Tensor]]:
-        """Each part of a vector, with what the request has for it."""
-        if request.get("mapped"):
-            yield from zip(torch.split(into, STAGING), torch.split(self._mapped(request), STAGING))
-            return
-        for part, staging in self._staged(into):
-            self._link.read(staging.numpy().data)
-            yield part, staging
-
-    def _read(self, into: Tensor, request: Message) -> None:
-        for part, given in self._received(into, request):
-            part.copy_(given)
-
-    def _mapped(self, request: Message) -> Tensor:
-        mapped = self._replica(request).mapped
-        assert mapped is not None
-        return mapped
+    def _shared(self, request: Message) -> SharedVector:
+        shared = self._replica(request).shared
+        assert shared is not None
+        return shared
 
     def _batch(self, request: Message) -> list[passes.Unit]:
         return self._loss.read(request, self._link)
 
     def _reference(self, request: Message) -> Tensor:
         reference = torch.empty(self.weights.length, device=self.device.place)
-        self._read(reference, request)
+        self._read(reference)
         return reference
 
     def _replica(self, request: Message) -> Replica:
@@ -123,10 +107,12 @@ class Server:
         assert optimizer is not None
         return optimizer
 
-    def _vector(self, request: Message) -> Tensor:
-        if "moment" in request:
-            return self._optimizer(request).moments[request["moment"]]
-        return self._replica(request).values
+    def _values(self, request: Message) -> Tensor:
+        """With a change that is still on its way."""
+        replica = self._replica(request)
+        if replica.shared is not None:
+            replica.shared.settle()
+        return replica.values
 
     def _savings(self) -> Message:
         return {"tokens": self.model.tokens, "recomputes": self.model.recomputes}
@@ -147,6 +133,7 @@ class Server:
         self._drop_model()
         torch.set_num_threads(request["threads"])
         self.device = _device(request)
+        self._staging = Staging(self.device)
         return {"free": self.device.free_bytes()}, None
 
     def do_time(self, request: Message) -> Answer:
@@ -172,6 +159,15 @@ class Server:
 
     def do_trace(self, request: Message) -> Answer:
         return trace(request, self.device), None
+
+    def do_describe(self, request: Message) -> Answer:
+        """The tensors of a model that has only a configuration."""
+        return {"tensors": random_weights.shapes(request["config"])}, None
+
+    def do_initialize(self, request: Message) -> Answer:
+        """Draws these tensors."""
+        config, seed = request["config"], request["seed"]
+        return {}, random_weights.draw(config, seed, specs_of(request), request["length"])
 
     def do_build(self, request: Message) -> Answer:
         """Begins a model. Replicas stay, so that the base can be replaced within a round."""
@@ -225,24 +221,40 @@ class Server:
         except OSError:  # A Python in a sandbox may see only the socket.
             return {"mapped": False}, None
         # Writing takes the page faults now, and not between two steps.
-        replica.mapped = torch.frombuffer(memory, dtype=torch.float32).zero_()
+        mapped = torch.frombuffer(memory, dtype=torch.float32).zero_()
+        replica.shared = SharedVector(mapped, replica.values, self.device)
         return {"mapped": True}, None
 
     def do_put(self, request: Message) -> None:
-        self._read(self._vector(request), request)
-        if "steps" in request:
-            self._optimizer(request).steps = request["steps"]
+        if "moment" in request:
+            optimizer = self._optimizer(request)
+            moment = optimizer.moment(request["moment"])
+            self._read(moment)
+            optimizer.set_moment(request["moment"], moment)
+            optimizer.steps = request["steps"]
+        elif request.get("mapped"):
+            self._shared(request).put()
+        else:
+            self._read(self._values(request))
 
     def do_add(self, request: Message) -> None:
-        for part, given in self._received(self._vector(request), request):
-            part.add_(given.to(part.device))
+        if request.get("mapped"):
+            self._shared(request).add(request.get("background", False))
+        else:
+            self._read(self._values(request), adds=True)
 
     def do_get(self, request: Message) -> Answer:
-        steps = {"steps": self._optimizer(request).steps} if "moment" in request else {}
+        if "moment" in request:
+            optimizer = self._optimizer(request)
+            return {"steps": optimizer.steps}, optimizer.moment(request["moment"])
         if request.get("mapped"):
-            self._mapped(request).copy_(self._vector(request))
-            return steps, None
-        return steps, self._vector(request)
+            self._shared(request).get(request.get("background", False))
+            return {}, None
+        return {}, self._values(request)
+
+    def do_check_copy(self, request: Message) -> None:
+        """Fails if the copy in the background has."""
+        self._shared(request).check()
 
     # Training.
 
@@ -334,7 +346,11 @@ class Server:
 
     def _resumed(self, request: Message) -> Sampling:
         assert self._sampling is not None
-        self.weights.bind_for_sampling(self._replica(request).values)
+        if not (self._sampling.is_under_way and self.weights.address):
+            # No step needs the gradient's memory meanwhile.
+            optimizer = self._replica(request).optimizer
+            spare = None if optimizer is None else optimizer.gradient
+            self.weights.bind_for_sampling(self._values(request), spare)
         return self._sampling
 
 

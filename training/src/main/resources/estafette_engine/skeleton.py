@@ -118,7 +118,8 @@ class Skeleton:
         return {key: owners[id(tensor)] for key, tensor in left.items()}
 
 
-def _build(content: Message, dtype: torch.dtype) -> Any:
+def new_model(content: Message, dtype: torch.dtype) -> Any:
+    """The model of a config.json, with the weights that transformers draws."""
     family = str(content.get("model_type"))
     if family not in transformers.CONFIG_MAPPING:
         raise Unsupported(
@@ -137,14 +138,18 @@ def _build(content: Message, dtype: torch.dtype) -> Any:
     # PyTorch's fused attention cannot cap its scores.
     capped = getattr(config.get_text_config(decoder=True), "attn_logit_softcapping", None)
     attention = "eager" if capped else None
+    return kind._from_config(config, dtype=dtype, attn_implementation=attention)
+
+
+def _build(content: Message, dtype: torch.dtype) -> Any:
     with init_empty_weights(include_buffers=False):
-        model = kind._from_config(config, dtype=dtype, attn_implementation=attention)
+        model = new_model(content, dtype)
     model.tie_weights()
     text = model.config.get_text_config(decoder=True)
     if text._experts_implementation == "auto":
         # To choose, it would expand the weights of all experts once more.
         text._experts_implementation = "grouped_mm"
-    if multimodal:
+    if text is not model.config:
         _drop_other_modalities(model)
     # As in the built-in engine, there is no dropout.
     return model.eval().requires_grad_(False)

@@ -53,7 +53,7 @@ class _FakeModel(LanguageModel):
         cap = getattr(config, "final_logit_softcapping", None)
         return Head(self._output, self.weights.scratch, 1, cap)
 
-    def _keeps_examples_apart(self) -> bool:
+    def _keeps_examples_apart(self, by_rows: bool) -> bool:
         return True
 
 
@@ -118,6 +118,8 @@ def _largest_passes(model: LanguageModel, rows: int, length: int, packs: bool) -
     pack = min(model.tokens, model.weights.skeleton.kernels.longest_pack)
     if packs and model.packable and 2 * pack > model.tokens > 2:
         yield from passes.divide([unit(0, 1), unit(1, pack - 1)], pack, pack, model.device.padded)
+    if packs and model.packable and model.attends_by_rows and rows > 1 and length > 1:
+        yield from model.divide([unit(row, length - row % 2) for row in range(rows)])
 
 
 def _cache(model: LanguageModel, tokens: int, mode: FakeMode) -> int:

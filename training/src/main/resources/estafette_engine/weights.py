@@ -35,6 +35,10 @@ class Spec:
         return vector[self.offset : self.end].view(self.shape)
 
 
+def specs_of(recipe: Message) -> dict[str, Spec]:
+    return {t["name"]: Spec(t["shape"], t["offset"]) for t in recipe["vector"]}
+
+
 class Weights:
     """The frozen tensors arrive group by group, and `complete` must follow the last."""
 
@@ -46,14 +50,14 @@ class Weights:
         self.skeleton = skeleton
         self.table_bytes = 0
         """Of the frozen tables that stay in main memory."""
-        specs = {t["name"]: Spec(t["shape"], t["offset"]) for t in recipe["vector"]}
+        specs = specs_of(recipe)
         self.trained: list[Spec] = []
         """The parts of the vector that get a gradient."""
         self._views: list[tuple[Tensor, Spec]] = []
         self._gathered: list[tuple[Tensor, Tensor]] = []
         self._filled: dict[str, Tensor | Stored] = {}
         self._bound: tuple[Tensor, Tensor | None] | None = None
-        self._casts = bool(adapters) and device.dtype != torch.float32
+        self._has_adapters = bool(adapters)
         self._cast: Tensor | None = None
         if adapters:
             self._add_adapters(adapters, specs)
@@ -176,12 +180,15 @@ class Weights:
             variable.data = values[index]
             variable.grad = None
 
-    def bind_for_sampling(self, values: Tensor) -> None:
-        """Casts adapters once, and not for each token."""
-        if self._casts:
+    def bind_for_sampling(self, values: Tensor, spare: Tensor | None = None) -> None:
+        """Casts the values once, and not for each token. A whole model needs a `spare` vector."""
+        dtype = self.device.dtype
+        if dtype != torch.float32 and self._has_adapters:
             if self._cast is None:
-                self._cast = torch.empty_like(values, dtype=self.device.dtype)
+                self._cast = torch.empty_like(values, dtype=dtype)
             values = self._cast.copy_(values)
+        elif dtype != torch.float32 and spare is not None:
+            values = spare.view(dtype)[: len(values)].copy_(values)
         self.bind(values)
 
     @property

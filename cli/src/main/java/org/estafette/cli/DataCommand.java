@@ -141,6 +141,7 @@ final class DataCommand {
       if (model != null) {
         request = options.withModel(request);
       }
+      request = FoundSettings.withStreaming(request);
       return FoundSettings.ofData(request.withFound(DataSettings.commits(request.resolve())))
           .resolve();
     }

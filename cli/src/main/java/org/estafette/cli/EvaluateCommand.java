@@ -38,6 +38,7 @@ import org.estafette.training.config.ModelSection;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.Settings;
+import org.estafette.training.config.StreamSection;
 import org.estafette.training.engine.MappedModel;
 import org.estafette.training.feature.core.CoreEngine;
 import org.estafette.training.feed.DataUse;
@@ -510,11 +511,13 @@ final class EvaluateCommand implements Callable<Integer> {
   /** Reads data as for any other model: by today's rules, and without the limit of a run. */
   private RunConfig forOtherData(RunConfig config, @Nullable StoredCheckpoint trained)
       throws IOException {
-    Settings settings = DataSettings.rulesForMeasuring(config);
+    RunConfig whole =
+        StreamSection.of(config).enabled() ? config.with(StreamSection.off(OTHER_DATA)) : config;
+    Settings settings = DataSettings.rulesForMeasuring(whole);
     if (!given.has("data.max-bytes") && !config.hasDefault("data.max-bytes")) {
       settings = settings.withDerived("data.max-bytes", "all", OTHER_DATA);
     }
-    RunConfig read = config.with(settings);
+    RunConfig read = whole.with(settings);
     if (score.isGiven()) {
       read = read.with(ChatSettings.forScore(read));
     }

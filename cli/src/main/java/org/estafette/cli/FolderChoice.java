@@ -38,7 +38,10 @@ final class FolderChoice {
       boolean hasOut =
           spec.findOption("--out").getValue() != null
               || args.stream().anyMatch(word -> word.matches("--out(=.*)?"));
-      if (hasOut || args.isEmpty() || !new File(args.peek()).isDirectory()) {
+      if (hasOut
+          || args.isEmpty()
+          || !new File(args.peek()).isDirectory()
+          || new File(args.peek(), "manifest.json").exists()) {
         return false;
       }
       resume.setValue(true);
@@ -51,6 +54,11 @@ final class FolderChoice {
   static void takeNamedRun(TrainingOptions options) throws IOException {
     Path named = options.conf;
     if (named == null || !options.resume) {
+      return;
+    }
+    if (RunBranch.isCheckpoint(named)) {
+      RunBranch.copy(named, options.out);
+      options.conf = null;
       return;
     }
     boolean mistyped = options.out == null && !Files.exists(named) && !options.namesConfiguration();
@@ -132,7 +140,7 @@ final class FolderChoice {
     }
   }
 
-  private static boolean isNewOrEmpty(Path out) throws IOException {
+  static boolean isNewOrEmpty(Path out) throws IOException {
     if (!Files.isDirectory(out)) {
       return !Files.exists(out);
     }

@@ -26,7 +26,9 @@ final class GroupedHelp {
   private static final List<HelpGroup<String>> OPTIONS =
       List.of(
           group("Search", "--range --trials --time --metric --real"),
-          group("Fine-tuning", "--model --data --lora --rank --lr --batch --context --epochs"),
+          group(
+              "Model and data",
+              "--model --data --from-scratch --lora --rank --lr --batch --context --epochs"),
           group("Rewards", "--reward --reward-weights --group --temperature"),
           group("The run", "--out --resume --tokens --seed --set --dry-run --explain"),
           group(

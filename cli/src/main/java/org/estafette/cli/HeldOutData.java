@@ -31,6 +31,8 @@ record HeldOutData(Path folder, RunConfig run) {
           "data.path",
           "data.validation",
           "data.rules",
+          "data.stream",
+          "data.weights",
           "data.encoding",
           "data.max-bytes",
           "data.field",

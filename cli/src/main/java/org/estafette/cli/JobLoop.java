@@ -129,6 +129,9 @@ final class JobLoop {
     if (options.adapters()) {
       all.put("--lora", "given");
     }
+    if (options.fromScratch) {
+      all.put("--from-scratch", "given");
+    }
     if (train.program().given()) {
       all.put("the program", String.join(" ", train.program().command));
     }

@@ -18,6 +18,7 @@ import org.estafette.actor.record.Summary;
 import org.estafette.actor.record.Verdict;
 import org.estafette.actor.record.WorkerDoubt;
 import org.estafette.actor.record.WorkerLosses;
+import org.estafette.format.chat.VisibleText;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
@@ -44,6 +45,13 @@ final class SummaryPrinter {
     if (s.coreLoss() != null) {
       out.println("  core      validation " + validation(s.coreLoss(), s.coreAccuracy()));
     }
+    s.sourceLosses()
+        .forEach((source, loss) ->
+            out.println(
+                "  source    validation "
+                    + validation(loss, null)
+                    + " on "
+                    + VisibleText.of(source)));
     Exchanges e = s.exchanges();
     if (e == null) {
       pushes(out, config, s);

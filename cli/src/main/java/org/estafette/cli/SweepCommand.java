@@ -13,7 +13,6 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.session.PairedRun;
-import org.estafette.actor.session.PretrainedModel;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.ConfigWriter;
@@ -168,10 +167,7 @@ final class SweepCommand implements Callable<Integer>, TrainingProgram.Owner {
     if (options.conf != null && Files.exists(options.conf) && !Files.isRegularFile(options.conf)) {
       throw new ConfigException(options.conf + " (expected a configuration in a regular file)");
     }
-    Request request =
-        options.model == null
-            ? asked
-            : PretrainedModel.open(asked, options.model, options.base.folder).addTo(asked);
+    Request request = options.model == null ? asked : options.openModel(asked).addTo(asked);
     RunConfig config = request.resolve();
     options.hyperparameters.checkRate(config);
     if (machines) {

@@ -211,6 +211,15 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
 
   /** Opens the run with the settings that the options stand for. */
   MachineSetup setUp(Consumer<Notice> screen) throws IOException {
+    if ((dryRun || !explained.isEmpty())
+        && options.resume
+        && options.conf != null
+        && RunBranch.isCheckpoint(options.conf)) {
+      throw new ConfigException(
+          (dryRun ? "--dry-run" : "--explain")
+              + " with --resume and a checkpoint, which copies the run (expected the run's folder"
+              + " in its place)");
+    }
     FolderChoice.takeNamedRun(options);
     RunStart start = tenure.start(request());
     if (start.resumed() != null && !dryRun && explained.isEmpty()) {

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.session.PretrainedModel;
 import org.estafette.format.data.DataSetName;
@@ -62,6 +63,12 @@ final class TrainingOptions {
       description =
           "Train LoRA adapters of rank 16 on all matrices of --model, and freeze its weights.")
   boolean lora;
+
+  @Option(
+      names = "--from-scratch",
+      description =
+          "Pre-train --model from random weights: take only its configuration and its tokenizer.")
+  boolean fromScratch;
 
   @Mixin HyperparameterOptions hyperparameters = new HyperparameterOptions();
 
@@ -191,7 +198,7 @@ final class TrainingOptions {
       preprocessor = FolderChoice.AfterResume.class,
       description =
           "Continue from the last checkpoint of a run: --resume DIR, or else that of --out or the"
-              + " newest one.")
+              + " newest one. --resume CHECKPOINT continues a copy of the run, in --out.")
   boolean resume;
 
   @Option(
@@ -222,16 +229,40 @@ final class TrainingOptions {
 
   /** What the options and the file ask for. No model or data is opened. */
   Request request() {
+    checkFromScratch();
     Settings given = settings();
     try {
       Request request = Request.of(conf, given).with(Preset.COMMAND_LINE);
-      return adapters() ? request.with(Preset.ADAPTERS) : request;
+      return adapters()
+          ? request.with(Preset.ADAPTERS)
+          : fromScratch ? request.with(Preset.FROM_SCRATCH) : request;
     } catch (ConfigException e) {
       if (conf != null && Files.exists(conf) && !namesConfiguration()) {
         throw new ConfigException(e.getMessage() + "\n  to train on it as data: --data " + conf, e);
       }
       throw e;
     }
+  }
+
+  private void checkFromScratch() {
+    if (fromScratch && model == null) {
+      throw new ConfigException(
+          "--from-scratch without --model (expected the model whose configuration to take; a run"
+              + " without --model begins with random weights anyway)");
+    }
+    if (fromScratch && (adapters() || base.folder != null || baseFormat != null)) {
+      throw new ConfigException(
+          "--from-scratch with --lora, --rank, --base or --base-format (expected none of them:"
+              + " adapters need a trained model)");
+    }
+  }
+
+  /** Opens {@code --model}, which is given. */
+  PretrainedModel openModel(Request request) throws IOException {
+    Path given = Objects.requireNonNull(model);
+    return fromScratch
+        ? PretrainedModel.withoutWeights(request, given)
+        : PretrainedModel.open(request, given, base.folder);
   }
 
   /** Whether the argument has the extension of a configuration. */
@@ -287,8 +318,7 @@ final class TrainingOptions {
    * Adds {@code --model} and {@code --base} to a request, and refuses options that do not suit it.
    */
   Request withModel(Request request) throws IOException {
-    PretrainedModel pretrained =
-        model == null ? null : PretrainedModel.open(request, model, base.folder);
+    PretrainedModel pretrained = model == null ? null : openModel(request);
     Request all =
         FoundSettings.withKeptCommits(pretrained == null ? request : pretrained.addTo(request));
     RunConfig config = all.resolve();

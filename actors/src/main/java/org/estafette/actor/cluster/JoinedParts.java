@@ -1,6 +1,7 @@
 package org.estafette.actor.cluster;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,7 @@ import org.estafette.training.config.NodeSettings;
 import org.estafette.training.config.PlainCause;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.Settings;
+import org.estafette.training.config.StreamSection;
 import org.estafette.training.engine.Engine;
 import org.estafette.training.feature.regions.RegionPlacement;
 import org.estafette.training.feed.DataUse;
@@ -287,7 +289,10 @@ final class JoinedParts {
       RunData run = files.run();
       // With its own data, each worker has a share, and only the open data tells how many fit.
       for (int workers = placement.workers().count(); ; ) {
-        DataUse use = run == null ? DataUse.joining(config) : new DataUse.Own(workers, run);
+        DataUse use =
+            run == null
+                ? DataUse.joining(config, plan.joined()::openFile)
+                : new DataUse.Own(workers, run);
         FittedInputs.Opener opener =
             device ->
                 RunInputs.open(device.apply(config), use, ReadProgress.NONE, notices, processes);
@@ -308,6 +313,11 @@ final class JoinedParts {
           workers = machine.workers().count();
         }
       }
+    } catch (UncheckedIOException e) {
+      if (!StreamSection.of(config).enabled()) {
+        throw e;
+      }
+      throw cannotFetch(e.getCause());
     } catch (UnreadableDataException e) {
       throw new ConfigException(
           e.getMessage()

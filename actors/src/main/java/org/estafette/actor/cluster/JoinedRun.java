@@ -1,6 +1,7 @@
 package org.estafette.actor.cluster;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +33,9 @@ public final class JoinedRun implements AutoCloseable {
   private volatile @Nullable Long lostAt;
 
   private @Nullable RunParts kept;
+
+  /** That of the newest attempt, since parts that are kept outlive the connection of theirs. */
+  private volatile @Nullable FileSource source;
 
   /** Of the coordinator's files, which may have been changed before a resume; null if unknown. */
   private @Nullable String version;
@@ -82,6 +86,7 @@ public final class JoinedRun implements AutoCloseable {
       close(); // First, because there may not be memory for both.
     }
     run = found;
+    source = files;
     RunParts parts = kept != null ? kept.retain() : open.get();
     // Training processes end with their workers, and hold the data and the model themselves.
     if (keeps && kept == null && !parts.engine().runsPrograms()) {
@@ -89,6 +94,15 @@ public final class JoinedRun implements AutoCloseable {
     }
     back();
     return parts;
+  }
+
+  /** As {@link FileSource#open}, over the connection that the node has now. */
+  InputStream openFile(String name, long from) throws IOException {
+    FileSource now = source;
+    if (now == null) {
+      throw new IOException("the coordinator serves no files");
+    }
+    return now.open(name, from);
   }
 
   /** Without the comments, which a resume adds. */

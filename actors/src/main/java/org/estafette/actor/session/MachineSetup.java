@@ -24,6 +24,7 @@ import org.estafette.training.plan.Circumstance;
 import org.estafette.training.plan.EngineKind;
 import org.estafette.training.plan.Facts;
 import org.estafette.training.plan.Planner;
+import org.estafette.training.python.Gpus;
 import org.estafette.training.run.FittedInputs;
 import org.estafette.training.run.MachinePlanner;
 import org.estafette.training.run.RunBuilder;
@@ -126,9 +127,9 @@ public final class MachineSetup {
         !local
             ? Known.Layout.OTHER_NODES
             : processes ? Known.Layout.PROCESSES : Known.Layout.THREADS;
-    boolean samplesOnGpu = local && asked.rewards().enabled() && WorkerChoice.expectsGpu(asked);
-    return request.knowing(
-        new Known.Machine(workers, reason, layout, sharing(workers), samplesOnGpu));
+    boolean matters = asked.rewards().enabled() || !Gpus.forTraining().isEmpty();
+    boolean onGpu = local && matters && WorkerChoice.expectsGpu(asked);
+    return request.knowing(new Known.Machine(workers, reason, layout, sharing(workers), onGpu));
   }
 
   private Known.Sharing sharing(int workers) {

@@ -84,7 +84,8 @@ public record OpenedRun(
     }
     boolean hasEpochs = !config.epochs().off() || config.data().size() > 0;
     return new OpenedRun(
-        hasEpochs ? ResumedEpochs.asBegun(before.get(), config) : config,
+        ResumedSchedule.of(
+            folder, before, hasEpochs ? ResumedEpochs.asBegun(before.get(), config) : config),
         folder,
         null,
         new Previous(

@@ -9,19 +9,22 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.estafette.format.model.BaseFormat;
 import org.estafette.format.model.ModelArchitecture;
+import org.estafette.format.model.ModelDescription;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.format.model.PretrainedProvider;
 import org.estafette.format.model.StoredAdapter;
 import org.estafette.format.tokenizer.TokenizerFolder;
 import org.estafette.training.config.Known;
+import org.estafette.training.config.Preset;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.Settings;
 import org.estafette.training.model.BaseSettings;
+import org.estafette.training.model.TransformersWeights;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The model that a fine-tune starts from.
+ * The model that a fine-tune starts from, or whose configuration a run from scratch takes.
  *
  * @param tokenizer the path or name of its tokenizer
  */
@@ -43,6 +46,17 @@ public record PretrainedModel(ModelFolder folder, String tokenizer) {
     return new PretrainedModel(folder, tokenizer(folder));
   }
 
+  /** The same without its weights. */
+  public static PretrainedModel withoutWeights(Request request, Path model) throws IOException {
+    Path pinned = request.isNew() ? model : BaseSettings.asBegun(request.asBegun(), model);
+    boolean ofRun = Files.exists(pinned.resolve("config.conf"));
+    ModelDescription found =
+        ModelDescription.open(ofRun ? CheckpointLocator.open(pinned).folder() : pinned);
+    return new PretrainedModel(
+        new ModelFolder(found.folder(), found.form(TransformersWeights::shapes), null),
+        found.location());
+  }
+
   /** The request with this model, from whose facts the rules take a fine-tune's defaults. */
   public Request addTo(Request request) throws IOException {
     ModelArchitecture form = folder.form();
@@ -52,7 +66,11 @@ public record PretrainedModel(ModelFolder folder, String tokenizer) {
             .withOption(OPTION, "model.kind", PretrainedProvider.KIND)
             .withOption(OPTION, "model.pretrained.config", form.text())
             .withOption(
-                OPTION, "model.init", (adapter == null ? folder : adapter.base()).location())
+                OPTION,
+                "model.init",
+                request.presets().contains(Preset.FROM_SCRATCH)
+                    ? ""
+                    : (adapter == null ? folder : adapter.base()).location())
             .withOption(OPTION, "model.adapter", adapter == null ? "" : folder.location())
             .withOption(OPTION, "data.tokenizer", tokenizer)
             // The user's file may be a copy of that of another model's run.
@@ -66,7 +84,8 @@ public record PretrainedModel(ModelFolder folder, String tokenizer) {
                 form.positions(),
                 form.whyNotBuiltIn().isEmpty(),
                 adapter == null ? 0 : adapter.config().rank(),
-                BaseFormat.of(folder).map(Object::toString).orElse(null)));
+                BaseFormat.of(folder).map(Object::toString).orElse(null),
+                form.layout().parameters()));
   }
 
   /** An adapter's copy of its base's tokenizer is not used, so that nodes need only the base. */

@@ -265,7 +265,8 @@ public final class RecordedRun implements AutoCloseable {
             monitor.work().workerSteps(),
             monitor.work().otherDataSteps(),
             RunJudge.judge(parts, monitor, why.whyStopped(), checkpoint != null),
-            monitor.work().workerBatches());
+            monitor.work().workerBatches(),
+            monitor.sourceLosses());
     folder.writeSummary(summary);
     Report.write(folder);
     return summary;

@@ -75,7 +75,7 @@ public final class StoredModel {
 
   private static boolean beganFromScratch(Path conf) {
     try {
-      return BaseSettings.architecture(ConfigReader.recorded(conf)).isEmpty();
+      return !BaseSettings.isPretrained(ConfigReader.recorded(conf));
     } catch (ConfigException e) {
       return false; // Its model is of use without it.
     }

@@ -35,6 +35,19 @@ public interface ShardChoice {
     }
   }
 
+  /**
+   * As {@link Shared}, but each worker goes through a long stretch of the samples, so that it needs
+   * only a part of the data.
+   *
+   * @param passSteps the whole steps of a pass over the data
+   */
+  record InStretches(long passSteps) implements ShardChoice {
+    @Override
+    public int choose(int slot, long[] sizes, long[] progress, double uniform) {
+      return 0;
+    }
+  }
+
   /** The shard with the least progress; ties are broken at random. */
   record LeastVisited() implements ShardChoice {
     @Override

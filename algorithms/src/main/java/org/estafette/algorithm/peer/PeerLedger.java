@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
+import org.estafette.algorithm.pace.ShardChoice;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,6 +99,19 @@ public final class PeerLedger {
       HandOver handOver,
       Workers workers) {
     StepDealer dealer = new StepDealer(plan, new ShardedSteps(shards, batch, budget), workers);
+    return new PeerLedger(start, Optional.of(dealer), handOver, workers);
+  }
+
+  /** The same for workers who each need only their stretches of the data. */
+  public static PeerLedger ofStretches(
+      PeerProgress start,
+      PeerPlan plan,
+      ShardChoice.InStretches choice,
+      int batch,
+      long budget,
+      HandOver handOver,
+      Workers workers) {
+    StepDealer dealer = new StepDealer(plan, new ShardedSteps(batch, budget, choice), workers);
     return new PeerLedger(start, Optional.of(dealer), handOver, workers);
   }
 

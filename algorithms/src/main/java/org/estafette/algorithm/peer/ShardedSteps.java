@@ -2,10 +2,13 @@ package org.estafette.algorithm.peer;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.scheduler.SampleQueue;
 import org.estafette.algorithm.scheduler.SampleQueue.Range;
 import org.estafette.algorithm.scheduler.Samples;
+import org.estafette.algorithm.scheduler.Stretches;
 import org.estafette.algorithm.scheduler.Work;
 import org.estafette.algorithm.server.OpenSamples;
 import org.estafette.algorithm.server.OpenSteps;
@@ -17,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ShardedSteps {
   private final List<SampleQueue> shards;
+  private final @Nullable Stretches stretches;
   private final int batch;
   private long budget;
   private long taken;
@@ -29,6 +33,15 @@ final class ShardedSteps {
     this.shards = Stream.generate(() -> new SampleQueue(batch)).limit(shards).toList();
     this.batch = batch;
     this.budget = budget;
+    this.stretches = null;
+  }
+
+  /** One shard, of which each worker takes {@link Stretches}. */
+  ShardedSteps(int batch, long budget, ShardChoice.InStretches choice) {
+    this.shards = List.of(new SampleQueue(batch));
+    this.batch = batch;
+    this.budget = budget;
+    this.stretches = new Stretches(shards.getFirst(), batch, choice.passSteps());
   }
 
   int shards() {
@@ -59,6 +72,9 @@ final class ShardedSteps {
 
   /** The shard with the earliest sample that such a worker can take; −1 if there is none. */
   int earliest(boolean divides) {
+    if (stretches != null) {
+      return left() > 0 ? 0 : -1;
+    }
     int first = -1;
     for (int shard = 0; shard < shards(); shard++) {
       SampleQueue queue = shards.get(shard);
@@ -71,12 +87,15 @@ final class ShardedSteps {
   }
 
   /** Consecutive samples for that work, or for less; null if the shard has none left. */
-  @Nullable DealtRound take(int shard, Work work, boolean divides) {
+  @Nullable DealtRound take(int slot, int shard, Work work, boolean divides) {
     if (shard < 0 || left() == 0) {
       return null;
     }
     Work most = work.withSteps((int) Math.min(work.steps(), left() / work.share()));
-    Samples samples = shards.get(shard).take(most, choice(shard, divides));
+    Samples samples =
+        stretches == null
+            ? shards.get(shard).take(most, choice(shard, divides))
+            : stretches.take(slot, most, !divides);
     if (samples == null) {
       return null;
     }
@@ -86,7 +105,7 @@ final class ShardedSteps {
         shard,
         samples.step(batch),
         samples.steps(),
-        samples.first() / batch * shards(),
+        stretches == null ? samples.first() / batch * shards() : (taken - samples.count()) / batch,
         samples.work(batch).share());
   }
 
@@ -129,20 +148,30 @@ final class ShardedSteps {
         }
       }
       for (Range gap : gaps) {
-        for (long step = gap.from() / batch; step * batch < gap.to(); step++) {
-          all.giveBack(moved(gap, step, step * shards() + shard), false);
+        for (Range part : steps(gap)) {
+          all.giveBack(moved(part, part.from() / batch * shards() + shard), false);
         }
       }
     }
     return all.returned().stream().map(range -> OpenSamples.of(range, batch)).toList();
   }
 
-  /** The samples of a range that lie in one step, if that step had another number. */
-  private Range moved(Range range, long step, long to) {
-    long shift = (to - step) * batch;
-    return new Range(
-        Math.max(range.from(), step * batch) + shift,
-        Math.min(range.to(), (step + 1) * batch) + shift);
+  /** A range, cut where the next step belongs to another shard. */
+  private List<Range> steps(Range range) {
+    if (shards() == 1) {
+      return List.of(range);
+    }
+    return LongStream.range(range.from() / batch, Math.ceilDiv(range.to(), batch))
+        .mapToObj(step ->
+            new Range(
+                Math.max(range.from(), step * batch), Math.min(range.to(), (step + 1) * batch)))
+        .toList();
+  }
+
+  /** A range, if its first step had that number. */
+  private Range moved(Range range, long step) {
+    long shift = (step - range.from() / batch) * batch;
+    return new Range(range.from() + shift, range.to() + shift);
   }
 
   /** Begins anew after that many samples, among which the {@code open} ones are missing. */
@@ -157,8 +186,9 @@ final class ShardedSteps {
     open.forEach(steps -> gaps.add(OpenSamples.range(steps, batch)));
     gaps.add(new Range(handedOut, end * batch));
     for (Range gap : gaps) {
-      for (long step = gap.from() / batch; step * batch < gap.to(); step++) {
-        shards.get((int) (step % shards())).giveBack(moved(gap, step, step / shards()), false);
+      for (Range part : steps(gap)) {
+        long step = part.from() / batch;
+        shards.get((int) (step % shards())).giveBack(moved(part, step / shards()), false);
       }
     }
   }

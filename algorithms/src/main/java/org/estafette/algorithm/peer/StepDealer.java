@@ -120,8 +120,12 @@ final class StepDealer {
     irregular += count;
     List<DealtRound> rounds = new ArrayList<>();
     for (int left = count; left > 0; left -= rounds.getLast().steps()) {
-      DealtRound round = steps.take(worker.slot() % steps.shards(), Work.whole(left), false);
-      round = round != null ? round : steps.take(steps.earliest(false), Work.whole(left), false);
+      DealtRound round =
+          steps.take(worker.slot(), worker.slot() % steps.shards(), Work.whole(left), false);
+      round =
+          round != null
+              ? round
+              : steps.take(worker.slot(), steps.earliest(false), Work.whole(left), false);
       if (round == null) {
         break;
       }
@@ -143,7 +147,8 @@ final class StepDealer {
     while (held.rounds.isEmpty() || getsAnother(held, work)) {
       long position = steps.taken();
       DealtRound round =
-          steps.take(ownShards ? worker.slot() : steps.earliest(divides), work, divides);
+          steps.take(
+              worker.slot(), ownShards ? worker.slot() : steps.earliest(divides), work, divides);
       if (round == null) {
         break;
       }

@@ -43,7 +43,7 @@ public record WarmupCosine(double total, double warmup, double peak, double floo
   /** {@code schedule.kind = "cosine"}. */
   @AutoService(LearningRateProvider.class)
   public static final class Provider implements LearningRateProvider {
-    private static final Option<Double> WARMUP =
+    static final Option<Double> WARMUP =
         Option.number("warmup", 0.03, Range.below(0, 1), "Share of the run in which it rises.");
     private static final Option<Double> FLOOR =
         Option.number(

@@ -17,6 +17,16 @@ public final class SampleQueue {
     public long count() {
       return to - from;
     }
+
+    boolean contains(long sample) {
+      return from <= sample && sample < to;
+    }
+
+    /** Its part that begins and ends at multiples of that unit. */
+    Range inUnitsOf(int unit) {
+      long first = Math.ceilDiv(from, unit) * unit;
+      return new Range(first, Math.max(first, to / unit * unit));
+    }
   }
 
   /** Which samples a machine can get. */
@@ -83,9 +93,11 @@ public final class SampleQueue {
         }
       }
     }
-    if (range.count() == 0) {
-      return null;
-    }
+    return range.count() == 0 ? null : take(work, range);
+  }
+
+  /** Takes the first samples of a range that nobody has. */
+  Samples take(Work work, Range range) {
     int ofStep = (int) Math.min(work.samplesOfStep(batch), range.count());
     Samples taken =
         new Samples(range.from(), (int) Math.min(work.steps(), range.count() / ofStep), ofStep);
@@ -94,9 +106,7 @@ public final class SampleQueue {
   }
 
   private Range usable(long from, long to, Choice choice) {
-    int unit = choice.wholeBatches() ? batch : 1;
-    long first = Math.ceilDiv(from, unit) * unit;
-    return new Range(first, Math.max(first, Math.min(to, choice.end()) / unit * unit));
+    return new Range(from, Math.min(to, choice.end())).inUnitsOf(choice.wholeBatches() ? batch : 1);
   }
 
   /** The samples must lie in one range that came back, or be fresh. */

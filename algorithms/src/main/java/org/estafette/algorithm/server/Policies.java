@@ -78,6 +78,9 @@ record Policies<S extends StepSharing>(
   }
 
   private static StepBudget budgetOf(ServerPlan plan, KnownWorkers workers) {
+    if (plan.shards() instanceof ShardChoice.InStretches(long passSteps)) {
+      return new StretchedSteps(plan, workers, passSteps);
+    }
     return plan.shards() instanceof ShardChoice.Shared
         ? new SharedSteps(plan, workers)
         : new OwnSteps(plan, workers);

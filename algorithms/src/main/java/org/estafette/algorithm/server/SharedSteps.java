@@ -19,8 +19,8 @@ import org.estafette.algorithm.train.TrainOrder;
  * the next million on, so that no worker confuses them with the former server's. A lone worker's
  * long round takes at most half of the remaining steps, so that a joining node finds work.
  */
-final class SharedSteps extends StepBudget {
-  private final SampleQueue queue;
+sealed class SharedSteps extends StepBudget permits StretchedSteps {
+  final SampleQueue queue;
 
   SharedSteps(ServerPlan plan, KnownWorkers workers) {
     super(plan, workers);

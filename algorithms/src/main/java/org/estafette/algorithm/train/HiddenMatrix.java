@@ -10,9 +10,9 @@ import org.estafette.memory.HiddenWeights;
  * @param offset of its first element
  * @param stride elements from one row to the next
  */
-record HiddenMatrix(long offset, int stride, int rows, int columns) {
+public record HiddenMatrix(long offset, int stride, int rows, int columns) {
   /** The matrices of a tensor. */
-  static List<HiddenMatrix> of(HiddenWeights weights) {
+  public static List<HiddenMatrix> of(HiddenWeights weights) {
     int stride = weights.columns();
     boolean sideBySide = weights.columns() >= weights.rows();
     int rows = sideBySide ? weights.rows() : weights.rows() / weights.parts();

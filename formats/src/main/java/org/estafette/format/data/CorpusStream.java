@@ -52,6 +52,14 @@ final class CorpusStream implements AutoCloseable {
     boolean read(Records records) throws IOException;
   }
 
+  /** Opens rows of Parquet, as {@link ParquetRecords#open} does. */
+  @FunctionalInterface
+  interface ParquetOpener {
+    Records open(Set<String> wanted, boolean nested) throws UnreadableDataException;
+  }
+
+  private record Piece(String label, ParquetOpener parquet) {}
+
   private final Path path;
   private final boolean single;
   private final String field;
@@ -84,6 +92,7 @@ final class CorpusStream implements AutoCloseable {
   /** The files that are read, if {@link #sample} has been called. */
   private @Nullable List<DocumentCandidate> sampled;
 
+  private @Nullable Piece piece;
   private long unsampledSize;
   private @Nullable DocumentCandidate current;
   private long recordsWithoutText;
@@ -137,6 +146,25 @@ final class CorpusStream implements AutoCloseable {
             () -> StreamReader.read(path.toString(), (int) size, stream),
             stream);
     return new CorpusStream(path, true, options, null, List.of(file), List.of(), null);
+  }
+
+  /**
+   * A piece of a file that may not be on this disk.
+   *
+   * @param label names it in messages
+   * @param parquet opens it if it has that format
+   */
+  static CorpusStream ofPiece(
+      String label,
+      DocumentCandidate piece,
+      DataFile format,
+      TextFiles.Options options,
+      ParquetOpener parquet) {
+    CorpusStream stream =
+        new CorpusStream(Path.of(""), true, options, null, List.of(piece), List.of(), _ -> format);
+    stream.sampled = stream.files;
+    stream.piece = new Piece(label, parquet);
+    return stream;
   }
 
   /** Some of the files, in the given formats. It can be read while this stream is open. */
@@ -409,7 +437,7 @@ final class CorpusStream implements AutoCloseable {
     return text == null || sink.accept(text);
   }
 
-  private DataFile format(DocumentCandidate file) {
+  DataFile format(DocumentCandidate file) {
     if (formats != null) {
       return formats.apply(file);
     }
@@ -493,6 +521,9 @@ final class CorpusStream implements AutoCloseable {
 
   private Records parquet(DocumentCandidate file, Set<String> wanted, boolean nested)
       throws UnreadableDataException {
+    if (piece != null) {
+      return piece.parquet().open(wanted, nested);
+    }
     if (zip != null) {
       throw new UnreadableDataException(
           label(file), "Parquet files cannot be read from a zip; extract it first");
@@ -517,7 +548,7 @@ final class CorpusStream implements AutoCloseable {
       byte[] content = in.readNBytes(whole);
       int binaryAt = TextDecoder.binaryAt(content);
       if (binaryAt >= 0) {
-        if (single) {
+        if (single && piece == null) {
           throw CorpusReader.notText(path, binaryAt);
         }
         binaryFiles++;
@@ -593,6 +624,9 @@ final class CorpusStream implements AutoCloseable {
 
   /** A file's name in messages. */
   String label(DocumentCandidate file) {
+    if (piece != null) {
+      return piece.label();
+    }
     return single ? path.toString() : path + (zip == null ? "/" : "!") + file.name();
   }
 

@@ -18,6 +18,11 @@ public final class DataFiles {
   /** What a run without {@code data.path} reads of the JDK's sources, unless it says otherwise. */
   public static final long JDK_DEFAULT_BYTES = 1 << 25;
 
+  /**
+   * The {@code data.rules} of streamed text. They read as 6 do, but earlier releases refuse them.
+   */
+  public static final int STREAMED_RULES = 7;
+
   /** Stands between several paths in the text of one option, as no path can contain it. */
   private static final String BETWEEN_PATHS = "\0";
 
@@ -84,6 +89,11 @@ public final class DataFiles {
    */
   public static int rulesFor(DatasetRequest request, boolean builtIn) throws IOException {
     return TextProvider.rulesFor(request, builtIn);
+  }
+
+  /** Whether a value of {@code data.stream} has a run read its text in blocks. */
+  public static boolean isStreamed(String stream) {
+    return stream.equals("on") || stream.equals("counted");
   }
 
   /** Whether text that is read by these rules is trained on in passes, also by tokens. */

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,9 +79,50 @@ public final class HubData {
         : name.at(new HubData(name, use).fetch().name().revision()).toString();
   }
 
+  /**
+   * The files of whole splits, which have not been fetched.
+   *
+   * @param pinned the name with its commit
+   * @param byRole their names, for the splits that are needed; empty if the name asks for a slice
+   */
+  record Listing(
+      DataSetName pinned,
+      DataSetFiles files,
+      Map<Split, List<String>> byRole,
+      List<Notice> notices) {}
+
+  /** As {@link #folder}, but it fetches only the README. */
+  static Listing list(Hub hub, DataSetName name, SplitUse use) throws UnreadableDataException {
+    HubData data = new HubData(name, use);
+    List<Listing> found = new ArrayList<>();
+    data.fetch(
+        hub,
+        snapshot -> {
+          Choice choice = data.choose(snapshot);
+          Map<Split, List<String>> byRole = new EnumMap<>(Split.class);
+          for (Map.Entry<String, String> role : choice.roles().entrySet()) {
+            if (choice.isWhole()) {
+              byRole.put(
+                  Split.in(role.getKey()).orElseThrow(), choice.subset().filesOf(role.getValue()));
+            }
+          }
+          found.add(
+              new Listing(
+                  name.at(snapshot.name().revision()),
+                  choice.subset().files(),
+                  byRole,
+                  List.copyOf(data.notices)));
+        });
+    return found.getLast();
+  }
+
   private Snapshot fetch() throws UnreadableDataException {
+    return fetch(Hub.ofEnvironment(), this::select);
+  }
+
+  private Snapshot fetch(Hub hub, Hub.Selection selection) throws UnreadableDataException {
     try {
-      return Hub.ofEnvironment().fetch(name.hub(), this::select);
+      return hub.fetch(name.hub(), selection);
     } catch (IOException e) {
       // The Hub's client speaks of models, and begins with the name.
       String reason =
@@ -92,7 +134,26 @@ public final class HubData {
     }
   }
 
+  /**
+   * What a name asks for.
+   *
+   * @param roles whole splits, by the folders that they go to
+   */
+  private record Choice(HubSubset subset, List<SplitSlice> slices, Map<String, String> roles) {
+    boolean isWhole() {
+      return slices.size() <= 1 && slices.stream().allMatch(SplitSlice::isWhole);
+    }
+  }
+
   private void select(Snapshot snapshot) throws IOException {
+    Choice choice = choose(snapshot);
+    folder =
+        choice.isWhole()
+            ? linked(choice.subset(), choice.roles())
+            : SliceFolder.of(choice.subset(), choice.slices(), role(choice.slices().getFirst()));
+  }
+
+  private Choice choose(Snapshot snapshot) throws IOException {
     DataSetFiles files = new DataSetFiles(snapshot);
     List<String> words = new ArrayList<>(name.choice());
     HubSubset subset = subset(HubSubset.of(files), words);
@@ -105,9 +166,7 @@ public final class HubData {
         slices.isEmpty()
             ? usualSplits(subset, splits)
             : Map.of(role(slices.getFirst()), slices.getFirst().split());
-    boolean whole = slices.size() <= 1 && slices.stream().allMatch(SplitSlice::isWhole);
-    folder =
-        whole ? linked(subset, roles) : SliceFolder.of(subset, slices, role(slices.getFirst()));
+    Choice choice = new Choice(subset, slices, roles);
     notices.clear();
     List<String> others = new ArrayList<>(splits);
     others.removeAll(roles.values());
@@ -117,7 +176,7 @@ public final class HubData {
             Label.DATA_SET,
             name.at(files.commit().substring(0, 7))
                 + ": "
-                + String.join(" and ", whole ? roles.values() : words)
+                + String.join(" and ", choice.isWhole() ? roles.values() : words)
                 + (others.isEmpty() ? "" : ", without " + SplitFiles.listed(others))));
     if (!subset.unusedKeys().isEmpty()) {
       notices.add(
@@ -127,6 +186,7 @@ public final class HubData {
       notices.add(
           Notice.caution("without the Hub, it is unknown whether the cache has all its files"));
     }
+    return choice;
   }
 
   /**

@@ -4,6 +4,7 @@ import dev.hardwood.InputFile;
 import dev.hardwood.metadata.LogicalType;
 import dev.hardwood.metadata.PhysicalType;
 import dev.hardwood.reader.ParquetFileReader;
+import dev.hardwood.reader.RowGroupPredicate;
 import dev.hardwood.row.PqList;
 import dev.hardwood.row.PqMap;
 import dev.hardwood.row.PqStruct;
@@ -53,7 +54,8 @@ final class ParquetRecords implements Records {
       ParquetFileReader parquet,
       Set<String> wanted,
       boolean nested,
-      DoubleConsumer progress)
+      DoubleConsumer progress,
+      @Nullable RowGroupPredicate groups)
       throws IOException {
     this.file = file;
     this.progress = progress;
@@ -81,9 +83,13 @@ final class ParquetRecords implements Records {
     // Rows can only be counted through a column.
     List<String> projected = read.isEmpty() ? columns.subList(0, 1) : read;
     ColumnProjection projection = ColumnProjection.columns(projected.toArray(String[]::new));
+    boolean plain = !nested && read.size() == 1 && types[0] instanceof SchemaNode.PrimitiveNode;
+    if (groups != null && !nested && !plain) {
+      throw UnreadableDataException.noColumn(file.toString(), wanted, columns);
+    }
     this.rows =
-        !nested && read.size() == 1 && types[0] instanceof SchemaNode.PrimitiveNode
-            ? new ParquetRows.OfStrings(parquet, read.getFirst())
+        plain
+            ? new ParquetRows.OfStrings(parquet, read.getFirst(), groups)
             : new ParquetRows.OfGroups(parquet, projection);
   }
 
@@ -96,10 +102,28 @@ final class ParquetRecords implements Records {
    */
   static ParquetRecords open(Path file, Set<String> wanted, boolean nested, DoubleConsumer progress)
       throws UnreadableDataException {
+    return open(file, InputFile.of(file), null, wanted, nested, progress);
+  }
+
+  /**
+   * The same for a file that is read through {@code input}.
+   *
+   * @param file for messages
+   * @param groups the row groups whose strings are read; null for all. Nested columns are read from
+   *     the first row
+   */
+  static ParquetRecords open(
+      Path file,
+      InputFile input,
+      @Nullable RowGroupPredicate groups,
+      Set<String> wanted,
+      boolean nested,
+      DoubleConsumer progress)
+      throws UnreadableDataException {
     try {
-      ParquetFileReader parquet = ParquetFileReader.open(InputFile.of(file));
+      ParquetFileReader parquet = ParquetFileReader.open(input);
       try {
-        return new ParquetRecords(file, parquet, wanted, nested, progress);
+        return new ParquetRecords(file, parquet, wanted, nested, progress, groups);
       } catch (IOException | RuntimeException e) {
         parquet.close();
         throw e;

@@ -3,6 +3,7 @@ package org.estafette.format.data;
 import dev.hardwood.metadata.RowGroup;
 import dev.hardwood.reader.ColumnReader;
 import dev.hardwood.reader.ParquetFileReader;
+import dev.hardwood.reader.RowGroupPredicate;
 import dev.hardwood.reader.RowReader;
 import dev.hardwood.schema.ColumnProjection;
 import java.util.Iterator;
@@ -34,8 +35,12 @@ sealed interface ParquetRows extends AutoCloseable {
     private @Nullable String[] batch = {};
     private int row;
 
-    OfStrings(ParquetFileReader file, String column) {
-      this.reader = file.buildColumnReader(column).batchSize(ROWS).build();
+    /**
+     * @param groups null for all
+     */
+    OfStrings(ParquetFileReader file, String column, @Nullable RowGroupPredicate groups) {
+      ParquetFileReader.ColumnReaderBuilder all = file.buildColumnReader(column).batchSize(ROWS);
+      this.reader = (groups == null ? all : all.filter(groups)).build();
     }
 
     @Override

@@ -98,19 +98,32 @@ public final class TextProvider implements DatasetProvider {
               "A tokenizer.json, or the folder or name of a model that has one; without it each"
                   + " byte is a token.")
           .in(Scope.FILE);
-  private static final Option<String> CACHE =
+  static final Option<String> CACHE =
       Option.text(
               "cache",
               "",
               "Folder for tokenized text; \"\": `tokens` in run.folder, within files.cache-size.")
           .in(Scope.MACHINE);
+  static final Option<String> STREAM =
+      Option.choice(
+          "stream",
+          "auto",
+          List.of("auto", "off", "on", "counted"),
+          "Read the text in blocks while training (docs/pretraining.md). \"counted\": after one"
+              + " pass that counts its tokens. \"auto\": if it is large.");
+  static final Option<List<Double>> WEIGHTS =
+      Option.numbers(
+          "weights",
+          Range.above(0),
+          "The shares of the tokens that the paths give, in their order. Default: by their sizes.");
   static final Option<Integer> RULES =
       Option.integer(
           "rules",
           NEWEST_RULES,
-          Range.within(1, NEWEST_RULES),
+          Range.within(1, DataFiles.STREAMED_RULES),
           "Version of the rules for reading, splitting, tokenizing and ordering; a run keeps its"
-              + " own. Chats take the oldest that read them alike, from 3 on.");
+              + " own. Chats take the oldest that read them alike, from 3 on, and streamed text"
+              + " takes 7.");
 
   @Override
   public MethodInfo methodInfo() {
@@ -125,6 +138,8 @@ public final class TextProvider implements DatasetProvider {
         FIELD,
         TOKENIZER,
         CACHE,
+        STREAM,
+        WEIGHTS,
         RULES,
         ChatData.FIELDS,
         ChatData.TEMPLATE,
@@ -137,6 +152,9 @@ public final class TextProvider implements DatasetProvider {
   @Override
   public Dataset open(DatasetRequest request) {
     try {
+      if (isStreamed(request)) {
+        return StreamedCorpus.open(request);
+      }
       Optional<ChatData> chats = chats(request);
       if (chats.isPresent()) {
         try (ChatData data = chats.get()) {
@@ -144,7 +162,7 @@ public final class TextProvider implements DatasetProvider {
         }
       }
       List<Path> paths = locations(request, notices(request));
-      Tokenizer tokenizer = tokenizer(request.get(TOKENIZER), request.get(RULES));
+      Tokenizer tokenizer = tokenizer(request);
       Path heldOut = validationLocation(request, paths, notices(request));
       if (request.get(RULES) == 1) {
         return PlainText.readAsFirstRelease(request, paths.getFirst());
@@ -183,8 +201,16 @@ public final class TextProvider implements DatasetProvider {
     }
   }
 
+  /** Data that is only measured is read whole. A new run has resolved "auto". */
+  static boolean isStreamed(DatasetRequest request) {
+    return !request.measuring() && DataFiles.isStreamed(request.get(STREAM));
+  }
+
   /** See {@link ChatData#open}. */
   static Optional<ChatData> chats(DatasetRequest request) throws IOException {
+    if (isStreamed(request)) {
+      return Optional.empty();
+    }
     if (!request.text("path", "").isEmpty() && byNames(request)) {
       List<Notice> fetched = new ArrayList<>();
       List<Path> paths = locations(request, fetched::add);
@@ -201,7 +227,7 @@ public final class TextProvider implements DatasetProvider {
           if (!StoredTokens.isNamedColumn(request, texts) && holdChats(texts, request)) {
             checkSkipped(request, paths, heldOut, _ -> {});
             fetched.forEach(notices(request));
-            Tokenizer tokenizer = tokenizer(request.get(TOKENIZER), request.get(RULES));
+            Tokenizer tokenizer = tokenizer(request);
             return Optional.of(
                 new ChatData(request, texts, tokenizer, share(request), byteLimit(request)));
           }
@@ -323,7 +349,9 @@ public final class TextProvider implements DatasetProvider {
   /** See {@link DataFiles#rulesFor}. */
   static int rulesFor(DatasetRequest request, boolean builtIn) throws IOException {
     int rules = request.get(RULES);
-    if (!byNames(request) || (hasCorpusRules(request) && request.get(MAX_BYTES).isPresent())) {
+    if (!byNames(request)
+        || isStreamed(request)
+        || (hasCorpusRules(request) && request.get(MAX_BYTES).isPresent())) {
       return rules;
     }
     List<Path> paths = locations(request, _ -> {});
@@ -393,6 +421,10 @@ public final class TextProvider implements DatasetProvider {
       DatasetRequest request, ZipScanner zip, boolean validation) {
     SplitUse use = validation ? SplitUse.MEASURING : use(request, validationLocation(request));
     return DataFiles.used(zip.candidates(request.get(RULES) == 1), fileOptions(request), use, true);
+  }
+
+  static Tokenizer tokenizer(DatasetRequest request) {
+    return tokenizer(request.get(TOKENIZER), request.get(RULES));
   }
 
   private static Tokenizer tokenizer(String path, int rules) {

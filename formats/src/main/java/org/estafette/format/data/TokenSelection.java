@@ -83,7 +83,7 @@ record TokenSelection(
   }
 
   /** An estimate of the size of the tokens' text in UTF-8. */
-  private static long textBytes(TokenArray tokens, Tokenizer tokenizer) {
+  static long textBytes(TokenArray tokens, Tokenizer tokenizer) {
     long places = Math.min(SAMPLE, Math.ceilDiv(tokens.length(), SAMPLE));
     long bytes = 0;
     long count = 0;

@@ -53,6 +53,20 @@ public final class DataSetFiles {
     return snapshot.name().revision();
   }
 
+  HubName name() {
+    return snapshot.name();
+  }
+
+  /** Where a file is if the cache has it. */
+  Path inCache(String file) {
+    return snapshot.folder().resolve(file);
+  }
+
+  /** Where the sizes of its files are kept. */
+  Path sizesNote() {
+    return own.resolve("sizes.json");
+  }
+
   private List<String> cached() throws IOException {
     Path folder = snapshot.folder();
     try (Stream<Path> files = Files.walk(folder)) {

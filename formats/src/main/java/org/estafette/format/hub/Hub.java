@@ -51,15 +51,30 @@ public final class Hub {
   }
 
   Hub(HubSettings settings, PrintStream out, boolean terminal) {
+    this(
+        settings,
+        new DownloadProgress(out, !settings.isOn("HF_HUB_DISABLE_PROGRESS_BARS"), terminal));
+  }
+
+  private Hub(HubSettings settings, DownloadProgress progress) {
     this.settings = settings;
-    this.progress =
-        new DownloadProgress(out, !settings.isOn("HF_HUB_DISABLE_PROGRESS_BARS"), terminal);
+    this.progress = progress;
   }
 
   /** The Hub and the cache that the environment names. Progress goes to standard error. */
   public static Hub ofEnvironment() {
     return new Hub(
         HubSettings.ofProcess(), System.err, Platform.current().terminal().isInteractive());
+  }
+
+  /** The same without the user's token, for what another machine has chosen. */
+  public Hub anonymous() {
+    return new Hub(settings.anonymous(), progress);
+  }
+
+  /** Reads parts of the files of a commit, without bringing them into the cache. */
+  public HubRanges ranges(DataSetFiles files) {
+    return new HubRanges(files, settings, new HubApi(settings, progress::notice));
   }
 
   /**

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -45,7 +46,7 @@ final class HubApi implements AutoCloseable {
     this.notices = notices;
   }
 
-  private HubHttp http() throws IOException {
+  private synchronized HubHttp http() throws IOException {
     if (http == null) {
       http = new HubHttp(settings);
     }
@@ -184,6 +185,33 @@ final class HubApi implements AutoCloseable {
       throw new TransferException("the host that stores it answers " + answer.status(), null);
     }
     throw refusal(pinned, file, answer);
+  }
+
+  /** A range of a file, in one attempt. Several threads may ask at once. */
+  byte[] read(HubName pinned, String file, long from, int length) throws IOException {
+    try (Answer answer =
+        http().get(path(pinned, file), from, from + length, settings.downloadTimeout())) {
+      if (answer.status() == 200) {
+        answer.body().skipNBytes(from); // The server sends the whole file.
+      } else if (answer.status() != 206) {
+        throw refusal(pinned, file, answer);
+      } else if (!answer.header("Content-Range").startsWith("bytes " + from + "-")) {
+        throw new TransferException("the server sent another part than was asked for", null);
+      }
+      byte[] bytes = answer.body().readNBytes(length);
+      if (bytes.length < length) {
+        throw new TransferException("the transfer ended early", null);
+      }
+      return bytes;
+    }
+  }
+
+  /** The sizes of a commit's files, as far as the Hub lists them. */
+  Map<String, Long> sizes(HubName pinned) throws IOException {
+    Retries retries = new Retries(new HubPatience(TransferException::connected, notices));
+    return new HubTree(http(), settings, apiPath(pinned) + "/tree/" + pinned.revision(), retries)
+        .sizes()
+        .orElse(Map.of());
   }
 
   private static String path(HubName pinned, String file) {

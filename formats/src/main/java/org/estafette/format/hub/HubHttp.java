@@ -145,12 +145,22 @@ final class HubHttp implements AutoCloseable {
     return send(method, URI.create(endpoint + path), from, timeout);
   }
 
+  /** Asks for the bytes from one offset to just before another. */
+  Answer get(String path, long from, long to, Duration timeout) throws IOException {
+    return send("GET", URI.create(endpoint + path), "bytes=" + from + "-" + (to - 1), timeout);
+  }
+
   /** The same for an address on any host. */
   Answer send(String method, URI address, long from, Duration timeout) throws IOException {
+    return send(method, address, from > 0 ? "bytes=" + from + "-" : "", timeout);
+  }
+
+  private Answer send(String method, URI address, String range, Duration timeout)
+      throws IOException {
     URI target = address;
     String tag = "";
     for (int hop = 0; hop <= MAX_REDIRECTS; hop++) {
-      HttpResponse<InputStream> response = exchange(method, target, from, timeout);
+      HttpResponse<InputStream> response = exchange(method, target, range, timeout);
       HttpHeaders headers = response.headers();
       int status = response.statusCode();
       boolean redirect = REDIRECTS.contains(status);
@@ -176,15 +186,15 @@ final class HubHttp implements AutoCloseable {
         address + " redirects more than " + MAX_REDIRECTS + " times (expected a file)");
   }
 
-  private HttpResponse<InputStream> exchange(String method, URI target, long from, Duration timeout)
-      throws IOException {
+  private HttpResponse<InputStream> exchange(
+      String method, URI target, String range, Duration timeout) throws IOException {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(target)
             .method(method, HttpRequest.BodyPublishers.noBody())
             .header("User-Agent", "estafette")
             .header("Accept-Encoding", "identity");
-    if (from > 0) {
-      request.header("Range", "bytes=" + from + "-");
+    if (!range.isEmpty()) {
+      request.header("Range", range);
     }
     if (hasToken() && isHub(target)) {
       request.header("Authorization", authorization);

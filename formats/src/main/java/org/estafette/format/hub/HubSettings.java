@@ -50,6 +50,12 @@ final class HubSettings {
     return "";
   }
 
+  /** The same without the user's token. */
+  HubSettings anonymous() {
+    return new HubSettings(
+        name -> name.equals("HF_HUB_DISABLE_IMPLICIT_TOKEN") ? "1" : variables.apply(name));
+  }
+
   /** As in Python, the system's proxy counts unless a variable names one. */
   HubSettings with(SystemProxy proxy) {
     if (!get("https_proxy", "HTTPS_PROXY", "all_proxy", "ALL_PROXY").isEmpty()) {

@@ -6,9 +6,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.net.URI;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -40,7 +40,7 @@ final class HubTree {
   /**
    * @param next the link to the following page; empty on the last
    */
-  private record Page(List<String> files, String next) {}
+  private record Page(Map<String, Long> files, String next) {}
 
   /**
    * @param path of the commit's tree, below the endpoint
@@ -58,7 +58,12 @@ final class HubTree {
    * @throws TransferException if a later attempt may get them
    */
   Optional<Set<String>> files() throws IOException {
-    Set<String> files = new HashSet<>();
+    return sizes().map(Map::keySet);
+  }
+
+  /** The same with their sizes, which are −1 if the server does not tell. */
+  Optional<Map<String, Long>> sizes() throws IOException {
+    Map<String, Long> files = new HashMap<>();
     Set<String> asked = new HashSet<>();
     long chars = 0;
     String query = FIRST;
@@ -67,8 +72,8 @@ final class HubTree {
       if (page.isEmpty()) {
         break;
       }
-      files.addAll(page.get().files());
-      chars += page.get().files().stream().mapToLong(String::length).sum();
+      files.putAll(page.get().files());
+      chars += page.get().files().keySet().stream().mapToLong(String::length).sum();
       String next = page.get().next();
       if (next.isEmpty()) {
         return Optional.of(files);
@@ -104,10 +109,10 @@ final class HubTree {
       if (!entries.isArray()) {
         return Optional.empty();
       }
-      List<String> files = new ArrayList<>();
+      Map<String, Long> files = new HashMap<>();
       for (JsonNode entry : entries) {
         if (entry.path("type").asText().equals("file")) {
-          files.add(entry.path("path").asText());
+          files.put(entry.path("path").asText(), entry.path("size").asLong(-1));
         }
       }
       Matcher next = NEXT.matcher(String.join(",", answer.headers().allValues("Link")));

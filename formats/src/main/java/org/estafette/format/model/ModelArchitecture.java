@@ -26,6 +26,7 @@ import org.estafette.algorithm.model.llama.LlamaConfig;
 import org.estafette.device.Device;
 import org.estafette.format.safetensors.Dtype;
 import org.estafette.format.safetensors.WeightFiles;
+import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
 import org.jspecify.annotations.Nullable;
@@ -133,6 +134,14 @@ public final class ModelArchitecture {
     // A second copy would go stale as the table is trained.
     SortedMap<String, List<Integer>> shapes = new TreeMap<>(model.shapes());
     shapes.remove(head);
+    return new ModelArchitecture(json, reason, shapes);
+  }
+
+  /** The same with the tensors that transformers would save. */
+  static ModelArchitecture listed(
+      ObjectNode json, String reason, Map<String, List<Integer>> tensors) {
+    SortedMap<String, List<Integer>> shapes = new TreeMap<>(TensorRanges.ORDER);
+    shapes.putAll(tensors);
     return new ModelArchitecture(json, reason, shapes);
   }
 
@@ -363,6 +372,15 @@ public final class ModelArchitecture {
       return this;
     }
     return of(json.deepCopy().put("torch_dtype", stored == Dtype.BF16 ? "bfloat16" : "float16"));
+  }
+
+  /**
+   * Draws the weights of a built-in family as transformers does.
+   *
+   * @throws IllegalArgumentException unless the model is built in
+   */
+  public Float32Vector randomWeights(long seed) {
+    return RandomWeights.draw(config(), new ConfigJson(json), table(), seed);
   }
 
   /** The hidden size. */

@@ -25,6 +25,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.estafette.format.download.Retries;
 
@@ -54,6 +55,10 @@ public final class LocalHub implements AutoCloseable {
 
   final List<Request> requests = new CopyOnWriteArrayList<>();
   final Queue<Fault> faults = new ConcurrentLinkedQueue<>();
+
+  /** The bytes of files that it has sent. */
+  public final AtomicLong sent = new AtomicLong();
+
   public final Set<String> gated = ConcurrentHashMap.newKeySet();
 
   /** Models that have become private. */
@@ -251,12 +256,18 @@ public final class LocalHub implements AutoCloseable {
       return;
     }
     String range = fault == Fault.NO_RANGES ? null : x.getRequestHeaders().getFirst("Range");
-    int from = range == null ? 0 : Integer.parseInt(range.replaceAll("\\D", ""));
-    int length = content.length - from;
+    String[] ends =
+        range == null ? new String[] {"0", ""} : range.substring("bytes=".length()).split("-", -1);
+    int from = Integer.parseInt(ends[0]);
+    int length =
+        (ends[1].isEmpty()
+                ? content.length
+                : Math.min(content.length, Integer.parseInt(ends[1]) + 1))
+            - from;
+    sent.addAndGet(length);
     if (range != null) {
       x.getResponseHeaders()
-          .set(
-              "Content-Range", "bytes " + from + "-" + (content.length - 1) + "/" + content.length);
+          .set("Content-Range", "bytes " + from + "-" + (from + length - 1) + "/" + content.length);
     }
     if (fault == Fault.DAMAGE) {
       content[content.length - 1] ^= 1;

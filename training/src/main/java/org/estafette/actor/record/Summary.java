@@ -60,6 +60,8 @@ import org.jspecify.annotations.Nullable;
  * @param verdict on the run; null if an earlier release wrote the summary
  * @param workerBatches the samples of {@code workerSteps}, counted in whole batches; empty if every
  *     step had a whole one
+ * @param sourceLosses the validation loss on each source of a streamed text at the end; empty
+ *     unless there are several
  */
 @API(status = API.Status.STABLE)
 public record Summary(
@@ -98,7 +100,8 @@ public record Summary(
     @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Long> workerSteps,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Long> otherDataSteps,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Verdict verdict,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Double> workerBatches) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Double> workerBatches,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Double> sourceLosses) {
   /** For a run from scratch. */
   public Summary(
       String strategy,
@@ -446,6 +449,7 @@ public record Summary(
         workerSteps,
         otherDataSteps,
         verdict,
+        Map.of(),
         Map.of());
   }
 
@@ -461,6 +465,10 @@ public record Summary(
         workerBatches == null
             ? Map.of()
             : Collections.unmodifiableMap(new LinkedHashMap<>(workerBatches));
+    sourceLosses =
+        sourceLosses == null
+            ? Map.of()
+            : Collections.unmodifiableMap(new LinkedHashMap<>(sourceLosses));
     otherDataSteps =
         otherDataSteps == null
             ? Map.of()

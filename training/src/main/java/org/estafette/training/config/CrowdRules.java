@@ -123,6 +123,7 @@ final class CrowdRules {
     return run.isNew()
         && run.workers() > SMALL_CROWD
         && !isScript(run)
+        && !run.isFromScratch()
         && !RewardRules.hasRewards(run)
         && Tuning.isOn(run)
         && (run.isOpen("model.batch") || run.source("model.batch") == Source.RULE)
@@ -138,16 +139,20 @@ final class CrowdRules {
    */
   private static int largestBatch(Draft run) {
     SectionReader v = run.values();
-    double ofWorker =
-        CRITICAL_BATCH * Math.sqrt((double) v.get(RunConfig.TOKENS)) / effectiveWorkers(run);
+    double ofWorker = criticalTokens(run) / effectiveWorkers(run);
     return Math.max(1, (int) (ofWorker / v.get(ModelSection.CONTEXT)));
+  }
+
+  /** The most tokens that one step of all workers together should have. */
+  static double criticalTokens(Draft run) {
+    return CRITICAL_BATCH * Math.sqrt((double) run.values().get(RunConfig.TOKENS));
   }
 
   /**
    * The total speed of those that will not have to wait. Machines that have yet to join may be
    * worth one or all of them, so they count as the geometric mean.
    */
-  private static double effectiveWorkers(Draft run) {
+  static double effectiveWorkers(Draft run) {
     if (run.hasMachine() && run.machine().layout() == Known.Layout.OTHER_NODES) {
       return Math.sqrt(run.workers());
     }

@@ -49,7 +49,12 @@ final class Draft {
   }
 
   boolean hasModel() {
-    return request.known().model() != null;
+    return request.known().model() != null && !has(Preset.FROM_SCRATCH);
+  }
+
+  /** Whether the {@link #model} begins with random weights. */
+  boolean isFromScratch() {
+    return request.known().model() != null && has(Preset.FROM_SCRATCH);
   }
 
   Known.Model model() {

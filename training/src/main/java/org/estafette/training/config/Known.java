@@ -18,7 +18,12 @@ public record Known(@Nullable Model model, @Nullable Data data, @Nullable Machin
    * @param baseFormat the format of the base that the adapter was trained on; null if not recorded
    */
   public record Model(
-      int width, int positions, boolean builtIn, int adapterRank, @Nullable String baseFormat) {}
+      int width,
+      int positions,
+      boolean builtIn,
+      int adapterRank,
+      @Nullable String baseFormat,
+      long parameters) {}
 
   /**
    * The training data of a new run.
@@ -36,10 +41,10 @@ public record Known(@Nullable Model model, @Nullable Data data, @Nullable Machin
    * @param reason for that number; empty if the machine has no say in it
    * @param layout where its workers run
    * @param sharing whether its only worker will share the model with others
-   * @param samplesOnGpu whether its workers are likely to write answers on a GPU
+   * @param onGpu whether its workers are likely to compute on a GPU
    */
   public record Machine(
-      int workers, String reason, Layout layout, Sharing sharing, boolean samplesOnGpu) {}
+      int workers, String reason, Layout layout, Sharing sharing, boolean onGpu) {}
 
   /** Where the workers of a machine run. */
   public enum Layout {

@@ -12,6 +12,9 @@ public enum Preset {
   /** The defaults of {@code --lora}. */
   ADAPTERS,
 
+  /** The defaults of {@code --from-scratch}, with which the known model has no weights. */
+  FROM_SCRATCH,
+
   /** The defaults of {@code --job}, whose tasks come and go in any number. */
   JOB,
 

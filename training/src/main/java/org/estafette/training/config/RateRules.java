@@ -38,6 +38,11 @@ final class RateRules {
           List.of(
               ADAPTERS.rule("adapters get", FineTuneRules::trainsAdapters),
               ALL_WEIGHTS.rule("a pretrained model gets", Draft::hasModel),
+              compute(
+                  RATE,
+                  Draft::isFromScratch,
+                  PretrainingRules::rate,
+                  "the best rate falls as a run's computation grows (arXiv 2401.02954)"),
               choose(
                   RATE,
                   0.005,
@@ -138,7 +143,8 @@ final class RateRules {
             * Math.sqrt((double) MUON_WIDTH / Math.max(MUON_WIDTH, width(run))));
   }
 
-  private static int width(Draft run) {
+  /** That of a model without a config.json; 0 if it does not tell. */
+  static int width(Draft run) {
     SectionReader v = run.values();
     return MethodKind.MODEL
         .methods()

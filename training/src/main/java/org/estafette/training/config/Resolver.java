@@ -21,6 +21,7 @@ final class Resolver {
               MachineRules.ALL,
               RewardRules.ALL,
               FineTuneRules.ALL,
+              PretrainingRules.ALL,
               RepeatableRules.ALL,
               CrowdRules.BATCH,
               RateRules.DEFAULTS,

@@ -101,7 +101,7 @@ final class RewardRules {
         || !run.hasDefault("rewards.group")) {
       return SMALL_BATCH;
     }
-    boolean gpu = run.hasMachine() && run.machine().samplesOnGpu();
+    boolean gpu = run.hasMachine() && run.machine().onGpu();
     boolean alone = run.workers() == 1;
     double epochs = Epochs.read(run.values()).count();
     long problems = Math.round(run.data().samples() * (epochs > 0 ? epochs : 1));

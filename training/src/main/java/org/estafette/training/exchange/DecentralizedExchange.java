@@ -10,6 +10,7 @@ import org.estafette.algorithm.guard.GuardState;
 import org.estafette.algorithm.legacy.LegacyScheduler;
 import org.estafette.algorithm.pace.BatchSize;
 import org.estafette.algorithm.pace.LocalSteps;
+import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.peer.CoordinatedPeer;
 import org.estafette.algorithm.peer.PeerLedger;
 import org.estafette.algorithm.peer.PeerLines;
@@ -132,6 +133,16 @@ public final class DecentralizedExchange extends Exchange {
     BatchSize batch = feed.budget().batch();
     PeerProgress start = PeerProgress.of(resume, batch);
     PeerLedger.HandOver handOver = ConfiguredPeers.handOver(config);
+    if (feed.sharing() instanceof ShardChoice.InStretches choice) {
+      return PeerLedger.ofStretches(
+          start,
+          ConfiguredPeers.plan(config, 0),
+          choice,
+          batch.samples(),
+          feed.budget().steps(),
+          handOver,
+          workers);
+    }
     return deals()
         ? PeerLedger.ofSharedData(
             start,

@@ -42,7 +42,7 @@ public final class ServerPlans {
   static ServerPlan of(RunPlan plan, long run, Feed feed) {
     long[] sizes = new long[feed.dataset().shards()];
     Arrays.setAll(sizes, feed.dataset()::shardTokens);
-    ShardChoice choice = feed.shared() ? new ShardChoice.Shared() : shardChoice(plan);
+    ShardChoice choice = feed.shared() ? feed.sharing() : shardChoice(plan);
     return of(plan, run, feed.budget().steps(), sizes, feed.budget().batch(), choice);
   }
 

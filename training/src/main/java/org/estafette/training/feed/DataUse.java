@@ -1,8 +1,10 @@
 package org.estafette.training.feed;
 
+import org.estafette.format.data.StreamedCorpus;
 import org.estafette.format.data.UnreadableDataException;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.Settings;
+import org.estafette.training.config.StreamSection;
 
 /** What the data is opened for. That decides which settings follow from it. */
 public sealed interface DataUse {
@@ -21,8 +23,8 @@ public sealed interface DataUse {
   }
 
   /** The same on a node that joins. */
-  static DataUse joining(RunConfig config) {
-    return of(config) instanceof Recorded ? new Joined() : NEW;
+  static DataUse joining(RunConfig config, StreamedCorpus.Coordinator coordinator) {
+    return of(config) instanceof Recorded ? new Joined(coordinator) : NEW;
   }
 
   /** A new run, some of whose settings follow its data. */
@@ -41,11 +43,17 @@ public sealed interface DataUse {
     }
   }
 
-  /** A node that has joined a run, and reads the run's data. */
-  record Joined() implements DataUse {
+  /**
+   * A node that has joined a run, and reads the run's data.
+   *
+   * @param coordinator is asked for the blocks of a streamed text
+   */
+  record Joined(StreamedCorpus.Coordinator coordinator) implements DataUse {
     @Override
     public SettledData read(RunConfig config, Datasets datasets) throws UnreadableDataException {
-      return SettledData.recorded(config, datasets);
+      return StreamSection.of(config).enabled()
+          ? new SettledData(config, datasets.join(config, coordinator))
+          : SettledData.recorded(config, datasets);
     }
   }
 

@@ -1,8 +1,10 @@
 package org.estafette.training.feed;
 
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.estafette.algorithm.data.Batching;
 import org.estafette.algorithm.data.Dataset;
@@ -11,12 +13,14 @@ import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.data.DataFiles;
+import org.estafette.format.data.StreamedCorpus;
 import org.estafette.format.data.UnreadableDataException;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
 import org.estafette.training.config.DataSection;
 import org.estafette.training.config.MethodKind;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.StreamSection;
 import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.plan.Circumstance;
 import org.estafette.training.plan.ExchangeKind;
@@ -71,11 +75,43 @@ public record Datasets(Facts facts, ReadProgress progress, Consumer<Notice> noti
    */
   Dataset open(RunConfig config, @Nullable ExampleDataset read, boolean validationOnly)
       throws UnreadableDataException {
-    boolean shared = byEpochs(config) || sharesText(config);
+    boolean shared = byEpochs(config) || sharesText(config) || StreamSection.of(config).enabled();
     return open(config, shared ? 1 : config.shards().count(), read, validationOnly);
   }
 
   Dataset open(RunConfig config, int shards, @Nullable ExampleDataset read, boolean validationOnly)
+      throws UnreadableDataException {
+    return open(
+        config,
+        shards,
+        validationOnly,
+        (provider, request) ->
+            read == null
+                ? provider.open(request)
+                : new ExampleDataset(read.examples(), read.tokenizer(), request));
+  }
+
+  /** Opens the streamed text of a run on a node that joins it. */
+  Dataset join(RunConfig config, StreamedCorpus.Coordinator coordinator)
+      throws UnreadableDataException {
+    return open(
+        config,
+        1,
+        false,
+        (_, request) -> {
+          try {
+            return StreamedCorpus.join(request, coordinator);
+          } catch (IOException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
+          }
+        });
+  }
+
+  private Dataset open(
+      RunConfig config,
+      int shards,
+      boolean validationOnly,
+      BiFunction<DatasetProvider, DatasetRequest, Dataset> opener)
       throws UnreadableDataException {
     DataSection data = config.data();
     Map<String, String> options = new TreeMap<>(data.kind().options());
@@ -86,9 +122,8 @@ public record Datasets(Facts facts, ReadProgress progress, Consumer<Notice> noti
       return MethodKind.DATA.make(
           data.kind(),
           provider ->
-              open(
+              opener.apply(
                   provider,
-                  read,
                   new DatasetRequest(
                       options,
                       SharedModelKind.of(config) == SharedModelKind.MODULES
@@ -109,12 +144,5 @@ public record Datasets(Facts facts, ReadProgress progress, Consumer<Notice> noti
       }
       throw e;
     }
-  }
-
-  private static Dataset open(
-      DatasetProvider provider, @Nullable ExampleDataset read, DatasetRequest request) {
-    return read == null
-        ? provider.open(request)
-        : new ExampleDataset(read.examples(), read.tokenizer(), request);
   }
 }

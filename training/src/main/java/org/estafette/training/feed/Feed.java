@@ -15,9 +15,11 @@ import org.estafette.algorithm.data.IndexedDataset;
 import org.estafette.algorithm.data.OrderedBatches;
 import org.estafette.algorithm.data.SampleBatches;
 import org.estafette.algorithm.data.ShuffledOrder;
+import org.estafette.algorithm.data.StreamedText;
 import org.estafette.algorithm.data.TokenDataset;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.ProcessModel;
+import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.train.CurriculumBatches;
 import org.estafette.algorithm.train.DataTransform;
 import org.estafette.training.config.MethodChoice;
@@ -60,7 +62,7 @@ public final class Feed {
     this.own = ownData && kind != FeedKind.ROUTED; // A round names its path, whoever has the data.
     this.config = plan.config();
     this.dataset = dataset;
-    this.inTurns = config.withoutServer() && shared();
+    this.inTurns = config.withoutServer() && shared() && !(dataset instanceof StreamedText);
     DataOrder order = ConfiguredMethods.order(config);
     this.curriculum = order instanceof Curriculum chosen ? chosen : null;
 
@@ -166,6 +168,13 @@ public final class Feed {
     return byEpochs() || streams();
   }
 
+  /** How the workers divide a shard that is {@link #shared}. */
+  public ShardChoice sharing() {
+    return dataset instanceof StreamedText text
+        ? new ShardChoice.InStretches(text.stepsOfEpochs(0, 1, config.model().stepBatch()))
+        : new ShardChoice.Shared();
+  }
+
   private boolean byEpochs() {
     return kind == FeedKind.EPOCHS;
   }
@@ -179,11 +188,12 @@ public final class Feed {
   }
 
   static boolean streams(RunConfig config, Dataset dataset) {
-    return dataset instanceof TokenDataset text
-        && text.goesInPasses()
-        && text.shards() == 1
-        && config.hasDefault("data.order")
-        && !config.schedule().perShard();
+    return dataset instanceof StreamedText
+        || (dataset instanceof TokenDataset text
+            && text.goesInPasses()
+            && text.shards() == 1
+            && config.hasDefault("data.order")
+            && !config.schedule().perShard());
   }
 
   /** The shards that rounds can name. */

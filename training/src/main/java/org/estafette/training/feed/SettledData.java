@@ -8,12 +8,14 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.data.Examples;
+import org.estafette.algorithm.data.StreamedText;
 import org.estafette.format.data.UnreadableDataException;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.Epochs;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.Settings;
 import org.estafette.training.config.Source;
+import org.estafette.training.config.StreamSection;
 import org.estafette.training.plan.Circumstance;
 import org.estafette.training.plan.FeedKind;
 import org.estafette.training.plan.PlanRefusal;
@@ -152,10 +154,26 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
     Settings columns = TableSettings.of(first, opener.notices());
     first = first.with(columns);
     Dataset read = opener.open(first, null, false);
+    if (needsCount(first, read)) {
+      columns =
+          columns.withDerived(
+              StreamSection.MODE, "counted", "a whole pass needs the size of every block");
+      first = first.with(columns);
+      read = opener.open(first, null, false);
+    }
     RunConfig config =
         source.read(first, read, changed(given, length(plan, read, overridden)).over(columns));
     SettledData data = new SettledData(config, reopened(first, read, config, opener));
     return opener.byEpochs(config) ? data.counted(first.epochs().off(), opener) : data;
+  }
+
+  /** By estimates, a pass over a streamed text leaves a margin out, which a longer run must not. */
+  private static boolean needsCount(RunConfig config, Dataset read) {
+    return read instanceof StreamedText text
+        && !text.isCounted()
+        && (!config.epochs().off()
+            || (StreamSection.of(config).weights().isEmpty()
+                && config.tokens() > text.passTokens()));
   }
 
   private static boolean allowsEpochs(RunPlan plan) {

@@ -7,6 +7,7 @@ import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.CountedEpochs;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ExampleDataset;
+import org.estafette.algorithm.data.StreamedText;
 import org.estafette.algorithm.data.TextDataset;
 import org.estafette.algorithm.data.TokenDataset;
 import org.estafette.algorithm.model.ProcessModel;
@@ -74,7 +75,10 @@ public final class StepBudget {
 
     this.padded = dataset instanceof ExampleDataset;
     boolean windows =
-        shared == null && (dataset instanceof TextDataset || dataset instanceof TokenDataset);
+        shared == null
+            && (dataset instanceof TextDataset
+                || dataset instanceof TokenDataset
+                || dataset instanceof StreamedText);
     this.mayHaveCut = windows && config.tuned();
     // On a shard of its own, the rest of a cut batch is lost, which only windows can afford.
     this.divisible =

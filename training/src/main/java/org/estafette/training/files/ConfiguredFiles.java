@@ -22,6 +22,7 @@ import org.estafette.format.model.ModelFolder;
 import org.estafette.format.tokenizer.TokenizerFolder;
 import org.estafette.training.config.MethodKind;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.StreamSection;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the parts of a configuration on this disk. It never uses the network. */
@@ -55,6 +56,9 @@ final class ConfiguredFiles {
    * @param reference whether the loss needs the model that the run began with
    */
   boolean isRead(Part part, boolean reference) {
+    if (part.isData() && StreamSection.of(config).enabled()) {
+      return false; // It travels block by block.
+    }
     boolean lora = config.model().lora().isPresent();
     boolean named = !value(part).isEmpty();
     return switch (part.kind) {
@@ -150,7 +154,7 @@ final class ConfiguredFiles {
     return MethodKind.DATA.provider(config.data().kind());
   }
 
-  private DatasetRequest request() {
+  DatasetRequest request() {
     return new DatasetRequest(
         Map.of("path", config.data().path()),
         1,

@@ -56,7 +56,7 @@ record DataChange(String what, List<DataPiece> pieces, boolean training, boolean
         !training || touched.isEmpty() || touched.stream().anyMatch(mayBeHeldOut(before, now));
     String what =
         pieces.isEmpty()
-            ? (now.pieces.isEmpty() ? "the data's settings" : "the same files")
+            ? (now.pieces.isEmpty() ? "the data's files or settings" : "the same files")
                 + " now give other tokens or another split, as after a change of the tokenizer,"
                 + " the template, the seed or the held-out share"
             : files(gone, added, before, now);

@@ -11,12 +11,15 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.TextOptions;
 import org.estafette.format.chat.VisibleText;
+import org.estafette.format.data.StreamedCorpus;
 import org.estafette.format.download.Retries;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.platform.Sha256;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.StreamSection;
 import org.estafette.training.feed.RunData;
 import org.estafette.training.files.FilePlan.Action;
 import org.estafette.training.files.FilePlan.Step;
@@ -107,6 +110,14 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, String tokens, 
       }
     }
     FileManifest manifest = Manifests.await(source, retries, notices);
+    boolean ownText = replacesStreamedText(config, source, retries);
+    if (ownText) {
+      notices.accept(
+          Notice.note(
+              VisibleText.of(String.join(", ", config.data().paths()))
+                  + " is not the run's corpus, so this node uses it as its own; it stays on this"
+                  + " machine"));
+    }
     FilePlan plan = new FilePlan(config, manifest, cache, notices);
     for (Step step : plan.steps()) {
       if (step.action() == Action.REFUSE) {
@@ -130,6 +141,9 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, String tokens, 
               .run(step.found());
         }
       }
+      if (ownText) {
+        return new NodeFiles(withOwnText(plan.config()), manifest.data(), "", release);
+      }
       return new NodeFiles(
           plan.config(),
           plan.ownData() ? manifest.data() : null,
@@ -139,6 +153,24 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, String tokens, 
       release.run();
       throw e;
     }
+  }
+
+  private static boolean replacesStreamedText(RunConfig config, FileSource source, Retries retries)
+      throws IOException {
+    return StreamSection.of(config).enabled()
+        && config.typed(Part.DATA.setting)
+        && !retries.get(
+            () -> StreamedCorpus.isCopy(new ConfiguredFiles(config).request(), source::open));
+  }
+
+  /** It is read whole, and a share of it is held out, unless the node says otherwise. */
+  private static RunConfig withOwnText(RunConfig config) {
+    String why = "goes with this machine's data";
+    RunConfig whole = config.with(StreamSection.off(why));
+    return config.typed(Part.VALIDATION.setting)
+        ? whole
+        : whole.withDerived(
+            Part.VALIDATION.setting, String.valueOf(TextOptions.DEFAULT_VALIDATION_FRACTION), why);
   }
 
   /** Changes whenever the run's files do. A guest gets no stamps, and waits for the digests. */

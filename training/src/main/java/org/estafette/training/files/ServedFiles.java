@@ -22,6 +22,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.algorithm.data.StreamedText;
+import org.estafette.format.data.DataSetName;
+import org.estafette.format.data.StreamedCorpus;
 import org.estafette.format.data.ZipExcerpt;
 import org.estafette.format.model.KnownDigests;
 import org.estafette.training.config.RunConfig;
@@ -51,6 +54,8 @@ public final class ServedFiles implements FileSource, AutoCloseable {
 
   private record Served(String name, LocalFiles.File file) {}
 
+  private record ServedBlocks(StreamedCorpus corpus, boolean withData) {}
+
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Index(byte[] manifest, Map<String, Served> byDigest) {}
 
@@ -70,6 +75,9 @@ public final class ServedFiles implements FileSource, AutoCloseable {
   private final CompletableFuture<Index> index = new CompletableFuture<>();
   private @Nullable Thread reader;
 
+  /** Null unless the run streams its text. */
+  private @Nullable ServedBlocks blocks;
+
   /**
    * Lists the files that the workers of a run read.
    *
@@ -80,14 +88,22 @@ public final class ServedFiles implements FileSource, AutoCloseable {
         new ServedStages(
             () -> parts.stages().map(ConfiguredStages::facts),
             () -> parts.stages().flatMap(ConfiguredStages::base));
-    return new ServedFiles(
-        parts.config(),
-        parts.plan().needsReference(),
-        RunData.of(parts.feed()),
-        DataReading.contentDigest(parts.dataset()),
-        folder,
-        stages,
-        new ServedMemory(() -> Optional.of(parts.leastMemory().get())));
+    ServedFiles files =
+        new ServedFiles(
+            parts.config(),
+            parts.plan().needsReference(),
+            RunData.of(parts.feed()),
+            DataReading.contentDigest(parts.dataset()),
+            folder,
+            stages,
+            new ServedMemory(() -> Optional.of(parts.leastMemory().get())));
+    if (parts.dataset() instanceof StreamedText text
+        && text.corpus() instanceof StreamedCorpus corpus) {
+      files.blocks =
+          new ServedBlocks(
+              corpus, parts.config().network().files().serveData() && !files.holdsSecrets());
+    }
+    return files;
   }
 
   ServedFiles(RunConfig config, boolean reference, RunData data, Path folder) {
@@ -160,7 +176,32 @@ public final class ServedFiles implements FileSource, AutoCloseable {
         }
       }
     }
-    return unlisted.isEmpty() && config.network().files().serveData();
+    return unlisted.isEmpty()
+        && config.network().files().serveData()
+        && (blocks == null || blocks.withData());
+  }
+
+  /** Whether a key, or the run's own output, is among the files of a streamed text. */
+  private boolean holdsSecrets() {
+    ConfiguredFiles configured = new ConfiguredFiles(config);
+    for (Part part : Part.values()) {
+      if (part.isData()
+          && configured.namesFile(part)
+          && DataSetName.of(configured.value(part)) == null) {
+        try {
+          if (configured.list(part).files().stream().anyMatch(file -> isSecret(file.path()))) {
+            LOG.warn(
+                "the run's {} is not served, because it contains a key or the run's own output",
+                part.label);
+            return true;
+          }
+        } catch (IOException e) {
+          cannotRead(part, e);
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   /** The reason stays in this machine's log, as it may name any path. */
@@ -184,6 +225,11 @@ public final class ServedFiles implements FileSource, AutoCloseable {
   public InputStream open(String sha256, long from) throws IOException {
     if (sha256.equals(ServedMemory.NAME)) {
       return memory.open();
+    }
+    InputStream block =
+        blocks == null ? null : blocks.corpus().serve(sha256, from, blocks.withData());
+    if (block != null) {
+      return block;
     }
     InputStream ofStages = stages.open(sha256, from);
     if (ofStages != null) {

@@ -1,5 +1,6 @@
 package org.estafette.training.machine;
 
+import java.util.List;
 import java.util.Optional;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.format.model.ModelArchitecture;
@@ -50,13 +51,23 @@ public record EngineChoice(Want want, String reason, String wayOut) {
         !text.isEmpty() && config.model().kind().name().equals(PretrainedProvider.KIND);
     EngineChoice choice;
     try {
-      choice = of(config.device(), pretrained ? ModelArchitecture.parse(text) : null);
+      choice =
+          of(
+              config.device(),
+              pretrained ? ModelArchitecture.parse(text) : null,
+              pretrained || isOwnDecoder(config));
     } catch (IllegalArgumentException e) {
       return JAVA; // Describing the model says what is wrong with it.
     }
     return choice.want != Want.FOR_GPU
         ? choice
         : obstacle(config).map(why -> new EngineChoice(Want.NOT, why)).orElse(choice);
+  }
+
+  /** Files that ask for neither tuning nor the fastest precision keep the engine that they had. */
+  private static boolean isOwnDecoder(RunConfig config) {
+    return List.of("gpt", "llama").contains(config.model().kind().name())
+        && (config.tuned() || config.device().precision() == null);
   }
 
   /** Why PyTorch cannot train this run on any device. */
@@ -76,6 +87,11 @@ public record EngineChoice(Want want, String reason, String wayOut) {
    * @throws ConfigException if the user has asked for the built-in engine in vain
    */
   public static EngineChoice of(Processors asked, @Nullable ModelArchitecture pretrained) {
+    return of(asked, pretrained, pretrained != null);
+  }
+
+  private static EngineChoice of(
+      Processors asked, @Nullable ModelArchitecture pretrained, boolean suitsGpu) {
     Optional<String> family =
         Optional.ofNullable(pretrained).flatMap(ModelArchitecture::whyNotBuiltIn);
     Optional<String> device =
@@ -103,7 +119,7 @@ public record EngineChoice(Want want, String reason, String wayOut) {
           yield new EngineChoice(Want.REQUIRED, onlyTorch.get(), wayOut);
         }
         boolean onlyCpu = asked.entries().stream().allMatch("cpu"::equals);
-        yield pretrained != null && !onlyCpu && !Gpus.forTraining().isEmpty()
+        yield suitsGpu && !onlyCpu && !Gpus.forTraining().isEmpty()
             ? new EngineChoice(Want.FOR_GPU, "this machine has a GPU")
             : JAVA;
       }

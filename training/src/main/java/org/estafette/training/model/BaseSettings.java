@@ -53,6 +53,11 @@ public final class BaseSettings {
     return value(config, ARCHITECTURE);
   }
 
+  /** Whether the run began with the trained weights of a model in Hugging Face's format. */
+  public static boolean isPretrained(RunConfig config) {
+    return !architecture(config).isEmpty() && !config.model().init().isEmpty();
+  }
+
   private static String value(RunConfig config, String key) {
     return config.source().getString("estafette." + key);
   }

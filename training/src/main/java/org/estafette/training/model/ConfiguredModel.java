@@ -289,7 +289,7 @@ public final class ConfiguredModel implements AutoCloseable {
   public boolean seeded() {
     return !keys.external()
         && keys.adapter().isEmpty()
-        && (keys.init().isEmpty() || keys.lora().isPresent());
+        && (keys.init().isEmpty() ? spec.whyNotBuiltIn().isEmpty() : keys.lora().isPresent());
   }
 
   public String describe() {
@@ -297,7 +297,9 @@ public final class ConfiguredModel implements AutoCloseable {
     Object type = spec.transformersConfig().get("model_type");
     StringBuilder text = new StringBuilder(keys.kind().name());
     if (keys.kind().name().equals(PretrainedProvider.KIND) && type != null) {
-      text = new StringBuilder(type + " from " + keys.init());
+      text =
+          new StringBuilder(
+              type + " from " + (keys.init().isEmpty() ? "random weights" : keys.init()));
       text.append(keys.adapter().isEmpty() ? "" : " with " + keys.adapter());
     }
     text.append(String.format(Locale.ROOT, ", %,d parameters", spec.base().parameters()));
@@ -316,6 +318,9 @@ public final class ConfiguredModel implements AutoCloseable {
 
     if (frozen == null && !keys.init().isEmpty()) {
       return InitialModel.read(keys, layout(), names(spec.transformersConfig()));
+    }
+    if (frozen == null && form != null) {
+      return TransformersWeights.draw(form, config.seed());
     }
     if (!keys.adapter().isEmpty() && !keys.loraConfig().isEmpty()) {
       return InitialModel.readAdapter(keys, spec.base(), layout());

@@ -15,13 +15,19 @@ import org.estafette.format.data.DataFiles;
 import org.estafette.format.data.DataSetName;
 import org.estafette.format.data.HubData;
 import org.estafette.format.data.SplitUse;
+import org.estafette.format.data.StreamedCorpus;
 import org.estafette.format.data.UnreadableDataException;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
 import org.estafette.training.config.DataSection;
 import org.estafette.training.config.MethodKind;
+import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.Settings;
+import org.estafette.training.config.StreamSection;
+import org.estafette.training.plan.Circumstance;
+import org.estafette.training.plan.Facts;
+import org.estafette.training.plan.Planner;
 
 /**
  * The settings that tie a run to its data: the commits of data sets on the Hub, and the rules for
@@ -30,6 +36,11 @@ import org.estafette.training.config.Settings;
 public final class DataSettings {
   private static final String VALIDATION = "data.validation";
   private static final String RULES = "data.rules";
+
+  /** The sizes of text above which a run streams it unasked. */
+  private static final long STREAMED = 1L << 30;
+
+  private static final long STREAMED_FROM_SCRATCH = 1L << 24;
 
   private DataSettings() {}
 
@@ -43,7 +54,9 @@ public final class DataSettings {
         DataFiles.isShare(validation) ? SplitUse.TRAINING_AND_VALIDATION : SplitUse.TRAINING;
     return changes(
         config,
-        pinned(config.data().paths(), use),
+        StreamSection.of(config).enabled()
+            ? listed(config.data().paths(), use)
+            : pinned(config.data().paths(), use),
         HubData.pinned(validation, SplitUse.MEASURING),
         BaseSettings.PINNED);
   }
@@ -55,6 +68,48 @@ public final class DataSettings {
       all.add(HubData.pinned(one, use));
     }
     return all;
+  }
+
+  private static List<String> listed(List<String> given, SplitUse use) throws IOException {
+    List<String> all = new ArrayList<>();
+    for (String one : given) {
+      all.add(StreamedCorpus.pinned(one, use));
+    }
+    return all;
+  }
+
+  /** Whether a new run streams its text. This comes before all that would fetch it. */
+  public static Settings streaming(Request request) {
+    RunConfig config = request.resolve();
+    StreamSection keys = StreamSection.of(config);
+    if (keys.mode().equals("off") || !namesText(config)) {
+      return Settings.NONE;
+    }
+    String why =
+        keys.weights().isEmpty()
+            ? "the text is too large to be read before the first step"
+            : "only streamed text is mixed by weights";
+    Settings streamed =
+        Settings.NONE.withDerived(RULES, DataFiles.STREAMED_RULES, "the rules of streamed text");
+    if (!keys.enabled()) {
+      streamed = streamed.withDerived(StreamSection.MODE, "on", why);
+    }
+    return keys.enabled()
+            || !keys.weights().isEmpty()
+            || gainsFromStreaming(config, config.with(streamed))
+        ? streamed
+        : Settings.NONE;
+  }
+
+  /** Runs of earlier releases keep their order of samples, unless their text is very large. */
+  private static boolean gainsFromStreaming(RunConfig config, RunConfig streamed) {
+    boolean fromScratch =
+        !BaseSettings.architecture(config).isEmpty() && config.model().init().isEmpty();
+    long bytes = fromScratch ? STREAMED_FROM_SCRATCH : STREAMED;
+    return config.tuned()
+        && config.hasDefault(RULES)
+        && Planner.refusals(streamed, Facts.of(Circumstance.OPEN_LENGTH)).isEmpty()
+        && StreamedCorpus.suits(request(config, false), bytes);
   }
 
   /** The rules that the data of a measurement needs. */

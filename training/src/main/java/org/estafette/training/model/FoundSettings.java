@@ -18,7 +18,14 @@ public final class FoundSettings {
    * weights are read.
    */
   public static Request of(Request request) throws IOException {
-    return request.isNew() ? ofData(ofNewModel(request)) : ofResumed(withKeptCommits(request));
+    return request.isNew()
+        ? ofData(ofNewModel(withStreaming(request)))
+        : ofResumed(withKeptCommits(request));
+  }
+
+  /** Settles whether a new run streams its text. */
+  public static Request withStreaming(Request request) {
+    return request.withFound(DataSettings.streaming(request));
   }
 
   /** Only the rules for reading a new run's data, and what follows from its chats. */

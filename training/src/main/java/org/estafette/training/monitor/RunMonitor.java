@@ -63,6 +63,7 @@ public final class RunMonitor {
 
   private @Nullable Score validation;
   private @Nullable Score ofCore;
+  private volatile Map<String, Double> sourceLosses = Map.of();
   private volatile @Nullable FineTuneResult fineTune;
   private @Nullable DoubleSupplier privacy;
   private @Nullable RewardTracker rewards;
@@ -245,7 +246,8 @@ public final class RunMonitor {
           result == null ? null : result.question(),
           isNew ? loss(validated.core()) : null,
           fineTune == null ? null : fineTune.score(),
-          rewards);
+          rewards,
+          isNew && result != null && !result.bySource().isEmpty() ? result.bySource() : null);
     }
   }
 
@@ -636,6 +638,7 @@ public final class RunMonitor {
   public void validated(double at, Validation result, long modelTokens) {
     validation = result.score();
     ofCore = result.core();
+    sourceLosses = result.bySource();
     if (rewards != null) {
       rewards.validated(result);
     }
@@ -644,6 +647,11 @@ public final class RunMonitor {
     point(at, result);
     warnIfDiverging(at);
     snapshot = takeSnapshot(at);
+  }
+
+  /** Those of the last validation; see {@link Validation#bySource}. */
+  public Map<String, Double> sourceLosses() {
+    return sourceLosses;
   }
 
   private void warnIfDiverging(double at) {

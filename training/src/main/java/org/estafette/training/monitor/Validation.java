@@ -1,6 +1,7 @@
 package org.estafette.training.monitor;
 
 import java.util.List;
+import java.util.Map;
 import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.HeldOutQuestion;
 import org.estafette.actor.record.TaskScore;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param heldOut the point of such a run; null for others, and if its score has failed
  * @param answers some of those that were scored for it
  * @param trend null if the model is not compared with earlier ones
+ * @param bySource the loss on each source of a streamed text; empty unless there are several
  */
 public record Validation(
     @Nullable Score score,
@@ -29,7 +31,26 @@ public record Validation(
     @Nullable Score core,
     @Nullable TaskScore heldOut,
     List<RewardedAnswer> answers,
-    @Nullable Trend trend) {
+    @Nullable Trend trend,
+    Map<String, Double> bySource) {
+  /** Of data with one source. */
+  public Validation(
+      @Nullable Score score,
+      @Nullable String sample,
+      @Nullable HeldOutQuestion question,
+      @Nullable FineTuneResult fineTune,
+      @Nullable Score core,
+      @Nullable TaskScore heldOut,
+      List<RewardedAnswer> answers,
+      @Nullable Trend trend) {
+    this(score, sample, question, fineTune, core, heldOut, answers, trend, Map.of());
+  }
+
+  /** The same with the loss on each source. */
+  public Validation withSources(Map<String, Double> losses) {
+    return new Validation(score, sample, question, fineTune, core, heldOut, answers, trend, losses);
+  }
+
   /** Of a model without a core. */
   public Validation(
       Score score,
@@ -41,12 +62,14 @@ public record Validation(
 
   /** The same with the core's score. */
   public Validation withCore(@Nullable Score ofCore) {
-    return new Validation(score, sample, question, fineTune, ofCore, heldOut, answers, trend);
+    return new Validation(
+        score, sample, question, fineTune, ofCore, heldOut, answers, trend, bySource);
   }
 
   /** The same with a comparison. */
   public Validation with(Trend compared) {
-    return new Validation(score, sample, question, fineTune, core, heldOut, answers, compared);
+    return new Validation(
+        score, sample, question, fineTune, core, heldOut, answers, compared, bySource);
   }
 
   /** Without a question, for a run that is not a fine-tune. */

@@ -3,12 +3,14 @@ package org.estafette.training.plan;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.estafette.algorithm.loss.Dpo;
 import org.estafette.algorithm.privacy.PrivacyAccountant;
 import org.estafette.training.config.CoreSection;
 import org.estafette.training.config.PrivacySection;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.StagesSection;
+import org.estafette.training.config.StreamSection;
 
 /** What single choices ask of their values, of the data and of the model. */
 final class Limits {
@@ -91,6 +93,33 @@ final class Limits {
                 + plan.config().features().stages().inWords()
                 + " stages: "
                 + why);
+  }
+
+  static Optional<String> ofStreamedText(RunPlan plan) {
+    RunConfig config = plan.config();
+    return when(
+            StreamSection.of(config).mode().equals("off"),
+            "data.weights with data.stream = off (expected a streamed text, since only that is"
+                + " mixed by weights)")
+        .or(() ->
+            when(
+                config.data().path().isEmpty(),
+                "a streamed text without --data (expected the files or the name of a corpus)"))
+        .or(() ->
+            Stream.of(
+                    "data.partition",
+                    "data.order",
+                    "data.max-bytes",
+                    "shards.count",
+                    "schedule.scope")
+                .filter(key -> !config.hasDefault(key))
+                .findFirst()
+                .map(key ->
+                    key
+                        + " with a streamed text, of which all workers share all in one order"
+                        + " (expected no "
+                        + key
+                        + ", or data.stream = off)"));
   }
 
   static Optional<String> hasDocuments(RunPlan plan) {

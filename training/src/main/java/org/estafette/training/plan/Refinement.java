@@ -2,6 +2,7 @@ package org.estafette.training.plan;
 
 import static org.estafette.training.plan.Capability.FURTHER_GRADIENTS;
 import static org.estafette.training.plan.Capability.GIVEN_TARGETS;
+import static org.estafette.training.plan.Capability.NOTHING_KEPT;
 import static org.estafette.training.plan.Capability.NO_REGIONS;
 import static org.estafette.training.plan.Capability.ONE_OPTIMIZER;
 import static org.estafette.training.plan.Capability.ONE_PUSH;
@@ -25,6 +26,7 @@ import org.estafette.algorithm.train.InnerOptimizer;
 import org.estafette.training.config.ExchangeSection;
 import org.estafette.training.config.MethodKind;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.StreamSection;
 import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.method.ConfiguredPeers;
 
@@ -63,6 +65,24 @@ public enum Refinement implements Choice {
       (config, _) -> config.schedule().perShard(),
       ofShards("schedule for each shard", "schedule.scope")),
 
+  STREAMED_TEXT(
+      (config, _) ->
+          StreamSection.of(config).enabled() || !StreamSection.of(config).weights().isEmpty(),
+      Terms.of(null, "streamed text")
+          .asked(
+              config ->
+                  StreamSection.of(config).weights().isEmpty()
+                      ? "data.stream = " + StreamSection.of(config).mode()
+                      : StreamSection.WEIGHTS,
+              "data.stream = off, and no data.weights")
+          .needs(RUNS_BATCHES, "the blocks of a streamed text are dealt with the run's batches")
+          .needs(GIVEN_TARGETS, "only plain text is streamed")
+          .needs(SINGLE_MODEL, "a router reads all documents before the first step")
+          .needs(
+              NO_REGIONS,
+              "regions divide the data into shards, and a streamed text has one for all")
+          .needs(NOTHING_KEPT, "all workers share all of a streamed text")
+          .limited(Limits::ofStreamedText)),
   SHARING_LOSS(
       (config, facts) -> MethodKind.LOSS.provider(facts.loss(config)).readsOtherShards(),
       Terms.of(null, "loss with shared samples")

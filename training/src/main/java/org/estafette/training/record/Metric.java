@@ -55,6 +55,7 @@ public sealed interface Metric {
    * @param coreLoss the validation loss of the model's core; null if it was not measured
    * @param score of a fine-tune's answers, as far as it is known at a validation; otherwise null
    * @param rewards null unless the run learns from rewards, in which case it has no losses
+   * @param sourceLosses the validation loss on each of several sources; null if it was not measured
    */
   record ProgressPoint(
       double seconds,
@@ -75,7 +76,8 @@ public sealed interface Metric {
       @Nullable HeldOutQuestion question,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Double coreLoss,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TaskScores score,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable RewardProgress rewards)
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable RewardProgress rewards,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Map<String, Double> sourceLosses)
       implements Metric {
     /** Earlier releases wrote an ε for runs without a server, which were not private. */
     public ProgressPoint {
@@ -115,6 +117,7 @@ public sealed interface Metric {
           telemetry,
           sample,
           epsilon,
+          null,
           null,
           null,
           null,
@@ -173,7 +176,8 @@ public sealed interface Metric {
           other.question,
           other.coreLoss,
           other.score,
-          rewards == null ? null : rewards.with(other.heldOut()));
+          rewards == null ? null : rewards.with(other.heldOut()),
+          other.sourceLosses);
     }
 
     /** Whether the model was validated at this point. */

@@ -65,8 +65,7 @@ public final class TrainingOverview {
 
   /** Whether the run starts from a trained language model. */
   public boolean isFineTune() {
-    return !BaseSettings.architecture(config).isEmpty()
-        && parts.plan().engine() != EngineKind.SCRIPT;
+    return BaseSettings.isPretrained(config) && parts.plan().engine() != EngineKind.SCRIPT;
   }
 
   /** As {@link #facts}, but without how updates are merged if that is as in any fine-tune. */
@@ -106,7 +105,7 @@ public final class TrainingOverview {
           facts.put("compute", parts.threads().describe());
           facts.put("memory", memory.describe());
         });
-    if (isFineTune()) {
+    if (isFineTune() || model.form().isPresent()) {
       facts.put("step", parts.rewards().map(rewards -> step(rewards.size())).orElseGet(this::step));
     }
     if (config.rewards().enabled()) {

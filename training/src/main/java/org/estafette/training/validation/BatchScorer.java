@@ -1,13 +1,16 @@
 package org.estafette.training.validation;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.RoutedValidation;
+import org.estafette.algorithm.data.StreamedText;
 import org.estafette.algorithm.model.Core;
 import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.path.Modules;
@@ -143,6 +146,24 @@ final class BatchScorer implements AutoCloseable {
   /** Long work with these parameters, which {@link #cancel} ends early. */
   <T> T with(FlatVector parameters, Function<Scorer, T> work) {
     return Cancellation.call(() -> cancelled, () -> work.apply(load(parameters)));
+  }
+
+  /** Whether each batch comes from one of several sources. */
+  boolean hasSources() {
+    return dataset instanceof StreamedText text && text.sourceOfValidation(0).isPresent();
+  }
+
+  /** The mean of the first batches for each of these sources; empty if there are none. */
+  Map<String, Double> bySource(List<BatchScore> scores) {
+    Map<String, List<BatchScore>> grouped = new LinkedHashMap<>();
+    for (int i = 0; i < scores.size() && dataset instanceof StreamedText text; i++) {
+      BatchScore score = scores.get(i);
+      text.sourceOfValidation(i)
+          .ifPresent(name -> grouped.computeIfAbsent(name, _ -> new ArrayList<>()).add(score));
+    }
+    Map<String, Double> losses = new LinkedHashMap<>();
+    grouped.forEach((name, own) -> losses.put(name, BatchScore.mean(own, own.size()).loss()));
+    return losses;
   }
 
   /** Those of its scores. */

@@ -180,6 +180,7 @@ final class FineTuneValidator implements Validator {
             PairedTests.lossesWithinChance(untrained, scores), task.changeWithinChance());
     return validation(BatchScore.mean(scores, plan.curve()), sample ? latestSample : null, result)
         .withCore(ofCore)
+        .withSources(scorer.bySource(scores))
         .with(Trend.of(result, result.score(), chance));
   }
 

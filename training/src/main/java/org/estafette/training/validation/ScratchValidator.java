@@ -93,7 +93,7 @@ final class ScratchValidator implements Validator {
   private Validation measure(ModelAt model, RunConfig config, boolean sample) {
     int tokens = sample ? config.output().evaluation().sample() : 0;
     int batches = config.output().evaluation().batches();
-    if (model.modules() == null) {
+    if (model.modules() == null && !scorer.hasSources()) {
       Scorer loaded = scorer.load(model.dense());
       return validation(loaded.score(batches), samples.write(loaded, tokens, tokens, false))
           .withCore(scorer.scoreOfCore(model, Math.min(batches, scorer.batches())));
@@ -106,7 +106,9 @@ final class ScratchValidator implements Validator {
             model,
             count,
             loaded -> text.set(samples.write(loaded, tokens, tokens, false)));
-    return validation(BatchScore.mean(scores, count), text.get());
+    return validation(BatchScore.mean(scores, count), text.get())
+        .withCore(scorer.scoreOfCore(model, count))
+        .withSources(scorer.bySource(scores));
   }
 
   private Validation validation(Score score, @Nullable String text) {

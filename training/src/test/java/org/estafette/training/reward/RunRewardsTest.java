@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -44,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Problems, rewards and diagnoses, with a sampler that writes what a test tells it to. */
 final class RunRewardsTest {
+  private static final DataUse JOINED = new DataUse.Joined((_, _) -> InputStream.nullInputStream());
   private static final String MODEL = PretrainedModelsTest.folder("stories260K").toString();
   private static final String SUM = "{\"question\": \"Tom has %d.\", \"answer\": 7}";
   private static final String BARE = "{\"prompt\": \"Tom has\", \"id\": %d, \"label\": false}";
@@ -339,7 +341,7 @@ final class RunRewardsTest {
 
   @Test
   void aStuckGroupShouldLearnFromARedrawThatIsCheckedButNotShownAsItsReward() throws Exception {
-    Run node = new Run(new DataUse.Joined(), SUM, "exact", "rewards.method", "redraw");
+    Run node = new Run(JOINED, SUM, "exact", "rewards.method", "redraw");
     List<SampledGroup> sent = new ArrayList<>();
     var _ = node.rewards.connect(0, sent::add);
     int[] wrong = node.written("8", STOP).tokens();
@@ -457,7 +459,7 @@ final class RunRewardsTest {
 
   @Test
   void aNodeShouldSampleOneStepAheadAndRepeatWhatWasLost() throws Exception {
-    Run node = new Run(new DataUse.Joined(), BARE, "my.py:ids", "rewards.functions", "[]");
+    Run node = new Run(JOINED, BARE, "my.py:ids", "rewards.functions", "[]");
     BlockingQueue<SampledGroup> sent = new LinkedBlockingQueue<>();
     var graded = node.rewards.connect(0, sent::add);
     Rollouts rollouts = node.rewards.rollouts(0);
@@ -482,7 +484,7 @@ final class RunRewardsTest {
 
   @Test
   void theWaitAtTheEndOfARoundShouldCountAsIdleOnlyAsFarAsSamplingCouldFillIt() throws Exception {
-    Run node = new Run(new DataUse.Joined(), BARE, "my.py:ids", "rewards.functions", "[]");
+    Run node = new Run(JOINED, BARE, "my.py:ids", "rewards.functions", "[]");
     BlockingQueue<SampledGroup> sent = new LinkedBlockingQueue<>();
     var graded = node.rewards.connect(0, sent::add);
     Rollouts rollouts = node.rewards.rollouts(0);
@@ -501,7 +503,7 @@ final class RunRewardsTest {
 
   @Test
   void theCoordinatorShouldCheckTheBuiltInRewardsOfANode() throws Exception {
-    Run node = new Run(new DataUse.Joined(), SUM, "exact");
+    Run node = new Run(JOINED, SUM, "exact");
     List<SampledGroup> sent = new ArrayList<>();
     var _ = node.rewards.connect(0, sent::add);
     assertThat(node.marks("7", "8")).containsExactly(1, 0, 1, 0);
@@ -584,7 +586,7 @@ final class RunRewardsTest {
   void aNodeOfAPrivateRunShouldSendNothing() throws IOException {
     Run node =
         new Run(
-            new DataUse.Joined(),
+            JOINED,
             BARE,
             "my.py:number",
             "strategy",

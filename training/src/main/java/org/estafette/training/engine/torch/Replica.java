@@ -3,19 +3,20 @@ package org.estafette.training.engine.torch;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.IntBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.model.Completion;
 import org.estafette.algorithm.model.Sampler;
 import org.estafette.algorithm.model.Sampling;
 import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.model.SlidingWindow;
-import org.estafette.algorithm.train.AdamW;
 import org.estafette.memory.Float32Vector;
 import org.estafette.training.process.MappedVector;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,9 @@ final class Replica implements AutoCloseable {
   /** Beside a longer step, a round trip is nothing, and a pause should not wait for two steps. */
   private static final long QUICK_NANOS = 250_000_000;
 
+  private static final long POLL_NANOS = 1_000_000;
+  private static final int POLLS_TO_ASK = 1000;
+
   private final int id;
   private final Requests requests;
   private final Runnable onClose;
@@ -77,19 +81,45 @@ final class Replica implements AutoCloseable {
   @Nullable Float32Vector share(long length) {
     mapped =
         MappedVector.create(
-            length, file -> ask("map", Map.of("file", file.toString())).path("mapped").asBoolean());
-    return mapped == null ? null : mapped.vector();
+            length + 1,
+            file -> ask("map", Map.of("file", file.toString())).path("mapped").asBoolean());
+    return mapped == null
+        ? null
+        : Float32Vector.wrap(mapped.vector().segment().asSlice(0, Float.BYTES * length));
   }
 
   private boolean isMapped(Float32Vector vector) {
     return mapped != null && mapped.vector().address() == vector.address();
   }
 
+  /**
+   * Waits until the engine no longer copies the shared vector. Another thread may call it, while
+   * the steps go on.
+   */
+  void awaitCopy() {
+    if (mapped == null) {
+      return;
+    }
+    Float32Vector shared = mapped.vector();
+    // The element after the parameters has the copy's state; see crossing.py.
+    for (int polls = 1; shared.get(shared.length() - 1) != 0; polls++) {
+      LockSupport.parkNanos(POLL_NANOS);
+      if (polls % POLLS_TO_ASK == 0) { // This fails if the copy or the whole process has.
+        requests.ask(Map.of("op", "check_copy", "replica", id), List.of(), MemorySegment.NULL);
+      }
+      VarHandle.acquireFence();
+    }
+    VarHandle.acquireFence();
+  }
+
   void put(Float32Vector parameters) {
     send("put", parameters);
   }
 
-  /** Adds a change to the parameters. */
+  /**
+   * Adds a change to the parameters. A GPU takes a shared vector beside its next step; see {@link
+   * #awaitCopy}.
+   */
   void add(Float32Vector change) {
     send("add", change);
   }
@@ -98,7 +128,7 @@ final class Replica implements AutoCloseable {
     boolean shared = isMapped(vector);
     ask(
         op,
-        Map.of("mapped", shared),
+        Map.of("mapped", shared, "background", op.equals("add")),
         shared ? MemorySegment.NULL : vector.segment(),
         MemorySegment.NULL);
   }
@@ -107,23 +137,20 @@ final class Replica implements AutoCloseable {
     ask("get", Map.of("mapped", isMapped(parameters)), MemorySegment.NULL, parameters.segment());
   }
 
-  /** Gives it an optimizer. */
-  void optimize(AdamW adam, double clipNorm) {
+  /**
+   * As {@link #get}, but a GPU fills a shared vector beside its next steps; see {@link #awaitCopy}.
+   */
+  void startGet(Float32Vector parameters) {
     ask(
-        "optimize",
-        Map.of(
-            "beta1",
-            adam.beta1(),
-            "beta2",
-            adam.beta2(),
-            "epsilon",
-            adam.epsilon(),
-            "decay",
-            adam.weightDecay(),
-            "decaysAll",
-            !adam.decayMatricesOnly(),
-            "clip",
-            clipNorm));
+        "get",
+        Map.of("mapped", isMapped(parameters), "background", true),
+        MemorySegment.NULL,
+        parameters.segment());
+  }
+
+  /** Gives it an optimizer with these {@link OptimizerSettings}. */
+  void optimize(Map<String, ?> settings) {
+    ask("optimize", settings);
   }
 
   void resetOptimizer() {

@@ -15,6 +15,7 @@ import org.estafette.platform.Gpu;
  * @param build what computes on it, such as "CUDA 13.2"
  * @param integrated whether it is a part of the processor
  * @param options the optional settings with which it computes, such as "fused attention"
+ * @param uuid tells a card from others of its model, in any machine; empty if it has none
  */
 record TorchDevice(
     String name,
@@ -23,7 +24,8 @@ record TorchDevice(
     String precision,
     String build,
     boolean integrated,
-    List<String> options) {
+    List<String> options,
+    String uuid) {
   static final String FLOAT32 = "float32";
 
   static TorchDevice of(JsonNode entry) {
@@ -34,7 +36,8 @@ record TorchDevice(
         entry.path("precision").asText(),
         entry.path("build").asText(),
         entry.path("integrated").asBoolean(),
-        entry.path("options").valueStream().map(JsonNode::asText).toList());
+        entry.path("options").valueStream().map(JsonNode::asText).toList(),
+        entry.path("uuid").asText());
   }
 
   boolean isCpu() {
@@ -71,11 +74,16 @@ record TorchDevice(
   }
 
   TorchDevice inPrecision(String chosen) {
-    return new TorchDevice(name, title, memory, chosen, build, integrated, options);
+    return new TorchDevice(name, title, memory, chosen, build, integrated, options, uuid);
   }
 
   TorchDevice withoutOptions() {
-    return new TorchDevice(name, title, memory, precision, build, integrated, List.of());
+    return new TorchDevice(name, title, memory, precision, build, integrated, List.of(), uuid);
+  }
+
+  /** Equal for devices on which a model takes the same memory. */
+  String kind() {
+    return title + " in " + settings();
   }
 
   String optionsInWords() {

@@ -1,11 +1,15 @@
 package org.estafette.training.engine.torch;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -100,15 +104,38 @@ public final class TorchDevices implements AutoCloseable {
     return inFirstProcess(process -> TorchProof.tokensPerSecond(process, of(0), threads, model));
   }
 
-  /** What a model takes on the first device. */
+  /** What a model takes on the device where that is most. An older card may lack a precision. */
   MemoryTrace trace(Map<String, Object> request) {
-    return traces.of(
-        request,
-        () ->
-            inFirstProcess(process -> {
-              process.use(of(0), 1);
-              return process.ask(request);
-            }));
+    MemoryTrace most =
+        traces.of(request, () -> inFirstProcess(process -> trace(process, of(0), request)));
+    Set<String> traced = new HashSet<>(List.of(of(0).kind()));
+    for (Proved each : proved) {
+      TorchDevice device = each.device();
+      if (traced.add(device.kind())) {
+        Map<String, Object> there = new HashMap<>(request);
+        there.put("kind of device", device.kind());
+        MemoryTrace other =
+            traces.of(
+                there,
+                () -> {
+                  try (TorchProcess process =
+                      new TorchProcess(python)) { // The first must not hold a second card.
+                    return trace(process, device, request);
+                  }
+                });
+        most =
+            other.weights() + other.activations() > most.weights() + most.activations()
+                ? other
+                : most;
+      }
+    }
+    return most;
+  }
+
+  private static JsonNode trace(
+      TorchProcess process, TorchDevice device, Map<String, Object> request) {
+    process.use(device, 1);
+    return process.ask(request);
   }
 
   /** The process is kept for the run. */

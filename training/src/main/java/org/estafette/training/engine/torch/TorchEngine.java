@@ -8,7 +8,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.codec.PushEncoder;
-import org.estafette.algorithm.train.AdamW;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.train.LocalScorer;
 import org.estafette.algorithm.train.LocalTrainer;
@@ -113,15 +112,11 @@ public final class TorchEngine implements Engine {
         devices, index, threads(), task, Passes.of(setup, devices.of(index)), setup.notices());
   }
 
-  /**
-   * The optimizer, if the engine can take whole rounds with it. Otherwise it only gives gradients.
-   */
-  private Optional<AdamW> ownOptimizer(TrainerOptions options) {
-    return options.optimizer() instanceof AdamW adam
-            && options.steps() == 0
-            && !setup.plan().has(Refinement.TRANSFORM)
-        ? Optional.of(adam)
-        : Optional.empty();
+  /** Whether the engine can take whole rounds. Otherwise it only gives gradients. */
+  private boolean takesSteps(TrainerOptions options) {
+    return OptimizerSettings.knows(options.optimizer())
+        && options.steps() == 0
+        && !setup.plan().has(Refinement.TRANSFORM);
   }
 
   @Override
@@ -142,8 +137,7 @@ public final class TorchEngine implements Engine {
     int atOnce = setup.size().answersAtOnce(config.rewards().group());
     Replica replica = session.newReplica(true);
     int vocabulary = setup.model().spec().vocabulary();
-    Optional<AdamW> adam = ownOptimizer(options);
-    if (adam.isEmpty()) {
+    if (!takesSteps(options)) {
       TorchModel model = new TorchModel(replica, layout, objective, true);
       DeviceTrainer trainer = new DeviceTrainer(cpu, model, feed.dataset(), step, options);
       trainer.trainOn(feed.batches(index), feed.transform(), config.seed());
@@ -155,7 +149,7 @@ public final class TorchEngine implements Engine {
           .ifPresent(steps -> trainer.trainOn(steps.map(model::lossOf)));
       return trainer;
     }
-    replica.optimize(adam.get(), options.clipNorm());
+    replica.optimize(OptimizerSettings.of(options.optimizer(), layout, options.clipNorm()));
     StepSource<StepInput> steps =
         setup
             .rewards()
@@ -201,10 +195,11 @@ public final class TorchEngine implements Engine {
     TrainerOptions options = ConfiguredMethods.trainer(config, 1, null);
     Layout layout = setup.model().layout();
     TorchMemory memory = new TorchMemory(setup, devices, recipe, objective);
-    if (ownOptimizer(options).isPresent()) {
+    if (takesSteps(options)) {
       boolean overlaps = config.exchange().overlap() != ExchangeSection.Overlap.OFF;
       long base = overlaps ? Float.BYTES * layout.length() : 0;
-      // Parameters, gradient and two moments.
+      // Parameters, gradient and two moments. Muon's workspace takes the place of most of the
+      // second.
       return memory.of(
           4, Footprint.of("worker", "base of an overlapped round", Footprint.Place.HOST, base));
     }
@@ -259,11 +254,11 @@ public final class TorchEngine implements Engine {
     Map<String, String> facts = new LinkedHashMap<>();
     loss.describe().ifPresent(text -> facts.put("loss", text));
     facts.putAll(devices.facts(setup.size().workers()));
-    if (ownOptimizer(ConfiguredMethods.trainer(config, 1, null)).isEmpty()) {
+    if (!takesSteps(ConfiguredMethods.trainer(config, 1, null))) {
       facts.merge(
           "engine",
-          "PyTorch gives only the gradients, because the engine's own steps are plain AdamW; that"
-              + " is slower on a GPU",
+          "PyTorch gives only the gradients, because the engine's own steps are plain AdamW or"
+              + " Muon; that is slower on a GPU",
           (why, slow) -> why + "; " + slow);
     }
     return facts;

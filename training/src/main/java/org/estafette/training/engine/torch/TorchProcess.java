@@ -2,7 +2,6 @@ package org.estafette.training.engine.torch;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.lang.foreign.MemorySegment;
-import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +13,7 @@ import org.estafette.memory.StoredMatrix;
 import org.estafette.memory.StoredWeights;
 import org.estafette.training.config.PlainCause;
 import org.estafette.training.process.EngineProcess;
+import org.estafette.training.python.EngineCode;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,16 +31,8 @@ final class TorchProcess implements AutoCloseable {
    */
   record Built(List<String> unused, List<String> slowPaths) {}
 
-  private static final String PACKAGE = "estafette_engine";
   private static final String UNSUPPORTED = "the PyTorch engine cannot compute this model";
   private static final Logger LOG = LoggerFactory.getLogger(TorchProcess.class);
-
-  /** Nothing is imported from the current folder, where a user may have a file named torch.py. */
-  private static final String MAIN =
-      "import runpy, sys; sys.path[:] = [*filter(None, sys.path), sys.argv[1]];"
-          + " sys.path.insert(0, sys.path.pop()); runpy.run_module('"
-          + PACKAGE
-          + "', run_name='__main__')";
 
   private final Path python;
   private final EngineProcess process;
@@ -48,25 +40,7 @@ final class TorchProcess implements AutoCloseable {
   /** Starts it, without waiting for its imports. */
   TorchProcess(Path python) {
     this.python = python;
-    this.process =
-        EngineProcess.start(
-            "the PyTorch engine",
-            List.of(python.toString(), "-c", MAIN, code().toString()),
-            environment());
-  }
-
-  /** The jar or folder that has the engine's Python; Python imports from either. */
-  private static Path code() {
-    String file = PACKAGE + "/__main__.py";
-    String url = String.valueOf(TorchProcess.class.getResource("/" + file));
-    String root = url.substring(0, url.length() - file.length());
-    return Path.of(URI.create(root.replaceFirst("^jar:(.*)!/$", "$1")));
-  }
-
-  /** Nothing in it may renumber the GPUs: cuda:0 is the same card for both engines. */
-  static Map<String, String> environment() {
-    // transformers must not fetch kernels, which are code.
-    return Map.of("HF_HUB_OFFLINE", "1", "USE_HUB_KERNELS", "0", "PYTHONUNBUFFERED", "1");
+    this.process = EngineCode.start(python);
   }
 
   Path python() {

@@ -36,6 +36,8 @@ final class TorchProof {
                 device.name(),
                 device.title(),
                 device.build()));
+    // The machines of a cluster share their cache, and each calls its card cuda:0.
+    identity.add(device.uuid());
     identity.addAll(device.options());
     Gpus.present().forEach(gpu -> identity.add(gpu.driver()));
     identity.add(process.python().toString()); // Two installations of one version may differ.

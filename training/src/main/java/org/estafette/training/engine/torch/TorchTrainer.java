@@ -26,9 +26,9 @@ import org.estafette.memory.Precision;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the engine take a worker's steps with AdamW. Parameters and moments stay on its device, and
- * only the end of a round waits for it. In overlapped rounds, the steps stop for one copy in each
- * direction, and another thread does the arithmetic.
+ * Has the engine take a worker's steps with AdamW or Muon. Parameters and moments stay on its
+ * device, and only the end of a round waits for it. In overlapped rounds, a GPU copies its
+ * parameters beside the steps, and another thread does the arithmetic.
  */
 final class TorchTrainer implements LocalTrainer {
   private final Replica replica;
@@ -254,7 +254,7 @@ final class TorchTrainer implements LocalTrainer {
 
   private void fetchStart() {
     if (!startIsCurrent) {
-      replica.get(transit());
+      replica.startGet(transit());
       startInTransit = true;
       startIsCurrent = true;
     }
@@ -278,7 +278,9 @@ final class TorchTrainer implements LocalTrainer {
     startInTransit = false;
   }
 
+  /** Waits until the engine has finished with it. */
   private Float32Vector transit() {
+    replica.awaitCopy();
     if (transit == null) {
       transit = Float32Vector.allocate(dimension);
     }
@@ -325,7 +327,7 @@ final class TorchTrainer implements LocalTrainer {
   public void restore(TrainerState state) {
     if (state.moments().size() != 2) {
       throw new IllegalArgumentException(
-          "state with " + state.moments().size() + " moments (expected 2 for AdamW)");
+          "state with " + state.moments().size() + " moments (expected 2)");
     }
     Float32Vector moment = Float32Vector.allocate(dimension);
     for (int i = 0; i < 2; i++) {

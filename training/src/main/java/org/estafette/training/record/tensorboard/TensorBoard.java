@@ -110,6 +110,10 @@ public final class TensorBoard implements AutoCloseable {
     put(values, "loss/train", p.trainLoss());
     put(values, "loss/validation", p.validationLoss());
     put(values, "loss/validation_core", p.coreLoss());
+    if (p.sourceLosses() != null) {
+      p.sourceLosses()
+          .forEach((source, loss) -> put(values, "loss/validation_by_source/" + source, loss));
+    }
     put(values, "accuracy/validation", p.validationAccuracy());
     if (p.rewards() != null) {
       put(values, "score/held_out", p.heldOut() == null ? Double.NaN : p.heldOut().value());

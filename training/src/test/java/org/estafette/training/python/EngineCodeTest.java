@@ -1,13 +1,13 @@
-package org.estafette.training.engine.torch;
+package org.estafette.training.python;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-final class TorchProcessTest {
+final class EngineCodeTest {
   @Test
   void theEngineShouldNumberGpusAsThisProcessDoes() {
-    assertThat(TorchProcess.environment())
+    assertThat(EngineCode.environment())
         .doesNotContainKeys("CUDA_DEVICE_ORDER", "CUDA_VISIBLE_DEVICES");
   }
 }

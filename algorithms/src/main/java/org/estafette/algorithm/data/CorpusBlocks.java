@@ -1,0 +1,40 @@
+package org.estafette.algorithm.data;
+
+import java.util.List;
+
+/**
+ * The tokens of a corpus that no machine need hold whole. Each of its sources consists of blocks,
+ * which are fetched when they are needed. Thread-safe.
+ */
+public interface CorpusBlocks {
+  /**
+   * What is known of a source before its blocks are read.
+   *
+   * @param tokens the training tokens of each block
+   * @param counted whether those are exact. Otherwise only the first is, and the rest are estimates
+   * @param heldOut its validation tokens, which come with the first block; 0 if it has none
+   * @param heldOutBytes their size as text
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record Source(String name, long[] tokens, boolean counted, long heldOut, long heldOutBytes) {}
+
+  /** In the order of the run's paths. */
+  List<Source> sources();
+
+  /** The true number of a block's training tokens. It waits until the block is there. */
+  long tokens(int source, int block);
+
+  /**
+   * Copies tokens of a block, in which the held-out ones follow those for training. It may wait.
+   */
+  void read(int source, int block, long from, int count, int[] into, int at);
+
+  /** The block will be needed next. */
+  void expect(int source, int block);
+
+  /** The block will not be needed again soon. */
+  void finished(int source, int block);
+
+  /** A block has far fewer tokens than its estimate, so some are used twice. */
+  void fellShort(int source);
+}

@@ -1,0 +1,122 @@
+package org.estafette.algorithm.scheduler;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.estafette.algorithm.scheduler.SampleQueue.Range;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hands out the samples of a {@link SampleQueue} so that each machine goes through a long stretch
+ * of them, and needs only that part of the data. A whole pass is open at once. A machine without a
+ * stretch takes one that nobody is on, or else the far half of the longest.
+ *
+ * <p>Which samples a run takes therefore depends on its machines, but it takes none twice before
+ * all of a pass have been handed out.
+ */
+public final class Stretches {
+  /** A checkpoint counts the steps of a stretch with an int. */
+  private static final long MOST_STEPS = 1 << 30;
+
+  /** A machine goes back for samples that lie up to so many of its rounds behind it. */
+  private static final int NEAR_ROUNDS = 4;
+
+  private final SampleQueue queue;
+  private final int batch;
+  private final long pass;
+
+  /** By machine, the sample after its latest round. */
+  private final Map<Integer, Long> places = new TreeMap<>();
+
+  /**
+   * @param batch the samples of a whole step
+   * @param passSteps the whole steps of a pass over the data
+   */
+  public Stretches(SampleQueue queue, int batch, long passSteps) {
+    this.queue = queue;
+    this.batch = batch;
+    this.pass = Math.clamp(passSteps, 1, MOST_STEPS) * batch;
+  }
+
+  /**
+   * Takes consecutive samples for that work, or for less.
+   *
+   * @param wholeBatches whether the machine cannot train on a part of a batch
+   */
+  public Samples take(int machine, Work work, boolean wholeBatches) {
+    int unit = wholeBatches ? batch : 1;
+    long wanted = (long) work.steps() * work.samplesOfStep(batch);
+    List<Range> open = open(unit);
+    Long place = places.get(machine);
+    Range own = place == null ? null : onward(open, machine, place, wanted, unit);
+    Range range = own != null ? own : another(open, wanted);
+    Samples taken = queue.take(work, range);
+    long end = taken.first() + taken.count();
+    // Going back for a few samples must not cost a machine its stretch.
+    boolean wentBack = place != null && own != null && range.to() < place;
+    places.put(machine, wentBack ? Objects.requireNonNull(place) : end);
+    return taken;
+  }
+
+  /** What is left of the present pass; the next one if that is nothing. */
+  private List<Range> open(int unit) {
+    long end = Math.ceilDiv(queue.fresh(), pass) * pass;
+    List<Range> open = new ArrayList<>(queue.returned());
+    open.add(new Range(queue.fresh(), end));
+    open.replaceAll(range -> range.inUnitsOf(unit));
+    open.removeIf(range -> range.count() == 0);
+    return open.isEmpty() ? List.of(new Range(end, end + pass)) : open;
+  }
+
+  /** Null if the machine has come to the end of its stretch. */
+  private @Nullable Range onward(List<Range> open, int machine, long place, long wanted, int unit) {
+    for (Range range : open) {
+      boolean near = range.from() <= place && place - range.from() <= NEAR_ROUNDS * wanted;
+      if (near && holders(range).allMatch(other -> other == machine)) {
+        return range;
+      }
+      if (range.contains(place)) {
+        Range rest = new Range(place, range.to()).inUnitsOf(unit);
+        return rest.count() > 0 ? rest : null;
+      }
+    }
+    return null;
+  }
+
+  private Range another(List<Range> open, long wanted) {
+    Range best = open.getFirst();
+    for (Range range : open) {
+      best = share(range) > share(best) ? range : best;
+    }
+    if (share(best) == best.count() || share(best) < wanted) {
+      return best;
+    }
+    return new Range(Math.max(best.from(), (best.to() - share(best)) / batch * batch), best.to());
+  }
+
+  /** How much of a range a further machine would get. */
+  private long share(Range range) {
+    return holders(range).findAny().isEmpty() ? range.count() : range.count() / 2;
+  }
+
+  private Stream<Integer> holders(Range range) {
+    return places.entrySet().stream()
+        .filter(e -> range.contains(e.getValue()))
+        .map(Map.Entry::getKey);
+  }
+
+  /** Where each machine stands, by its number. */
+  public Map<Integer, Long> places() {
+    return Collections.unmodifiableMap(places);
+  }
+
+  /** Begins anew with the machines at these places. */
+  public void restore(Map<Integer, Long> saved) {
+    places.clear();
+    places.putAll(saved);
+  }
+}

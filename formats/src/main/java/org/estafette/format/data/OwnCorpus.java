@@ -1,0 +1,264 @@
+package org.estafette.format.data;
+
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.estafette.algorithm.data.CorpusBlocks;
+import org.estafette.algorithm.data.CorpusPiece;
+import org.estafette.algorithm.data.DatasetRequest;
+import org.estafette.algorithm.data.TokenArray;
+import org.estafette.algorithm.data.TokenType;
+import org.estafette.algorithm.data.TracedData;
+import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.format.chat.VisibleText;
+import org.estafette.format.download.Retries;
+import org.estafette.format.hub.Hub;
+import org.estafette.format.model.KnownDigests;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The blocks of a corpus whose files this machine can read, and the index that follows from them.
+ */
+final class OwnCorpus implements BlockCache.Origin, TracedData {
+  /** Begins the key of every block. Change it when the same files give other blocks. */
+  private static final String FORM = "blocks 1";
+
+  private final DatasetRequest request;
+  private final Tokenizer tokenizer;
+  private final List<CorpusListing> listings = new ArrayList<>();
+  private final List<SourceBlocks> sources = new ArrayList<>();
+  private final List<String> keys = new ArrayList<>();
+  private String digest = "";
+
+  /** Lists the files, and reads none whole. */
+  OwnCorpus(DatasetRequest request, Tokenizer tokenizer) throws IOException {
+    this.request = request;
+    this.tokenizer = tokenizer;
+    Hub hub = Hub.ofEnvironment();
+    CorpusListing heldOut =
+        TextProvider.validationLocation(request) == null
+            ? null
+            : CorpusListing.of(
+                request, tokenizer, request.get(TextProvider.VALIDATION), SplitUse.MEASURING, hub);
+    String settings = settings(request, tokenizer) + (heldOut == null ? "" : heldOut.version());
+    for (String given : DataFiles.paths(request.text("path", ""))) {
+      CorpusListing listing = CorpusListing.of(request, tokenizer, given, use(request), hub);
+      // Validation data that the user has named goes with the first source.
+      Pieces validation =
+          heldOut == null ? listing.validation() : listings.isEmpty() ? heldOut.training() : null;
+      sources.add(blocks(request, tokenizer, listing, validation));
+      keys.add(
+          KnownDigests.ofLines(
+              List.of(FORM, settings, listing.version(), String.valueOf(validation == null))));
+      listings.add(listing);
+    }
+  }
+
+  static SplitUse use(DatasetRequest request) {
+    return TextProvider.validationLocation(request) == null
+        ? SplitUse.TRAINING_AND_VALIDATION
+        : SplitUse.TRAINING;
+  }
+
+  static SourceBlocks blocks(
+      DatasetRequest request,
+      Tokenizer tokenizer,
+      CorpusListing listing,
+      @Nullable Pieces validation) {
+    double share =
+        TextProvider.validationLocation(request) == null ? TextProvider.share(request) : 0;
+    return new SourceBlocks(
+        listing.training(),
+        validation,
+        share,
+        tokenizer.vocabulary(),
+        TextProvider.notices(request));
+  }
+
+  private static String settings(DatasetRequest request, Tokenizer tokenizer) {
+    List<byte[]> all = new ArrayList<>();
+    Stream.of(
+            request.get(TextProvider.FIELD),
+            request.get(TextProvider.ENCODING),
+            request.get(TextProvider.VALIDATION))
+        .forEach(text -> all.add(text.getBytes(StandardCharsets.UTF_8)));
+    all.addAll(new TreeMap<>(tokenizer.files()).values());
+    return TokenCache.key(all);
+  }
+
+  List<CorpusListing> listings() {
+    return listings;
+  }
+
+  /** Whether each source has so many blocks that a machine needs only a small part at once. */
+  boolean hasManyBlocks() {
+    return sources.stream().mapToInt(source -> source.plan().blocks()).sum() >= 8;
+  }
+
+  @Override
+  public String key(BlockCache.Id id) {
+    return keys.get(id.source()) + " " + id.block();
+  }
+
+  @Override
+  public long bytes(BlockCache.Id id) {
+    return sources.get(id.source()).plan().bytes(id.block());
+  }
+
+  @Override
+  public void write(BlockCache.Id id, Path file, BooleanSupplier urgent) throws IOException {
+    write(sources.get(id.source()), id.block(), file);
+  }
+
+  static void write(SourceBlocks source, int block, Path file) throws IOException {
+    try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {
+      source.write(block, out);
+    }
+  }
+
+  /**
+   * Reads the first block of each source, and estimates the others by it.
+   *
+   * @param counts whether to read all others too, without keeping them
+   */
+  CorpusIndex index(BlockCache cache, boolean counts) throws IOException {
+    List<CorpusBlocks.Source> described = new ArrayList<>();
+    List<String> content = new ArrayList<>();
+    for (int i = 0; i < sources.size(); i++) {
+      BlockFile first = cache.get(new BlockCache.Id(i, 0));
+      int[] heldOut = new int[(int) first.heldOut()];
+      int[] some = new int[(int) Math.min(first.training(), 1 << 16)];
+      first.read(first.training(), heldOut.length, heldOut, 0);
+      first.read(0, some.length, some, 0);
+      content.add(
+          listings.get(i).digest()
+              + " "
+              + first.training()
+              + " "
+              + Arrays.hashCode(some)
+              + " "
+              + Arrays.hashCode(heldOut));
+      BlockPlan plan = sources.get(i).plan();
+      boolean known = plan.blocks() == 1 || plan.tokens(0).isPresent();
+      double perByte =
+          (double) (first.training() + (sources.get(i).holdsOut() ? first.heldOut() : 0))
+              / plan.bytes(0);
+      long[] tokens =
+          counts && !known
+              ? counted(i)
+              : IntStream.range(0, plan.blocks())
+                  .mapToLong(
+                      block -> plan.tokens(block).orElse(Math.round(perByte * plan.bytes(block))))
+                  .toArray();
+      tokens[0] = first.training();
+      described.add(
+          new CorpusBlocks.Source(
+              name(i),
+              tokens,
+              counts || known,
+              heldOut.length,
+              TokenSelection.textBytes(
+                  TokenArray.of(MemorySegment.ofArray(heldOut), TokenType.unsigned(Integer.BYTES)),
+                  tokenizer)));
+    }
+    digest = KnownDigests.ofLines(content);
+    List<CorpusIndex.Copy> copies =
+        listings.stream()
+            .map(listing ->
+                new CorpusIndex.Copy(
+                    DataSetName.of(listing.location()) == null ? "" : listing.location(),
+                    listing.digest()))
+            .toList();
+    return new CorpusIndex(described, copies, digest, KnownDigests.ofLines(keys));
+  }
+
+  /** A name on the Hub without its commit, or the last part of a path. It is unique. */
+  private String name(int source) {
+    List<String> all =
+        listings.stream()
+            .map(CorpusListing::location)
+            .map(place ->
+                DataSetName.of(place) == null
+                    ? CorpusReader.fileName(Path.of(place))
+                    : place.replaceFirst("@[0-9a-f]{40}", ""))
+            .toList();
+    return all.get(source)
+        + (Collections.frequency(all, all.get(source)) > 1 ? " (" + (source + 1) + ")" : "");
+  }
+
+  /** The tokens of each block. The cache remembers them. */
+  private long[] counted(int source) throws IOException {
+    SourceBlocks blocks = sources.get(source);
+    int count = blocks.plan().blocks();
+    String file = "blocks.bin";
+    return TextProvider.tokenCache(request)
+        .get(
+            TokenCache.key(List.of(keys.get(source).getBytes(StandardCharsets.UTF_8))),
+            "the sizes of the blocks of " + name(source),
+            into -> {
+              ByteBuffer counts = ByteBuffer.allocate(count * Long.BYTES).putLong(0);
+              long read = blocks.plan().bytes(0);
+              for (int block = 1; block < count; block++) {
+                request.progress().on(read, listings.get(source).bytes() + 1, 0);
+                counts.putLong(count(blocks, block));
+                read += blocks.plan().bytes(block);
+              }
+              request.progress().on(read, read, 0);
+              Files.write(into.resolve(file), counts.array());
+            },
+            entry -> entry.resolve(file).toFile().length() == (long) count * Long.BYTES,
+            (entry, _) -> {
+              long[] tokens = new long[count];
+              ByteBuffer.wrap(Files.readAllBytes(entry.resolve(file))).asLongBuffer().get(tokens);
+              return tokens;
+            });
+  }
+
+  /** Waits through an outage, since hours of counting may lie behind. */
+  private long count(SourceBlocks blocks, int block) throws IOException {
+    Retries retries =
+        new Retries((failure, failures, _) -> {
+          RangeFile.Outage outage = RangeFile.Outage.behind(failure);
+          if (outage == null) {
+            throw failure;
+          }
+          if (Integer.bitCount(failures) == 1) {
+            TextProvider.notices(request)
+                .accept(
+                    Notice.of(
+                        Label.WAITING,
+                        "for the corpus, because "
+                            + VisibleText.of(String.valueOf(outage.getMessage()))));
+          }
+          return Duration.ofSeconds(Math.min(failures, 15));
+        });
+    return retries.get(() -> blocks.write(block, OutputStream.nullOutputStream()));
+  }
+
+  /** None, since hashing them would take a pass over the corpus. */
+  @Override
+  public List<CorpusPiece> pieces() {
+    return List.of();
+  }
+
+  @Override
+  public String contentDigest() {
+    return digest;
+  }
+}

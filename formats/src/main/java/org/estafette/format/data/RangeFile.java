@@ -1,0 +1,101 @@
+package org.estafette.format.data;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.RandomAccessFile;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A file of a corpus, on this disk or on the Hub, that is read in ranges.
+ *
+ * @param name its path within the corpus, with slashes
+ * @param changed its time in milliseconds; 0 if it cannot change
+ */
+record RangeFile(String name, long size, long changed, DataFile format, Ranges ranges) {
+  /** A whole file is read in ranges of this size. */
+  private static final int CHUNK = 1 << 22;
+
+  /** Reads so many bytes, which the file has. */
+  @FunctionalInterface
+  interface Ranges {
+    byte[] read(long from, int length) throws IOException;
+  }
+
+  /** The bytes cannot be had now, which says nothing against the data. */
+  static final class Outage extends IOException {
+    private static final long serialVersionUID = 1;
+
+    Outage(String message, @Nullable Throwable cause) {
+      super(message, cause);
+    }
+
+    /** The outage that has caused a failure; null if there is none. Readers wrap what they meet. */
+    static @Nullable Outage behind(@Nullable Throwable failure) {
+      return failure == null
+          ? null
+          : failure instanceof Outage outage ? outage : behind(failure.getCause());
+    }
+  }
+
+  static RangeFile onDisk(Path path, String name, long size, long changed, DataFile format) {
+    return new RangeFile(
+        name,
+        size,
+        changed,
+        format,
+        (from, length) -> {
+          // Unlike a channel, this is not closed by an interrupt.
+          try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
+            if (file.length() != size) {
+              throw new IOException("its size has changed since the run began");
+            }
+            byte[] bytes = new byte[length];
+            file.seek(from);
+            file.readFully(bytes);
+            return bytes;
+          }
+        });
+  }
+
+  /** Reads so many bytes, or up to the end. */
+  byte[] read(long from, long length) throws Outage {
+    try {
+      return ranges.read(from, (int) Math.min(length, size - from));
+    } catch (IOException e) {
+      throw new Outage(name + " cannot be read: " + UnreadableDataException.reason(e), e);
+    }
+  }
+
+  InputStream stream() {
+    return new InputStream() {
+      private InputStream chunk = InputStream.nullInputStream();
+      private long next;
+
+      private InputStream chunk() throws IOException {
+        if (chunk.available() == 0 && next < size) {
+          chunk = new ByteArrayInputStream(RangeFile.this.read(next, CHUNK));
+          next += chunk.available();
+        }
+        return chunk;
+      }
+
+      @Override
+      public int read() throws IOException {
+        return chunk().read();
+      }
+
+      @Override
+      public int read(byte[] into, int at, int length) throws IOException {
+        return chunk().read(into, at, length);
+      }
+
+      /** gzip looks for a further member only if more is available. */
+      @Override
+      public int available() throws IOException {
+        return chunk().available();
+      }
+    };
+  }
+}

@@ -1,0 +1,268 @@
+package org.estafette.format.data;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.estafette.algorithm.data.CorpusBlocks;
+import org.estafette.algorithm.data.DatasetRequest;
+import org.estafette.algorithm.data.StreamedText;
+import org.estafette.algorithm.data.TracedData;
+import org.estafette.algorithm.tokenizer.ByteTokenizer;
+import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.cache.UserCache;
+import org.estafette.format.chat.VisibleText;
+import org.estafette.format.hub.Hub;
+import org.estafette.notice.Notice;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A corpus that is read block by block while it is trained on, so that no machine needs room for
+ * all of it; see docs/pretraining.md.
+ */
+public final class StreamedCorpus implements CorpusBlocks {
+  /** How long a node's request waits for a block before it is told to come again. */
+  private static final Duration SERVING_WAIT = Duration.ofMillis(300);
+
+  /** The files that a run's coordinator serves. */
+  @FunctionalInterface
+  public interface Coordinator {
+    /** Reads one from an offset on. The stream may fail or end early. */
+    InputStream open(String name, long from) throws IOException;
+  }
+
+  private final CorpusIndex index;
+  private final BlockCache cache;
+  private final Consumer<Notice> notices;
+  private final AtomicBoolean toldOfRepeats = new AtomicBoolean();
+
+  private StreamedCorpus(CorpusIndex index, BlockCache cache, Consumer<Notice> notices) {
+    this.index = index;
+    this.cache = cache;
+    this.notices = notices;
+  }
+
+  /** Opens the corpus of a request whose files this machine can read. */
+  static StreamedText open(DatasetRequest request) throws IOException {
+    Tokenizer tokenizer = TextProvider.tokenizer(request);
+    OwnCorpus own = new OwnCorpus(request, tokenizer);
+    for (CorpusListing listing : own.listings()) {
+      if (listing.training().holdChats()) {
+        throw new UnreadableDataException(
+            listing.location(),
+            "it holds chats, which can be neither streamed nor weighted (expected text or token"
+                + " files with data.stream or data.weights)");
+      }
+      listing.notices().forEach(TextProvider.notices(request));
+    }
+    BlockCache cache = cache(own, request, tokenizer);
+    return text(
+        own.index(cache, request.get(TextProvider.STREAM).equals("counted")),
+        cache,
+        own,
+        request,
+        tokenizer);
+  }
+
+  /**
+   * Opens the corpus of a run on a node that joins it.
+   *
+   * @throws IllegalArgumentException if the node can get its tokens from nowhere
+   */
+  public static StreamedText join(DatasetRequest request, Coordinator coordinator)
+      throws IOException {
+    Tokenizer tokenizer = TextProvider.tokenizer(request);
+    CorpusIndex index = index(coordinator);
+    JoinedCorpus joined = new JoinedCorpus(index, coordinator, request, tokenizer);
+    if (index.digest().isEmpty() && !joined.readsAllItself()) {
+      throw new IllegalArgumentException(
+          "this node lacks the run's data, and the coordinator keeps it to itself"
+              + " (files.serve-data); bring a copy, or data of this node's own, with --data PATH");
+    }
+    return text(index, cache(joined, request, tokenizer), joined, request, tokenizer);
+  }
+
+  private static CorpusIndex index(Coordinator coordinator) throws IOException {
+    try (InputStream in = coordinator.open(CorpusIndex.NAME, 0)) {
+      return CorpusIndex.read(in);
+    }
+  }
+
+  /**
+   * Whether the paths of a node's request have the files of the run's corpus, by names and sizes.
+   */
+  public static boolean isCopy(DatasetRequest request, Coordinator coordinator) throws IOException {
+    List<CorpusIndex.Copy> copies = index(coordinator).copies();
+    List<String> paths = DataFiles.paths(request.text("path", ""));
+    Tokenizer tokenizer = TextProvider.tokenizer(request);
+    return paths.size() == copies.size()
+        && IntStream.range(0, paths.size())
+            .allMatch(i ->
+                JoinedCorpus.find(
+                        request, tokenizer, paths.get(i), copies.get(i), Hub.ofEnvironment())
+                    != null);
+  }
+
+  /** Whether the data of a request is text or tokens of more than so many bytes, in many pieces. */
+  public static boolean suits(DatasetRequest request, long bytes) {
+    try {
+      // Only sizes matter here, and a real tokenizer takes a second to load.
+      OwnCorpus own = new OwnCorpus(request, new ByteTokenizer());
+      if (own.listings().stream().mapToLong(CorpusListing::bytes).sum() <= bytes
+          || !own.hasManyBlocks()) {
+        return false;
+      }
+      for (CorpusListing listing : own.listings()) {
+        Pieces pieces = listing.training();
+        if (pieces.holdChats()) {
+          return false;
+        }
+        if (pieces.count(0) > 1) {
+          pieces.read(0, 0, _ -> {}); // This fails for records with tokens in place of text.
+        }
+      }
+      return true;
+    } catch (IOException | IllegalArgumentException e) {
+      return false; // Reading it whole either works, or says what is wrong.
+    }
+  }
+
+  /** A path as it is, or a name with its commit. No data is fetched. */
+  public static String pinned(String given, SplitUse use) throws IOException {
+    DataSetName name = DataSetName.of(given);
+    return name == null || name.hub().isPinned()
+        ? given
+        : HubData.list(Hub.ofEnvironment(), name, use).pinned().toString();
+  }
+
+  private static BlockCache cache(
+      BlockCache.Origin origin, DatasetRequest request, Tokenizer tokenizer) {
+    String named = request.get(TextProvider.CACHE);
+    Path folder = named.isEmpty() ? UserCache.folder().resolve("blocks") : Path.of(named);
+    return new BlockCache(origin, folder, tokenizer.vocabulary(), TextProvider.notices(request));
+  }
+
+  private static StreamedText text(
+      CorpusIndex index,
+      BlockCache cache,
+      TracedData trace,
+      DatasetRequest request,
+      Tokenizer tokenizer) {
+    List<Double> weights = request.get(TextProvider.WEIGHTS);
+    if (!weights.isEmpty() && weights.size() != index.sources().size()) {
+      throw new IllegalArgumentException(
+          "data.weights has "
+              + weights.size()
+              + " numbers (expected "
+              + index.sources().size()
+              + ", one for each --data)");
+    }
+    return new StreamedText(
+        new StreamedCorpus(index, cache, TextProvider.notices(request)),
+        tokenizer,
+        trace,
+        weights,
+        request.sequenceLength(),
+        request.seed());
+  }
+
+  /**
+   * Answers a node's request for the index or a block, from an offset on; null if it asks for
+   * something else.
+   *
+   * @param withData whether nodes may have the tokens
+   * @throws IOException if the block is not there yet, so that the node should ask again
+   */
+  public @Nullable InputStream serve(String name, long from, boolean withData) throws IOException {
+    if (name.equals(CorpusIndex.NAME)) {
+      byte[] json = (withData ? index : index.withoutNames()).json();
+      return new ByteArrayInputStream(json, Math.clamp(from, 0, json.length), json.length);
+    }
+    BlockCache.Id id = withData && from >= 0 ? index.block(name) : null;
+    InputStream block = id == null ? null : cache.stream(id, from, SERVING_WAIT);
+    if (id != null && block == null) {
+      throw new IOException("it is still reading that block");
+    }
+    return block;
+  }
+
+  @Override
+  public List<Source> sources() {
+    return index.sources();
+  }
+
+  @Override
+  public long tokens(int source, int block) {
+    try {
+      long tokens = cache.get(new BlockCache.Id(source, block)).training();
+      Source known = sources().get(source);
+      if ((known.counted() || block == 0) && tokens != known.tokens()[block]) {
+        throw new UnreadableDataException(
+            known.name(),
+            String.format(
+                Locale.ROOT,
+                "a block has %,d tokens (expected %,d, as when the run began); put back the files"
+                    + " that have changed",
+                tokens,
+                known.tokens()[block]));
+      }
+      return tokens;
+    } catch (IOException e) {
+      throw failure(e);
+    }
+  }
+
+  @Override
+  public void read(int source, int block, long from, int count, int[] into, int at) {
+    try {
+      BlockCache.Id id = new BlockCache.Id(source, block);
+      boolean done = false;
+      while (!done) { // Another worker may have finished with the block.
+        done = cache.get(id).read(from, count, into, at);
+      }
+    } catch (IOException e) {
+      throw failure(e);
+    }
+  }
+
+  @Override
+  public void expect(int source, int block) {
+    cache.expect(new BlockCache.Id(source, block));
+  }
+
+  @Override
+  public void finished(int source, int block) {
+    try {
+      cache.close(new BlockCache.Id(source, block));
+    } catch (IOException e) {
+      throw failure(e);
+    }
+  }
+
+  private static RuntimeException failure(IOException cause) {
+    return cause instanceof InterruptedIOException
+        ? new CancellationException("interrupted while waiting for the corpus")
+        : new UncheckedIOException(cause.getMessage(), cause);
+  }
+
+  @Override
+  public void fellShort(int source) {
+    if (!toldOfRepeats.getAndSet(true)) {
+      notices.accept(
+          Notice.caution(
+              "some blocks of "
+                  + VisibleText.of(sources().get(source).name())
+                  + " have far fewer tokens than their sizes suggest, so a few of their tokens are"
+                  + " used twice; --set data.stream=counted prevents that in a new run"));
+    }
+  }
+}
