@@ -3,7 +3,8 @@
 A page is followed from top to bottom, in the folder that docs/guides/README.md describes: it holds
 only a link to the launcher, and $RELEASE is the launcher's own folder.
 
-- A block after a sentence that ends with "as `FILE`:" is saved in that file.
+- A block after a sentence that ends with "as `FILE`:" is saved in that file, on the first
+  machine if there are several.
 - In a `console` block, a line that begins with "$ " is a command for bash, and a backslash at its
   end continues it. The lines below it must be all that it prints.
 - "…" stands for any part of a line, or alone for any number of lines. Figures must be equal, or
@@ -113,7 +114,8 @@ class Reader:
         """Goes on after a difference, so that one run shows all that the page must change."""
         for before, language, text in BLOCK.findall(page):
             if name := re.search(r" as `(\S+)`:$", before):
-                file = self.folder / name[1]
+                first = next(iter(self._machines.values()), self)
+                file = first.folder / name[1]
                 file.parent.mkdir(parents=True, exist_ok=True)
                 file.write_text(text)
             elif before == "<!-- test: background -->":

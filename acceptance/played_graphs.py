@@ -15,7 +15,7 @@ import engine_node  # noqa: F401  Puts the engine on the path.
 from estafette_engine import devices, recording
 
 aten = torch.ops.aten
-WAITS = {aten._local_scalar_dense.default, aten.nonzero.default}
+WAITS = {aten._local_scalar_dense.default, aten.nonzero.default, aten._grouped_mm.default}
 
 
 class Tape(TorchDispatchMode):

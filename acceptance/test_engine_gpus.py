@@ -68,6 +68,15 @@ def test_each_of_two_cards_gets_a_process(with_cards: Machines, tmp_path: Path) 
     assert "device=auto" in (tmp_path / "run" / "config.conf").read_text()
 
 
+def test_a_card_does_not_vouch_for_another_of_its_model(with_cards: Machines) -> None:
+    machine, python = with_cards("float32")
+    generate = ["generate", samples.STORIES, "--tokens", 1, "--engine", "torch", "--device", "cuda"]
+    for uuid, factor, status in ("a", 1, 0), ("b", 1.01, 2), ("a", 1, 0):
+        python.set(cards=["float32"], card={"uuid": uuid}, wrong_by=factor)
+        command = machine.run(*generate, status=status)
+        assert ("disagrees with the reference" in command.screen) == (uuid == "b")
+
+
 def test_a_node_takes_its_card(with_cards: Machines, bare: Estafette, tmp_path: Path) -> None:
     train = bare.start(*fine_tune(tmp_path), "--nodes-only", *invitation())
     machine, python = with_cards("bfloat16")

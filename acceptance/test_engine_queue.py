@@ -50,7 +50,7 @@ def test_queued_steps_are_taken_once_and_in_order_even_if_one_fails(
 def test_vectors_pass_through_a_mapped_file(model: Path, tmp_path: Path) -> None:
     node, file = Node(model), tmp_path / "vector"
     assert not node.ask("map", file=str(file))["mapped"]
-    shared = np.memmap(file, np.float32, "w+", shape=node.length)
+    shared = np.memmap(file, np.float32, "w+", shape=node.length + 1)[:-1]  # A state follows.
     assert node.ask("map", file=str(file))["mapped"]
     values = node.flat(node.values)
 

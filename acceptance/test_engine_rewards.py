@@ -260,6 +260,7 @@ def test_a_device_is_awaited_once_for_each_token_and_not_for_a_step(
         # What a model finds out once needs values, which this device has not.
         node.server.model.packable, node.server.model._head = twin.server.model.packable, None
         node.server.model.chunk_after_prefix = twin.server.model.chunk_after_prefix
+        node.server.model.attends_by_rows = twin.server.model.attends_by_rows
         node.server.sampler._tried = twin.server.sampler._tried
         node.ask("grpo", node.flat(node.values).numpy().tobytes(), **METHOD, beta=0.1)
         node.ask("optimize", **ADAMW)

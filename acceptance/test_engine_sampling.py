@@ -41,7 +41,8 @@ def test_all_problems_share_their_passes(models: Models, family: str) -> None:
 
 
 @pytest.mark.parametrize("family, kind", cases(
-    ["q4_0", "all", "bfloat16"], {"qwen3 bfloat16", "qwen3_5 all", "gemma4 q4_0"}))
+    ["q4_0", "all", "bfloat16"],
+    {"qwen3 bfloat16", "qwen3_5 all", "gemma4 q4_0", "qwen3_moe q4_0"}))
 def test_a_replay_follows_new_parameters_and_answers_that_end(
     models: Models, monkeypatch: pytest.MonkeyPatch, family: str, kind: str
 ) -> None:
@@ -59,8 +60,8 @@ def test_a_replay_follows_new_parameters_and_answers_that_end(
                 each.ask("put", (factor * each.flat(each.values)).numpy().tobytes())
             assert drawn(node) == pytest.approx(drawn(eager), abs=1e-5)
             assert node.on("gradient", PACKS)["vector"].equal(eager.on("gradient", PACKS)["vector"])
-    if family not in ("qwen3_moe", "gpt_oss"):  # Experts may wait for the device.
-        assert len(tapes) == 1 and not node.server.sampler.slow_paths
+    # Experts whose own weights are trained get new memory at each step.
+    assert len(tapes) == node.server.weights.stay_in_place and not node.server.sampler.slow_paths
 
 
 @pytest.mark.parametrize("fault, said", [("replay", "other logits"), ("__enter__", "has failed")])

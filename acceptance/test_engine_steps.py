@@ -134,7 +134,7 @@ def test_a_leak_is_found_by_trying_and_not_only_by_the_config(models: Models, fa
     node = Node(models(family))
     node.on("score", PACKS)
     with contextlib.suppress(RuntimeError):  # Refusing the mask is as good.
-        assert not node.server.model._keeps_examples_apart()
+        assert not node.server.model._keeps_examples_apart(False)
 
 
 @pytest.mark.parametrize("family, precision", cases(["bfloat16", "float16"], {"qwen3 bfloat16"}))
@@ -437,6 +437,7 @@ class StrictDevice(TorchDispatchMode):
     def __init__(self) -> None:
         super().__init__()
         self.waits = 0
+        self.crossed: list[torch.Tensor] = []
         self._queued = False
 
     def __torch_dispatch__(self, op: Any, _: Any, args: Any = (), kwargs: Any = None) -> Any:
@@ -451,6 +452,7 @@ class StrictDevice(TorchDispatchMode):
             return self._wait(args[0] if here else torch.ones(args[0].shape, dtype=args[0].dtype))
         if here and target is not None and target.type == "meta":
             copied = op(*args, **kwargs)
+            self.crossed.append(copied)
             return copied if kwargs.get("non_blocking") else self._wait(copied)
         assert not (there and here), f"{op} has an operand on the CPU"
         self._queued |= there and not op.is_view
@@ -487,7 +489,7 @@ def test_a_round_waits_once_for_a_device_that_refuses_operands_on_the_cpu(
         node = Node(models(family), lora=kind != "all", base=kind, device="meta")
         # What a model finds out once needs values, which this device has not.
         model = node.server.model
-        model.packable = found.packable
+        model.packable, model.attends_by_rows = found.packable, found.attends_by_rows
         model._head = head.Head(
             model._output, model.weights.scratch, found._head.scale, found._head.cap)
         values = node.flat(node.values).numpy().tobytes()

@@ -15,10 +15,11 @@ from machines import Network
 from model_servers import Ollama, llama_server
 
 TOOLS_GUIDE = ROOT / "docs/guides/teach-a-model-to-call-tools.md"
-#: The README is no guide. The others have tests here, in test_real_model.py or in test_slurm.py.
+#: The README is no guide. The others have tests here, in test_real_model.py, test_slurm.py or
+#: test_pretraining.py.
 ELSEWHERE = {
     "README", CHAT_GUIDE.stem, TOOLS_GUIDE.stem, "keep-machines-waiting", "train-with-a-friend",
-    "train-on-a-slurm-cluster",
+    "train-on-a-slurm-cluster", "pre-train-a-model",
 }
 PAGES = [ROOT / "docs/getting-started.md",
          *sorted(page for page in ROOT.glob("docs/guides/*.md") if page.stem not in ELSEWHERE)]

@@ -19,6 +19,7 @@ from .attention import take
 from .devices import is_out_of_memory
 from .head import Head
 from .norms import ShortNorms
+from .kernels import LONGEST_UNFUSED_PACK
 from .passes import Example, Pass, Unit
 from .skeleton import Unsupported
 from .weights import Weights
@@ -78,7 +79,8 @@ class LanguageModel:
     def divide(self, batch: list[Unit]) -> Iterator[Pass]:
         pack = self.weights.skeleton.kernels.longest_pack
         packable = min(self.packable, pack)
-        most = self.tokens if packable and self.attends_by_rows else pack
+        is_free = packable and pack > LONGEST_UNFUSED_PACK and self.attends_by_rows
+        most = self.tokens if is_free else pack
         return passes.divide(batch, self.tokens, packable, self.device.padded, most)
 
     def log_probabilities(self, step: Pass) -> Tensor:

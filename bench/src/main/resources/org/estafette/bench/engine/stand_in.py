@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any
 from unittest import mock
 
-STEP_SECONDS = 0.020
+STEP_SECONDS = float(os.environ.get("STAND_IN_SECONDS", 0.020))
 #: A forward pass is a third of a step. Samples are cheap here, so that they flatter no result.
 SCORE_SECONDS = STEP_SECONDS / 3
 TOKEN_SECONDS = 0.001
@@ -26,6 +26,9 @@ PARTS = 64
 #: The end of a step, which a GPU computes after the last launch has returned. AdamW alone moves
 #: seven vectors, which takes longer than this for 132 MB at 360 GB/s.
 QUEUED_SECONDS = 0.002
+#: With such steps, vectors cross in the background, as they do for a GPU. The processor then also
+#: makes the snapshot on the device, which would distort shorter steps.
+LONG_STEP = 0.1
 
 
 class Account:
@@ -64,6 +67,7 @@ def sleep_until(end: float) -> None:
 
 def patch(out: Path) -> None:
     import torch
+    from estafette_engine import devices
     from estafette_engine.replica import Replica
     from estafette_engine.server import Server
 
@@ -76,6 +80,9 @@ def patch(out: Path) -> None:
     # One thread of the host copies from and to a GPU.
     torch.set_num_threads(1)
     torch.set_num_threads = lambda _: None
+    if STEP_SECONDS >= LONG_STEP:
+        devices.QUEUES_COPIES = ("cpu",)
+        torch.Tensor.pin_memory = lambda tensor: tensor
 
     def create_from_cache(replica: Any, model: Any) -> None:
         """A GPU's allocator keeps freed vectors, where a CPU takes their page faults again."""
@@ -95,6 +102,8 @@ def patch(out: Path) -> None:
         part = replica.values.chunk(PARTS)[account.steps % PARTS].numpy()
         part += rate * noise.numpy()[account.steps % 4096:][:len(part)]
         replica._losses.append(torch.tensor(falling_loss()))
+        if replica.shared is not None:
+            replica.shared.after_step()
         sleep_until(account.busy_until - QUEUED_SECONDS)
         return replica._losses[-1]
 

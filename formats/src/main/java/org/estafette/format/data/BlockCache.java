@@ -99,7 +99,8 @@ final class BlockCache {
           10,
           TimeUnit.SECONDS,
           new LinkedBlockingQueue<>(),
-          Thread.ofPlatform().name("estafette-corpus-", 0).daemon().factory());
+          Thread.ofPlatform().name("estafette-corpus-", 0).daemon().factory(),
+          (task, _) -> ((Future<?>) task).cancel(false));
 
   BlockCache(Origin origin, Path folder, int vocabulary, Consumer<Notice> notices) {
     this.origin = origin;
@@ -117,6 +118,19 @@ final class BlockCache {
   void expect(Id id) {
     if (!open.containsKey(id)) {
       var _ = make(id);
+    }
+  }
+
+  /** Ends the work on blocks, and lets the cache remove all of them. */
+  synchronized void close() throws IOException {
+    makers.shutdownNow();
+    try {
+      var _ = makers.awaitTermination(2, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    for (Id id : open.keySet()) {
+      close(id);
     }
   }
 
@@ -229,6 +243,8 @@ final class BlockCache {
       return true;
     } catch (TimeoutException e) {
       return false;
+    } catch (CancellationException e) {
+      throw new IOException("the corpus is closed", e);
     } catch (InterruptedException e) {
       throw Retries.interrupted();
     } catch (ExecutionException e) {

@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.data.CorpusBlocks;
+import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.StreamedText;
 import org.estafette.algorithm.data.TracedData;
@@ -245,6 +246,17 @@ public final class StreamedCorpus implements CorpusBlocks {
       cache.close(new BlockCache.Id(source, block));
     } catch (IOException e) {
       throw failure(e);
+    }
+  }
+
+  /** Ends the work on blocks that were expected, if the data is a streamed text. */
+  public static void close(Dataset data) {
+    if (data instanceof StreamedText text && text.corpus() instanceof StreamedCorpus corpus) {
+      try {
+        corpus.cache.close();
+      } catch (IOException e) {
+        throw failure(e);
+      }
     }
   }
 

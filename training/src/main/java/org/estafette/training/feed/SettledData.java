@@ -9,6 +9,7 @@ import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.data.Examples;
 import org.estafette.algorithm.data.StreamedText;
+import org.estafette.format.data.StreamedCorpus;
 import org.estafette.format.data.UnreadableDataException;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.Epochs;
@@ -159,6 +160,7 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
           columns.withDerived(
               StreamSection.MODE, "counted", "a whole pass needs the size of every block");
       first = first.with(columns);
+      StreamedCorpus.close(read);
       read = opener.open(first, null, false);
     }
     RunConfig config =
@@ -297,7 +299,11 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
         sameFiles
             && context == first.model().context()
             && opener.byEpochs(config) == opener.byEpochs(first);
-    return same ? read : opener.open(config, null, false);
+    if (same) {
+      return read;
+    }
+    StreamedCorpus.close(read);
+    return opener.open(config, null, false);
   }
 
   /** The keys that decide what is read. */

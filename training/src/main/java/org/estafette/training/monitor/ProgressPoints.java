@@ -124,7 +124,8 @@ final class ProgressPoints {
             result.question(),
             null,
             answers == null || fineTune == null ? null : fineTune.score(),
-            answers));
+            answers,
+            result.bySource().isEmpty() ? null : result.bySource()));
   }
 
   /** Writes the points that were held back, and holds back no more. */

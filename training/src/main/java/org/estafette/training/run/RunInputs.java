@@ -7,6 +7,7 @@ import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.data.Routing;
 import org.estafette.cache.UserCache;
+import org.estafette.format.data.StreamedCorpus;
 import org.estafette.format.data.UnreadableDataException;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
@@ -258,6 +259,7 @@ public final class RunInputs implements AutoCloseable {
     functions.close();
     model.close();
     engine.close();
+    StreamedCorpus.close(feed.dataset());
     afterClose.run();
   }
 }
