@@ -158,7 +158,10 @@ class Bench:
         return rows | {key + "_ratio": rows["20GB"][key] / rows["200MB"][key] for key in rows[size]}
 
     def nodes(self) -> Figures:
-        """Four guests get one pass as tokens from the coordinator, and each may keep a tenth."""
+        """Four guests get one pass as tokens from the coordinator, and each may keep a tenth.
+
+        Every node fetches the validation text, which is as small a share as in a large corpus.
+        """
         megabytes, names = 24, [f"node-{i}" for i in range(4)]
         fetched: dict[str, dict[object, int]] = {name: {} for name in names}
         most = dict.fromkeys(names, 0)
@@ -181,7 +184,8 @@ class Bench:
             run = stack.enter_context(self.train(
                 "nodes", "--data", self.corpus("pass", megabytes), "--epochs", 1, "--nodes-only",
                 "--invite", "--host", "127.0.0.1", "--port", port, "--context", 16, "--batch", 512,
-                *TINY, "--set", "data.stream=on", "--set", "workers.await-nodes=4"))
+                "--validation", 0.01, *TINY, "--set", "data.stream=on",
+                "--set", "workers.await-nodes=4"))
             self.watch("nodes", run, lambda: "--join" in self.log("nodes"))
             line = re.findall(r"--join (\S+)", self.log("nodes"))[0]
             for name in names:

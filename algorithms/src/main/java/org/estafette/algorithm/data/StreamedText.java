@@ -191,11 +191,9 @@ public final class StreamedText implements CountedEpochs, TracedData, Dataset {
   public String toString() {
     return String.format(
         Locale.ROOT,
-        "%s%,d training tokens in %,d blocks that are read as they are needed, %,d validation"
-            + " tokens (%s)",
+        "%s%,d training tokens, streamed in blocks, and %,d validation tokens (%s)",
         isCounted() ? "" : "about ",
         shardTokens(0),
-        corpus.sources().stream().mapToLong(source -> source.tokens().length).sum(),
         corpus.sources().stream().mapToLong(CorpusBlocks.Source::heldOut).sum(),
         tokenizer);
   }

@@ -123,9 +123,9 @@ def patch(out: Path) -> None:
         validate(SCORE_SECONDS)
         return torch.tensor([falling_loss(), 0.5])
 
-    def read(*_: Any) -> torch.Tensor:
+    def stream(server: Any, request: dict[str, Any]) -> Any:
         validate(TOKEN_SECONDS)
-        return noise[:1000]
+        return {"token": 100, "last": True, "slow_paths": []}, None
 
     def timed(server: Any, request: dict[str, Any]) -> None:
         start = time.monotonic()
@@ -135,7 +135,7 @@ def patch(out: Path) -> None:
         account.requests[request["op"]] += time.monotonic() - start
 
     began = time.monotonic()
-    Replica.step, Replica.end_round, Replica.score, Replica.read = step, end_round, score, read
+    Replica.step, Replica.end_round, Replica.score, Server.do_stream = step, end_round, score, stream
     Server.handle, Replica.__init__ = timed, create_from_cache
 
 

@@ -33,6 +33,9 @@ public final class LineAdvice {
   /** Probes are rough, so speeds within this factor count as the same. */
   private static final double ROUGHLY = 2;
 
+  /** From 2 Gbit/s on, a probe measures the machines more than the line, which may be none. */
+  private static final double FASTEST_LINE = 2.5e8;
+
   private static final int MOST_NAMES = 4;
 
   /** A worker's exchange over its line. */
@@ -120,6 +123,9 @@ public final class LineAdvice {
     }
     double least =
         slow.stream().mapToDouble(use -> use.line().bytesPerSecond()).min().orElseThrow();
+    if (least >= FASTEST_LINE) {
+      return null;
+    }
     List<Use> narrow =
         slow.stream()
             .filter(use ->
