@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -317,7 +318,7 @@ final class JoinedParts {
       if (!StreamSection.of(config).enabled()) {
         throw e;
       }
-      throw cannotFetch(e.getCause());
+      throw cannotFetch(Objects.requireNonNull(e.getCause()));
     } catch (UnreadableDataException e) {
       throw new ConfigException(
           e.getMessage()

@@ -94,7 +94,6 @@ final class SlowWorkers {
     return pace.withExchange(margin * link.stall(), margin * worker.timings.link.hidden());
   }
 
-  /** How the scheduler uses the worker's link; null if it has no plan for that. */
   /** A round that is still out shows how slow a worker is before its push does. */
   private Pace paceAt(KnownWorker worker, double now) {
     return pace(worker, worker.training() ? leastStep(worker, now) : 0);

@@ -54,6 +54,10 @@ public final class StreamedCorpus implements CorpusBlocks {
 
   /** Opens the corpus of a request whose files this machine can read. */
   static StreamedText open(DatasetRequest request) throws IOException {
+    if (request.text("path", "").isEmpty()) {
+      throw new IllegalArgumentException(
+          "a streamed text without --data (expected the files or the name of a corpus)");
+    }
     Tokenizer tokenizer = TextProvider.tokenizer(request);
     OwnCorpus own = new OwnCorpus(request, tokenizer);
     for (CorpusListing listing : own.listings()) {

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Writes a configuration as HOCON, for the run's folder and for nodes. */
 public final class ConfigWriter {
@@ -28,6 +29,13 @@ public final class ConfigWriter {
   /** No release before 0.7.0 knows these either, but only a simulation sets them. */
   private static final List<String> LINES = List.of(ROOT + "simulation.lines");
 
+  /** The same for the keys that only pre-training sets. */
+  private static final List<String> PRETRAINING =
+      Stream.of(
+              "data.stream", "data.weights", "schedule.cooldown", "schedule.from", "schedule.first")
+          .map(key -> ROOT + key)
+          .toList();
+
   private ConfigWriter() {}
 
   /**
@@ -42,7 +50,7 @@ public final class ConfigWriter {
         all = all.withValue(ROOT + setting.key(), withReason(setting));
       }
     }
-    all = withoutUnused(LINES, withoutUnused(RECENT, all));
+    all = withoutUnused(PRETRAINING, withoutUnused(LINES, withoutUnused(RECENT, all)));
     // An earlier standby must refuse epochs and fine-tunes, whose parts of batches it would
     // miscount.
     boolean parts =

@@ -102,10 +102,6 @@ final class Limits {
             "data.weights with data.stream = off (expected a streamed text, since only that is"
                 + " mixed by weights)")
         .or(() ->
-            when(
-                config.data().path().isEmpty(),
-                "a streamed text without --data (expected the files or the name of a corpus)"))
-        .or(() ->
             Stream.of(
                     "data.partition",
                     "data.order",

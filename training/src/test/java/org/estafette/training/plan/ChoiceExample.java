@@ -55,6 +55,7 @@ record ChoiceExample(Choice choice, String page, String settings, String base, F
           of(Refinement.SHARD_COUNT, "configuration", "shards.count=4"),
           of(Refinement.SHARD_CHOICE, "configuration", "shards.choice=least-visited"),
           of(Refinement.SHARD_SCHEDULE, "configuration", "schedule.scope=shard"),
+          of(Refinement.STREAMED_TEXT, "pretraining", "data.stream=on"),
           of(Refinement.SHARING_LOSS, "losses", "loss.kind=fedbr"),
           of(Refinement.GLOBAL_BATCH, "configuration", "local-steps.schedule=global-batch")
               .on(SYNC),
