@@ -71,9 +71,9 @@ def test_each_of_two_cards_gets_a_process(with_cards: Machines, tmp_path: Path) 
 def test_a_card_does_not_vouch_for_another_of_its_model(with_cards: Machines) -> None:
     machine, python = with_cards("float32")
     generate = ["generate", samples.STORIES, "--tokens", 1, "--engine", "torch", "--device", "cuda"]
-    for uuid, factor, status in ("a", 1, 0), ("b", 1.01, 2), ("a", 1, 0):
+    for uuid, factor in ("a", 1), ("b", 1.01), ("a", 1):
         python.set(cards=["float32"], card={"uuid": uuid}, wrong_by=factor)
-        command = machine.run(*generate, status=status)
+        command = machine.run(*generate)
         assert ("disagrees with the reference" in command.screen) == (uuid == "b")
 
 

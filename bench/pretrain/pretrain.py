@@ -10,7 +10,6 @@ import re
 import shlex
 import socket
 import statistics
-import subprocess
 import sys
 import tempfile
 import time

@@ -70,7 +70,9 @@ def _attend(
     if rows is None:
         return sdpa_attention_forward(module, query, key, value, attention_mask, **named)
     sizes = [count * length for count, length in rows.shapes]
-    by_token = [take(x[0].transpose(0, 1), rows.places).split(sizes) for x in (query, key, value)]
+    by_token = [
+        torch.split(take(x[0].transpose(0, 1), rows.places), sizes) for x in (query, key, value)
+    ]
     named["is_causal"] = True
     results = []
     for shape, *block in zip(rows.shapes, *by_token):

@@ -61,6 +61,7 @@ class _PortableNormals(TorchDispatchMode):
     def __torch_dispatch__(self, op: Any, _: Any, args: Any = (), kwargs: Any = None) -> Any:
         if op is not torch.ops.aten.normal_.default or args[0].is_meta:
             return op(*args, **kwargs or {})
-        tensor, mean, deviation = *args, *(0, 1)[len(args) - 1 :]
+        tensor = args[0]
+        mean, deviation = args[1] if len(args) > 1 else 0, args[2] if len(args) > 2 else 1
         normal = self._random.standard_normal(tensor.numel(), np.float32) * deviation + mean
         return tensor.copy_(torch.from_numpy(normal).view(tensor.shape))

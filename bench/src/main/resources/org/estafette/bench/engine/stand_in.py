@@ -135,8 +135,8 @@ def patch(out: Path) -> None:
         account.requests[request["op"]] += time.monotonic() - start
 
     began = time.monotonic()
-    Replica.step, Replica.end_round, Replica.score, Server.do_stream = step, end_round, score, stream
-    Server.handle, Replica.__init__ = timed, create_from_cache
+    Replica.step, Replica.end_round, Replica.score = step, end_round, score
+    Server.handle, Server.do_stream, Replica.__init__ = timed, stream, create_from_cache
 
 
 def main(out: str, option: str, code: str, *arguments: str) -> None:
