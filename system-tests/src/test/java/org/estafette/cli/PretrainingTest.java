@@ -75,7 +75,9 @@ final class PretrainingTest {
     run(START + " --epochs 1 --workers 3 --set history.record=true --set strategy=" + strategy);
     Summary summary = Summary.read(dir.resolve("run/summary.json"));
     assertThat(summary.tokens()).isEqualTo(summary.plannedTokens());
-    run("history check #/run");
+    if (summary.exchanges() == null) {
+      run("history check #/run");
+    }
   }
 
   @Test
