@@ -99,7 +99,7 @@ public final class CombinedHistory {
           Files.isDirectory(folder.resolve("history")) ? folder.resolve("history") : folder;
       try (Stream<Path> found = Files.list(files)) {
         for (Path file : found.filter(f -> f.toString().endsWith(".jsonl")).sorted().toList()) {
-          if (!file.getFileName().toString().equals("metrics.jsonl")) {
+          if (!file.getFileName().toString().matches("(metrics|data-manifest|privacy)\\.jsonl")) {
             all.add(ProcessHistory.read(file));
           }
         }
