@@ -8,10 +8,11 @@ import static org.estafette.kernel.OuterKernelsVectorLoops.store;
 import jdk.incubator.vector.FloatVector;
 
 /**
- * Applies four consecutive steps to a block at once, for the most frequent sequence: three
- * ACCUMULATE steps, followed by ACCUMULATE or by the REFRESH that ends a period. b, m and x are
- * loaded and stored once instead of four times, and the four pushes are read in parallel, which
- * hides memory latency. The operations per element and their order are those of the single steps.
+ * Applies four consecutive steps to a block at once, for the most frequent sequences: four PLAIN
+ * steps, or three ACCUMULATE steps, followed by ACCUMULATE or by the REFRESH that ends a period. b,
+ * m and x are loaded and stored once instead of four times, and the four pushes are read in
+ * parallel, which hides memory latency. The operations per element and their order are those of the
+ * single steps.
  */
 final class OuterKernelsVectorRuns {
   /** Number of steps in a run. */
@@ -28,16 +29,20 @@ final class OuterKernelsVectorRuns {
       return false;
     }
     boolean momentum = steps[from].readsMomentum();
+    LinearStep.Kind kind =
+        isPlain(steps[from]) ? LinearStep.Kind.PLAIN : LinearStep.Kind.ACCUMULATE;
     for (int j = from; j < from + RUN; j++) {
       LinearStep s = steps[j];
-      boolean fits =
-          s.kind() == LinearStep.Kind.ACCUMULATE
-              || (j == from + RUN - 1 && momentum && refreshes(s));
+      boolean fits = s.kind() == kind || (j == from + RUN - 1 && momentum && refreshes(s));
       if (!fits || s.fromGradient() == 0 || s.readsMomentum() != momentum) {
         return false;
       }
     }
     return true;
+  }
+
+  private static boolean isPlain(LinearStep s) {
+    return s.kind() == LinearStep.Kind.PLAIN;
   }
 
   private static boolean refreshes(LinearStep s) {
@@ -51,7 +56,9 @@ final class OuterKernelsVectorRuns {
     long g2 = pushes[from + 2] + o;
     long g3 = pushes[from + 3] + o;
     int full = n - n % WIDTH;
-    if (steps[from].readsMomentum()) {
+    if (isPlain(steps[from])) {
+      plain(x, g0, g1, g2, g3, steps, from, full);
+    } else if (steps[from].readsMomentum()) {
       withMomentum(x, m, b, g0, g1, g2, g3, steps, from, full);
     } else {
       withoutMomentum(x, b, g0, g1, g2, g3, steps, from, full);
@@ -72,6 +79,21 @@ final class OuterKernelsVectorRuns {
 
   private static FloatVector mx(LinearStep s) {
     return FloatVector.broadcast(FLOATS, -(float) s.fromMomentum());
+  }
+
+  private static void plain(
+      long x, long g0, long g1, long g2, long g3, LinearStep[] steps, int from, int n) {
+    FloatVector f0 = gx(steps[from]);
+    FloatVector f1 = gx(steps[from + 1]);
+    FloatVector f2 = gx(steps[from + 2]);
+    FloatVector f3 = gx(steps[from + 3]);
+    for (int i = 0; i < n; i += WIDTH) {
+      long o = 4L * i;
+      FloatVector xi = load(g0 + o).fma(f0, load(x + o));
+      xi = load(g1 + o).fma(f1, xi);
+      xi = load(g2 + o).fma(f2, xi);
+      store(load(g3 + o).fma(f3, xi), x + o);
+    }
   }
 
   private static void withoutMomentum(

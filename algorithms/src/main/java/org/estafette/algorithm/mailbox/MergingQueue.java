@@ -126,8 +126,7 @@ public sealed class MergingQueue implements UpdateQueue permits DelayedNesterovQ
   public static final class Provider implements MailboxProvider {
     @Override
     public MethodInfo methodInfo() {
-      return MethodInfo.of(
-              "delayed-nesterov", "In order of arrival, the pushes of a momentum period merged.")
+      return MethodInfo.of("delayed-nesterov", "In order of arrival, with waiting pushes merged.")
           .only(StrategyKind.ASYNC, StrategyKind.SYNC);
     }
 

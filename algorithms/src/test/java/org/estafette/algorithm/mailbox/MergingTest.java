@@ -49,6 +49,7 @@ class MergingTest {
         all.add(Arguments.of(new Rules.BufferedNesterov(0.7, 0.9, n), n, p));
       }
       all.add(Arguments.of(new Rules.Nesterov(0.07, 0.9), 5, p));
+      all.add(Arguments.of(new Rules.Sgd(0.8), 16, p));
     }
     return all.stream();
   }

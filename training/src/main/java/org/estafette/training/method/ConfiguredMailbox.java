@@ -4,6 +4,7 @@ import java.util.Map;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.mailbox.QueueOptions;
 import org.estafette.algorithm.mailbox.UpdateQueue;
+import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.training.config.MethodKind;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.UserClasses;
@@ -12,6 +13,9 @@ import org.estafette.training.config.UserClasses;
 public final class ConfiguredMailbox {
   /** The key of a mailbox's section that names a class. */
   private static final String POLICY = "policy";
+
+  /** More would save little, and the first of them would wait longer for its answer. */
+  private static final int MOST_MERGED = 16;
 
   private ConfiguredMailbox() {}
 
@@ -23,7 +27,7 @@ public final class ConfiguredMailbox {
   public static UpdateQueue create(RunConfig config) {
     String name = name(config);
     Map<String, String> section = config.mailbox().section(name);
-    int period = ConfiguredMethods.mailboxPeriod(config);
+    int period = period(config);
     QueueOptions options =
         UserClasses.call("mailbox", name, () -> QueueOptions.of(section, period));
     String policy = section.get(POLICY);
@@ -72,6 +76,20 @@ public final class ConfiguredMailbox {
             .getClass()
             .getPackageName()
             .equals(UpdateQueue.class.getPackageName());
+  }
+
+  /**
+   * A rule without a momentum period has its pushes merged too. A user's own classes may count on
+   * single ones, and a simulated server gains no time by it.
+   */
+  private static int period(RunConfig config) {
+    int ofRule = ConfiguredMethods.mailboxPeriod(config);
+    boolean merges =
+        config.strategyKind() == StrategyKind.ASYNC
+            && !config.ownStrategy().named()
+            && !usersOwn(config)
+            && config.simulation().serverSeconds() == 0;
+    return ofRule == 1 && merges ? MOST_MERGED : ofRule;
   }
 
   private static boolean namesClass(RunConfig config) {

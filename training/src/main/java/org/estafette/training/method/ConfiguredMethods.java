@@ -99,10 +99,7 @@ public final class ConfiguredMethods {
         });
   }
 
-  /**
-   * Pushes that may wait together in the server's mailbox: one momentum period for rules that
-   * average over a period, otherwise one.
-   */
+  /** One momentum period for asynchronous rules that average over a period, otherwise one. */
   public static int mailboxPeriod(RunConfig config) {
     return config.strategyKind() == StrategyKind.ASYNC
             && MethodKind.OUTER.provider(config.server().outer().rule()).averages()
