@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * at once and a peer on the same core can run (spinning would prevent that). Then it sleeps,
  * doubling the time up to 1 ms, up to 5 ms after one second without work and up to 20 ms after
  * five. The training threads need the cores, and a wake-up costs them mostly the cache lines that
- * it evicts. A local send ends the sleep at once.
+ * it evicts. A local send ends the sleep at once. A duty cycle looks at every stream, so a channel
+ * with many of them sleeps longer.
  */
 final class AdaptiveIdleStrategy {
   private static final long YIELD_NANOS = 100_000;
@@ -21,6 +22,9 @@ final class AdaptiveIdleStrategy {
   private static final long SILENT_SLEEP_NANOS = 5_000_000;
   private static final long LONG_SILENCE_NANOS = 5_000_000_000L;
   private static final long LONGEST_SLEEP_NANOS = 20_000_000;
+
+  /** A coordinator of 100 nodes has 200 streams, and so wakes every 10 ms. */
+  private static final long SLEEP_NANOS_PER_STREAM = 50_000;
 
   private final boolean alwaysYield;
   private volatile @Nullable Thread sleeper;
@@ -41,9 +45,10 @@ final class AdaptiveIdleStrategy {
    * @param work fragments moved in this duty cycle
    * @param housekeeping work done by driver and client; it includes heartbeats of idle streams, so
    *     it skips this pause but does not reset the idle time
+   * @param streams open streams in both directions
    * @param hasPendingWork checked again right before sleeping, so that no wake-up is lost
    */
-  void idle(int work, int housekeeping, long now, BooleanSupplier hasPendingWork) {
+  void idle(int work, int housekeeping, int streams, long now, BooleanSupplier hasPendingWork) {
     if (work > 0) {
       lastWork = now;
       sleep = FIRST_SLEEP_NANOS;
@@ -62,7 +67,8 @@ final class AdaptiveIdleStrategy {
       LockSupport.parkNanos(this, sleep);
     }
     sleeper = null;
-    sleep = Math.min(2 * sleep, longest(silence));
+    long forStreams = Math.min(streams * SLEEP_NANOS_PER_STREAM, LONGEST_SLEEP_NANOS);
+    sleep = Math.min(2 * sleep, Math.max(longest(silence), forStreams));
   }
 
   private static long longest(long silence) {

@@ -320,7 +320,7 @@ final class ChannelAgent implements Runnable, ErrorHandler {
       work += drainQueues(client, now);
       work += send(now);
       int housekeeping = runConductors(client);
-      idle.idle(work, housekeeping, now, hasPendingWork);
+      idle.idle(work, housekeeping, streams.size() + assemblers.size(), now, hasPendingWork);
     }
     return null;
   }
@@ -352,7 +352,9 @@ final class ChannelAgent implements Runnable, ErrorHandler {
     if (now - nextHealthCheck >= 0) {
       nextHealthCheck = now + HEALTH_CHECK_NANOS;
       if (controlFile != null && !Files.exists(controlFile)) {
-        return controlFile + " was deleted while its media driver was running";
+        return controlFile
+            + " was deleted while its media driver was running (systemd's RemoveIPC does that at a"
+            + " logout, unless `loginctl enable-linger` was run)";
       }
     }
     return null;
