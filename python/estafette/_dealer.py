@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any, Callable, Iterable, Iterator, NamedTuple, Optional
 
 from ._epoch import Epoch, epoch_of
+from ._sharding import is_divided
 
 
 class Place(NamedTuple):
@@ -20,9 +21,13 @@ class Dealer:
 
     The run knows how many steps were taken on each shard, and saves that with its checkpoints. So
     any process on any machine can go on where another stopped, without a state of its own.
+
+    The ranks of an island take a shard's batches in turn, unless the loader divides them itself.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, rank: int = 0, ranks: int = 1) -> None:
+        self._rank, self._ranks = rank, ranks
+        self._loader: Any = None
         self.epochs = 0
         """Epochs begun."""
         self.dealt = 0
@@ -42,6 +47,16 @@ class Dealer:
     def stop(self) -> None:
         self._over = True
 
+    def stride(self, loader: Any) -> int:
+        """Of so many batches of a loader, this process gets one."""
+        return self._own_place(loader).shards
+
+    def _own_place(self, loader: Any) -> Place:
+        if self._ranks == 1 or is_divided(loader):
+            return self._place
+        shard, shards, steps = self._place
+        return Place(shard + shards * self._rank, shards * self._ranks, steps)
+
     def deal(
         self, loader: Iterable[Any], seed: int, batches_in: Callable[[int], int]
     ) -> Iterator[Any]:
@@ -49,11 +64,11 @@ class Dealer:
 
         batches_in: how many batches a number of steps takes
         """
-        self._start = self._end()
+        self._start, self._loader = self._end(), loader
         self._epoch = epoch = epoch_of(loader, self.epochs, seed)
         self.epochs += 1
         while not self._over:
-            shard, shards, steps = self._place
+            shard, shards, steps = self._own_place(loader)
             first = max(self._next.get(shard, 0), self._start + (shard - self._start) % shards)
             if self._moved:
                 first = max(first, batches_in(steps) * shards + shard)
@@ -76,4 +91,5 @@ class Dealer:
 
     def lead(self) -> int:
         """How many batches of later epochs were trained on this shard before."""
-        return (self._next.get(self._place.shard, 0) - self._end()) // self._place.shards
+        shard, shards, _ = self._own_place(self._loader)
+        return (self._next.get(shard, 0) - self._end()) // shards

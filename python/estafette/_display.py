@@ -9,7 +9,7 @@ from typing import Any
 
 PROGRESS = re.compile(r"\s*[\d.]+ [\w .]*?(?:\s([\d.]+) %)?  steps ")
 INVITATION = re.compile(r"\best1[\w-]+")
-MOST_POINTS, MOST_LINES = 500, 400
+MOST_POINTS, MOST_LINES, MOST_CAUTIONS = 500, 400, 5
 
 
 class Display:
@@ -38,6 +38,7 @@ class Page(Display):
     def __init__(self, handle: Any = None) -> None:
         self._handle = handle
         self._lines: list[str] = []
+        self._cautions: list[str] = []
         self._curves: dict[str, list[tuple[float, float]]] = {}
         self._progress = self._join = self._shown = ""
         self._percent = 0.0
@@ -48,6 +49,8 @@ class Page(Display):
             return
         if INVITATION.search(text):
             self._join = text.strip()
+        if text.startswith("  caution ") and len(self._cautions) < MOST_CAUTIONS:
+            self._cautions.append(INVITATION.sub("est1…", text.strip()))  # The log scrolls away.
         self._lines = [*self._lines[-MOST_LINES:], INVITATION.sub("est1…", text)]
 
     def row(self, row: dict[str, Any]) -> None:
@@ -81,6 +84,7 @@ class Page(Display):
             if unchecked and verdict["recommended"] == "last":
                 texts[0] += " (not validated)"
             texts += [finding["text"] for finding in findings]
+        texts += self._cautions
         wrap = "white-space:pre-wrap;overflow-wrap:anywhere"
         lines = html.escape("\n".join(self._lines))
         return (

@@ -46,7 +46,7 @@ class Feed:
         self._batches_per_step = batches_per_step
         self._seed = seed
         whole = length_of(loader)
-        self.per_epoch = math.ceil(whole / worker.shards) if whole else None
+        self.per_epoch = math.ceil(whole / worker._dealer.stride(loader)) if whole else None
         """None if the loader has no length."""
         self.max_steps = math.inf
         self.max_epochs = math.inf

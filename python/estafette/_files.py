@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any, Callable, Mapping
 
 from ._replica import Replica
+from ._sharding import is_sharded, local
 from ._tensors import plain
 
 
@@ -56,7 +57,7 @@ def _save_model(folder: Path, model: Any, trained: Mapping[Any, str]) -> None:
     if getattr(model, "hf_quantizer", None) is not None:
         raise ValueError("the model is quantized")
     config = json.loads(model.config.to_json_string())
-    config["architectures"] = [type(model).__name__]
+    config["architectures"] = [type(model).__name__.removeprefix("FSDP")]
     (folder / "config.json").write_text(json.dumps(config))
     if getattr(model, "generation_config", None) is not None:
         model.generation_config.to_json_file(folder / "generation_config.json")
@@ -95,6 +96,8 @@ def _save_frozen(folder: Path, state: Mapping[str, Any], trained: Mapping[Any, s
     seen = set(trained)
     frozen = {}
     for name, tensor in state.items():
+        if is_sharded(tensor) and _identity(tensor) not in seen:
+            raise ValueError(f"{name} is frozen and sharded")
         # A tied tensor is saved once. A mask with infinities would make a checkpoint look damaged.
         if _identity(tensor) not in seen and tensor.numel() > 0 and tensor.isfinite().all():
             seen.add(_identity(tensor))
@@ -109,4 +112,4 @@ def _identity(tensor: Any) -> Any:
     """Equal for a parameter and its entry in a state dict."""
     if not hasattr(tensor, "data_ptr"):
         return id(tensor)
-    return tensor.device, tensor.data_ptr(), tuple(tensor.shape)
+    return tensor.device, local(tensor).data_ptr(), tuple(tensor.shape)

@@ -10,6 +10,7 @@ from typing import Any, Iterator, Mapping, Optional
 
 import numpy as np
 
+from . import _island, _sharding
 from ._tensors import Values, await_copies, tensors_of
 
 _PINNED_FOR_ALL_GPUS = 1
@@ -18,12 +19,26 @@ _PINNED_FOR_ALL_GPUS = 1
 class Replica:
     """Copies a model's tensors to and from the vectors that it shares with the worker."""
 
-    def __init__(self, model: Any, buffers: bool) -> None:
+    def __init__(self, model: Any, buffers: bool, rank: Optional[int] = None) -> None:
+        """rank: in its island, if it has one. All ranks share the vectors, and copy their parts."""
+        is_module = not isinstance(model, Mapping)
+        if is_module and (rank is not None or _island.is_single_rank()):
+            model = _sharding.unwrapped(model)
+        if is_module and rank is not None:
+            _sharding.check(model)
         self.model = model
+        self._gathering = _sharding.gathering_modules(model) if is_module else []
+        self._reshard()
         self.tensors = dict(tensors_of(model, buffers))
+        self._parts = [_sharding.part_of(n, t.original, rank or 0) for n, t in self.tensors.items()]
         self.damping = 1.0  # The share of a round's change that the buffers keep.
         self._vectors: list[list[Values]] = []
         self._pinned: Optional[int] = None
+
+    def _reshard(self) -> None:
+        """A copy that FSDP has gathered would hide the parameters, and miss their change."""
+        for module in self._gathering:
+            module.reshard()
 
     def map(self, command: Mapping[str, Any]) -> None:
         with open(command["file"], "r+b") as file:
@@ -54,17 +69,22 @@ class Replica:
         first = command.get("first", 0)
         part = slice(first, first + command["count"] if "count" in command else None)
         tensors = list(self.tensors.values())[part]
-        for tensor, values in zip(tensors, self._vectors[command["vector"]][part]):
+        self._reshard()
+        vector = self._vectors[command["vector"]]
+        for tensor, values, own in zip(tensors, vector[part], self._parts[part]):
             if what == "write":
                 tensor.damp(self.damping)
-            getattr(tensor, what)(values)
+            if what != "write" or own.is_first_copy:
+                getattr(tensor, what)(values[own.index] if own.index else values)
         await_copies(tensors)
 
     def finite(self) -> bool:
         return all(tensor.finite() for tensor in self.tensors.values())
 
     def gradient_norm(self) -> Optional[float]:
-        """Of the last step, if its gradients are still there."""
+        """Of the last step, if its gradients are still there, and whole."""
+        if any(own.index for own in self._parts):
+            return None
         gradients = [getattr(tensor.original, "grad", None) for tensor in self.tensors.values()]
         norms = [gradient.detach().norm().float() for gradient in gradients if gradient is not None]
         if not norms:
@@ -80,6 +100,7 @@ class Replica:
             for tensor in self.tensors.values():
                 undo.callback(tensor.restore, tensor.copy())
             self.transfer("read", command)
+            undo.callback(self._reshard)
             if not isinstance(self.model, Mapping):
                 undo.callback(_set_modes, [(m, m.training) for m in self.model.modules()])
                 undo.enter_context(sys.modules["torch"].no_grad())

@@ -7,6 +7,8 @@ from typing import Any, Iterable, Iterator, Mapping
 
 import numpy as np
 
+from ._sharding import is_sharded, local
+
 Values = Any  # A float32 array of a tensor's shape, in shared memory.
 
 
@@ -19,12 +21,12 @@ class Tensor:
 
     def __init__(self, original: Any) -> None:
         self.original = original
-        self.shape = tuple(int(n) for n in self.value.shape)
+        self.shape = tuple(int(n) for n in (original if is_sharded(original) else self.value).shape)
         self.residual: Any = None
 
     @property
     def value(self) -> Any:
-        return as_real(self.original)
+        return as_real(local(self.original))
 
     @property
     def on_gpu(self) -> bool:

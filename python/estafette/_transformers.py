@@ -26,6 +26,11 @@ def attach(trainer: Any, options: Options) -> None:
             f"{type(trainer).__name__} repeats its batches to generate from them, so they cannot"
             " be dealt to workers (expected a trainer on fixed data, such as SFTTrainer)"
         )
+    if getattr(trainer, "is_fsdp_enabled", False) and args.world_size > 1:
+        raise ValueError(
+            "the trainer would shard the model only after it has joined (expected no fsdp, or a"
+            " loop of your own with fully_shard and estafette.join)"
+        )
     trainer.add_callback(_Callback(trainer, options))
 
 
@@ -80,7 +85,9 @@ class _Callback(TrainerCallback):
         return loss
 
     def _in_turn(self, original: Any, *arguments: Any, **named: Any) -> Any:
-        with contextlib.nullcontext() if self._saving else self._lock():
+        # Rank 0 locks for its island, since it may need the other ranks to save.
+        is_locked = self._saving or self._trainer.args.process_index > 0
+        with contextlib.nullcontext() if is_locked else self._lock():
             return original(*arguments, **named)
 
     @contextlib.contextmanager

@@ -16,8 +16,9 @@ from pathlib import Path
 from typing import Any, Callable, Generic, Iterable, Iterator, Mapping, Optional, Tuple, TypeVar
 from typing import Union
 
-from . import _files, _notebook, _system
+from . import _files, _island, _notebook, _system
 from ._dealer import Dealer, Place
+from ._link import Link
 from ._replica import Replica
 
 _PROTOCOL = 1
@@ -94,10 +95,8 @@ class Worker:
         *,
         tokenizer: Any = None,
     ) -> None:
-        self._replica = Replica(model, buffers)
         self._optimizer = optimizer
         self._tokenizer = tokenizer
-        self._dealer = Dealer()
         self._shard = 0
         self._expected: Optional[int] = None  # The position, if the worker simply goes on.
         self._losses: list[Any] = []
@@ -116,9 +115,11 @@ class Worker:
         self._late_epochs = 0
         self._on_interrupt = signal.getsignal(signal.SIGINT)
         self.state = {}
+        island = _island.find(path)
+        self._replica = Replica(model, buffers, island.rank if island else None)
         self._interruptible(False)
-        self._socket = _system.connect(path)
-        self._lines = self._socket.makefile("rb")
+        self._link = island.connect(path) if island else Link(path)
+        self._dealer = Dealer(self._link.rank, self._link.ranks)
         self._send(self._hello())
         atexit.register(self._leave)
         self._serve()
@@ -241,7 +242,7 @@ class Worker:
             )
 
     def _send(self, message: Mapping[str, Any]) -> None:
-        self._socket.sendall(json.dumps(message, allow_nan=False).encode() + b"\n")
+        self._link.send(message)
 
     def _wake(self) -> None:
         """After a loop that has ended: asks for another step."""
@@ -255,14 +256,10 @@ class Worker:
     def _serve(self) -> None:
         """Executes the worker's commands until it is the script's turn."""
         while self._end is None:
-            try:
-                line = self._lines.readline()
-            except ConnectionError:
-                line = b""
-            if not line:
+            command = self._link.receive()
+            if command is None:
                 self._end = "the worker has ended"
                 raise ConnectionError("the Estafette worker has closed the connection")
-            command = json.loads(line)
             do = command["do"]
             if do == "step":
                 return self._begin_step(command)
@@ -285,8 +282,7 @@ class Worker:
 
     def _ended(self, reason: str) -> None:
         self._end = reason
-        self._lines.close()
-        self._socket.close()
+        self._link.close()
         self._dealer.stop()
         if sys.platform == "win32":
             self._replica.unmap()  # The worker cannot delete a file that is mapped.
@@ -318,7 +314,8 @@ class Worker:
         elif do == "evaluate":
             return self._evaluate(command)
         elif do == "save":
-            _files.save(Path(command["folder"]), self._replica, self._tokenizer, self._warn)
+            if self._link.rank == 0:
+                _files.save(Path(command["folder"]), self._replica, self._tokenizer, self._warn)
         else:
             return {"error": f"unknown command {do}; is this client from the same release?"}
         return {}
@@ -413,7 +410,7 @@ class Share(Generic[Batch]):
         if self._epochs is None:
             raise TypeError("a share with epochs=None has no length")
         whole: Any = self._loader
-        return math.ceil(len(whole) * self._epochs / self.worker.shards)
+        return math.ceil(len(whole) * self._epochs / self.worker._dealer.stride(whole))
 
     def __iter__(self) -> Iterator[Batch]:
         worker, dealer = self.worker, self.worker._dealer
@@ -422,16 +419,33 @@ class Share(Generic[Batch]):
             if worker._late_epochs > _MAX_LATE_EPOCHS:
                 raise RunOver(worker._end)
         worker._wake()
-        for _ in itertools.islice(itertools.count(), self._epochs):
-            for batch in dealer.deal(self._loader, self._seed, self._batches_in):
-                yield batch
-                self._after_batch()
-            if worker.should_stop or dealer.empty():
-                break
+        batches = self._dealt()
+        for batch in self._in_step(batches) if worker._link.ranks > 1 else batches:
+            yield batch
+            self._after_batch()
         # A process that catches up with its predecessor does not wait after epochs long past. An
         # epoch's last step may have had fewer batches, so it can be less far than it seems.
-        if dealer.lead() <= (self._batches_per_step - 1) * dealer.epochs:
+        is_due = dealer.lead() <= (self._batches_per_step - 1) * dealer.epochs
+        if worker._end is not None or all(worker._link.of_all(is_due)):
             worker.finish()
+
+    def _dealt(self) -> Iterator[Batch]:
+        dealer = self.worker._dealer
+        for _ in itertools.islice(itertools.count(), self._epochs):
+            yield from dealer.deal(self._loader, self._seed, self._batches_in)
+            if self.worker.should_stop or dealer.empty():
+                break
+
+    def _in_step(self, batches: Iterator[Batch]) -> Iterator[Batch]:
+        """As with DistributedSampler, a rank that runs out before the others repeats a batch."""
+        latest: list[Batch] = []
+        while not self.worker.should_stop:
+            fresh = list(itertools.islice(batches, 1))
+            latest = fresh or latest
+            have = self.worker._link.of_all((bool(fresh), bool(latest)))
+            if not any(new for new, _ in have) or not all(some for _, some in have):
+                return
+            yield latest[0]
 
     def _batches_in(self, steps: int) -> int:
         return steps * self._batches_per_step

@@ -83,6 +83,13 @@ def test_a_notebook_keeps_text_as_text_and_no_invitation() -> None:
     assert "secret" not in shown["text/html"]
 
 
+def test_a_notebook_keeps_a_caution_above_its_log() -> None:
+    page = _display.Page()
+    for line in ["  caution   no GPU is used", *["more"] * 500]:
+        page.line(line)
+    assert "no GPU is used" in page.html(None).split("<div")[0]
+
+
 def test_a_notebook_says_that_the_recommended_model_was_not_validated() -> None:
     findings = [{"kind": "stopped", "text": "Stopped."}, {"kind": "not-validated", "text": "No."}]
     verdict = {"recommended": "last", "findings": findings}

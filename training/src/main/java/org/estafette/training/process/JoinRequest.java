@@ -104,6 +104,10 @@ record JoinRequest(
       wanted.put(spec.name(), spec);
       wanted.put(saved.apply(spec.name()), spec);
     }
+    // Earlier clients named the tensors of a lone DistributedDataParallel with its prefix.
+    for (TensorSpec spec : layout.tensors()) {
+      wanted.putIfAbsent(spec.name().replaceFirst("^module\\.", ""), spec);
+    }
     List<String> differences = new ArrayList<>();
     Set<String> matched = new HashSet<>();
     long[] offsets = new long[tensors.size()];

@@ -52,6 +52,30 @@ public record ProcessShare(int workers, int threads, String devices) {
     return own;
   }
 
+  /**
+   * The same for a process that starts several ranks. It gets all of its worker's GPUs, and its
+   * ranks divide the threads.
+   */
+  Map<String, String> islandEnvironment(int index, Map<String, String> inherited) {
+    Map<String, String> own = new LinkedHashMap<>();
+    List<Map<String, String>> gpus = gpus(inherited);
+    int each = gpus.isEmpty() ? 0 : Math.max(1, gpus.size() / workers);
+    for (int i = 0; i < each; i++) {
+      gpus.get((index * each + i) % gpus.size())
+          .forEach((variable, card) -> own.merge(variable, card, ProcessShare::both));
+    }
+    if (!inherited.containsKey(THREADS)) {
+      own.put(THREADS, Integer.toString(threads));
+      own.put("ESTAFETTE_THREADS", Integer.toString(threads));
+    }
+    return own;
+  }
+
+  /** Intel's selector names its backend only once. */
+  private static String both(String cards, String next) {
+    return cards + "," + next.substring(next.indexOf(':') + 1);
+  }
+
   /** For each GPU that is named, the variables that select it. */
   private List<Map<String, String>> gpus(Map<String, String> inherited) {
     List<Map<String, String>> all = new ArrayList<>();

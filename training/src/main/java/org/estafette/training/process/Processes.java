@@ -148,7 +148,10 @@ public final class Processes implements AutoCloseable {
     own.put(
         "PYTHONPATH", path == null || path.isEmpty() ? client : client + File.pathSeparator + path);
     own.put("PYTHONUNBUFFERED", "1"); // Keeps a killed process's last lines.
-    own.putAll(share.environment(index, System.getenv()));
+    own.putAll(
+        RankLauncher.isIn(command)
+            ? share.islandEnvironment(index, System.getenv())
+            : share.environment(index, System.getenv()));
     return own;
   }
 

@@ -3,6 +3,7 @@ package org.estafette.training.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -69,5 +70,26 @@ class ProcessShareTest {
     return Stream.of(text.replaceAll("(CUDA|HIP|ROCR)=", "$1_VISIBLE_DEVICES=").split(" "))
         .map(pair -> pair.split("=", 2))
         .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
+  }
+
+  @Test
+  void anIslandGetsAllGpusOfItsWorker() {
+    Map<String, String> visible = Map.of("CUDA_VISIBLE_DEVICES", "4,5,6,7");
+
+    assertThat(new ProcessShare(1, 8, "cuda:*").islandEnvironment(0, visible))
+        .containsEntry("CUDA_VISIBLE_DEVICES", "4,5,6,7");
+    assertThat(new ProcessShare(2, 8, "cuda:*").islandEnvironment(1, visible))
+        .containsEntry("CUDA_VISIBLE_DEVICES", "6,7");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "/opt/bin/torchrun --nproc-per-node 4 train.py, true",
+    "uv run accelerate launch train.py, true",
+    "python3 -m torch.distributed.run train.py, true",
+    "python3 train.py --library accelerate, false"
+  })
+  void aLauncherOfRanksIsKnownByItsName(String command, boolean expected) {
+    assertThat(RankLauncher.isIn(List.of(command.split(" ", -1)))).isEqualTo(expected);
   }
 }

@@ -1,0 +1,119 @@
+"""Scripts under torchrun, whose ranks are one worker. They use gloo on the CPU."""
+
+from __future__ import annotations
+
+import re
+import signal
+import sys
+from pathlib import Path
+
+import psutil
+import pytest
+import torch
+from safetensors.torch import load_file
+
+import samples
+from launcher import ROOT, Command, Estafette
+from runs import RunFolder
+
+pytestmark = [pytest.mark.nightly, pytest.mark.scalar_kernels]
+
+GUIDE = ROOT / "docs/guides/train-with-pytorch.md"
+FSDP = """
+torch.distributed.init_process_group()
+from torch.distributed.fsdp import fully_shard
+fully_shard(model)
+"""
+
+
+def write_script(folder: Path, name: str, wrapping: str | None = None) -> Path:
+    """That of the guide, with steps that leave the test time to act."""
+    script, of_guide = re.findall(r"```python\n(.*?)```", GUIDE.read_text(), re.DOTALL)
+    script = script.replace("optimizer = ", f"{wrapping or of_guide}optimizer = ")
+    script = script.replace("    worker.step(", "    time.sleep(0.1)\n    worker.step(")
+    (folder / name).write_text(f"import time\n{script}")
+    return folder / name
+
+
+def torchrun(ranks: int, *script: object) -> list[object]:
+    launcher = [sys.executable, "-m", "torch.distributed.run", "--standalone"]
+    return ["--", *launcher, "--nproc-per-node", ranks, *script]
+
+
+def ranks_of(command: Command) -> list[psutil.Process]:
+    children = psutil.Process(command.process.pid).children(recursive=True)
+    return [child for child in children if "LOCAL_RANK" in child.environ()]
+
+
+def test_islands_share_a_run_and_outlast_a_rank(estafette: Estafette) -> None:
+    """The guide's script, with one, two and three ranks."""
+    run = RunFolder(estafette.folder / "run")
+    ddp = write_script(estafette.folder, "ddp.py")
+    fsdp = write_script(estafette.folder, "fsdp.py", FSDP)
+    train = estafette.start(
+        "train", "--plain", "--invite", "--host", "127.0.0.1", "--port", 0, "--out", run.path,
+        "--tokens", 10**7, *torchrun(3, ddp),
+    )
+    train.until(run.pushes, "a push")
+    join = ["node", "--plain", "--join", f"file:{run.path}/invitation.txt"]
+    two, one = (estafette.start(*join, *each) for each in (torchrun(2, fsdp), torchrun(1, ddp)))
+
+    def until_all_push() -> None:
+        since = len(run.metrics())
+
+        def points_of_steps() -> set[float]:
+            return {push["tokens"] / push["steps"] for push in run.pushes(since)}
+        train.until(lambda: points_of_steps() == {40, 80, 120}, "pushes of all islands")
+
+    until_all_push()
+    before = ranks_of(two)
+    before[1].kill()
+    two.until(lambda: not any(rank.is_running() for rank in before), "the end of its ranks")
+    two.until(lambda: len(ranks_of(two)) == 2, "new ranks")
+    until_all_push()
+
+    ranks = [rank for each in (train, two, one) for rank in ranks_of(each)]
+    one.signal(signal.SIGINT)
+    one.wait(None)
+    estafette.run("stop", "--run", run.path)
+    for each in train, two:
+        each.wait()
+        print(each.screen)
+    assert len(ranks) == 6 and not psutil.wait_procs(ranks, timeout=10)[1]
+    assert run.summary()["validation_loss"] < 0.1
+    assert "0.weight" in load_file(run.model() / "model.safetensors")
+
+
+def test_a_task_of_a_job_is_one_island(estafette: Estafette) -> None:
+    run = RunFolder(estafette.folder / "run")
+    line = ["train", "--plain", "--job", "--host", "127.0.0.1", "--out", run.path,
+            "--tokens", 10**7,
+            *torchrun(2, write_script(estafette.folder, "ddp.py"))]
+    first = estafette.start(*line)
+    first.until(run.pushes, "a push")
+    second = estafette.start(*line)
+    second.until(lambda: len({push["worker"] for push in run.pushes()}) == 2, "two islands")
+    ranks = ranks_of(first) + ranks_of(second)
+    estafette.signal(signal.SIGTERM)
+    for each in first, second:
+        each.wait(130)
+    assert len(ranks) == 4 and not psutil.wait_procs(ranks, timeout=10)[1]
+
+
+@pytest.mark.parametrize("library", ["transformers", "accelerate", "lightning"])
+def test_the_islands_of_a_library_train_each_sample_once(
+    estafette: Estafette, library: str
+) -> None:
+    folder, run = estafette.folder, RunFolder(estafette.folder / "run")
+    samples.save_model(folder / "base")
+    estafette.run(
+        "train", "--plain", "--out", run.path, "--workers", 2, "--set", "local-steps.count=5",
+        *torchrun(2, Path(__file__).with_name("fine_tune.py"), library, "base", 1),
+    )
+    seen = [int(word) for file in folder.glob("seen-*") for word in file.read_text().split()]
+    assert sorted(seen) == list(range(10, 250))
+    final = load_file(run.model() / "model.safetensors")
+    for index in range(2):
+        saved = load_file(folder / f"saved-{index}/model.safetensors")
+        name = "model.embed_tokens.weight"
+        torch.testing.assert_close(saved[name], final.get(name, final.get(f"inner.{name}")))

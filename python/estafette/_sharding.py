@@ -1,0 +1,75 @@
+"""What PyTorch's wrappers for several ranks do to a model and to a loader."""
+
+from __future__ import annotations
+
+import sys
+from typing import Any, NamedTuple
+
+
+class Part(NamedTuple):
+    """A rank's part of a tensor."""
+
+    index: tuple[slice, ...]
+    is_first_copy: bool
+    """Of the ranks that have the same part, only one writes it."""
+
+
+def unwrapped(model: Any) -> Any:
+    """Without DistributedDataParallel, whose prefix other workers' tensors do not have."""
+    inner = getattr(model, "_orig_mod", model)
+    is_wrapped = isinstance(inner, sys.modules["torch"].nn.parallel.DistributedDataParallel)
+    return inner.module if is_wrapped else model
+
+
+def is_sharded(tensor: Any) -> bool:
+    return hasattr(tensor, "device_mesh") and hasattr(tensor, "to_local")
+
+
+def local(tensor: Any) -> Any:
+    """What this rank has of it, in the same memory."""
+    return tensor.detach().to_local() if is_sharded(tensor) else tensor
+
+
+def part_of(name: str, tensor: Any, rank: int) -> Part:
+    if not is_sharded(tensor):
+        return Part((), rank == 0)
+    mesh, ranges, is_first = tensor.device_mesh, [range(n) for n in tensor.shape], True
+    for size, at, placement in zip(mesh.shape, mesh.get_coordinate(), tensor.placements):
+        if placement.is_replicate():
+            is_first &= at == 0
+        elif type(placement).__name__ == "Shard":
+            each = -(-len(ranges[placement.dim]) // size)  # As torch.chunk divides.
+            ranges[placement.dim] = ranges[placement.dim][at * each : (at + 1) * each]
+        else:
+            raise ValueError(f"{name} is divided as {placement!r} (expected Shard or Replicate)")
+    return Part(tuple(slice(part.start, part.stop) for part in ranges), is_first)
+
+
+def check(model: Any) -> None:
+    """Refuses the kinds of sharding whose parameters do not tell their place in the whole."""
+    old = any(type(module).__name__ == "FullyShardedDataParallel" for module in model.modules())
+    if old or any(hasattr(parameter, "ds_id") for parameter in model.parameters()):
+        raise ValueError(
+            f"the model is sharded by {'FullyShardedDataParallel' if old else 'DeepSpeed'}"
+            " (expected DistributedDataParallel, or FSDP2's fully_shard)"
+        )
+
+
+def gathering_modules(model: Any) -> list[Any]:
+    """Those of FSDP2, which may keep a whole copy of their parameters after a forward pass."""
+    return [one for one in model.modules() if hasattr(one, "reshard") and hasattr(one, "unshard")]
+
+
+def is_divided(loader: Any) -> bool:
+    """Whether each rank gets other batches from it, by DistributedSampler or by Accelerate."""
+    if loader is None:
+        return False
+    counts = [getattr(loader, name, 1) for name in ("num_replicas", "num_processes")]
+    return (
+        any(isinstance(count, int) and count > 1 for count in counts)
+        or type(loader).__name__ == "DataLoaderDispatcher"
+        or any(is_divided(getattr(loader, name, None)) for name in _PARTS_OF_LOADER)
+    )
+
+
+_PARTS_OF_LOADER = ("dataset", "batch_sampler", "sampler")

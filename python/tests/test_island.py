@@ -1,0 +1,80 @@
+"""Scripts with several ranks, which use gloo, against one process."""
+
+from __future__ import annotations
+
+import functools
+import importlib.util
+import json
+import os
+import socket
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+
+from mock_node import EVALUATED, IN, OUT, Worker
+
+if not importlib.util.find_spec("torch") or sys.platform != "linux":
+    raise unittest.SkipTest("needs torch on Linux")
+
+
+@functools.lru_cache(None)
+def run(kind: str, ranks: int, batch: int) -> dict[str, Any]:
+    """All that the worker learns in an epoch, between whose steps it changes the parameters."""
+    heard: dict[str, Any] = {"tokens": [], "losses": []}
+
+    def script(worker: Worker) -> None:
+        worker.vectors[IN] = np.linspace(-0.5, 0.5, worker.vectors.shape[1])
+        worker.vectors[EVALUATED] = 0.25
+        worker.ask("read", vector=IN)
+        worker.vectors[IN] /= 20
+        while "tokens" in (step := worker.ask("step", at=len(heard["tokens"]))):
+            heard["tokens"].append(step["tokens"])
+            heard["losses"] += worker.ask("losses")["losses"]
+            heard["validation"] = worker.ask("evaluate", vector=EVALUATED)["loss"]
+            worker.ask("add", vector=IN)
+        worker.ask("write", vector=OUT)
+        heard.update(parameters=np.array(worker.vectors[OUT]), tensors=worker.joined["tensors"])
+        worker.ask("read", vector=IN, final=True)
+
+    worker = Worker(script)
+    with socket.create_server(("127.0.0.1", 0)) as free:
+        port = free.getsockname()[1]
+    with tempfile.TemporaryDirectory() as out, worker.environment():
+        shared = dict(WORLD_SIZE=ranks, BATCH=batch, MASTER_ADDR="127.0.0.1", MASTER_PORT=port)
+        processes = [
+            subprocess.Popen(
+                [sys.executable, Path(__file__).with_name("island_script.py"), kind, out],
+                env={**os.environ, **{k: str(v) for k, v in {**shared, "RANK": rank}.items()}},
+            )
+            for rank in range(ranks)
+        ]
+        try:
+            assert [process.wait(300) for process in processes] == [0] * ranks
+        finally:
+            for process in processes:
+                process.kill()
+        heard["seen"] = [json.loads(Path(out, f"{i}.json").read_text()) for i in range(ranks)]
+    worker.check()
+    return heard
+
+
+class IslandTest(unittest.TestCase):
+    def test_two_ranks_end_where_one_process_with_both_batches_ends(self) -> None:
+        alone = run("plain", 1, 8)
+        for kind in "sampler", "fsdp":
+            with self.subTest(kind):
+                island = run(kind, 2, 4)
+                self.assertEqual(island["tensors"], alone["tensors"])
+                self.assertEqual(island["tokens"], alone["tokens"])
+                for name in "losses", "validation", "parameters":
+                    np.testing.assert_allclose(island[name], alone[name], atol=1e-5)
+
+    def test_a_rank_that_runs_out_first_repeats_a_batch(self) -> None:
+        first, second = run("ddp", 2, 16)["seen"]
+        self.assertEqual(first, [*range(16), *range(32, 48)])
+        self.assertEqual(second, 2 * [*range(16, 32)])
