@@ -209,6 +209,27 @@
         <artifactId>estafette-lab</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <!-- ND4J asks for older versions; see the rule `vulnerabilities`. The last two suit commons-compress. -->
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>2.20.0</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-compress</artifactId>
+        <version>1.28.0</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-lang3</artifactId>
+        <version>3.18.0</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-codec</groupId>
+        <artifactId>commons-codec</artifactId>
+        <version>1.19.0</version>
+      </dependency>
       <dependency>
         <groupId>org.agrona</groupId>
         <artifactId>agrona</artifactId>
@@ -658,6 +679,13 @@
                   <excludes>
                     <exclude>org.lz4:*</exclude>
                     <exclude>net.jpountz.lz4:*</exclude>
+                  </excludes>
+                </bannedDependencies>
+                <bannedDependencies>
+                  <message>Older versions allow a denial of service (CVE-2024-25710, 26308 and 47554).</message>
+                  <excludes>
+                    <exclude>commons-io:commons-io:(,2.14.0)</exclude>
+                    <exclude>org.apache.commons:commons-compress:(,1.26.0)</exclude>
                   </excludes>
                 </bannedDependencies>
               </rules>

@@ -102,7 +102,7 @@ elif library == "lightning":
 
     trainer = lightning.Trainer(
         max_epochs=epochs, accelerator="cpu", logger=False, enable_checkpointing=False,
-        enable_progress_bar=False,
+        enable_progress_bar=False, devices=int(os.environ.get("WORLD_SIZE", 1)),
     )
     estafette.attach(trainer)
     ready()

@@ -3,8 +3,12 @@
 from __future__ import annotations
 
 import json
+import os
 import signal
+import socket
 import sys
+import time
+from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
@@ -12,7 +16,7 @@ import pytest
 import bigram
 import samples
 from joining import until_pushed
-from launcher import Command, Estafette, settings
+from launcher import LAUNCHER, ROOT, Command, Estafette, settings
 from machines import Network
 from pythons import with_python
 from runs import RunFolder
@@ -68,11 +72,25 @@ class Job:
         assert sum(push["tokens"] for push in self.run.pushes()) == self.run.summary()["tokens"]
 
 
-def test_the_same_line_begins_joins_takes_over_and_resumes(estafette: Estafette) -> None:
+@pytest.fixture
+def dead_proxy() -> Iterator[str]:
+    """A port of this test, which refuses all connections."""
+    with socket.socket() as reserved:
+        reserved.bind(("127.0.0.1", 0))
+        yield f"http://127.0.0.1:{reserved.getsockname()[1]}"
+
+
+def test_the_same_line_begins_joins_takes_over_and_resumes(
+    estafette: Estafette, dead_proxy: str, request: pytest.FixtureRequest
+) -> None:
     # About 100 steps. The slow tasks take a fifth of them, and the test waits for the rest.
     job = Job(estafette.folder, fine_tune(estafette.folder, stories=70))
     own = [*HERE, *settings({"workers.speeds": "[0.08]"})]
-    first, second = job.until_all_train(*(job.start(estafette, *own) for _ in range(2)))
+    behind_proxy = Estafette(estafette.folder, ["env", f"https_proxy={dead_proxy}", "no_proxy=",
+                                                "NO_PROXY="])
+    request.addfinalizer(behind_proxy.close)
+    first, second = job.until_all_train(*(job.start(behind_proxy, *own) for _ in range(2)))
+    assert "shared memory" in second.screen
     assert "workers    2" in estafette.run("status", job.run.path).screen
 
     first.signal(signal.SIGUSR1)
@@ -145,6 +163,67 @@ def test_a_task_refuses_changed_data_unless_it_resumes(estafette: Estafette) -> 
     text.write_text(original)
     for resume in [], ["--resume"]:
         assert "has finished on other data" in job.start(estafette, *HERE, *resume).wait(2).screen
+
+
+@pytest.mark.nightly
+def test_a_task_that_asks_for_tls_is_a_guest(estafette: Estafette) -> None:
+    job = Job(estafette.folder, fine_tune(estafette.folder))
+    tasks = job.until_all_train(
+        *(job.start(estafette, *HERE, *SLOW, "--route", "tls") for _ in range(2))
+    )
+    assert "TLS through" in tasks[1].screen
+
+
+@pytest.mark.nightly
+def test_a_task_that_is_joining_gives_no_advice_and_no_stack_trace(estafette: Estafette) -> None:
+    job = Job(estafette.folder, fine_tune(estafette.folder))
+    first = job.start(estafette, *HERE, *SLOW)
+    first.until(job.run.pushes, "a push")
+
+    def joining(seconds: float) -> Command:
+        task = job.start(estafette, *HERE, *SLOW)
+        task.until(lambda: "joins the run" in task.screen, "it begins to join")
+        time.sleep(seconds)
+        return task
+
+    for seconds in 0.3, 0.8, 1.3, 1.8:
+        ended = joining(seconds)
+        ended.signal(signal.SIGTERM)
+        assert "\tat " not in ended.wait(WORK_IS_LEFT).screen and "error" not in ended.screen
+    second = joining(1)
+    first.signal(signal.SIGKILL)
+    job.until_taken_over(second)
+    assert not any(word in second.screen for word in ("security.keys", "firewall")), second
+
+
+@pytest.mark.nightly
+def test_the_batch_file_requeues_although_srun_hides_the_status(estafette: Estafette) -> None:
+    """This srun returns 1, as the real one does once a node has failed."""
+    played = {
+        "srun": 'while [[ $1 = --* ]]; do shift; done\n"$@" &\necho $! >task\nwait\nexit 1',
+        "scontrol": 'echo "$@" >>scontrol.txt',
+    }
+    for name, body in played.items():
+        (estafette.folder / name).write_text(f"#!/bin/bash\n{body}\n")
+        (estafette.folder / name).chmod(0o755)
+    run, calls = RunFolder(estafette.folder / "run"), estafette.folder / "scontrol.txt"
+
+    def submit(*own: object) -> Command:
+        calls.write_text("")
+        return estafette.start_program(
+            "env", f"PATH={estafette.folder}:{os.environ['PATH']}", f"ESTAFETTE={LAUNCHER}",
+            "SLURM_JOB_ID=7", "SLURM_CPUS_PER_TASK=1", "bash", ROOT / "conf/slurm.sbatch",
+            "--out", run.path, *HERE, *own, *fine_tune(estafette.folder, stories=70),
+        )
+
+    batch = submit(*SLOW)
+    batch.until(run.pushes, "a push")
+    os.kill(int((estafette.folder / "task").read_text()), signal.SIGUSR1)
+    batch.wait(WORK_IS_LEFT)
+    assert "requeue 7" in calls.read_text()
+
+    submit().wait(1)
+    assert "requeue" not in calls.read_text()
 
 
 @pytest.mark.nightly

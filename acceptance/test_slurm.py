@@ -17,6 +17,9 @@ from runs import RunFolder
 
 pytestmark = pytest.mark.nightly
 
+#: A proxy at which nothing listens in the cluster's namespace, and an interactive job's limit.
+FROM_LOGIN = ["https_proxy=http://127.0.0.1:3128", "no_proxy=", "NO_PROXY=", "SLURM_MEM_PER_CPU=99"]
+
 
 @pytest.fixture
 def cluster(real_model: pretrained.Pretrained, tmp_path: Path) -> Iterator[slurm.Slurm]:
@@ -26,14 +29,17 @@ def cluster(real_model: pretrained.Pretrained, tmp_path: Path) -> Iterator[slurm
     started.close()
 
 
-def test_a_run_outlasts_a_requeue_a_time_limit_and_a_cancelled_job(cluster: slurm.Slurm) -> None:
+def test_a_run_outlasts_a_requeue_a_lost_node_a_time_limit_and_a_cancelled_job(
+    cluster: slurm.Slurm,
+) -> None:
     run = RunFolder(cluster.folder / "run")
     chats = samples.write_chats(cluster.folder / "chats.jsonl", 200)
     until = cluster.controller.until
 
     def submit(speed: float, *options: str) -> str:
         return cluster.ask(
-            "sbatch", "--parsable", "--cpus-per-task=1", *options, ROOT / "conf/slurm.sbatch",
+            "env", *FROM_LOGIN, "sbatch", "--parsable", "--cpus-per-task=1", "--mem=4G", *options,
+            ROOT / "conf/slurm.sbatch",
             "--model", pretrained.NAME, "--lora", "--data", chats, "--out", run.path,
             "--epochs", 1, "--batch", 1, "--context", 128, "--validation", 0.02,
             *settings({"workers.speeds": [speed], "evaluation.every": 1, "evaluation.sample": 0,
@@ -64,13 +70,20 @@ def test_a_run_outlasts_a_requeue_a_time_limit_and_a_cancelled_job(cluster: slur
 
     cluster.ask("scontrol", "requeue", first)
     until_started(2)
+    until_pushes_of(2)
+
+    # From here on, srun would return 1 whatever the tasks do.
+    cluster.ask("scontrol", "update", "NodeName=n2", "State=DOWN", "Reason=test")
+    until(lambda: "NumNodes=1" in cluster.ask("scontrol", "show", "job", first), "a smaller job")
     until_pushes_of(1)
+    cluster.ask("scontrol", "update", "NodeName=n2", "State=RESUME")
+    starts = output(first).count("  watch ")
 
     # The warning is due at once, and the batch file requeues the job.
     cluster.ask("scontrol", "update", f"JobId={first}", "TimeLimit=2")
     until_state(first, "Restarts=2")
     cluster.ask("scontrol", "update", f"JobId={first}", "TimeLimit=60")
-    until_started(3)
+    until_started(starts + 1)
 
     second = submit(1, "--partition=spare", "--ntasks=1")
     until(lambda: "  joined " in output(second), "the second job joins")
@@ -79,7 +92,7 @@ def test_a_run_outlasts_a_requeue_a_time_limit_and_a_cancelled_job(cluster: slur
     until_state(second, "JobState=COMPLETED")
 
     assert "coordinates the run" in output(second)
-    assert output(first).count("work is left") == 6
+    assert output(first).count("work is left") >= 5  # The lost node may have had no time.
     assert "est1" not in output(first) + output(second)
     summary = run.summary()
     state = json.loads((run.model() / "server.json").read_text())

@@ -140,6 +140,8 @@ launch() {
   flags=(@"$options" @"$(for_java "$scripts/launcher.options")")
   [ -z "$WINDOWS" ] || flags+=(@"$(for_java "$scripts/windows.options")")
   class_archive "${flags[@]}"
+  # Java ignores TMPDIR, with which a scheduler gives each job a folder of its own.
+  [[ -n $WINDOWS || ! -d ${TMPDIR:-} || ! -w $TMPDIR ]] || flags+=("-Djava.io.tmpdir=$TMPDIR")
   # Before bash 4.4, an empty array counts as unset.
   # shellcheck disable=SC2086 # options are words
   exec "$JAVA" "${flags[@]}" ${ARCHIVE[@]+"${ARCHIVE[@]}"} -Destafette.home="$(for_java "$here")" \

@@ -78,8 +78,8 @@ public final class ChildJvm {
   }
 
   /**
-   * Of this JVM's flags, those for the class archive from dev/launch.sh, and the encodings from
-   * dev/windows.options, because a child's output is read as UTF-8.
+   * Of this JVM's flags, those for the class archive and TMPDIR from dev/launch.sh, and the
+   * encodings from dev/windows.options, because a child's output is read as UTF-8.
    */
   static List<String> inherited(List<String> own) {
     return own.stream()
@@ -88,6 +88,7 @@ public final class ChildJvm {
                 || f.equals("-XX:+VerifySharedSpaces")
                 || f.equals("-Xms48m")
                 || f.startsWith("-Xlog:cds")
+                || f.startsWith("-Djava.io.tmpdir=")
                 || f.matches("-Dstd(out|err)\\.encoding=UTF-8"))
         .toList();
   }

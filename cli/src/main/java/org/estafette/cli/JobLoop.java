@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -23,6 +24,7 @@ import org.estafette.channel.ChannelException;
 import org.estafette.cli.job.Allocation;
 import org.estafette.cli.job.Election;
 import org.estafette.cli.job.JobLine;
+import org.estafette.cli.job.RequeueRequest;
 import org.estafette.cli.job.SharedFolder;
 import org.estafette.cli.job.TaskSettings;
 import org.estafette.cli.progress.NodeDisplay;
@@ -95,12 +97,17 @@ final class JobLoop {
     Settings user = train.request().ofUser();
     refuseOtherLayouts(user);
     Allocation given = new Allocation(System.getenv());
-    this.defaults = TaskSettings.defaults(user, given);
+    Settings island = train.program().defaults().filter(s -> !user.has(s.key()));
+    this.defaults = island.over(TaskSettings.defaults(user.over(island), given));
     this.own = user.over(defaults).filter(TaskSettings::isOwn);
     this.line = JobLine.of(train.withAddress(Request.of(own)).given().over(user), otherOptions());
     SharedFolder.check(Files.createDirectories(path));
     this.folder = RunFolder.at(path);
-    this.election = new Election(folder.checkpoints(), System::nanoTime);
+    this.election =
+        new Election(
+            folder.checkpoints(),
+            Request.of(own).resolve().network().cluster().takeoverAfter(),
+            System::nanoTime);
     Election.Sight first = look();
     boolean reopens =
         options.resume
@@ -178,6 +185,7 @@ final class JobLoop {
   }
 
   private int end(ExitStatus status, String why) {
+    new RequeueRequest(System.getenv()).set(status == ExitStatus.INTERRUPTED);
     out.println(Notice.of(Label.JOB, why).indented());
     return status.code();
   }
@@ -337,7 +345,7 @@ final class JobLoop {
                         ProcessShare.of(machine.device(), workers))
                     : null,
             display)
-        .routed(new RouteRequest(RouteRequest.Mode.AUTO, invitation, true));
+        .routed(new RouteRequest(train.route, invitation, true));
   }
 
   private Invitation invitation(Election.Sight seen) throws IOException, InterruptedException {
@@ -357,12 +365,17 @@ final class JobLoop {
                         + " start all tasks as the same user"));
     // The gateway opens just after the server, and a refused call would print advice.
     GatewayAddress first = found.addresses().getFirst();
+    HostPort gateway = new HostPort(first.host(), first.port());
     long deadline = System.nanoTime() + GATEWAY_OPENS.toNanos();
-    while (System.nanoTime() < deadline
-        && !PortProbe.accepts(new HostPort(first.host(), first.port()))) {
+    while (!PortProbe.accepts(gateway)) {
+      if (System.nanoTime() >= deadline) {
+        return found;
+      }
       Thread.sleep(POLL);
     }
-    return found;
+    election.reached(seen.generation(), () -> PortProbe.refuses(gateway));
+    // The first is on the fastest network, but a dialer takes whichever answers soonest.
+    return found.at(List.of(first));
   }
 
   /** Keeps the node, and so its model, for as long as other tasks coordinate. */

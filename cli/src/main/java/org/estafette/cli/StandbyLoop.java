@@ -14,6 +14,7 @@ import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.LocalAddress;
 import org.estafette.training.checkpoint.HeartbeatFile;
 import org.estafette.training.checkpoint.ServerGenerations;
+import org.estafette.training.config.Request;
 import org.estafette.training.config.Settings;
 import org.estafette.training.record.RunFolder;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,7 @@ final class StandbyLoop {
   private final int port;
   private final Settings overrides;
   private final HeartbeatFile heartbeat;
+  private final Duration dead;
   private final AtomicBoolean stopRequested = new AtomicBoolean();
 
   private StandbyLoop(Path run, RunFolder folder, String join, int port, Settings overrides) {
@@ -46,6 +48,12 @@ final class StandbyLoop {
     this.join = join;
     this.port = port;
     this.overrides = overrides;
+    this.dead =
+        Request.of(overrides.filter(s -> s.key().equals("cluster.takeover-after")))
+            .resolve()
+            .network()
+            .cluster()
+            .takeoverAfter();
     this.heartbeat = new HeartbeatFile(folder.checkpoints(), System::nanoTime);
   }
 
@@ -139,8 +147,7 @@ final class StandbyLoop {
     if (silence.isEmpty() || node.isMember()) {
       return;
     }
-    if (silence.get().compareTo(HeartbeatFile.DEAD) >= 0
-        || System.nanoTime() - began > JOIN_TIMEOUT.toNanos()) {
+    if (silence.get().compareTo(dead) >= 0 || System.nanoTime() - began > JOIN_TIMEOUT.toNanos()) {
       throw JoinException.temporary("the run's cluster does not answer");
     }
   }
@@ -170,7 +177,7 @@ final class StandbyLoop {
         return null;
       }
       Duration silence = heartbeat.silence().orElse(Duration.ZERO);
-      if (silence.compareTo(HeartbeatFile.DEAD) >= 0) {
+      if (silence.compareTo(dead) >= 0) {
         System.out.println(
             "  server    no heartbeat for " + silence.toSeconds() + " s: the run continues here");
         return "";

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import org.estafette.actor.cluster.Coordinator;
+import org.estafette.actor.cluster.RouteRequest;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.server.RunResult;
@@ -40,6 +41,7 @@ import org.estafette.training.config.Secrets;
 import org.estafette.training.config.Settings;
 import org.estafette.training.feed.DataUse;
 import org.estafette.training.invitation.Invitation;
+import org.estafette.training.invitation.MachineAddresses;
 import org.estafette.training.monitor.WorkerStatus;
 import org.estafette.training.plan.Circumstance;
 import org.estafette.training.plan.EngineKind;
@@ -125,6 +127,15 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
   boolean job;
 
   @Option(
+      names = "--route",
+      paramLabel = "R",
+      converter = RouteOption.Names.class,
+      description =
+          "With --job, as for `node --route`: tls encrypts this task's tensors, and costs the"
+              + " coordinator more.")
+  RouteRequest.Mode route = RouteRequest.Mode.AUTO;
+
+  @Option(
       names = "--port",
       paramLabel = "N",
       description =
@@ -143,9 +154,9 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       names = "--host",
       paramLabel = "H",
       description =
-          "Address at which other nodes reach this machine. Default: 127.0.0.1. With --invite, also"
-              + " HOST:PORT of a router or the https:// URL of a proxy; default: this machine's"
-              + " own.")
+          "Address at which other nodes reach this machine, or an interface such as ib0. Default:"
+              + " 127.0.0.1. With --invite, also HOST:PORT of a router or the https:// URL of a"
+              + " proxy; default: this machine's own.")
   @Nullable String host;
 
   @Option(
@@ -239,6 +250,9 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
   Request request() {
     Request request = options.request();
     request = request.withGiven(settings().over(request.given()));
+    if (!options.resume && !request.ofUser().has("workers.count")) {
+      request = request.withGiven(request.given().over(program.defaults()));
+    }
     return program.given() ? request.with(Preset.SCRIPT) : request;
   }
 
@@ -265,7 +279,10 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     return request.withGiven(
         request
             .given()
-            .withOption("--host", section + ".host", host)
+            .withOption(
+                "--host",
+                section + ".host",
+                host == null ? null : MachineAddresses.ofHostOrInterface(host))
             .withOption("--port", section + ".port", port));
   }
 
@@ -300,6 +317,11 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
               + " with --machines (expected it after `estafette machines invite`, because"
               + " paired machines connect to the address in their invitation); the"
               + " cluster's own are --set cluster.host=H and --set cluster.port=N");
+    }
+    if (!job && route != RouteRequest.Mode.AUTO) {
+      throw new ConfigException(
+          "--route without --job (expected it at each `estafette node`); --set"
+              + " gateway.direct=never has all invited nodes take TLS");
     }
     if (job && (dryRun || !explained.isEmpty())) {
       throw new ConfigException(

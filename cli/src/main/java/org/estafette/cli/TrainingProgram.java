@@ -13,11 +13,13 @@ import org.estafette.algorithm.model.LayoutText;
 import org.estafette.memory.Layout;
 import org.estafette.training.config.ConfigWriter;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.Settings;
 import org.estafette.training.model.InitialModel;
 import org.estafette.training.model.ScriptFiles;
 import org.estafette.training.plan.EngineKind;
 import org.estafette.training.process.ProcessShare;
 import org.estafette.training.process.Processes;
+import org.estafette.training.process.RankLauncher;
 import org.estafette.training.record.RunFolder;
 import picocli.CommandLine.IParameterPreprocessor;
 import picocli.CommandLine.Model.ArgSpec;
@@ -55,6 +57,13 @@ final class TrainingProgram {
 
   boolean given() {
     return !command.isEmpty();
+  }
+
+  /** Ranks take all GPUs of their machine, so it has one worker unless the user says otherwise. */
+  Settings defaults() {
+    return RankLauncher.isIn(command)
+        ? Settings.NONE.withDerived("workers.count", 1, "all ranks of a script are one worker")
+        : Settings.NONE;
   }
 
   /**

@@ -68,6 +68,8 @@ public final class CacheFiles {
       return;
     }
     try (CacheLock lock = CacheLock.take(entry, waiting)) {
+      // NFS remembers that the entry was missing until its folder is opened again.
+      var _ = list(entry.resolveSibling(""));
       if (!check.isComplete(entry)) {
         if (lock.isExclusive()) {
           for (Path leftByTheDead : parts(entry)) {

@@ -36,6 +36,8 @@ public final class Network {
   /** The flags of Linux for an IPv6 address that is temporary or deprecated. */
   private static final int SHORT_LIVED = 0x01 | 0x20;
 
+  private static final long INFINIBAND_MEGABITS = 40_000;
+
   /** Every system allows socket buffers of this size. */
   private static final int SMALL_BUFFER = 128 << 10;
 
@@ -128,6 +130,20 @@ public final class Network {
               .map(f -> f[0])
               .orElse("");
     };
+  }
+
+  /** The Mbit/s of the interface of this {@link #name}; 0 if unknown. Only Linux tells. */
+  public long megabits(String name) {
+    try {
+      Path speed = root.resolve("sys/class/net").resolve(name).resolve("speed");
+      long told = Long.parseLong(KernelSetting.read(speed));
+      if (told > 0) {
+        return told;
+      }
+    } catch (IOException | IllegalArgumentException e) {
+      // Older drivers of InfiniBand do not tell, nor do tunnels.
+    }
+    return name.matches("ib[a-z]*[0-9].*") ? INFINIBAND_MEGABITS : 0;
   }
 
   /** The IPv6 addresses that will soon be gone, in hexadecimal. Only Linux tells. */

@@ -21,8 +21,6 @@ import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.LookupException;
 import org.estafette.actor.discovery.ProbeResult;
-import org.estafette.notice.Label;
-import org.estafette.notice.Notice;
 import org.estafette.training.config.RunConfig;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +33,7 @@ final class ClusterSearch {
   private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(2);
   private static final Duration FIRST_DIAGNOSIS = Duration.ofSeconds(6);
   private static final Duration NEXT_DIAGNOSIS = Duration.ofSeconds(15);
+  private static final Duration AFTER_WELCOME = Duration.ofMillis(50);
   private static final int PROBE_MILLIS = 2000;
 
   private final ActorContext<NodeMessage> context;
@@ -52,6 +51,7 @@ final class ClusterSearch {
   private boolean checkingTls;
   private boolean orphan;
   private boolean found;
+  private boolean welcomed;
 
   ClusterSearch(
       ActorContext<NodeMessage> context,
@@ -81,11 +81,27 @@ final class ClusterSearch {
     timers.cancel(new NodeMessage.TimedOut());
   }
 
+  /** The first such event says that the cluster has welcomed this node. */
+  void onMemberUp() {
+    if (!welcomed) {
+      welcomed = true;
+      // The receptionist may not have had the event yet.
+      timers.startSingleTimer(new NodeMessage.LookUp(), AFTER_WELCOME);
+    }
+  }
+
+  private void lookForServer() {
+    if (plan.access().route().ofTask()) {
+      ServiceLookup.refresh(context.getSystem());
+    }
+  }
+
   /** Looks up addresses in the background and sends the result to the actor. */
   void lookUp() {
     if (found) {
       return;
     }
+    lookForServer();
     boolean names = diagnosed;
     CompletableFuture<NodeMessage> pending =
         CompletableFuture.supplyAsync(
@@ -123,7 +139,8 @@ final class ClusterSearch {
 
   /** Akka only logs that a connection has failed, not that the reason was the TLS handshake. */
   private void checkTls(List<HostPort> seeds) {
-    if (!checkingTls) {
+    // A task has the coordinator's own keys, so a handshake fails only if that has died.
+    if (!checkingTls && !plan.access().route().ofTask()) {
       checkingTls = true;
       TlsDiagnosis.watch(
           context.getSystem(),
@@ -244,7 +261,7 @@ final class ClusterSearch {
     if (!m.text().equals(lastReported)) {
       lastReported = m.text();
       context.getLog().warn("not joined yet: {}", lastReported);
-      plan.notices().accept(Notice.of(Label.WAITING, lastReported).aligned());
+      plan.notices().accept(plan.access().route().waiting(lastReported).aligned());
     }
     return null;
   }

@@ -37,12 +37,13 @@ final class Downing {
   /** Time is counted in ticks, so that a node does not blame others for its own sleep. */
   private static final Duration TICK = Duration.ofMillis(250);
 
-  /** How much longer a node waits if a standby on its side may take over. */
-  private static final Duration STANDBY_DECIDES = HeartbeatFile.DEAD.plusSeconds(5);
+  /** After the heartbeats' silence, a node waits so long for a standby on its side to take over. */
+  private static final Duration STANDBY_DECIDES = Duration.ofSeconds(5);
 
   private final ActorContext<Tick> context;
   private final Cluster cluster;
   private final Supplier<Optional<Duration>> heartbeat;
+  private final Duration dead;
   private final Duration patience;
 
   /** Shorter, to forestall the nodes of earlier releases, which may down it for the majority. */
@@ -53,7 +54,9 @@ final class Downing {
 
   record Tick() {}
 
-  private Downing(ActorContext<Tick> context, Supplier<Optional<Duration>> heartbeat) {
+  private Downing(
+      ActorContext<Tick> context, Supplier<Optional<Duration>> heartbeat, Duration dead) {
+    this.dead = dead;
     context.setLoggerName(Downing.class);
     this.context = context;
     this.cluster = Cluster.get(Adapter.toClassic(context.getSystem()));
@@ -92,11 +95,12 @@ final class Downing {
 
   /**
    * @param heartbeat see {@link Role#serverSilence}; it may block
+   * @param dead the silence of a dead server
    */
-  static Behavior<Tick> create(Supplier<Optional<Duration>> heartbeat) {
+  static Behavior<Tick> create(Supplier<Optional<Duration>> heartbeat, Duration dead) {
     return Behaviors.setup(context ->
         Behaviors.withTimers(timers -> {
-          Downing downing = new Downing(context, heartbeat);
+          Downing downing = new Downing(context, heartbeat, dead);
           timers.startTimerWithFixedDelay(new Tick(), TICK);
           return Behaviors.receiveMessage(tick -> {
             downing.decide();
@@ -171,11 +175,11 @@ final class Downing {
       boolean standby =
           FailoverNotice.candidates(context.getSystem())
               .anyMatch(m -> !unreachable.containsKey(m.uniqueAddress()));
-      if (cutOff.compareTo(standby ? patience.plus(STANDBY_DECIDES) : patience) >= 0) {
+      if (cutOff.compareTo(standby ? patience.plus(dead).plus(STANDBY_DECIDES) : patience) >= 0) {
         down(cluster.selfMember(), "it cannot reach the coordinator");
       }
     } else if (cutOff.compareTo(anchorsPatience) >= 0) {
-      if (silence.get().compareTo(HeartbeatFile.DEAD) >= 0) {
+      if (silence.get().compareTo(dead) >= 0) {
         silent.forEach(
             m -> down(m, "it cannot be reached, and the server's heartbeats have stopped"));
       } else if (silence.get().compareTo(HeartbeatFile.FRESH) < 0) {

@@ -119,7 +119,7 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
         .onMessage(NodeMessage.Diagnosed.class, m -> orFail(search.onDiagnosed(m)))
         .onMessage(NodeMessage.Servers.class, this::onServers)
         .onMessage(NodeMessage.MemberLeft.class, this::onMemberLeft)
-        .onMessage(NodeMessage.MemberUp.class, stay(m -> rememberServers()))
+        .onMessage(NodeMessage.MemberUp.class, stay(m -> onMemberUp()))
         .onMessage(NodeMessage.RunOver.class, m -> onRunOver(m.reason()))
         .onMessage(NodeMessage.ContactLost.class, m -> fail(JoinException.temporary(m.why())))
         .onMessage(NodeMessage.Described.class, this::onDescribed)
@@ -282,6 +282,11 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
   /** Called on any thread. */
   private String serverAddress() {
     return Objects.requireNonNull(server).path().address().hostPort().replaceFirst("^[^@]*@", "");
+  }
+
+  private void onMemberUp() {
+    rememberServers();
+    search.onMemberUp();
   }
 
   /** After a failover, the run is not where this node was told to join. */

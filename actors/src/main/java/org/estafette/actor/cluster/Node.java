@@ -72,7 +72,7 @@ public final class Node implements JoinedNode {
     CompletableFuture<Void> stopped = new CompletableFuture<>();
     ActorSystem<?> system;
     try {
-      system = NodeActorSystem.start(guardian(roles, stopped), config, host, port, names);
+      system = NodeActorSystem.start(guardian(config, roles, stopped), config, host, port, names);
     } catch (RuntimeException e) {
       roles.reversed().forEach(Role::release);
       throw e;
@@ -91,14 +91,18 @@ public final class Node implements JoinedNode {
     return node;
   }
 
-  private static Behavior<Runnable> guardian(List<Role> roles, CompletableFuture<Void> stopped) {
+  private static Behavior<Runnable> guardian(
+      RunConfig config, List<Role> roles, CompletableFuture<Void> stopped) {
     return Behaviors.setup(context -> {
       if (Downing.enabled(context.getSystem())) {
         context.spawn(
-            Downing.create(() -> roles.stream().flatMap(r -> r.serverSilence().stream()).findAny()),
+            Downing.create(
+                () -> roles.stream().flatMap(r -> r.serverSilence().stream()).findAny(),
+                config.network().cluster().takeoverAfter()),
             "downing",
             DispatcherSelector.blocking());
       }
+      context.spawn(LeaderGossip.create(), "gossip");
       roles.forEach(role -> role.spawn(context));
       return Behaviors.receive(Runnable.class)
           .onAnyMessage(task -> {

@@ -1,6 +1,7 @@
 package org.estafette.actor.cluster;
 
 import akka.actor.BootstrapSetup;
+import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
@@ -20,7 +21,10 @@ import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -57,6 +61,10 @@ public final class NodeActorSystem {
           "akka.cluster.split-brain-resolver.down-all-when-unstable",
           "off");
 
+  /** Akka would have a server watch nine members, but nobody else watches a job's tasks. */
+  private static final Map<String, Object> WATCHES_ALL =
+      Map.of("akka.cluster.failure-detector.monitored-by-nr-of-members", 100_000);
+
   private static final Logger LOG = LoggerFactory.getLogger(NodeActorSystem.class);
 
   private static final Duration TERMINATION_TIMEOUT = Duration.ofSeconds(20);
@@ -88,6 +96,7 @@ public final class NodeActorSystem {
                 cluster.survivors() == Survivors.OLDEST
                     ? ConfigFactory.parseMap(OLDEST_SURVIVES)
                     : ConfigFactory.empty())
+            .withFallback(ofRoles(roles))
             .withFallback(
                 cluster.quickDetection()
                     ? ConfigFactory.parseResources("estafette-akka-quick.conf")
@@ -112,6 +121,15 @@ public final class NodeActorSystem {
     }
   }
 
+  private static Config ofRoles(List<String> roles) {
+    if (roles.contains(LeaderGossip.TASK)) {
+      return ConfigFactory.parseResources("estafette-akka-task.conf");
+    }
+    return roles.contains(FailoverNotice.SERVER)
+        ? ConfigFactory.parseMap(WATCHES_ALL)
+        : ConfigFactory.empty();
+  }
+
   /** Starts the system of a guest, which has no cluster and serializes nothing. */
   static <T> ActorSystem<T> startAlone(Behavior<T> guardian, RunConfig config) {
     Map<String, Object> own =
@@ -130,9 +148,17 @@ public final class NodeActorSystem {
             .resolve());
   }
 
+  /** An interrupt waits until the system has started, or Akka would print a stack trace. */
   private static <T> ActorSystem<T> create(Behavior<T> guardian, Config config) {
-    return ActorSystem.create(
-        guardian, NAME, BootstrapSetup.create(config).withClassloader(WithoutManifests.get()));
+    BootstrapSetup setup = BootstrapSetup.create(config).withClassloader(WithoutManifests.get());
+    try {
+      return CompletableFuture.supplyAsync(
+              () -> ActorSystem.create(guardian, NAME, setup),
+              Thread.ofPlatform().name("estafette-start")::start)
+          .join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
   }
 
   /** The libraries' defaults. They are parsed again whenever another class loader asks for them. */
@@ -186,7 +212,16 @@ public final class NodeActorSystem {
   static void abandon(ActorSystem<?> system) {
     Cluster cluster = Cluster.get(system);
     cluster.manager().tell(new Down(cluster.selfMember().address()));
-    system.terminate();
+    if (cluster.selfMember().hasRole(LeaderGossip.TASK)) {
+      // The cluster's phases would wait for seconds, and the next coordinator forms a new one.
+      var _ =
+          CoordinatedShutdown.get(system)
+              .run(
+                  CoordinatedShutdown.clusterDowningReason(),
+                  Optional.of(CoordinatedShutdown.PhaseBeforeActorSystemTerminate()));
+    } else {
+      system.terminate();
+    }
   }
 
   /** Where a member takes control messages. */

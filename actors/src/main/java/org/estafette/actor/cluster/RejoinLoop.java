@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RejoinLoop implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final long LOOK_MILLIS = 500;
   private static final String NO_TIMEOUT = "100d";
 
   private final WorkerRole.Plan plan;
@@ -308,7 +309,9 @@ public final class RejoinLoop implements AutoCloseable {
     try (ScheduledExecutorService watch =
         Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("estafette-locator").daemon().factory())) {
-      var _ = watch.scheduleWithFixedDelay(() -> loseIfMoved(run), 1, 1, TimeUnit.SECONDS);
+      var _ =
+          watch.scheduleWithFixedDelay(
+              () -> loseIfMoved(run), LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
       Ending last = joinOnce(route);
       JoinException why = moved;
       return why != null && last.end() == null ? Ending.failed(why) : last;

@@ -30,7 +30,11 @@ final class RouteChoice implements AutoCloseable {
   /** How long an invited node tries to enter a cluster that it has found to be reachable. */
   private static final String ENTRY_TIMEOUT = "20s";
 
+  private static final String ENTRY_TIMEOUT_OF_TASK = "60s";
+  private static final int TRIALS_OF_TASK = 3;
+
   private volatile WorkerRole.Plan plan;
+  private int unansweredTrials;
   private final Backoff redials = new Backoff(FIRST_PAUSE);
   private @Nullable Invitation dialed;
   private @Nullable Dialer dialer;
@@ -63,6 +67,7 @@ final class RouteChoice implements AutoCloseable {
     RouteRequest route = plan.access().route();
     if (!invitation.text().equals(Objects.requireNonNull(route.invitation()).text())) {
       redials.reset();
+      unansweredTrials = 0;
       plan.joined().servers(List.of());
       plan =
           plan.via(
@@ -151,7 +156,7 @@ final class RouteChoice implements AutoCloseable {
           throw JoinException.temporary(why);
         }
         if (!why.equals(lastReported)) {
-          plan.notices().accept(Notice.of(Label.WAITING, why));
+          plan.notices().accept(plan.access().route().waiting(why));
           lastReported = why;
         }
       }
@@ -178,6 +183,8 @@ final class RouteChoice implements AutoCloseable {
         }
         throw JoinException.temporary(why);
       }
+      case DirectTrial.Guest no when no.unanswered() && isPatient() ->
+          throw new IOException(no.reason());
       case DirectTrial.Guest no -> new AsGuest(gateway, no.reason());
       case DirectTrial.Member yes -> {
         forgetKeys();
@@ -185,11 +192,18 @@ final class RouteChoice implements AutoCloseable {
         Settings settings =
             plan.overrides()
                 .withDerived(
-                    "cluster.timeout", ENTRY_TIMEOUT, "an invited node can still be a guest")
+                    "cluster.timeout",
+                    plan.access().route().ofTask() ? ENTRY_TIMEOUT_OF_TASK : ENTRY_TIMEOUT,
+                    "an invited node can still be a guest")
                 .withOption("--join", "security.keys", keys == null ? null : keys.folder());
         yield new AsMember(plan.via(yes.cluster().toString(), yes.host(), settings));
       }
     };
+  }
+
+  /** All tasks of a job join at once, so their coordinator may only have been busy. */
+  private boolean isPatient() {
+    return plan.access().route().ofTask() && ++unansweredTrials < TRIALS_OF_TASK;
   }
 
   /**
@@ -243,11 +257,14 @@ final class RouteChoice implements AutoCloseable {
     if (dialer == null || !Objects.equals(invitation, dialed)) {
       hangUp();
       dialed = invitation;
-      // With --route tls, a node promises to listen on no port.
-      dialer =
-          plan.access().route().mode() == RouteRequest.Mode.TLS
-              ? HttpsDialer.of(invitation)
-              : HttpsDialer.searching(invitation);
+      RouteRequest route = plan.access().route();
+      if (route.ofTask()) {
+        dialer = HttpsDialer.direct(invitation);
+      } else if (route.mode() == RouteRequest.Mode.TLS) {
+        dialer = HttpsDialer.of(invitation); // It promises to listen on no port.
+      } else {
+        dialer = HttpsDialer.searching(invitation);
+      }
     }
     return dialer;
   }

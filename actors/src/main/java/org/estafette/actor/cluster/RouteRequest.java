@@ -1,5 +1,7 @@
 package org.estafette.actor.cluster;
 
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
 import org.estafette.training.invitation.Invitation;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +19,21 @@ public record RouteRequest(Mode mode, @Nullable Invitation invitation, boolean o
   /** For a node that trusts a run by address, and none that has invited it. */
   public RouteRequest(Mode mode, @Nullable Invitation invitation) {
     this(mode, invitation, invitation == null);
+  }
+
+  /**
+   * Whether the node is a task of a job, which has found the invitation in its own run's folder.
+   */
+  boolean ofTask() {
+    return ownRun && invitation != null;
+  }
+
+  /**
+   * Why the node has not joined yet. A task's coordinator has most likely died, and advice about
+   * firewalls would mislead. If it is alive, the attempt ends with the details.
+   */
+  Notice waiting(String why) {
+    return Notice.of(Label.WAITING, ofTask() ? "the coordinator does not answer" : why);
   }
 
   /** The routes that a node may take. */

@@ -6,6 +6,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.ChildFailed;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -27,7 +28,6 @@ import org.estafette.platform.SleepInhibitor;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.Settings;
-import org.estafette.training.invitation.Invitation;
 import org.estafette.training.process.Processes;
 import org.jspecify.annotations.Nullable;
 
@@ -229,13 +229,15 @@ public final class WorkerRole extends Role {
 
   @Override
   List<String> clusterRoles() {
-    Invitation invitation = plan.access().route().invitation();
-    return invitation == null
-        ? List.of(CLUSTER_ROLE, clusterRole(plan.offer().key()))
-        : List.of(
-            CLUSTER_ROLE,
-            clusterRole(plan.offer().key()),
-            RevokedMembers.clusterRole(invitation.id()));
+    RouteRequest route = plan.access().route();
+    List<String> roles = new ArrayList<>(List.of(CLUSTER_ROLE, clusterRole(plan.offer().key())));
+    if (route.invitation() != null) {
+      roles.add(RevokedMembers.clusterRole(route.invitation().id()));
+    }
+    if (route.ofTask()) {
+      roles.add(LeaderGossip.TASK);
+    }
+    return roles;
   }
 
   @Override

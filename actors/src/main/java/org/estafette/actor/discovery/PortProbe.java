@@ -1,6 +1,7 @@
 package org.estafette.actor.discovery;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -20,6 +21,16 @@ public final class PortProbe {
       return !socket.getLocalSocketAddress().equals(socket.getRemoteSocketAddress());
     } catch (IOException e) {
       return false;
+    }
+  }
+
+  /** Whether that host answers, and says that nothing listens there. */
+  public static boolean refuses(HostPort at) {
+    try (Socket socket = new Socket()) {
+      socket.connect(new InetSocketAddress(at.host(), at.port()), TIMEOUT_MILLIS);
+      return false;
+    } catch (IOException e) {
+      return e instanceof ConnectException && String.valueOf(e.getMessage()).contains("refused");
     }
   }
 

@@ -89,6 +89,11 @@ public final class HttpsDialer implements Dialer {
     return new HttpsDialer(invitation, NetworkSettings.ofProcess(), Timeouts.DEFAULT);
   }
 
+  /** As {@link #of}, for a gateway in the same site, which the site's proxy would not reach. */
+  public static HttpsDialer direct(Invitation invitation) {
+    return new HttpsDialer(invitation, NetworkSettings.withoutProxy(), Timeouts.DEFAULT);
+  }
+
   /**
    * As {@link #of}. If the gateway has a private address and stops answering, this one also looks
    * for it by mDNS, for which it listens on a UDP port. The certificate decides there as anywhere.

@@ -67,7 +67,7 @@ public record InvitedRun(RunConfig config, GatewayPlan plan, @Nullable Invitatio
    */
   public static InvitedRun prepareJob(RunConfig config, RunFolder folder) throws IOException {
     checkOutsideData(config, folder.path());
-    GatewayPlan plan = GatewayPlan.of(config, 0, MachineAddresses.find());
+    GatewayPlan plan = GatewayPlan.of(config, 0, MachineAddresses.fastestFirst());
     if (!config.network().security().keys().isEmpty()) {
       return prepare(config, folder, plan);
     }

@@ -37,7 +37,7 @@ final class Churn {
 
   static Map<String, Object> measure(int minutes, boolean coordinatorToo)
       throws IOException, InterruptedException {
-    try (Job job = new Job(1000, "--set history.record=true")) {
+    try (Job job = new Job(1000, "--epochs 100 --set history.record=true")) {
       return new Churn(job).run(minutes * 60 / PERIOD, coordinatorToo);
     }
   }

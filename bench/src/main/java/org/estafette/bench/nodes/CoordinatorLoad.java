@@ -30,18 +30,6 @@ final class CoordinatorLoad {
   /** A step takes that long for each node, so that all sizes have the same rate of pushes. */
   private static final long MILLIS_PER_PUSH = 500;
 
-  /** With shared memory of their own, the nodes have to use sockets. */
-  private static final List<String> ELSEWHERE =
-      List.of(
-          "nice",
-          "unshare",
-          "--map-root-user",
-          "--mount",
-          "sh",
-          "-c",
-          "mount -t tmpfs tmpfs /dev/shm && exec \"$@\"",
-          "sh");
-
   private CoordinatorLoad() {}
 
   static Map<String, Object> measure(int nodes) throws IOException, InterruptedException {
@@ -49,10 +37,10 @@ final class CoordinatorLoad {
     try (Job job =
         new Job(
             nodes * MILLIS_PER_PUSH,
-            "--nodes-only --rank " + RANK + " --set inner.optimizer=sgd")) {
+            "--epochs 100 --nodes-only --rank " + RANK + " --set inner.optimizer=sgd")) {
       Process coordinator = job.startTask();
       job.await("the coordinator has started", () -> job.hasStarted(coordinator));
-      var _ = job.start(ELSEWHERE, ManyNodes.class, List.of(job.run.toString(), "" + nodes));
+      var _ = job.startNodes(nodes);
       try (ManagementClient client = job.client()) {
         job.await(
             "all nodes have pushed",
@@ -104,7 +92,7 @@ final class CoordinatorLoad {
     return row;
   }
 
-  private static Stream<WorkerStatus> workers(ManagementClient client) throws InterruptedException {
+  static Stream<WorkerStatus> workers(ManagementClient client) throws InterruptedException {
     return Stream.of(client.read(client.get("/estafette/workers"), WorkerStatus[].class))
         .filter(WorkerStatus::live);
   }

@@ -20,6 +20,22 @@ import org.estafette.training.monitor.RunStatus;
 final class Job implements AutoCloseable {
   private static final int PATIENCE_SECONDS = 900;
 
+  /** With shared memory of their own, the nodes have to use sockets. */
+  static final List<String> ELSEWHERE =
+      List.of(
+          "nice",
+          "unshare",
+          "--map-root-user",
+          "--mount",
+          "sh",
+          "-c",
+          "mount -t tmpfs tmpfs /dev/shm && exec \"$@\"",
+          "sh");
+
+  /** The launcher's collector is meant for the heap of one node, and would stop all for seconds. */
+  private static final List<String> FOR_MANY_NODES =
+      List.of("-XX:-UseSerialGC", "-XX:+UseG1GC", "-Xmn512m");
+
   final Path run;
   private final Path folder;
   private final long stepMillis;
@@ -37,7 +53,7 @@ final class Job implements AutoCloseable {
     this.line =
         List.of(
             ("train --job --plain --host 127.0.0.1 --threads 1 --model docs/data/stories260K --data"
-                    + " LICENSE --lora --context 8 --batch 1 --epochs 100 --set evaluation.every=1"
+                    + " LICENSE --lora --context 8 --batch 1 --set evaluation.every=1"
                     + " --set data.transform="
                     + SleepingSteps.class.getName()
                     + " "
@@ -46,9 +62,18 @@ final class Job implements AutoCloseable {
     System.out.println("the processes write to " + folder);
   }
 
+  /** Starts so many in one JVM. */
+  Process startNodes(int count) throws IOException {
+    return start(ELSEWHERE, ManyNodes.class, List.of(run.toString(), "" + count));
+  }
+
   Process startTask() throws IOException {
+    return startTask(List.of());
+  }
+
+  Process startTask(List<String> prefix) throws IOException {
     return start(
-        List.of(),
+        prefix,
         Main.class,
         Stream.concat(line.stream(), Stream.of("--out", run.toString())).toList());
   }
@@ -61,6 +86,9 @@ final class Job implements AutoCloseable {
         ChildJvm.command(
             folder.resolve(outputs.size() + ".log"),
             List.of("-D" + SleepingSteps.MILLIS + "=" + stepMillis)));
+    if (main == ManyNodes.class) {
+      command.addAll(command.indexOf("-cp"), FOR_MANY_NODES);
+    }
     command.set(command.size() - 1, main.getName());
     command.addAll(arguments);
     Process process =

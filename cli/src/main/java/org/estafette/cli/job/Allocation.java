@@ -32,23 +32,41 @@ public record Allocation(Map<String, String> environment) {
 
   /** This task's among the visible cards, counted from 0; none if Slurm has given it none. */
   public List<Integer> cards() {
+    int visible = visibleCards();
+    if (visible == 0) {
+      return List.of();
+    }
+    int groups = Math.min(visible, tasksWithTheseCards());
+    int own = number("SLURM_LOCALID").orElse(0) % groups;
+    return IntStream.range(0, visible).filter(card -> card % groups == own).boxed().toList();
+  }
+
+  /** How many tasks have this one's card, if a host has fewer cards than tasks; otherwise 1. */
+  public int tasksOnCard() {
+    int visible = visibleCards();
+    if (visible == 0) {
+      return 1;
+    }
+    int own = number("SLURM_LOCALID").orElse(0) % visible;
+    return Math.max(1, Math.ceilDiv(tasksWithTheseCards() - own, visible));
+  }
+
+  private int tasksWithTheseCards() {
+    boolean bound =
+        environment.containsKey("SLURM_GPUS_PER_TASK")
+            || visibleCards() < number("SLURM_GPUS_ON_NODE").orElse(0);
+    return bound ? 1 : tasksHere();
+  }
+
+  private int visibleCards() {
+    if (!environment.containsKey("SLURM_JOB_ID")) {
+      return 0;
+    }
     String listed =
         environment.getOrDefault(
             "CUDA_VISIBLE_DEVICES", environment.getOrDefault("ROCR_VISIBLE_DEVICES", ""));
-    int visible =
-        (int)
-            Stream.of(listed.split(",", -1))
-                .filter(card -> card.matches("\\d+|(GPU|MIG)-.+"))
-                .count();
-    if (visible == 0 || !environment.containsKey("SLURM_JOB_ID")) {
-      return List.of();
-    }
-    boolean bound =
-        environment.containsKey("SLURM_GPUS_PER_TASK")
-            || visible < number("SLURM_GPUS_ON_NODE").orElse(0);
-    int sharers = bound ? 1 : Math.min(visible, tasksHere());
-    int own = number("SLURM_LOCALID").orElse(0) % sharers;
-    return IntStream.range(0, visible).filter(card -> card % sharers == own).boxed().toList();
+    return (int)
+        Stream.of(listed.split(",", -1)).filter(card -> card.matches("\\d+|(GPU|MIG)-.+")).count();
   }
 
   /** Whether any card of this host is somebody else's. */

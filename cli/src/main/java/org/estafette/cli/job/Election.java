@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.training.checkpoint.HeartbeatFile;
@@ -19,6 +20,9 @@ public final class Election {
 
   /** A longer gap means that this task or the file system stood still, and not the coordinator. */
   private static final long LONGEST_GAP_NANOS = 2_000_000_000L;
+
+  /** A coordinator whose port has closed gets this share of the usual silence, in per cent. */
+  private static final int PATIENCE_IF_CLOSED = 30;
 
   /** What a task finds. */
   public enum State {
@@ -37,15 +41,23 @@ public final class Election {
   public record Sight(State state, long generation, String reason) {}
 
   private final Path checkpoints;
+  private final Duration dead;
   private final LongSupplier nanoTime;
   private final HeartbeatFile heartbeat;
   private long lookedAt;
   private long watched;
   private boolean heard;
   private boolean looked;
+  private long reached = -1;
+  private BooleanSupplier portClosed = () -> false;
 
-  /** Watches the run with this folder of checkpoints. */
-  public Election(Path checkpoints, LongSupplier nanoTime) {
+  /**
+   * Watches the run with this folder of checkpoints.
+   *
+   * @param dead the silence of a dead coordinator
+   */
+  public Election(Path checkpoints, Duration dead, LongSupplier nanoTime) {
+    this.dead = dead;
     this.checkpoints = checkpoints;
     this.nanoTime = nanoTime;
     this.lookedAt = nanoTime.getAsLong();
@@ -58,20 +70,37 @@ public final class Election {
     watched += Math.min(now - lookedAt, LONGEST_GAP_NANOS);
     lookedAt = now;
     long generation = ServerGenerations.newestIn(checkpoints);
-    Duration silence = heartbeat.silence().orElse(HeartbeatFile.DEAD);
+    Duration silence = heartbeat.silence().orElse(dead);
     heard = looked && (silence.isZero() || (heard && silence.compareTo(HeartbeatFile.FRESH) < 0));
     looked = true;
     Optional<String> released = ServerGenerations.released(checkpoints, generation);
     if (released.isPresent()) {
       return new Sight(after(released.get()), generation, released.get());
     }
-    if (generation == 0 || silence.compareTo(HeartbeatFile.DEAD) >= 0) {
+    if (generation == 0 || isDead(generation, silence)) {
       return new Sight(State.VACANT, generation, "");
     }
     return new Sight(
         ServerGenerations.run(checkpoints).isPresent() ? State.SERVING : State.STARTING,
         generation,
         "");
+  }
+
+  private boolean isDead(long generation, Duration silence) {
+    return silence.compareTo(dead) >= 0
+        || (generation == reached
+            && silence.compareTo(HeartbeatFile.FRESH) >= 0
+            && silence.compareTo(dead.multipliedBy(PATIENCE_IF_CLOSED).dividedBy(100)) >= 0
+            && portClosed.getAsBoolean());
+  }
+
+  /**
+   * Notes that this task has reached the port of that generation's coordinator. If its host later
+   * refuses connections there, the process has died, and is not just slow.
+   */
+  public synchronized void reached(long generation, BooleanSupplier portClosed) {
+    this.reached = generation;
+    this.portClosed = portClosed;
   }
 
   /**

@@ -25,6 +25,7 @@ public final class TaskSettings {
           "device",
           "compute.threads",
           "compute.memory",
+          "compute.gpu-share",
           "workers.speeds",
           "gateway.host",
           "gateway.bind-host",
@@ -97,7 +98,12 @@ public final class TaskSettings {
                 .orElse(null))
         .withOption(
             "--job", "compute.memory", given.memory().map(size -> size + "MiB").orElse(null))
+        .withOption(
+            "--job",
+            "compute.gpu-share",
+            given.tasksOnCard() > 1 ? 1.0 / given.tasksOnCard() : null)
         .withOption("--job", "gateway.enabled", true)
+        .withDerived("gateway.direct", "always", "a job's tasks are in one site")
         .withDerived("gateway.port", 0, "several jobs may share a host")
         .withDerived("management.writes", true, "only the job's owner has its password")
         .filter(s -> !user.has(s.key()));

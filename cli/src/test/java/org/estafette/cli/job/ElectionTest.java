@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -21,7 +22,7 @@ final class ElectionTest {
   private long seconds;
 
   private Election task() {
-    return new Election(dir, () -> seconds * 1_000_000_000L);
+    return new Election(dir, Duration.ofSeconds(10), () -> seconds * 1_000_000_000L);
   }
 
   @Test
@@ -72,5 +73,28 @@ final class ElectionTest {
       throws IOException {
     task().stand(task().look(), "a").orElseThrow().release(reason);
     assertThat(task().look().state()).isEqualTo(state);
+  }
+
+  @Test
+  void aTaskShouldWaitAsLongAsItIsTold() throws IOException {
+    Election patient = new Election(dir, Duration.ofSeconds(60), () -> seconds * 1_000_000_000L);
+    assertThat(task().stand(task().look(), "a")).isPresent();
+    for (; seconds < 60; seconds++) {
+      assertThat(patient.look().state()).isEqualTo(Election.State.STARTING);
+    }
+    assertThat(patient.look().state()).isEqualTo(Election.State.VACANT);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, true, 3", "1, false, 10", "0, true, 10"})
+  void aClosedPortShouldShortenOnlyItsOwnersSilence(long reached, boolean closed, int silence)
+      throws IOException {
+    Election task = task();
+    var _ = task().stand(task().look(), "a").orElseThrow().serve("a", 7);
+    task.reached(reached, () -> closed);
+    for (; seconds < silence; seconds++) {
+      assertThat(task.look().state()).isEqualTo(Election.State.SERVING);
+    }
+    assertThat(task.look().state()).isEqualTo(Election.State.VACANT);
   }
 }

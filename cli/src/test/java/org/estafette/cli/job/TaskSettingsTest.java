@@ -84,4 +84,14 @@ final class TaskSettingsTest {
             () -> TaskSettings.refuseFixedParts(ConfigReader.set(pairs("privacy.epsilon=8"))))
         .hasMessageStartingWith("--job with privacy.epsilon");
   }
+
+  @Test
+  void tasksWithOneCardShouldDivideItsMemory() {
+    RunConfig shared = with("seed=1", inSlurm("CUDA_VISIBLE_DEVICES=0 SLURM_GPUS_ON_NODE=1"));
+    RunConfig own = with("seed=1", inSlurm("CUDA_VISIBLE_DEVICES=0 SLURM_GPUS_ON_NODE=2"));
+
+    assertThat(shared.device().names()).isEqualTo("cuda:0");
+    assertThat(shared.device().ofGpu(8000)).isEqualTo(4000);
+    assertThat(own.device().ofGpu(8000)).isEqualTo(8000);
+  }
 }

@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
 public final class NetworkSettings {
   private static final NetworkSettings OF_PROCESS = new NetworkSettings(HubSettings.ofProcess());
 
+  private static final NetworkSettings WITHOUT_PROXY =
+      new NetworkSettings(
+          new HubSettings(name -> name.equals("no_proxy") ? "*" : OF_PROCESS.settings.get(name)));
+
   private final HubSettings settings;
   private final Proxies proxies;
 
@@ -26,6 +30,11 @@ public final class NetworkSettings {
 
   public static NetworkSettings ofProcess() {
     return OF_PROCESS;
+  }
+
+  /** With the authorities of this process, and no proxy. */
+  public static NetworkSettings withoutProxy() {
+    return WITHOUT_PROXY;
   }
 
   /** With these variables in place of the environment. */

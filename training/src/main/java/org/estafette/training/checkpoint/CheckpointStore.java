@@ -22,7 +22,6 @@ import java.util.regex.Pattern;
 import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.format.safetensors.SafetensorsWriter;
 import org.estafette.memory.TensorSpec;
-import org.estafette.platform.Platform;
 import org.estafette.training.checkpoint.Checkpoint.NamedVector;
 import org.estafette.training.checkpoint.Manifest.FileEntry;
 import org.estafette.training.fault.CrashInjection;
@@ -432,16 +431,19 @@ public final class CheckpointStore {
     void run() throws IOException;
   }
 
-  /** On Windows, a reader of an old checkpoint must not make the new one count as failed. */
+  /**
+   * On Windows and NFS, a reader of an old checkpoint must not make the new one count as failed.
+   */
   private static void unlessInUse(Path location, Deletion deletion) throws IOException {
     try {
       deletion.run();
     } catch (FileSystemException e) {
-      if (!Platform.current().files().isInUse(location, e)) {
-        throw e;
-      }
+
       LoggerFactory.getLogger(CheckpointStore.class)
-          .warn("{} is in use, and is kept until the next checkpoint: {}", location, e.toString());
+          .warn(
+              "{} cannot be removed, and is kept until the next checkpoint: {}",
+              location,
+              e.toString());
     }
   }
 }

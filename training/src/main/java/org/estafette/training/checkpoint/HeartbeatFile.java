@@ -19,8 +19,6 @@ import java.util.function.LongSupplier;
  * <p>Only changes matter, and they are timed with the reader's clock, so clock skew is harmless.
  */
 public final class HeartbeatFile {
-  /** The silence of a dead server. A busy machine or a slow file system may delay some beats. */
-  public static final Duration DEAD = Duration.ofSeconds(10);
 
   /** A shorter silence shows that the server is alive. */
   public static final Duration FRESH = Duration.ofSeconds(2);

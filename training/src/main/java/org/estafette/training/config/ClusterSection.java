@@ -19,7 +19,8 @@ public record ClusterSection(
     Duration leaveWithin,
     boolean quickDetection,
     Survivors survivors,
-    Duration rejoinWithin) {
+    Duration rejoinWithin,
+    Duration takeoverAfter) {
   /** Which side of a partition continues. */
   public enum Survivors {
     SERVER,
@@ -66,6 +67,13 @@ public record ClusterSection(
           "24h",
           Range.atLeast(0),
           "How long a node that has lost its run tries to join it again. 0: it exits.");
+  private static final Option<Duration> TAKEOVER_AFTER =
+      Option.duration(
+          "cluster.takeover-after",
+          "10s",
+          Range.atLeast(3),
+          "How long the coordinator's heartbeats in the run's folder may stop before a task or a"
+              + " standby replaces it. Raise it if checkpoints stall a shared file system.");
   private static final Option<Boolean> QUICK_DETECTION =
       Option.choice(
               "cluster.failure-detection",
@@ -95,6 +103,7 @@ public record ClusterSection(
               TIMEOUT,
               LEAVE_WITHIN,
               REJOIN_WITHIN,
+              TAKEOVER_AFTER,
               QUICK_DETECTION,
               SURVIVORS)
           .scope("cluster", Scope.MACHINE);
@@ -117,6 +126,7 @@ public record ClusterSection(
         v.get(LEAVE_WITHIN),
         v.get(QUICK_DETECTION),
         v.get(SURVIVORS),
-        v.get(REJOIN_WITHIN));
+        v.get(REJOIN_WITHIN),
+        v.get(TAKEOVER_AFTER));
   }
 }

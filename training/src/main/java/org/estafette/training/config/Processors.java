@@ -19,9 +19,15 @@ import org.jspecify.annotations.Nullable;
  * @param threads {@code estafette.compute.threads}; 0 for an equal share of the cores
  * @param memory {@code estafette.compute.memory} in bytes; 0 for what is available
  * @param engine {@code estafette.engine}
+ * @param gpuShare {@code estafette.compute.gpu-share}
  */
 public record Processors(
-    String names, @Nullable ComputePrecision precision, int threads, long memory, Engine engine) {
+    String names,
+    @Nullable ComputePrecision precision,
+    int threads,
+    long memory,
+    Engine engine,
+    double gpuShare) {
   /** What the user has asked to compute with. */
   public enum Engine {
     AUTO,
@@ -96,7 +102,27 @@ public record Processors(
           .or("auto")
           .in(Scope.MACHINE);
 
-  static final Keys KEYS = new Keys().add(ENGINE, DEVICE, PRECISION, THREADS, MEMORY);
+  private static final Option<Double> GPU_SHARE =
+      Option.number(
+              "compute.gpu-share",
+              1,
+              Range.within(0.01, 1),
+              "Share of a GPU's free memory that the run may plan with. Tasks of a job that share a"
+                  + " card divide it.")
+          .in(Scope.MACHINE);
+
+  static final Keys KEYS = new Keys().add(ENGINE, DEVICE, PRECISION, THREADS, MEMORY, GPU_SHARE);
+
+  /** With all free memory of the GPUs. */
+  public Processors(
+      String names, @Nullable ComputePrecision precision, int threads, long memory, Engine engine) {
+    this(names, precision, threads, memory, engine, 1);
+  }
+
+  /** What the run may plan with of so many free bytes of a GPU. */
+  public long ofGpu(long freeBytes) {
+    return gpuShare == 1 ? freeBytes : (long) (gpuShare * freeBytes);
+  }
 
   /** These devices, with all of the machine's cores and memory. */
   public Processors(String names, @Nullable ComputePrecision precision) {
@@ -110,7 +136,8 @@ public record Processors(
         precision.equals("auto") ? null : ComputePrecision.of(precision),
         v.get(THREADS).orElse(0),
         v.get(MEMORY).orElse(0L),
-        Engine.named(v.get(ENGINE)));
+        Engine.named(v.get(ENGINE)),
+        v.get(GPU_SHARE));
   }
 
   /**
@@ -139,7 +166,7 @@ public record Processors(
 
   /** The same with that many threads for each worker. */
   public Processors withThreads(int other) {
-    return new Processors(names, precision, other, memory, engine);
+    return new Processors(names, precision, other, memory, engine, gpuShare);
   }
 
   /** The entries of {@link #names}. */

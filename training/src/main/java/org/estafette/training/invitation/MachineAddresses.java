@@ -10,10 +10,13 @@ import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 import org.estafette.platform.Network;
 import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +59,35 @@ public final class MachineAddresses {
       last = choice;
     }
     return choice.chosen();
+  }
+
+  /**
+   * The same for a cluster whose machines all have the same networks: private addresses first, and
+   * among them that of the fastest interface.
+   */
+  public static List<InetAddress> fastestFirst() {
+    return fastestFirst(find(), all(), NETWORK::megabits);
+  }
+
+  static List<InetAddress> fastestFirst(
+      List<InetAddress> chosen, List<Found> all, ToLongFunction<String> megabits) {
+    Map<InetAddress, Long> speeds = new HashMap<>();
+    all.forEach(f -> speeds.put(f.address(), megabits.applyAsLong(f.device())));
+    return chosen.stream()
+        .sorted(
+            Comparator.comparing((InetAddress a) -> !isPrivate(a))
+                .thenComparing(a -> a instanceof Inet6Address)
+                .thenComparingLong(a -> -speeds.getOrDefault(a, 0L)))
+        .toList();
+  }
+
+  /** The address of the interface with this name; any other host stays as it is. */
+  public static String ofHostOrInterface(String host) {
+    return all().stream()
+        .filter(f -> f.device().equals(host) && !f.address().isLinkLocalAddress())
+        .min(Comparator.comparing(MachineAddresses::isIp6))
+        .map(f -> f.address().getHostAddress())
+        .orElse(host);
   }
 
   static List<Found> all() {

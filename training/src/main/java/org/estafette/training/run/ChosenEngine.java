@@ -124,17 +124,16 @@ record ChosenEngine(
   }
 
   /** The machine as it is now, with the GPUs of this engine. */
-  MemoryPlan.Machine machine() {
+  MemoryPlan.Machine machine(Processors given) {
     MemoryPlan.Machine here = MemoryPlan.Machine.here(devices);
-    return torch == null || torch.gpus() == 0
-        ? here
-        : new MemoryPlan.Machine(
-            here.processors(),
-            here.held(),
-            here.available(),
-            torch.gpus(),
-            torch.freeBytes(),
-            torch.shareMemory());
+    TorchDevices gpus = torch == null || torch.gpus() == 0 ? null : torch;
+    return new MemoryPlan.Machine(
+        here.processors(),
+        here.held(),
+        here.available(),
+        gpus == null ? here.gpus() : gpus.gpus(),
+        given.ofGpu(gpus == null ? here.gpuFree() : gpus.freeBytes()),
+        gpus != null && gpus.shareMemory());
   }
 
   @Override

@@ -75,7 +75,9 @@ public final class MachinePlanner {
     boolean rounds = !placement.server() && inputs.mayRoundBase();
     Placement here = placement.onDevices(inputs.engine().count());
     return new MachinePlanner(
-        inputs, rounds ? here.allowing(Saving.BASE) : here, inputs.engine().machine());
+        inputs,
+        rounds ? here.allowing(Saving.BASE) : here,
+        inputs.engine().machine(inputs.plan().config().device()));
   }
 
   /** Whether the run fits without becoming a stage against its settings. */

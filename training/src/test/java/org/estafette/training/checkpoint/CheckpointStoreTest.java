@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.format.model.Transformers;
@@ -305,5 +306,32 @@ class CheckpointStoreTest {
     try (Stream<Path> children = Files.list(path)) {
       return children.map(p -> p.getFileName().toString()).sorted().toList();
     }
+  }
+
+  /** NFS keeps a file that is open under another name, so that its folder is never empty. */
+  @Test
+  void aReaderOnNfsShouldHoldUpOnlyItsOwnCheckpoint() throws IOException {
+    AtomicBoolean reading = new AtomicBoolean(true);
+    Path root = folder.resolve("nfs");
+    CheckpointStore onNfs =
+        new CheckpointStore(
+            root,
+            1,
+            (step, path) -> {
+              if (step == CrashPoints.Step.DELETE
+                  && reading.get()
+                  && path.toString().endsWith("version-00000001")) {
+                Files.writeString(path.resolve(".nfs0001"), "");
+              }
+            });
+    for (long version = 1; version <= 3; version++) {
+      onNfs.write(checkpoint(version));
+    }
+    assertThat(root.toFile().list())
+        .containsExactlyInAnyOrder(".deleting-version-00000001", "version-00000003");
+
+    reading.set(false);
+    onNfs.write(checkpoint(4));
+    assertThat(root.toFile().list()).containsExactly("version-00000004");
   }
 }

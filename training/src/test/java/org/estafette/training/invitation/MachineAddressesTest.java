@@ -39,4 +39,30 @@ final class MachineAddressesTest {
     assertThat(List.of("172.32.0.1", "100.128.0.1", "203.0.113.7", "2001:db8::1"))
         .noneMatch(a -> MachineAddresses.isPrivate(InetAddress.ofLiteral(a)));
   }
+
+  @Test
+  void aJobShouldPreferItsFastestPrivateNetwork() {
+    List<MachineAddresses.Found> node =
+        Stream.of("eth0 10.0.0.5", "eth1 203.0.113.7", "ib0 10.8.0.5")
+            .map(line -> line.split(" "))
+            .map(f -> new MachineAddresses.Found(f[0], InetAddress.ofLiteral(f[1]), 24))
+            .toList();
+    List<InetAddress> usual = MachineAddresses.choose(node, "eth0", Set.of());
+
+    assertThat(MachineAddresses.fastestFirst(usual, node, d -> d.equals("eth0") ? 1000 : 100_000))
+        .extracting(InetAddress::getHostAddress)
+        .containsExactly("10.8.0.5", "10.0.0.5", "203.0.113.7");
+  }
+
+  @Test
+  void anInterfaceShouldStandForItsAddress() {
+    MachineAddresses.Found loopback =
+        MachineAddresses.all().stream()
+            .filter(f -> f.address().getHostAddress().equals("127.0.0.1"))
+            .findFirst()
+            .orElseThrow();
+
+    assertThat(MachineAddresses.ofHostOrInterface(loopback.device())).isEqualTo("127.0.0.1");
+    assertThat(MachineAddresses.ofHostOrInterface("example.org")).isEqualTo("example.org");
+  }
 }

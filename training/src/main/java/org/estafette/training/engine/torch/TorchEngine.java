@@ -215,8 +215,9 @@ public final class TorchEngine implements Engine {
   public void keepToPlan(long spareBytes, long gpuBytes) {
     TorchMemory memory = new TorchMemory(setup, devices, recipe, objective);
     memory.notices().forEach(setup.notices());
-    boolean limited = devices.shareMemory() && spareBytes < devices.freeBytes() - gpuBytes;
-    long free = limited ? spareBytes : devices.freeBytes() - gpuBytes;
+    long unplanned = config.device().ofGpu(devices.freeBytes()) - gpuBytes;
+    boolean limited = devices.shareMemory() && spareBytes < unplanned;
+    long free = limited ? spareBytes : unplanned;
     // The rest is for what the plan has missed, and for other programs.
     long spare = devices.gpus() == 0 ? 0 : Math.max(0, free) / 3 * 2;
     long expanded = memory.expandedBytes(spare);
