@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import re
 import signal
 import sys
@@ -41,8 +42,12 @@ def torchrun(ranks: int, *script: object) -> list[object]:
 
 
 def ranks_of(command: Command) -> list[psutil.Process]:
-    children = psutil.Process(command.process.pid).children(recursive=True)
-    return [child for child in children if "LOCAL_RANK" in child.environ()]
+    ranks = []
+    for child in psutil.Process(command.process.pid).children(recursive=True):
+        with contextlib.suppress(psutil.NoSuchProcess):  # The last island may still be ending.
+            if "LOCAL_RANK" in child.environ():
+                ranks.append(child)
+    return ranks
 
 
 def test_islands_share_a_run_and_outlast_a_rank(estafette: Estafette) -> None:
