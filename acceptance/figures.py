@@ -42,7 +42,7 @@ REAL: Margins = {
     # The default text is the JDK's sources.
     r"\d+(,\d{3}){2} (training|validation) tokens": ANY,
     # Workers finish the steps that they have begun.
-    r": [\d,]+ tokens in [\d.]+ s ": Margin(share=0.1),
+    r"(:|trained) +[\d,]+ tokens in [\d.]+ s ": Margin(share=0.1),
     r"(loss|validation) [\d.]+( before, [\d.]+)?|\d\.\d+ bits": Margin(share=0.1, amount=0.05),
     # A confidence interval follows from its score, which may be off by one answer in seven.
     r"\([\d.]+ % to [\d.]+ %\)": ANY,

@@ -38,7 +38,12 @@ def train(
             given[name] = _inputs.as_option(name, given[name], inputs)
             if isinstance(given[name], Path) and inputs in given[name].parents:
                 written[str(given[name])] = f"{name}=... (whose rows count from 1 here)"
+    launch = "nodes_only", "processes", "standby"
+    again = [f"{name}={given[name]!r}" for name in launch if given.get(name) is not None]
     for name in "reward", "score":
+        each = given[name] if isinstance(given.get(name), (list, tuple)) else [given.get(name)]
+        if any(map(callable, each)):
+            again.append(f"{name}=...")
         given[name] = functions.as_option(given.get(name), inputs)
     if not wait or sys.platform == "win32":
         given["set"] = {"management.writes": True, **(given.get("set") or {})}
@@ -48,7 +53,7 @@ def train(
         runs = Path((given.get("set") or {}).get("run.folder", "runs"))
         resumable = [Path(conf or "."), *runs.glob("*")]
         out = Path(conf).absolute() if conf is not None and Path(conf).is_dir() else None
-    training = Training(arguments, out, resumable, functions, callback, written)
+    training = Training(arguments, out, resumable, functions, callback, written, again)
     try:
         training.follow(training.ended if wait else training.begun)
     except KeyboardInterrupt:

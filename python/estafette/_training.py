@@ -7,9 +7,9 @@ import json
 import sys
 import threading
 from pathlib import Path
-from typing import Any, Callable, ClassVar, Iterator, Mapping, Optional
+from typing import Any, Callable, ClassVar, Iterator, Mapping, Optional, Sequence
 
-from . import _command, _display
+from . import _command, _display, _suggestions
 from ._functions import Functions
 
 Row = dict[str, Any]
@@ -38,10 +38,13 @@ class Training:
 
     def __init__(
         self, arguments: list[str], out: Path | None, resumable: list[Path], functions: Functions,
-        callback: Callback, written: Mapping[str, str],
+        callback: Callback, written: Mapping[str, str], again: Sequence[str],
     ) -> None:
-        """`written` says what errors call the files that hold data from memory."""
-        self._written = written
+        """`written` says what errors call the files that hold data from memory.
+
+        `again` has the keywords that a resume must repeat.
+        """
+        self._written, self._again = written, again
         self.folder = out
         self.begun, self.ended = threading.Event(), threading.Event()
         self.failure: Exception | None = None
@@ -108,6 +111,8 @@ class Training:
                 self.ended.set()
 
     def _show(self, line: str) -> None:
+        if self.folder is not None:
+            line = _suggestions.in_python(line, self.folder, self._again)
         self._latest.append(line)
         self._display.line(line)
         if self.folder is None and line.startswith(FOLDER_LINE):

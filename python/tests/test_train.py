@@ -13,7 +13,7 @@ from typing import Any
 import numpy as np
 import pytest
 
-from estafette import _display, _options
+from estafette import _display, _options, _suggestions
 from estafette._functions import Functions
 
 HELP = Path(__file__).parents[2] / "conf/help.txt"
@@ -81,6 +81,21 @@ def test_a_notebook_keeps_text_as_text_and_no_invitation() -> None:
     assert all(part in shown["text/html"] for part in ("est1secret", "&lt;script", 'value="18"'))
     page.refresh(None, True)
     assert "secret" not in shown["text/html"]
+
+
+@pytest.mark.parametrize(("line", "call"), [
+    ('  sample    ./estafette generate runs/a/best --prompt "public class "',
+     "  sample    estafette.Run({}).generate('public class ')"),
+    ("  export    estafette checkpoint export runs/a/best my-model.gguf --dtype q8_0 --path 0",
+     "  export    estafette.Run({}).export('my-model.gguf', dtype='q8_0', path=0)"),
+    ("  resume    estafette train --resume --out runs/a --plain",
+     "  resume    estafette.train(resume=True, out={}, reward=...)"),
+    ("  chat      the model's own template", "  chat      the model's own template"),
+])
+def test_a_run_suggests_calls_and_no_commands(line: str, call: str) -> None:
+    folder = Path("runs/a")
+    shown = _suggestions.in_python(line, folder.absolute(), ["reward=..."])
+    assert shown == call.format(repr(str(folder)))
 
 
 def test_a_notebook_keeps_a_caution_above_its_log() -> None:

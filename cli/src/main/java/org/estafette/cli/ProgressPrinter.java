@@ -1,5 +1,6 @@
 package org.estafette.cli;
 
+import org.estafette.cli.progress.Detail;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -94,20 +95,16 @@ final class ProgressPrinter {
 
   /** Prints the run's data, model, methods and folder. */
   static void header(
-      ProgressDisplay display, RunFolder folder, TrainingOverview overview, boolean verbose) {
-    header(display, overview, verbose);
+      ProgressDisplay display, RunFolder folder, TrainingOverview overview, Detail detail) {
+    header(display, overview, detail);
     lines(overview.facts(), overview.choices()).forEach(line -> LOG.info("{}", line));
     display.message("  run       " + folder.path());
   }
 
-  /**
-   * Prints data, model and methods, and why tuning chose them.
-   *
-   * @param verbose whether to print also what all fine-tunes have in common
-   */
-  static void header(ProgressDisplay display, TrainingOverview overview, boolean verbose) {
+  /** Prints data, model and methods, and why tuning chose them. */
+  static void header(ProgressDisplay display, TrainingOverview overview, Detail detail) {
     List<String> lines =
-        verbose
+        detail == Detail.VERBOSE
             ? lines(overview.facts(), overview.choices())
             : lines(overview.mainFacts(), overview.mainChoices());
     lines.forEach(display::message);

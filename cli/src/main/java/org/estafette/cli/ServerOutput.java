@@ -1,5 +1,6 @@
 package org.estafette.cli;
 
+import org.estafette.cli.progress.Detail;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -25,13 +26,15 @@ final class ServerOutput {
   private final RunFolder folder;
   private final RunConfig config;
   private final PrintStream out;
+  private final Detail detail;
   private final boolean json;
   private @Nullable ManagementFile published;
 
-  ServerOutput(RunFolder folder, RunConfig config, PrintStream out, boolean json) {
+  ServerOutput(RunFolder folder, RunConfig config, PrintStream out, Detail detail, boolean json) {
     this.folder = folder;
     this.config = config;
     this.out = out;
+    this.detail = detail;
     this.json = json;
   }
 
@@ -89,7 +92,7 @@ final class ServerOutput {
    * @throws RunFailedException if the run has neither finished nor been stopped
    */
   int end(RunResult ended, Summary summary, String resumeWith) throws IOException {
-    SummaryPrinter.print(out, folder, config, summary, ended.checkpoint());
+    SummaryPrinter.print(out, detail, folder, config, summary, ended.checkpoint());
     // Steps of examples may fall a few tokens short of the budget; only privacy ends a run early.
     boolean complete = ended.finished() && !Privacy.of(config).contains(Privacy.NOISE);
     if (ended.checkpoint() != null && !complete && summary.tokens() < config.tokens()) {

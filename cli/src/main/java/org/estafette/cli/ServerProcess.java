@@ -1,5 +1,6 @@
 package org.estafette.cli;
 
+import org.estafette.cli.progress.Detail;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -90,8 +91,8 @@ record ServerProcess(
       parts.threads().divide(0);
 
       StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, parts);
-      Takeover takeover = new Takeover(folder, parts, hocon, checkpoints, plain, out);
-      ServerOutput output = new ServerOutput(folder, config, out, json);
+      Takeover takeover = new Takeover(folder, parts, hocon, checkpoints, plain, Detail.of(verbose), out);
+      ServerOutput output = new ServerOutput(folder, config, out, Detail.of(verbose), json);
       RunResult ended;
       Summary summary;
       try (takeover;
@@ -166,7 +167,7 @@ record ServerProcess(
     boolean invited = config.network().gateway().enabled();
     if (here.generation() == 1) {
       notices.forEach(display::show);
-      ProgressPrinter.header(display, folder, parts.overview(), verbose);
+      ProgressPrinter.header(display, folder, parts.overview(), Detail.of(verbose));
       ProgressPrinter.addresses(display, invited ? List.of() : JoinLines.of(join, config), url);
     } else if (invited) {
       InvitedRun.moveHere(config, folder).map(JoinLines::of).ifPresent(display::message);

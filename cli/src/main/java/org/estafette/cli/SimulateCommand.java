@@ -1,5 +1,6 @@
 package org.estafette.cli;
 
+import org.estafette.cli.progress.Detail;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -118,7 +119,7 @@ final class SimulateCommand implements Callable<Integer> {
     StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, parts);
     AtomicBoolean interrupted = new AtomicBoolean();
     InterruptHandler.onFirst(() -> interrupted.set(true));
-    try (ProgressDisplay display = ProgressDisplay.of(out, options.plain, config.tokens());
+    try (ProgressDisplay display = ProgressDisplay.of(out, options.plain, Detail.USUAL, config.tokens());
         RecordedRun record =
             RecordedRun.simulated(
                 folder,
@@ -159,7 +160,8 @@ final class SimulateCommand implements Callable<Integer> {
       } else {
         run.start();
       }
-      ProgressPrinter.header(display, parts.overview(), true);
+      // People simulate to compare methods, so the first and last lines name them.
+      ProgressPrinter.header(display, parts.overview(), Detail.VERBOSE);
       display.message("  run       " + folder.path() + " (seconds are virtual)");
       run.reportDivision();
       monitor.activity().showOn(display::activity);
@@ -203,7 +205,7 @@ final class SimulateCommand implements Callable<Integer> {
       display.close();
       RunEnd end = end(run, interrupted.get(), monitor);
       Summary summary = record.finish(checkpoint, end);
-      SummaryPrinter.print(out, folder, config, summary, checkpoint);
+      SummaryPrinter.print(out, Detail.VERBOSE, folder, config, summary, checkpoint);
       if (options.json) {
         System.out.println(summary.toJson());
       }

@@ -1,5 +1,6 @@
 package org.estafette.cli;
 
+import org.estafette.cli.progress.Detail;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,9 +40,9 @@ final class SummaryPrinter {
   private SummaryPrinter() {}
 
   static void print(
-      PrintStream out, RunFolder folder, RunConfig config, Summary s, @Nullable Path checkpoint) {
+      PrintStream out, Detail detail, RunFolder folder, RunConfig config, Summary s, @Nullable Path checkpoint) {
     out.println();
-    headline(out, s);
+    headline(out, detail == Detail.VERBOSE ? s.strategy() + ":" : "trained  ", s);
     if (s.coreLoss() != null) {
       out.println("  core      validation " + validation(s.coreLoss(), s.coreAccuracy()));
     }
@@ -53,10 +54,15 @@ final class SummaryPrinter {
                     + " on "
                     + VisibleText.of(source)));
     Exchanges e = s.exchanges();
-    if (e == null) {
+    if (detail == Detail.USUAL) {
+      refusals(out, s);
+    } else if (e == null) {
       pushes(out, config, s);
     } else {
       exchanges(out, s, e);
+    }
+    if (e != null && e.repairs() > 0) {
+      out.println("  repairs   " + e.repairs() + " (the graph was rewired around a lost worker)");
     }
     shares(out, s);
 
@@ -121,13 +127,13 @@ final class SummaryPrinter {
     }
   }
 
-  private static void headline(PrintStream out, Summary s) {
+  private static void headline(PrintStream out, String label, Summary s) {
     FineTuneResult.Rewards rewards = s.fineTune() == null ? null : s.fineTune().rewards();
     if (rewards != null) {
       out.printf(
           Locale.ROOT,
-          "  %s: %,d answers in %.0f s; in the last steps %s%n",
-          s.strategy(),
+          "  %s %,d answers in %.0f s; in the last steps %s%n",
+          label,
           rewards.answers(),
           s.seconds(),
           RewardText.line(rewards.figures(), ", "));
@@ -135,8 +141,8 @@ final class SummaryPrinter {
     }
     out.printf(
         Locale.ROOT,
-        "  %s: %,d tokens in %.0f s (%,.0f tokens/s), loss %s, validation %s%n",
-        s.strategy(),
+        "  %s %,d tokens in %.0f s (%,.0f tokens/s), loss %s, validation %s%n",
+        label,
         s.tokens(),
         s.seconds(),
         s.tokensPerSecond(),
@@ -254,6 +260,16 @@ final class SummaryPrinter {
     }
   }
 
+  private static void refusals(PrintStream out, Summary s) {
+    if (s.pushes().refusals() > 0) {
+      out.printf(
+          Locale.ROOT,
+          "  refused   %,d of the updates %s; docs/troubleshooting.md explains each reason%n",
+          s.pushes().refusals(),
+          s.pushes().refused());
+    }
+  }
+
   private static void pushes(PrintStream out, RunConfig config, Summary s) {
     out.printf(
         Locale.ROOT,
@@ -287,12 +303,6 @@ final class SummaryPrinter {
         s.pushes().refusals(),
         s.pushes().refused().isEmpty() ? "" : " " + s.pushes().refused(),
         e.consensus() == null ? "not measured" : String.format(Locale.ROOT, "%.4g", e.consensus()));
-    if (e.repairs() > 0) {
-      out.printf(
-          Locale.ROOT,
-          "  repairs   %d (the graph was rewired around a lost worker)%n",
-          e.repairs());
-    }
   }
 
   private static String validation(@Nullable Double nats, @Nullable Double accuracy) {

@@ -1,5 +1,6 @@
 package org.estafette.cli;
 
+import org.estafette.cli.progress.Detail;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -31,6 +32,7 @@ final class Takeover implements StandbyRole.Successor, AutoCloseable {
   private final String hocon;
   private final StateCheckpoints checkpoints;
   private final boolean plain;
+  private final Detail detail;
   private final PrintStream out;
   private final long began = System.nanoTime();
   // Written by the server's thread before other threads can read them.
@@ -46,12 +48,14 @@ final class Takeover implements StandbyRole.Successor, AutoCloseable {
       String hocon,
       StateCheckpoints checkpoints,
       boolean plain,
+      Detail detail,
       PrintStream out) {
     this.folder = folder;
     this.parts = parts;
     this.hocon = hocon;
     this.checkpoints = checkpoints;
     this.plain = plain;
+    this.detail = detail;
     this.out = out;
   }
 
@@ -98,7 +102,7 @@ final class Takeover implements StandbyRole.Successor, AutoCloseable {
         from == null
             ? null
             : new Resumption(from, checkpoints.read(from), checkpoints.counters(from));
-    ProgressDisplay shown = ProgressDisplay.of(out, plain, parts.config().tokens());
+    ProgressDisplay shown = ProgressDisplay.of(out, plain, detail, parts.config().tokens());
     display = shown;
     RecordedRun run =
         RecordedRun.open(

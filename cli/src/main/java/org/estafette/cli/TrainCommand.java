@@ -1,5 +1,6 @@
 package org.estafette.cli;
 
+import org.estafette.cli.progress.Detail;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -209,8 +210,8 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
   @Option(
       names = "--verbose",
       description =
-          "Also in a fine-tune, print how updates are merged and all that was chosen. The run's log"
-              + " always has it.")
+          "Also print the methods, all that was chosen, and the pushes, staleness and bytes of the"
+              + " updates.")
   boolean verbose;
 
   private final RunLock lock = new RunLock();
@@ -501,8 +502,8 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     Runnable endDryRun = UserCache.beginDryRun();
     try (RunParts parts =
             setup.fit(new ReadProgressPrinter(out, options.plain), Notices.printer(out));
-        ProgressDisplay display = ProgressDisplay.of(out, true, parts.config().tokens())) {
-      ProgressPrinter.header(display, parts.overview(), true);
+        ProgressDisplay display = ProgressDisplay.of(out, true, Detail.VERBOSE, parts.config().tokens())) {
+      ProgressPrinter.header(display, parts.overview(), Detail.VERBOSE);
       display.show(ExpectedTime.ofDryRun(parts));
       parts.memory().orElseThrow().lines().forEach(line -> display.message("  " + line));
       gateway.forEach(display::message);
@@ -602,7 +603,8 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     long began = System.nanoTime();
     boolean elsewhere = processes || nodesOnly;
     int workers = config.workers().count();
-    try (ProgressDisplay display = ProgressDisplay.of(out, options.plain, config.tokens());
+    Detail detail = Detail.of(verbose);
+    try (ProgressDisplay display = ProgressDisplay.of(out, options.plain, detail, config.tokens());
         RecordedRun run =
             RecordedRun.open(
                 folder,
@@ -612,12 +614,12 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
                 metric -> ProgressPrinter.show(display, metric),
                 display::show)) {
       // Before the start, which takes seconds.
-      ProgressPrinter.header(display, folder, parts.overview(), verbose);
+      ProgressPrinter.header(display, folder, parts.overview(), detail);
       time.ifPresent(display::show);
       Coordinator.Plan plan = run.plan(elsewhere ? 0 : workers, elsewhere ? workers : 0);
       RunResult ended;
       String resumeWith = tenure.resumeArguments(folder, repeated(config));
-      ServerOutput output = new ServerOutput(folder, config, out, options.json);
+      ServerOutput output = new ServerOutput(folder, config, out, detail, options.json);
       try (Coordinator coordinator = Coordinator.start(plan);
           WorkerChildren children =
               new WorkerChildren(

@@ -1,5 +1,6 @@
 package org.estafette.cli;
 
+import org.estafette.cli.progress.Detail;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,7 +20,7 @@ final class ProgressPrinterTest {
   private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
   private long nanos;
   private final ProgressDisplay display =
-      ProgressDisplay.plain(new PrintStream(bytes, true, UTF_8), 0, () -> nanos);
+      ProgressDisplay.plain(new PrintStream(bytes, true, UTF_8), Detail.USUAL, 0, () -> nanos);
 
   private void show(Metric.Kind kind, String reason, WorkerMachine machine) {
     ProgressPrinter.show(display, new Metric.WorkerEvent(1, "worker-2", kind, reason).on(machine));

@@ -1,5 +1,6 @@
 package org.estafette.cli;
 
+import org.estafette.cli.progress.Detail;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
@@ -65,8 +66,8 @@ final class MachineSetupTest {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
     try (RunParts parts = DryRun.open(words, line -> out.println("  " + line));
-        ProgressDisplay display = ProgressDisplay.of(out, true, parts.config().tokens())) {
-      ProgressPrinter.header(display, parts.overview(), true);
+        ProgressDisplay display = ProgressDisplay.of(out, true, Detail.VERBOSE, parts.config().tokens())) {
+      ProgressPrinter.header(display, parts.overview(), Detail.VERBOSE);
     }
     return bytes.toString(StandardCharsets.UTF_8);
   }

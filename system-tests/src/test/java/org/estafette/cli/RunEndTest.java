@@ -1,5 +1,6 @@
 package org.estafette.cli;
 
+import org.estafette.cli.progress.Detail;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
@@ -248,6 +249,7 @@ final class RunEndTest {
       ByteArrayOutputStream said = new ByteArrayOutputStream();
       SummaryPrinter.print(
           new PrintStream(said, true, StandardCharsets.UTF_8),
+          Detail.USUAL,
           folder,
           parts.config(),
           summary,
@@ -256,7 +258,9 @@ final class RunEndTest {
       assertThat(summary.otherDataSteps()).isEqualTo(Map.of("laptop", 5L));
       assertThat(said.toString(StandardCharsets.UTF_8))
           .contains(
-              "5 of 20 steps (25.0 %) were not on the run's data, but on the --data of laptop");
+              "5 of 20 steps (25.0 %) were not on the run's data, but on the --data of laptop",
+              "  trained   ")
+          .doesNotContain("async sgd", "staleness", "gain G");
     }
   }
 

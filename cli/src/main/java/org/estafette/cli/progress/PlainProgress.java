@@ -11,6 +11,7 @@ final class PlainProgress implements ProgressDisplay {
   private static final long EVERY_NANOS = 5_000_000_000L;
 
   private final PrintStream out;
+  private final Detail detail;
   private final ProgressState state;
   private final LongSupplier nanos;
   private final EventLimit events;
@@ -19,8 +20,9 @@ final class PlainProgress implements ProgressDisplay {
   private Metric.@Nullable ProgressPoint printed;
   private long printedAt;
 
-  PlainProgress(PrintStream out, long targetTokens, LongSupplier nanos) {
+  PlainProgress(PrintStream out, Detail detail, long targetTokens, LongSupplier nanos) {
     this.out = out;
+    this.detail = detail;
     this.state = new ProgressState(targetTokens);
     this.nanos = nanos;
     this.events = new EventLimit(this::message, nanos);
@@ -87,7 +89,7 @@ final class PlainProgress implements ProgressDisplay {
   }
 
   private void print(ProgressView view, long now) {
-    out.println(ProgressLine.plain(view) + (activity.isEmpty() ? "" : "  " + activity));
+    out.println(ProgressLine.plain(view, detail) + (activity.isEmpty() ? "" : "  " + activity));
     out.flush();
     pending = null;
     printed = view.point();

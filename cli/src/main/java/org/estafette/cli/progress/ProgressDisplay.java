@@ -48,16 +48,17 @@ public interface ProgressDisplay extends AutoCloseable {
    * @param plain whether to print plain lines in a terminal, too
    * @param targetTokens tokens at which the run ends; 0 if it has no end
    */
-  static ProgressDisplay of(PrintStream out, boolean plain, long targetTokens) {
+  static ProgressDisplay of(PrintStream out, boolean plain, Detail detail, long targetTokens) {
     if (!plain && Platform.current().terminal().isInteractive()) {
       return terminal(
           out,
+          detail,
           targetTokens,
           Platform.current().terminal()::columns,
           System::nanoTime,
           System.getenv("NO_COLOR") == null);
     }
-    return plain(out, targetTokens, System::nanoTime);
+    return plain(out, detail, targetTokens, System::nanoTime);
   }
 
   /**
@@ -83,11 +84,11 @@ public interface ProgressDisplay extends AutoCloseable {
    * @param colour whether to use colours
    */
   static ProgressDisplay terminal(
-      PrintStream out, long targetTokens, IntSupplier columns, LongSupplier nanos, boolean colour) {
+      PrintStream out, Detail detail, long targetTokens, IntSupplier columns, LongSupplier nanos, boolean colour) {
     Charset charset = out.charset();
     boolean unicode = charset.canEncode() && charset.newEncoder().canEncode("█░▏");
     return new TerminalProgress(
-        out, targetTokens, columns, nanos, new ProgressLine.Style(unicode, colour));
+        out, detail, targetTokens, columns, nanos, new ProgressLine.Style(unicode, colour));
   }
 
   /**
@@ -95,7 +96,7 @@ public interface ProgressDisplay extends AutoCloseable {
    *
    * @param nanos a clock
    */
-  static ProgressDisplay plain(PrintStream out, long targetTokens, LongSupplier nanos) {
-    return new PlainProgress(out, targetTokens, nanos);
+  static ProgressDisplay plain(PrintStream out, Detail detail, long targetTokens, LongSupplier nanos) {
+    return new PlainProgress(out, detail, targetTokens, nanos);
   }
 }

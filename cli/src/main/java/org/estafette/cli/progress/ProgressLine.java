@@ -45,8 +45,8 @@ final class ProgressLine {
   private ProgressLine() {}
 
   /** The line for a terminal with that many columns. */
-  static String terminal(ProgressView view, int columns, Style style) {
-    List<Piece> pieces = pieces(view);
+  static String terminal(ProgressView view, Detail detail, int columns, Style style) {
+    List<Piece> pieces = pieces(view, detail);
     boolean bar = !Double.isNaN(view.fraction());
     while (pieces.size() > 1) {
       Piece lowest = pieces.stream().min(Comparator.comparingInt(Piece::rank)).orElseThrow();
@@ -77,8 +77,8 @@ final class ProgressLine {
     return pieces.stream().map(piece -> coloured(piece, colour)).collect(Collectors.joining(GAP));
   }
 
-  /** The line for a log: complete, labels before numbers, columns of nearly constant width. */
-  static String plain(ProgressView view) {
+  /** The line for a log: labels before numbers, columns of nearly constant width. */
+  static String plain(ProgressView view, Detail detail) {
     var point = view.point();
     StringBuilder line = new StringBuilder();
     line.append(String.format(Locale.ROOT, "%9s", NumberFormats.duration(point.seconds())));
@@ -95,6 +95,21 @@ final class ProgressLine {
       line.append(String.format(Locale.ROOT, "  answers/s %.1f", point.throughput()));
     }
     line.append("  workers ").append(point.workers());
+    if (detail == Detail.VERBOSE) {
+      appendUpdates(line, point);
+    } else if (point.pushes().refusals() > 0) {
+      line.append("  refused ").append(NumberFormats.count(point.pushes().refusals()));
+    }
+    if (point.epsilon() != null) {
+      line.append(String.format(Locale.ROOT, "  epsilon %.2f", point.epsilon()));
+    }
+    if (!Double.isNaN(view.etaSeconds())) {
+      line.append("  ETA ").append(NumberFormats.duration(view.etaSeconds()));
+    }
+    return line.toString();
+  }
+
+  private static void appendUpdates(StringBuilder line, Metric.ProgressPoint point) {
     Exchanges exchanges = point.exchanges();
     if (exchanges != null) {
       line.append("  consensus ").append(distance(exchanges));
@@ -119,16 +134,9 @@ final class ProgressLine {
         line.append(NumberFormats.count(bytes.answers())).append(" down");
       }
     }
-    if (point.epsilon() != null) {
-      line.append(String.format(Locale.ROOT, "  epsilon %.2f", point.epsilon()));
-    }
-    if (!Double.isNaN(view.etaSeconds())) {
-      line.append("  ETA ").append(NumberFormats.duration(view.etaSeconds()));
-    }
-    return line.toString();
   }
 
-  private static List<Piece> pieces(ProgressView view) {
+  private static List<Piece> pieces(ProgressView view, Detail detail) {
     var point = view.point();
     List<Piece> pieces = new ArrayList<>();
     if (!Double.isNaN(view.fraction())) {
@@ -144,6 +152,22 @@ final class ProgressLine {
         pieces.add(new Piece("held-out " + RewardText.score(view.heldOut()), 8, "1"));
       }
     }
+    if (detail == Detail.VERBOSE) {
+      addUpdates(pieces, point);
+    } else if (point.pushes().refusals() > 0) {
+      pieces.add(new Piece(NumberFormats.count(point.pushes().refusals()) + " refused", 6, "33"));
+    }
+    if (point.epsilon() != null) {
+      pieces.add(new Piece(String.format(Locale.ROOT, "ε %.2f", point.epsilon()), 6, ""));
+    }
+    pieces.add(new Piece(point.workers() + (point.workers() == 1 ? " worker" : " workers"), 1, ""));
+    if (!Double.isNaN(view.etaSeconds())) {
+      pieces.add(new Piece("ETA " + clock(view.etaSeconds()), 6, "36"));
+    }
+    return pieces;
+  }
+
+  private static void addUpdates(List<Piece> pieces, Metric.ProgressPoint point) {
     Exchanges exchanges = point.exchanges();
     if (exchanges != null) {
       pieces.add(new Piece("consensus " + distance(exchanges), 6, ""));
@@ -165,14 +189,6 @@ final class ProgressLine {
         pieces.add(new Piece(both + " B/token", 2, ""));
       }
     }
-    if (point.epsilon() != null) {
-      pieces.add(new Piece(String.format(Locale.ROOT, "ε %.2f", point.epsilon()), 6, ""));
-    }
-    pieces.add(new Piece(point.workers() + (point.workers() == 1 ? " worker" : " workers"), 1, ""));
-    if (!Double.isNaN(view.etaSeconds())) {
-      pieces.add(new Piece("ETA " + clock(view.etaSeconds()), 6, "36"));
-    }
-    return pieces;
   }
 
   /** With rewards, the line needs its room for better things than a lone worker's pushes. */

@@ -12,6 +12,7 @@ final class TerminalProgress implements ProgressDisplay {
   private static final long DRAW_NANOS = 100_000_000;
 
   private final LiveLine line;
+  private final Detail detail;
   private final ProgressState state;
   private final LongSupplier nanos;
   private final ProgressLine.Style style;
@@ -23,6 +24,7 @@ final class TerminalProgress implements ProgressDisplay {
 
   TerminalProgress(
       PrintStream out,
+      Detail detail,
       long targetTokens,
       IntSupplier columns,
       LongSupplier nanos,
@@ -31,6 +33,7 @@ final class TerminalProgress implements ProgressDisplay {
     this.state = new ProgressState(targetTokens);
     this.nanos = nanos;
     this.style = style;
+    this.detail = detail;
     this.events = new EventLimit(line::message, nanos);
   }
 
@@ -85,7 +88,7 @@ final class TerminalProgress implements ProgressDisplay {
     ProgressView shown = view;
     if (shown != null) {
       String note = activity.isEmpty() ? "" : "  " + activity;
-      line.draw(columns -> ProgressLine.terminal(shown, columns - note.length(), style) + note);
+      line.draw(columns -> ProgressLine.terminal(shown, detail, columns - note.length(), style) + note);
       drawnAt = nanos.getAsLong();
     }
   }

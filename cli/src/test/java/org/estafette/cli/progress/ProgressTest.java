@@ -1,5 +1,6 @@
 package org.estafette.cli.progress;
 
+import static org.estafette.cli.progress.Detail.VERBOSE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
@@ -43,7 +44,7 @@ class ProgressTest {
 
   @Test
   void shouldShowEverythingInAWideTerminal() {
-    assertThat(ProgressLine.terminal(view(2_700_000, 1.98), 200, ASCII))
+    assertThat(ProgressLine.terminal(view(2_700_000, 1.98), VERBOSE, 200, ASCII))
         .isEqualTo(
             "##############................   45 %  step 1,350  2.70 M/6.00 M tokens  loss 1.9312 "
                 + " val 1.9800  97,100 tok/s  126 pushes (2 refused)  stale 2.9/13  4 workers  ETA"
@@ -53,11 +54,11 @@ class ProgressTest {
   @Test
   void shouldOmitLowPriorityPiecesInANarrowTerminal() {
     ProgressView view = view(2_700_000, 1.98);
-    assertThat(ProgressLine.terminal(view, 80, ASCII))
+    assertThat(ProgressLine.terminal(view, VERBOSE, 80, ASCII))
         .contains("45 %", "loss 1.9312", "val 1.9800", "ETA 0:34")
         .doesNotContain("workers", "stale");
-    assertThat(ProgressLine.terminal(view, 30, ASCII)).isEqualTo(" 45 %  loss 1.9312  val 1.9800");
-    assertThat(ProgressLine.terminal(view, 12, ASCII)).isEqualTo("loss 1.9312");
+    assertThat(ProgressLine.terminal(view, VERBOSE, 30, ASCII)).isEqualTo(" 45 %  loss 1.9312  val 1.9800");
+    assertThat(ProgressLine.terminal(view, VERBOSE, 12, ASCII)).isEqualTo("loss 1.9312");
   }
 
   @Test
@@ -86,11 +87,11 @@ class ProgressTest {
             null,
             6_000_000,
             34);
-    assertThat(ProgressLine.terminal(view, 200, ASCII))
+    assertThat(ProgressLine.terminal(view, VERBOSE, 200, ASCII))
         .contains("consensus 0.123", "126 rounds", "3 held")
         .doesNotContain("stale", "pushes");
-    assertThat(ProgressLine.terminal(view, 60, ASCII)).contains("loss 1.9312", "val 1.9800");
-    assertThat(ProgressLine.plain(view))
+    assertThat(ProgressLine.terminal(view, VERBOSE, 60, ASCII)).contains("loss 1.9312", "val 1.9800");
+    assertThat(ProgressLine.plain(view, VERBOSE))
         .contains(
             "  consensus 0.123  rounds 126  messages 250 fresh, 3 held, 1 superseded, 2 refused  ");
   }
@@ -99,7 +100,7 @@ class ProgressTest {
   void shouldNeverBeWiderThanTheTerminal() {
     for (int columns = 11; columns < 220; columns++) {
       for (long tokens : new long[] {0, 1, 2_999_999, 6_000_000, 7_000_000}) {
-        String line = ProgressLine.terminal(view(tokens, 1.98), columns, UNICODE);
+        String line = ProgressLine.terminal(view(tokens, 1.98), VERBOSE, columns, UNICODE);
         assertThat(line.codePointCount(0, line.length()))
             .as("%d: %s", columns, line)
             .isLessThanOrEqualTo(columns);
@@ -109,48 +110,57 @@ class ProgressTest {
 
   @Test
   void shouldFillTheBarByEighths() {
-    assertThat(ProgressLine.terminal(view(0, null), 200, UNICODE)).startsWith("░".repeat(30) + " ");
-    assertThat(ProgressLine.terminal(view(6_000_000, null), 200, UNICODE))
+    assertThat(ProgressLine.terminal(view(0, null), VERBOSE, 200, UNICODE)).startsWith("░".repeat(30) + " ");
+    assertThat(ProgressLine.terminal(view(6_000_000, null), VERBOSE, 200, UNICODE))
         .startsWith("█".repeat(30) + "  100 %");
-    assertThat(ProgressLine.terminal(view(3_100_000, null), 200, UNICODE))
+    assertThat(ProgressLine.terminal(view(3_100_000, null), VERBOSE, 200, UNICODE))
         .startsWith("█".repeat(15) + "▌" + "░".repeat(14) + " ");
   }
 
   @Test
   void shouldColourOnlyWhereAskedTo() {
     ProgressView view = view(2_700_000, 1.98);
-    String coloured = ProgressLine.terminal(view, 120, new ProgressLine.Style(false, true));
+    String coloured = ProgressLine.terminal(view, VERBOSE, 120, new ProgressLine.Style(false, true));
     assertThat(coloured).contains("\u001b[1mloss 1.9312\u001b[0m");
     assertThat(coloured.replaceAll("\u001b\\[[0-9]*m", ""))
-        .isEqualTo(ProgressLine.terminal(view, 120, ASCII));
+        .isEqualTo(ProgressLine.terminal(view, VERBOSE, 120, ASCII));
   }
 
   @Test
   void shouldShowNoBarForARunWithoutAnEnd() {
     ProgressView view =
         new ProgressView(point(2_700_000, null), null, null, null, null, 0, Double.NaN);
-    assertThat(ProgressLine.terminal(view, 120, ASCII))
+    assertThat(ProgressLine.terminal(view, VERBOSE, 120, ASCII))
         .isEqualTo(
             "step 1,350  2.70 M tokens  loss 1.9312  97,100 tok/s  126 pushes (2 refused)  stale"
                 + " 2.9/13  4 workers");
-    assertThat(ProgressLine.plain(view)).doesNotContain("ETA").contains("validation –");
+    assertThat(ProgressLine.plain(view, VERBOSE)).doesNotContain("ETA").contains("validation –");
   }
 
   @Test
   void shouldShowTheAccuracyOfAModelThatClassifies() {
     ProgressView view =
         new ProgressView(point(2_700_000, null), 1.25, 0.5409, null, null, 6_000_000, 34);
-    assertThat(ProgressLine.terminal(view, 160, ASCII)).contains("val 1.2500  acc 54.1 %");
-    assertThat(ProgressLine.plain(view)).contains("validation 1.2500  accuracy 54.1 %  tokens/s");
+    assertThat(ProgressLine.terminal(view, VERBOSE, 160, ASCII)).contains("val 1.2500  acc 54.1 %");
+    assertThat(ProgressLine.plain(view, VERBOSE)).contains("validation 1.2500  accuracy 54.1 %  tokens/s");
   }
 
   @Test
   void shouldNameEveryNumberInAPlainLine() {
-    assertThat(ProgressLine.plain(view(2_700_000, 1.98)))
+    assertThat(ProgressLine.plain(view(2_700_000, 1.98), VERBOSE))
         .isEqualTo(
             "   27.8 s   45.0 %  steps 1,350  tokens 2.70 M  loss 1.9312  validation 1.9800 "
                 + " tokens/s 97,100  workers 4  pushes 123 accepted, 3 merged, 2 refused  staleness"
                 + " 2.87 mean, 13 max  ETA 34.0 s");
+  }
+
+  @Test
+  void shouldCountOnlyRefusedUpdatesUnlessVerbose() {
+    ProgressView view = view(2_700_000, 1.98);
+    assertThat(ProgressLine.plain(view, Detail.USUAL))
+        .endsWith("validation 1.9800  tokens/s 97,100  workers 4  refused 2  ETA 34.0 s");
+    assertThat(ProgressLine.terminal(view, Detail.USUAL, 200, ASCII))
+        .endsWith("val 1.9800  97,100 tok/s  2 refused  4 workers  ETA 0:34");
   }
 
   @Test
@@ -172,7 +182,7 @@ class ProgressTest {
 
   @Test
   void aValidationBeforeTheFirstPushShouldBeInTheFirstPlainLine() {
-    ProgressDisplay display = ProgressDisplay.plain(out, 6_000_000, nanos::get);
+    ProgressDisplay display = ProgressDisplay.plain(out, VERBOSE, 6_000_000, nanos::get);
     display.update(
         new Metric.ProgressPoint(
             1, 0, 0, Double.NaN, 2.5, null, 0, 0, 4, Pushes.NONE, Staleness.NONE));
@@ -207,7 +217,7 @@ class ProgressTest {
 
   @Test
   void shouldPrintPlainLinesEveryFiveSecondsAndForEachValidation() {
-    ProgressDisplay display = ProgressDisplay.plain(out, 6_000_000, nanos::get);
+    ProgressDisplay display = ProgressDisplay.plain(out, VERBOSE, 6_000_000, nanos::get);
     display.update(point(100_000, null));
     display.update(point(200_000, null));
     display.update(point(300_000, 2.5));
@@ -228,7 +238,7 @@ class ProgressTest {
 
   @Test
   void shouldPrintAPlainLineForEachSlowStepBeforeTheFirstPushAndNoneTwice() {
-    ProgressDisplay display = ProgressDisplay.plain(out, 5120, nanos::get);
+    ProgressDisplay display = ProgressDisplay.plain(out, VERBOSE, 5120, nanos::get);
     display.expect(OptionalDouble.of(300));
     for (int second = 0; second < 100; second++) {
       int steps = second / 30;
@@ -244,7 +254,7 @@ class ProgressTest {
 
   @Test
   void shouldShowTheRemainingTimeOnlyWhileItIsKnown() {
-    ProgressDisplay display = ProgressDisplay.plain(out, 6_000_000, nanos::get);
+    ProgressDisplay display = ProgressDisplay.plain(out, VERBOSE, 6_000_000, nanos::get);
     display.update(point(100_000, 3.0));
     display.expect(OptionalDouble.of(34));
     display.update(point(200_000, 2.5));
@@ -255,7 +265,7 @@ class ProgressTest {
   }
 
   private ProgressDisplay terminal(IntSupplier columns) {
-    return ProgressDisplay.terminal(out, 6_000_000, columns, nanos::get, false);
+    return ProgressDisplay.terminal(out, VERBOSE, 6_000_000, columns, nanos::get, false);
   }
 
   private String text() {

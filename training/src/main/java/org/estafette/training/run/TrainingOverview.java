@@ -51,9 +51,9 @@ public final class TrainingOverview {
     return used(Tuning.choices(config));
   }
 
-  /** As {@link #choices}, but for a fine-tune only those that the user's settings have led to. */
+  /** As {@link #choices}, but only those that the user's settings have led to. */
   public List<String> mainChoices() {
-    return isFineTune() ? used(Tuning.unusualChoices(config)) : choices();
+    return used(Tuning.unusualChoices(config));
   }
 
   private List<String> used(List<Setting> choices) {
@@ -68,11 +68,10 @@ public final class TrainingOverview {
     return BaseSettings.isPretrained(config) && parts.plan().engine() != EngineKind.SCRIPT;
   }
 
-  /** As {@link #facts}, but without how updates are merged if that is as in any fine-tune. */
+  /** As {@link #facts}, but without how updates are merged if that is as in any tuned run. */
   public Map<String, String> mainFacts() {
     Map<String, String> facts = facts();
-    if (isFineTune()
-        && (config.strategy().equals("async sgd by-cost")
+    if ((config.strategy().equals("async sgd by-cost")
             || (config.rewards().enabled() && config.strategy().equals("async sgd")))
         && config.changedIn("outer").findAny().isEmpty()
         && !config.settings().get("local-steps.count").source().isTyped()) {
@@ -116,7 +115,7 @@ public final class TrainingOverview {
         String.format(
             Locale.ROOT,
             "%s, %d local %s (%s)",
-            parts.plan().engine() == EngineKind.SCRIPT ? "as the processes do" : optimizer(),
+            optimizer(),
             config.localSteps().count(),
             config.localSteps().count() == 1 ? "step" : "steps",
             config.localSteps().schedule().name()));
@@ -125,6 +124,9 @@ public final class TrainingOverview {
   }
 
   private String optimizer() {
+    if (parts.plan().engine() == EngineKind.SCRIPT) {
+      return "as the processes do";
+    }
     return ConfiguredMethods.optimizerName(config)
         + " at rate "
         + plain(BigDecimal.valueOf(config.inner().rate()));
