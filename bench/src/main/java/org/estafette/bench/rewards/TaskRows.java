@@ -22,6 +22,9 @@ import org.estafette.training.config.ConfigReader;
  *
  * <p>The time until TRL's share is that of the shortest run that reaches it. Shares and times count
  * as not measured unless TRL has beaten the untrained model by 5 points.
+ *
+ * <p>TRL takes {@code --steps} steps of 16 answers at a constant rate of 1e-4, with our rank and
+ * alpha. It neither recomputes nor validates. Each engine has its defaults.
  */
 final class TaskRows implements Rows.Judge {
   /** Of the greedy answers to the test file, those that are right. */

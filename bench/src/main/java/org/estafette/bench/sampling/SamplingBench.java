@@ -8,7 +8,14 @@ import java.util.Map;
 import java.util.Objects;
 import org.estafette.bench.Benchmarks;
 
-/** The costs of sampling through PyTorch, which only Python can count. */
+/**
+ * The costs of sampling through PyTorch, which only Python can count.
+ *
+ * <p>The counts are taken on narrow models with the real depth and adapters on all matrices. An
+ * operation is a call of PyTorch that is no view, and so about one kernel. The times are those of
+ * 64 answers with 128 tokens from SmolLM2-135M-Instruct in float32. Transformers has PEFT's
+ * adapters merged, and runs with a dynamic and with a static cache.
+ */
 public final class SamplingBench {
   private SamplingBench() {}
 

@@ -23,6 +23,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * How much sooner a fine-tune reaches its held-out loss when machines join it over slow links. All
  * runs have the settings that {@code train} chooses.
+ *
+ * <p>One machine makes whole runs whose lengths differ by √2, until two of them enclose the loss,
+ * and the time is interpolated between these. If it overfits, the shortest run that reaches the
+ * loss counts. Nothing is extrapolated: the search ends when the loss stops falling, or when a run
+ * is four times as long.
+ *
+ * <p>The bound is one optimizer that gets a batch from each machine at no cost, at the best of at
+ * least three learning rates. Unequal machines give it the nearest whole number of batches.
  */
 public final class MachineSpeedup implements Experiment {
   private static final int SHORT = 120;

@@ -11,6 +11,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * How much sooner a run with rewards reaches a held-out score when machines join it over slow
  * links. Those runs have the settings that {@code train} chooses, and one machine gets its best.
+ *
+ * <p>The held-out problems are scored after every 256 answers, and the time at which a run first
+ * has the target is interpolated. A run that ends below the target counts with its whole time. A
+ * step's time varies at random by a quarter.
+ *
+ * <p>One machine tries eight pairs of batch and rate, from 2 to 16 problems, on seeds of their own.
+ * The best pair is then measured on the table's seeds. The bound takes the pair that is best if the
+ * machines share each step's problems, a search that {@code --no-bounds} skips. Finished runs are
+ * kept in a folder that is named after the target.
  */
 public final class RewardSpeedup implements Experiment {
   private static final int SEEDS = 8;
