@@ -14,6 +14,18 @@ import org.estafette.algorithm.PeerId;
  * The transfers on the machines' lines. Those from one participant to another form a stream, and
  * take turns in it. The streams share the senders' uploads and the receivers' downloads by max-min
  * fairness: none can be faster without slowing one that is no faster than itself.
+ *
+ * <p>A message needs the latency to arrive after its turn on the line. As in a real run, a tensor
+ * is lost if sixteen messages already wait for the same receiver. A death ends the machine's
+ * transfers, and a message that a fault loses loads no line. A worker beside the coordinator
+ * reaches it at once. A worker's codec is told the speed that its line has when all workers use the
+ * coordinator's line at once.
+ *
+ * <p>With gossip and relay, a newcomer waits for the others' model. The workers' models, or one of
+ * them in an all-reduce, also travel to the coordinator for each validation and checkpoint, unless
+ * the previous ones are still on their way or the lines are too slow for that. The run ends when
+ * the final ones have arrived. Other models that the coordinator gets or sends load the lines, but
+ * nobody waits for them.
  */
 final class SharedLines {
   /** Transfers that end within so many seconds end together, since only rounding parts them. */
