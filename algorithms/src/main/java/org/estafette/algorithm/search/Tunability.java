@@ -7,6 +7,9 @@ import java.util.function.IntToDoubleFunction;
  * What a random search with a smaller budget would have found (Sivaprasad et al. 2020, arXiv
  * 1910.11758). With the n errors e₀ ≤ e₁ ≤ … of the trials, the expected best of k of them is E_k =
  * Σ e_i C(n−i−1, k−1) / C(n, k). The ω-tunability is Σ ω_k E_k over k = 1 … n. Lower is better.
+ *
+ * <p>A report's {@code early} has linearly falling weights, {@code late} has rising ones, and
+ * {@code peak} is the best result. A trial without a result counts as the worst.
  */
 public final class Tunability {
   private final double[] sorted;
