@@ -26,6 +26,10 @@ import org.estafette.platform.Flock;
  * The entries of all kinds in one folder, which any number of processes may share. Whoever adds one
  * keeps them within a bound, by removing those that were used longest ago. What is in use stays,
  * even beyond the bound. Only files to fetch are refused there, since another machine chooses them.
+ *
+ * <p>In a shared cache, what another host has left unfinished is counted and cleaned only after a
+ * day. Outside Linux, the cache knows only which fetched files a process of an earlier release
+ * uses, and may remove its other entries.
  */
 public final class Cache {
   /** Says how many bytes can still be written in a folder; 0 if the file system does not know. */

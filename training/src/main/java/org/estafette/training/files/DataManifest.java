@@ -20,6 +20,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The description of a run's data, with which every later start compares what it reads. The file
  * has one line for the whole and then one for each piece, so it can be read a piece at a time.
+ *
+ * <p>The first line has the totals and a digest of the tokens. A piece is a file or a range of a
+ * large token file, and its line has its name, byte range, SHA-256, and training and validation
+ * tokens. Tables, images and a user's own kinds of data have only a total, and all their files
+ * count. A file is hashed again only if its size, times or inode have changed.
  */
 public final class DataManifest {
   private static final String FILE = "data-manifest.jsonl";

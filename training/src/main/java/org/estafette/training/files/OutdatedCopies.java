@@ -23,6 +23,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds out whether the data that a node's user has named is a copy that no longer matches the
  * run's. {@link FilePlan} would take it for data of the node's own.
+ *
+ * <p>Data is an outdated copy if it has matched an earlier run's, and has been neither changed nor
+ * renamed since. It is also one if it has the name of the run's data and more than half of its
+ * lines are in that, or if it has another name and the two share more than nine tenths of their
+ * lines. So is data that is only some of the run's paths, or has them in another order.
  */
 public final class OutdatedCopies {
   /** A copy under the name of the run's data shares more than this part of itself with it. */
