@@ -10,6 +10,11 @@ import org.apiguardian.api.API;
 /**
  * The elements of a flat vector that a worker trains, as ascending ranges that do not touch each
  * other. Immutable.
+ *
+ * <p>A push carries its coverage and only the covered parameters. A codec encodes the whole vector
+ * instead, and the server ignores the rest. Answers hold all parameters. What no push of the round
+ * covers, or no live worker of an asynchronous run, stays bit-identical, and so does its outer
+ * momentum.
  */
 @API(status = API.Status.STABLE)
 public final class Coverage {

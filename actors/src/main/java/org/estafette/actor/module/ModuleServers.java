@@ -24,6 +24,11 @@ import org.jspecify.annotations.Nullable;
  * The coordinator's side of the module servers: which have joined, and the store that is on them.
  * It hears of packets and losses on the hosts' thread, so any other may wait for the store.
  * Thread-safe.
+ *
+ * <p>Before a server leaves in order, the run writes a checkpoint, for which the server waits up to
+ * {@code cluster.leave-within}. If one joins while fewer than {@code paths.servers} hold modules,
+ * the run writes a checkpoint, and divides the modules anew. After a failover of the coordinator,
+ * the successor fills the servers from the newest checkpoint.
  */
 public final class ModuleServers {
   /** Seconds without an answer after which the run's status says so. */

@@ -9,6 +9,9 @@ import org.estafette.topology.Graph;
 /**
  * Creates the graph along which workers without a server exchange; {@code estafette.topology.kind}
  * and the command {@code topology} give its name, or name its class.
+ *
+ * <p>The flags of that command can set only options that are called degree, probability, rows or
+ * root.
  */
 @API(status = API.Status.STABLE)
 public interface GraphProvider extends MethodProvider {

@@ -14,6 +14,10 @@ import org.estafette.memory.Layout;
 /**
  * A model with another loss. Subclasses compute that loss and its gradient. Validation and all else
  * stay the model's own unless they override it.
+ *
+ * <p>A subclass may call the model inside on any batch that it can read. If it needs vectors on the
+ * device, it declares them in {@code memory()}, where the memory check counts them. If its loss is
+ * not a mean over tokens or rows, it says in {@code terms} over how many things it is.
  */
 @API(status = API.Status.STABLE)
 public abstract class LossModel implements Model {

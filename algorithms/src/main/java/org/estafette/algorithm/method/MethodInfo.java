@@ -8,6 +8,10 @@ import org.apiguardian.api.API;
 /**
  * Describes a method to the configuration, its checks and the reference.
  *
+ * <p>Methods may use the same option names. Each reads them with its own type, range and default,
+ * except that {@code outer.rate}, {@code outer.momentum} and {@code outer.weight-decay} keep their
+ * ranges.
+ *
  * @param name in the configuration
  * @param summary one sentence for the reference; empty for a user's own class
  * @param strategies the strategies it can be used with

@@ -9,6 +9,9 @@ import org.estafette.algorithm.data.Routing;
 /**
  * Sends a document to the path whose centroid is nearest to the {@link Features} of its beginning.
  * It needs no model, and decides alike on every machine. Immutable.
+ *
+ * <p>Validation scores a passage by its own path. Since the router has read its beginning, that can
+ * lower the sum of its losses by at most the logarithm of the number of paths.
  */
 public final class Router {
   /** A centroid's largest possible entry, which is 1, as it is stored. */

@@ -13,6 +13,8 @@ import org.estafette.algorithm.tokenizer.ByteTokenizer;
  * Fits a {@link Router} by k-means on a sample of the training documents. A path that would get
  * less than half of an equal share gets a bias, with which it takes the nearest documents from
  * others.
+ *
+ * <p>The sample has up to 4,096 documents.
  */
 public final class RouterFit {
   private static final int SAMPLE = 4096;

@@ -20,6 +20,8 @@ import org.estafette.memory.Lease;
  *
  * <p>All vectors have the model's length and the same precision, float32 or float64. No vectors are
  * allocated per round.
+ *
+ * <p>A worker that is leaving, or has no steps left, gets rounds with a pseudo-gradient of zero.
  */
 @API(status = API.Status.STABLE)
 public interface PeerMethod extends AutoCloseable {

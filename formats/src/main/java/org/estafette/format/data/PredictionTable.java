@@ -15,7 +15,12 @@ import org.estafette.algorithm.method.OptionValues;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.notice.Notice;
 
-/** A table whose rows a model is to label, and which is written again with the predictions. */
+/**
+ * A table whose rows a model is to label, and which is written again with the predictions.
+ *
+ * <p>The result has the separator and decimal mark of the file, so that the same spreadsheet opens
+ * it. A text that a spreadsheet would run as a formula gets an apostrophe in front.
+ */
 public final class PredictionTable {
   private final TableColumns run;
   private final CellValues values;

@@ -40,6 +40,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the table in a file. Unlike {@link CsvRecords}, which streams texts, it holds all rows, and
  * so can tell them from the titles, totals and notes with which spreadsheets surround them.
+ *
+ * <p>Cells may be separated by commas, semicolons, tabs or bars, and the text may be UTF-8, UTF-16
+ * or an older encoding such as Windows-1252. Titles and {@code sep=;} above the header and blank
+ * rows are passed over. Totals and notes below the last row are left out and named, and so is a
+ * last row that holds the sums of its columns.
  */
 final class TableReader {
   private static final int MAX_BYTES = 1 << 27;

@@ -13,6 +13,8 @@ import org.estafette.format.data.HashSample.Use;
  * <p>Documents are chosen whole, by a hash of their text. One that is large beside the held-out
  * text would spoil the share, so it is cut into passages, which are chosen evenly along it. Nothing
  * here depends on the seed, the tokenizer or the files.
+ *
+ * <p>A document counts as large if it exceeds a quarter of the held-out text, or a megabyte.
  */
 final class TextSample {
   private static final long KEY = CounterRandom.key("sample of a text");

@@ -15,7 +15,14 @@ import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.format.data.TokenSelection.Origin;
 import org.estafette.notice.Notice;
 
-/** Reads token files in place as one corpus, from data.rules 6 on. */
+/**
+ * Reads token files in place as one corpus, from data.rules 6 on.
+ *
+ * <p>Without validation files, the held-out share comes in stretches from all parts of the tokens,
+ * as whole documents where these are short. {@code data.max-bytes} chooses in the same way, and
+ * counts the bytes of text that the tokens stand for. A large file is checked against the
+ * vocabulary again only when it changes.
+ */
 final class TokenShards {
   /** Each file is mapped, and Linux allows a process 65,530 mappings. */
   private static final int MAX_FILES = 30_000;

@@ -18,6 +18,9 @@ import org.estafette.format.tokenizer.ChatTokenizer;
  * schema, and may reorder properties and arguments. If it shortens a chat so that it begins with an
  * answer, and the template rejects that, the answer is left out. Its sliding windows in Gemma 4
  * hold one token more than those of Transformers.
+ *
+ * <p>In the model's settings for sampling, {@code do_sample: false} becomes a temperature of 0.
+ * Ollama's repetition penalty is off unless the model sets one.
  */
 final class Modelfile {
   /** What a Modelfile has no escape for. */

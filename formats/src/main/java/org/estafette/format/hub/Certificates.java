@@ -28,6 +28,9 @@ import org.estafette.platform.Platform;
 /**
  * The authorities that are trusted: Java's, the system's, and those that the user has given to
  * Python.
+ *
+ * <p>On macOS and Windows, the system's authorities are trusted too, unless Java is given a {@code
+ * javax.net.ssl.trustStore} or {@code keyStore}.
  */
 final class Certificates {
   private static final List<String> VARIABLES =

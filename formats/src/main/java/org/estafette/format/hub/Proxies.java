@@ -17,7 +17,13 @@ import java.util.stream.Stream;
 import org.estafette.format.ModelFileException;
 import org.jspecify.annotations.Nullable;
 
-/** The proxies that the environment names, which Java would not use by itself. */
+/**
+ * The proxies that the environment names, which Java would not use by itself.
+ *
+ * <p>A range in {@code NO_PROXY} matches only numeric addresses. If a SOCKS proxy fails, local
+ * addresses are dialed directly. On macOS and Windows, the default proxy is the system's, unless a
+ * script configures it.
+ */
 final class Proxies extends ProxySelector {
   private static final Pattern STATUS = Pattern.compile("\\b[0-9]{3}$");
 

@@ -12,6 +12,10 @@ import org.estafette.memory.Float32Vector;
  * solutions of a network with one hidden layer. Each of its seven pieces either moves only units
  * without outgoing weights, and leaves the loss as it is, or moves only the last layer, in which
  * the loss is convex. So the loss never exceeds that of a solution with all or half of its units.
+ *
+ * <p>The paper finds wide networks connected if the last layer is a mean and the learning rate
+ * grows with the width. {@code estafette reproduce models} trains such networks; an ordinary run
+ * need not behave so.
  */
 @AutoService(Diagnostic.class)
 public final class LossBarrier implements Diagnostic {

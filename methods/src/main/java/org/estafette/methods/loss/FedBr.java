@@ -33,6 +33,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>φ gives the features, and φ₀ those at the start of the round. Before each step, the {@link
  * Projector} P takes one that raises ℓ. P is the worker's own, and is not among the parameters.
+ *
+ * <p>The classifier's term costs a forward and a backward pass. The contrastive term costs three
+ * forward passes and a copy of the parameters, and cannot change {@code logistic}. In rounds of 20
+ * steps on generated data, it brought no gain alone. A weight of 0 saves a term's cost.
+ *
+ * <p>Unlike in the paper, a projector is neither averaged nor saved, and pseudo-samples are not
+ * sent: each node computes them from all the data that it has.
  */
 public final class FedBr extends LossModel {
   /**

@@ -19,6 +19,8 @@ import org.estafette.methods.flow.FlowLayer;
  * <p>A random δ is normal with the deviation ε, and projected. An adversarial one starts uniform in
  * ±ε, and takes projected steps up the loss of the class that the model predicts: the true label
  * would leak into the row.
+ *
+ * <p>Each adversarial step costs a pass through the model and the flow.
  */
 public final class LatentPerturbation implements DataTransform {
   /**

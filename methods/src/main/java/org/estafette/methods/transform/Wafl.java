@@ -19,6 +19,9 @@ import org.estafette.device.DeviceVector;
  * <pre>x* = argmax loss(x') − (γ/2)·‖x' − x‖²</pre>
  *
  * The gradient of the loss at x* is that of the maximum. x* is found by gradient ascent from x.
+ *
+ * <p>The search uses its last row even if it has not converged. Its step size is at most 1/γ,
+ * because a larger step overshoots.
  */
 public final class Wafl implements DataTransform {
   /** The authors' bound on the gradient of the batch's mean, below which the ascent stops. */

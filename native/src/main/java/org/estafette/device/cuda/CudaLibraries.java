@@ -35,6 +35,11 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain CudaFiles#folders platform's folders}, JavaCPP's redistributable jars (on the class
  * path and in the local Maven repository), and finally the system's loader. Prefers versions that
  * the driver supports.
+ *
+ * <p>The platform's folders are those of {@code CUDA_HOME}, {@code CUDA_PATH} and {@code
+ * LD_LIBRARY_PATH}, the system's folders and Python environments. On Windows they are those of
+ * {@code CUDA_HOME}, {@code CUDA_PATH} and the {@code PATH}, the installer's folder and pip's
+ * packages.
  */
 final class CudaLibraries {
   /** System property with the folder to search first. */

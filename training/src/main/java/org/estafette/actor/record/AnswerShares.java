@@ -15,6 +15,10 @@ import org.jspecify.annotations.Nullable;
  * refusal. A round is {@code lost} if its worker went away, and then counts in full; it is {@code
  * abandoned} if the worker gave it up.
  *
+ * <p>The relative rate does not say how much sooner a score is reached, since stale answers may
+ * teach less. It is too high if the others slow the first machine down, for example through a slow
+ * reward function.
+ *
  * @param machines the one with the most answers first
  * @param relativeRate the run's applied answers per second, divided by those of the first machine
  *     while it computed; null unless there are several machines and some answers

@@ -22,6 +22,9 @@ import org.estafette.memory.Float32Vector;
  * pushes the result, and gets the next model as the answer. Most custom workers wrap {@link
  * LocalSgdWorker}, which handles lost answers, epochs and incarnations, and change only its input
  * and output.
+ *
+ * <p>An update holds memory from a bounded pool, so whoever receives one must pass it on or discard
+ * it.
  */
 @API(status = API.Status.STABLE)
 public interface Strategy {

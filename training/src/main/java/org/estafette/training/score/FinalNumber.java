@@ -13,6 +13,11 @@ import java.util.stream.IntStream;
  *
  * <p>math-verify 0.9 agreed with it on all of 200 answers of SmolLM2-135M-Instruct to GSM8K (5 were
  * right), and on 397 of 400 of GSM8K's solutions without their {@code ####} line.
+ *
+ * <p>Each of {@code $1,200.00}, {@code 1 200}, {@code 1.200,00}, {@code 1.2e3}, {@code 1.2 \times
+ * 10^{3}} and {@code 1.2 thousand} is 1200. Each of {@code 7,5}, {@code 15/2}, {@code 7 1/2} and
+ * {@code \frac{15}{2}} is 7.5. As in English, {@code 1,200} is 1200 and {@code 1.200} is 1.2. Units
+ * are not compared, and {@code 50%} is 50 or 0.5, whichever the other answer has.
  */
 final class FinalNumber {
   /** Characters on each side of a number that decide whether it stands alone. */

@@ -4,7 +4,14 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** An answer is right if a pattern is found in it. */
+/**
+ * An answer is right if a pattern is found in it.
+ *
+ * <p>A pattern fails for an answer once backtracking has read 200 million characters.
+ *
+ * <p>In an answer that was cut off, only a pattern that has no group or begins with {@code ^}
+ * counts, and only if no further text could undo its match.
+ */
 record PatternSearch(Pattern pattern) implements Judge.Check {
   @Override
   public boolean isRight(Answer answer) {

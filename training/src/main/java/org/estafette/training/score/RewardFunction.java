@@ -13,7 +13,15 @@ import java.util.function.IntFunction;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.training.config.PlainCause;
 
-/** A user's Python function with the signature of TRL's rewards. */
+/**
+ * A user's Python function with the signature of TRL's rewards.
+ *
+ * <p>In a run with rewards, a function is called once for all answers of a step and once more for
+ * its redraws, or once for each group that comes from another process. Its {@code trainer_state}
+ * has {@code global_step}, {@code max_steps}, {@code epoch} and {@code num_train_epochs}; in {@code
+ * evaluate}, the step is 0. The first 20 lines that it prints are shown, and later ones go to the
+ * log.
+ */
 final class RewardFunction implements Judge {
   private final RewardProcess.Target target;
   private final ToolCalls calls;

@@ -19,6 +19,9 @@ import org.estafette.format.answer.ToolSchemas;
 /**
  * An answer is right if a server would run just the expected calls for it. An attempt at a call
  * that a server could not read is wrong, also where no call is expected.
+ *
+ * <p>If the messages of the data spell their calls out, answers must use that form. JSON and
+ * Qwen3.5's form are compared by value, and any other as text from the tool's name on.
  */
 final class ToolCalls implements Judge.Check {
   /** A call in JSON or in Python's quotes, however it goes on. */

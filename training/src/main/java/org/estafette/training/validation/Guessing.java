@@ -15,6 +15,11 @@ import org.estafette.training.run.RunParts;
  * Compares the first loss of a pretrained language model with that of a uniform guess, which is the
  * logarithm of its vocabulary. A model that does worse is confident and wrong, as it is when the
  * data has the tokens of another tokenizer.
+ *
+ * <p>A uniform guess among V tokens has a loss of ln V, which is 10.8 for 50,000 tokens. The loss
+ * must exceed that by 0.5 plus 0.0002 times the model's width, so random weights get no warning.
+ * Runs with preferences or rewards have no such loss, and are not checked. A run keeps the finding
+ * in {@code findings.json} for a resume.
  */
 public final class Guessing {
   /** Random weights are a little worse than a uniform guess, and few tokens are a noisy sample. */

@@ -31,6 +31,9 @@ import org.estafette.methods.model.modular.ModularNetwork;
  * Two modalities of four columns, which tell equally much about a class. In training, the second is
  * missing in 10 % of one class and 80 % of the other. Parallel fusion is a perceptron on all
  * columns, with the mean in empty cells.
+ *
+ * <p>MultiModN resists a change in which values are missing only in part: it loses about half as
+ * much AUC as the perceptron.
  */
 @AutoService(ModelClaims.class)
 public final class MultiModnClaims implements ModelClaims {

@@ -28,6 +28,13 @@ import org.estafette.memory.Layout;
  *
  * <p>Each row takes its own way through small matrices, so the worker's thread computes it,
  * whatever the device is.
+ *
+ * <p>The state has 16 numbers by default, and a decoder turns it into probabilities. Training
+ * decodes at every step. An encoder of {@code modn} reads one column, in a random order for each
+ * row. One of {@code multimodn} reads a modality, in a fixed order unless {@code
+ * model.multimodn.shuffle} is set. A modality is skipped if all its cells are empty, and an empty
+ * cell beside filled ones counts as its column's mean, or as no category. An encoder that no site
+ * has trained leaves the state as it is.
  */
 public final class ModularNetwork implements ModularModel {
   private final Device device;
