@@ -21,13 +21,14 @@ ELSEWHERE = {
     "README", CHAT_GUIDE.stem, TOOLS_GUIDE.stem, "keep-machines-waiting", "train-with-a-friend",
     "train-on-a-slurm-cluster", "pre-train-a-model",
 }
-PAGES = [ROOT / "docs/getting-started.md",
+PAGES = [ROOT / "docs/getting-started.md", ROOT / "docs/will-it-help.md",
          *sorted(page for page in ROOT.glob("docs/guides/*.md") if page.stem not in ELSEWHERE)]
 #: Guides that only the long tests follow, because other tests in CI cover their features.
 NIGHTLY = {
     "add-a-machine", "divide-a-model", "fine-tune-a-model", "study-stale-updates",
     "train-a-mixture-of-paths", "train-on-tables", "train-on-your-gpu", "train-on-your-text",
     "train-over-a-slow-link", "train-with-a-reward", "train-with-pytorch", "write-a-codec",
+    "write-a-mailbox", "will-it-help", "train-an-nd4j-graph",
 }
 
 
