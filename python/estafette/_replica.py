@@ -75,7 +75,7 @@ class Replica:
             if what == "write":
                 tensor.damp(self.damping)
             if what != "write" or own.is_first_copy:
-                getattr(tensor, what)(values[own.index] if own.index else values)
+                getattr(tensor, what)(values[own.slices] if own.slices else values)
         await_copies(tensors)
 
     def finite(self) -> bool:
@@ -83,7 +83,7 @@ class Replica:
 
     def gradient_norm(self) -> Optional[float]:
         """Of the last step, if its gradients are still there, and whole."""
-        if any(own.index for own in self._parts):
+        if any(own.slices for own in self._parts):
             return None
         gradients = [getattr(tensor.original, "grad", None) for tensor in self.tensors.values()]
         norms = [gradient.detach().norm().float() for gradient in gradients if gradient is not None]

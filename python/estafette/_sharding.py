@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 class Part(NamedTuple):
     """A rank's part of a tensor."""
 
-    index: tuple[slice, ...]
+    slices: tuple[slice, ...]
     is_first_copy: bool
     """Of the ranks that have the same part, only one writes it."""
 

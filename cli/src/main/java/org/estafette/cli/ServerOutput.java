@@ -1,6 +1,5 @@
 package org.estafette.cli;
 
-import org.estafette.cli.progress.Detail;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -8,6 +7,7 @@ import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.server.RunResult;
 import org.estafette.cli.client.ManagementFile;
+import org.estafette.cli.progress.Detail;
 import org.estafette.platform.Platform;
 import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.config.RunConfig;

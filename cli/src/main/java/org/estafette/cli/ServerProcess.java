@@ -1,6 +1,5 @@
 package org.estafette.cli;
 
-import org.estafette.cli.progress.Detail;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -21,6 +20,7 @@ import org.estafette.actor.server.RunResult;
 import org.estafette.actor.session.InvitedRun;
 import org.estafette.actor.session.RecordedRun;
 import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.cli.progress.Detail;
 import org.estafette.cli.progress.ProgressDisplay;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
@@ -91,7 +91,8 @@ record ServerProcess(
       parts.threads().divide(0);
 
       StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, parts);
-      Takeover takeover = new Takeover(folder, parts, hocon, checkpoints, plain, Detail.of(verbose), out);
+      Takeover takeover =
+          new Takeover(folder, parts, hocon, checkpoints, plain, Detail.of(verbose), out);
       ServerOutput output = new ServerOutput(folder, config, out, Detail.of(verbose), json);
       RunResult ended;
       Summary summary;

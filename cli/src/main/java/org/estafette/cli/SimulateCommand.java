@@ -1,6 +1,5 @@
 package org.estafette.cli;
 
-import org.estafette.cli.progress.Detail;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -14,6 +13,7 @@ import org.estafette.actor.record.Summary;
 import org.estafette.actor.session.OpenedRun;
 import org.estafette.actor.session.RecordedRun;
 import org.estafette.actor.session.Resumption;
+import org.estafette.cli.progress.Detail;
 import org.estafette.cli.progress.ProgressDisplay;
 import org.estafette.device.Devices;
 import org.estafette.device.ProcessMemory;
@@ -119,7 +119,8 @@ final class SimulateCommand implements Callable<Integer> {
     StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, parts);
     AtomicBoolean interrupted = new AtomicBoolean();
     InterruptHandler.onFirst(() -> interrupted.set(true));
-    try (ProgressDisplay display = ProgressDisplay.of(out, options.plain, Detail.USUAL, config.tokens());
+    try (ProgressDisplay display =
+            ProgressDisplay.of(out, options.plain, Detail.USUAL, config.tokens());
         RecordedRun record =
             RecordedRun.simulated(
                 folder,

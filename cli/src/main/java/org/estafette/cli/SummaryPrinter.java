@@ -1,6 +1,5 @@
 package org.estafette.cli;
 
-import org.estafette.cli.progress.Detail;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,6 +18,7 @@ import org.estafette.actor.record.Summary;
 import org.estafette.actor.record.Verdict;
 import org.estafette.actor.record.WorkerDoubt;
 import org.estafette.actor.record.WorkerLosses;
+import org.estafette.cli.progress.Detail;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.notice.Label;
@@ -40,7 +40,12 @@ final class SummaryPrinter {
   private SummaryPrinter() {}
 
   static void print(
-      PrintStream out, Detail detail, RunFolder folder, RunConfig config, Summary s, @Nullable Path checkpoint) {
+      PrintStream out,
+      Detail detail,
+      RunFolder folder,
+      RunConfig config,
+      Summary s,
+      @Nullable Path checkpoint) {
     out.println();
     headline(out, detail == Detail.VERBOSE ? s.strategy() + ":" : "trained  ", s);
     if (s.coreLoss() != null) {

@@ -1,6 +1,5 @@
 package org.estafette.cli;
 
-import org.estafette.cli.progress.Detail;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -11,6 +10,7 @@ import org.estafette.actor.cluster.StandbyRole;
 import org.estafette.actor.server.ResumePosition;
 import org.estafette.actor.session.RecordedRun;
 import org.estafette.actor.session.Resumption;
+import org.estafette.cli.progress.Detail;
 import org.estafette.cli.progress.ProgressDisplay;
 import org.estafette.notice.Notices;
 import org.estafette.training.checkpoint.CheckpointStore;

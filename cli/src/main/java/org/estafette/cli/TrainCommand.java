@@ -1,6 +1,5 @@
 package org.estafette.cli;
 
-import org.estafette.cli.progress.Detail;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -26,6 +25,7 @@ import org.estafette.actor.session.RecordedRun;
 import org.estafette.actor.session.Resumption;
 import org.estafette.actor.session.RunStart;
 import org.estafette.cache.UserCache;
+import org.estafette.cli.progress.Detail;
 import org.estafette.cli.progress.ProgressDisplay;
 import org.estafette.kernel.KernelWarmUp;
 import org.estafette.notice.Label;
@@ -502,7 +502,8 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     Runnable endDryRun = UserCache.beginDryRun();
     try (RunParts parts =
             setup.fit(new ReadProgressPrinter(out, options.plain), Notices.printer(out));
-        ProgressDisplay display = ProgressDisplay.of(out, true, Detail.VERBOSE, parts.config().tokens())) {
+        ProgressDisplay display =
+            ProgressDisplay.of(out, true, Detail.VERBOSE, parts.config().tokens())) {
       ProgressPrinter.header(display, parts.overview(), Detail.VERBOSE);
       display.show(ExpectedTime.ofDryRun(parts));
       parts.memory().orElseThrow().lines().forEach(line -> display.message("  " + line));

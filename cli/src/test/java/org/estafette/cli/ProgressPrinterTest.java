@@ -1,12 +1,12 @@
 package org.estafette.cli;
 
-import org.estafette.cli.progress.Detail;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.List;
+import org.estafette.cli.progress.Detail;
 import org.estafette.cli.progress.ProgressDisplay;
 import org.estafette.training.record.EventTopic;
 import org.estafette.training.record.Metric;

@@ -1,6 +1,5 @@
 package org.estafette.cli;
 
-import org.estafette.cli.progress.Detail;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
@@ -16,6 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.session.MachineSetup;
+import org.estafette.cli.progress.Detail;
 import org.estafette.cli.progress.ProgressDisplay;
 import org.estafette.format.model.TinyFolders;
 import org.estafette.training.config.ConfigReader;
@@ -66,7 +66,8 @@ final class MachineSetupTest {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
     try (RunParts parts = DryRun.open(words, line -> out.println("  " + line));
-        ProgressDisplay display = ProgressDisplay.of(out, true, Detail.VERBOSE, parts.config().tokens())) {
+        ProgressDisplay display =
+            ProgressDisplay.of(out, true, Detail.VERBOSE, parts.config().tokens())) {
       ProgressPrinter.header(display, parts.overview(), Detail.VERBOSE);
     }
     return bytes.toString(StandardCharsets.UTF_8);

@@ -1,6 +1,5 @@
 package org.estafette.cli;
 
-import org.estafette.cli.progress.Detail;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
@@ -29,6 +28,7 @@ import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.server.Server;
 import org.estafette.cli.client.ManagementFile;
+import org.estafette.cli.progress.Detail;
 import org.estafette.format.model.PretrainedModelsTest;
 import org.estafette.training.checkpoint.HeartbeatFile;
 import org.estafette.training.checkpoint.ServerGenerations;

@@ -84,7 +84,12 @@ public interface ProgressDisplay extends AutoCloseable {
    * @param colour whether to use colours
    */
   static ProgressDisplay terminal(
-      PrintStream out, Detail detail, long targetTokens, IntSupplier columns, LongSupplier nanos, boolean colour) {
+      PrintStream out,
+      Detail detail,
+      long targetTokens,
+      IntSupplier columns,
+      LongSupplier nanos,
+      boolean colour) {
     Charset charset = out.charset();
     boolean unicode = charset.canEncode() && charset.newEncoder().canEncode("█░▏");
     return new TerminalProgress(
@@ -96,7 +101,8 @@ public interface ProgressDisplay extends AutoCloseable {
    *
    * @param nanos a clock
    */
-  static ProgressDisplay plain(PrintStream out, Detail detail, long targetTokens, LongSupplier nanos) {
+  static ProgressDisplay plain(
+      PrintStream out, Detail detail, long targetTokens, LongSupplier nanos) {
     return new PlainProgress(out, detail, targetTokens, nanos);
   }
 }

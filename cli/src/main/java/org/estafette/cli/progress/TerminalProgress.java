@@ -88,7 +88,8 @@ final class TerminalProgress implements ProgressDisplay {
     ProgressView shown = view;
     if (shown != null) {
       String note = activity.isEmpty() ? "" : "  " + activity;
-      line.draw(columns -> ProgressLine.terminal(shown, detail, columns - note.length(), style) + note);
+      line.draw(
+          columns -> ProgressLine.terminal(shown, detail, columns - note.length(), style) + note);
       drawnAt = nanos.getAsLong();
     }
   }

@@ -1,7 +1,7 @@
 package org.estafette.cli.progress;
 
-import static org.estafette.cli.progress.Detail.VERBOSE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.estafette.cli.progress.Detail.VERBOSE;
 
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -57,7 +57,8 @@ class ProgressTest {
     assertThat(ProgressLine.terminal(view, VERBOSE, 80, ASCII))
         .contains("45 %", "loss 1.9312", "val 1.9800", "ETA 0:34")
         .doesNotContain("workers", "stale");
-    assertThat(ProgressLine.terminal(view, VERBOSE, 30, ASCII)).isEqualTo(" 45 %  loss 1.9312  val 1.9800");
+    assertThat(ProgressLine.terminal(view, VERBOSE, 30, ASCII))
+        .isEqualTo(" 45 %  loss 1.9312  val 1.9800");
     assertThat(ProgressLine.terminal(view, VERBOSE, 12, ASCII)).isEqualTo("loss 1.9312");
   }
 
@@ -90,7 +91,8 @@ class ProgressTest {
     assertThat(ProgressLine.terminal(view, VERBOSE, 200, ASCII))
         .contains("consensus 0.123", "126 rounds", "3 held")
         .doesNotContain("stale", "pushes");
-    assertThat(ProgressLine.terminal(view, VERBOSE, 60, ASCII)).contains("loss 1.9312", "val 1.9800");
+    assertThat(ProgressLine.terminal(view, VERBOSE, 60, ASCII))
+        .contains("loss 1.9312", "val 1.9800");
     assertThat(ProgressLine.plain(view, VERBOSE))
         .contains(
             "  consensus 0.123  rounds 126  messages 250 fresh, 3 held, 1 superseded, 2 refused  ");
@@ -110,7 +112,8 @@ class ProgressTest {
 
   @Test
   void shouldFillTheBarByEighths() {
-    assertThat(ProgressLine.terminal(view(0, null), VERBOSE, 200, UNICODE)).startsWith("░".repeat(30) + " ");
+    assertThat(ProgressLine.terminal(view(0, null), VERBOSE, 200, UNICODE))
+        .startsWith("░".repeat(30) + " ");
     assertThat(ProgressLine.terminal(view(6_000_000, null), VERBOSE, 200, UNICODE))
         .startsWith("█".repeat(30) + "  100 %");
     assertThat(ProgressLine.terminal(view(3_100_000, null), VERBOSE, 200, UNICODE))
@@ -120,7 +123,8 @@ class ProgressTest {
   @Test
   void shouldColourOnlyWhereAskedTo() {
     ProgressView view = view(2_700_000, 1.98);
-    String coloured = ProgressLine.terminal(view, VERBOSE, 120, new ProgressLine.Style(false, true));
+    String coloured =
+        ProgressLine.terminal(view, VERBOSE, 120, new ProgressLine.Style(false, true));
     assertThat(coloured).contains("\u001b[1mloss 1.9312\u001b[0m");
     assertThat(coloured.replaceAll("\u001b\\[[0-9]*m", ""))
         .isEqualTo(ProgressLine.terminal(view, VERBOSE, 120, ASCII));
@@ -142,7 +146,8 @@ class ProgressTest {
     ProgressView view =
         new ProgressView(point(2_700_000, null), 1.25, 0.5409, null, null, 6_000_000, 34);
     assertThat(ProgressLine.terminal(view, VERBOSE, 160, ASCII)).contains("val 1.2500  acc 54.1 %");
-    assertThat(ProgressLine.plain(view, VERBOSE)).contains("validation 1.2500  accuracy 54.1 %  tokens/s");
+    assertThat(ProgressLine.plain(view, VERBOSE))
+        .contains("validation 1.2500  accuracy 54.1 %  tokens/s");
   }
 
   @Test
