@@ -68,8 +68,15 @@ def test_a_run_outlasts_a_requeue_a_lost_node_a_time_limit_and_a_cancelled_job(
     assert "workers    2" in cluster.run("status", run.path).screen
     assert "1 worker with 1 thread" in output(first)
 
-    cluster.ask("scontrol", "requeue", first)
+    # The warning is due at once, and the batch file requeues the job.
+    cluster.ask("scontrol", "update", f"JobId={first}", "TimeLimit=2")
+    until_state(first, "Restarts=1")
+    cluster.ask("scontrol", "update", f"JobId={first}", "TimeLimit=60")
     until_started(2)
+    until_pushes_of(2)
+
+    cluster.ask("scontrol", "requeue", first)
+    until_started(3)
     until_pushes_of(2)
 
     # From here on, srun would return 1 whatever the tasks do.
@@ -79,10 +86,9 @@ def test_a_run_outlasts_a_requeue_a_lost_node_a_time_limit_and_a_cancelled_job(
     cluster.ask("scontrol", "update", "NodeName=n2", "State=RESUME")
     starts = output(first).count("  watch ")
 
-    # The warning is due at once, and the batch file requeues the job.
-    cluster.ask("scontrol", "update", f"JobId={first}", "TimeLimit=2")
-    until_state(first, "Restarts=2")
-    cluster.ask("scontrol", "update", f"JobId={first}", "TimeLimit=60")
+    # Without a database, Slurm cannot change the limit of a job that has shrunk, so we warn it.
+    cluster.ask("scancel", "--signal=USR1", first)
+    until_state(first, "Restarts=3")
     until_started(starts + 1)
 
     second = submit(1, "--partition=spare", "--ntasks=1")
@@ -92,10 +98,11 @@ def test_a_run_outlasts_a_requeue_a_lost_node_a_time_limit_and_a_cancelled_job(
     until_state(second, "JobState=COMPLETED")
 
     assert "coordinates the run" in output(second)
-    assert output(first).count("work is left") >= 5  # The lost node may have had no time.
+    assert output(first).count("work is left") >= 7  # The lost node may have had no time.
     assert "est1" not in output(first) + output(second)
     summary = run.summary()
     state = json.loads((run.model() / "server.json").read_text())
-    assert state["tokens"] == summary["planned_tokens"] == sum(p["tokens"] for p in run.pushes())
+    # If the lost node coordinated, the pushes since its last checkpoint were repeated.
+    assert state["tokens"] == summary["planned_tokens"] <= sum(p["tokens"] for p in run.pushes())
     assert summary["fine_tune"]["after"] < summary["fine_tune"]["before"]
     cluster.run("history", "check", run.path)

@@ -44,6 +44,7 @@ class TrainOptions(TypedDict, total=False):
     score: Score
     answer_tokens: int
     job: bool
+    route: str
     machines: bool
     invite: bool
     host: str

@@ -93,11 +93,12 @@ final class OverloadedServer implements Effects {
       }
     }
     row.put("pushes_per_second", rates);
-    row.put("auto_of_fifo", median(rates.get("auto")) / median(rates.get("fifo")));
+    row.put("auto_of_fifo", median(rates, "auto") / median(rates, "fifo"));
     return row;
   }
 
-  private static double median(List<Double> values) {
+  private static double median(Map<String, List<Double>> rates, String mailbox) {
+    List<Double> values = Objects.requireNonNull(rates.get(mailbox));
     return values.stream().sorted().toList().get(values.size() / 2);
   }
 
