@@ -317,7 +317,6 @@ final class PromisesTest {
       run.run(() -> run.now() >= until, _ -> {});
     }
 
-    /** In a model of zeros, no mark is lost to rounding. */
     /** A run that goes back no longer counts its latest rounds. */
     private void forgetAllBut(long steps) {
       while (steps(counted.stream()) > steps) {
