@@ -166,7 +166,7 @@ final class MachineSetupTest {
                 + " --set model.batch=1 --set evaluation.batches=1 --set evaluation.sample=0"
                 + " --set channel.term=512KiB --set akka.loglevel=WARNING"
                 + " --set akka.cluster.singleton.hand-over-retry-interval=200ms");
-    assertThat(out).contains("muon at rate 0.01,").doesNotContain("benchmark");
+    assertThat(out).contains("muon at rate 0.01\n").doesNotContain("benchmark");
     RunConfig recorded = ConfigReader.recorded(dir.resolve("run/config.conf"));
     assertThat(recorded.workers().count()).isOne();
     assertThat(recorded.exchange().codec().name()).isEqualTo("none");

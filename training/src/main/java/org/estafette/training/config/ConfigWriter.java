@@ -36,6 +36,10 @@ public final class ConfigWriter {
           .map(key -> ROOT + key)
           .toList();
 
+  /** The same for the keys that only jobs need. */
+  private static final List<String> JOBS =
+      List.of(ROOT + "compute.gpu-share", ROOT + "cluster.takeover-after");
+
   private ConfigWriter() {}
 
   /**
@@ -50,7 +54,9 @@ public final class ConfigWriter {
         all = all.withValue(ROOT + setting.key(), withReason(setting));
       }
     }
-    all = withoutUnused(PRETRAINING, withoutUnused(LINES, withoutUnused(RECENT, all)));
+    for (List<String> keys : List.of(RECENT, LINES, PRETRAINING, JOBS)) {
+      all = withoutUnused(keys, all);
+    }
     // An earlier standby must refuse epochs and fine-tunes, whose parts of batches it would
     // miscount.
     boolean parts =
