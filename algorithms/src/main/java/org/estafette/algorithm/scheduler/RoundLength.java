@@ -39,6 +39,9 @@ final class RoundLength {
   /** No two machines are alike, so the fastest may idle for up to these parts of a step. */
   private static final double[] SLACKS = {0, 0.1, 0.25};
 
+  /** Chance makes a measured step differ from the usual one by up to this factor. */
+  private static final double CHANCE = 1.25;
+
   /** Machines rather wait for this part of a step than take one more to hide an exchange. */
   private static final double IDLE_STEPS = 0.1;
 
@@ -83,7 +86,21 @@ final class RoundLength {
         }
       }
     }
-    return free.withRound(timing, best.steps(), best.seconds());
+    return free.withRound(timing, best.steps(), best.seconds(), tolerated(paces, fastest));
+  }
+
+  /**
+   * Among many equal machines, the fastest is only the luckiest. Measured against it, the others
+   * would come and go, so they are measured against the median of those that resemble it.
+   */
+  private static double tolerated(List<Pace> paces, Pace fastest) {
+    double[] alike =
+        paces.stream()
+            .mapToDouble(Pace::step)
+            .filter(step -> step <= CHANCE * CHANCE * fastest.step())
+            .sorted()
+            .toArray();
+    return CHANCE * alike[(alike.length - 1) / 2] + fastest.exchange();
   }
 
   /**

@@ -88,9 +88,13 @@ public record RoundPlan(
     return most > 0 ? most : 0;
   }
 
-  /** This plan with a common round. */
-  RoundPlan withRound(Timing other, int ofFastest, double length) {
-    double most = other == Timing.SYNCHRONOUS ? length : limit;
+  /**
+   * This plan with a common round.
+   *
+   * @param tolerated seconds up to which a machine takes part although it holds up the round
+   */
+  RoundPlan withRound(Timing other, int ofFastest, double length, double tolerated) {
+    double most = other == Timing.SYNCHRONOUS ? Math.max(length, tolerated) : limit;
     return new RoundPlan(
         other, ofFastest, length, fastestStep, most, runSteps, machines, share, longestExchange);
   }

@@ -50,6 +50,17 @@ final class RoundLengthTest {
     assertThat(plan.includes(machine(3, 1))).isTrue();
   }
 
+  @Test
+  void noneOfManyEqualMachinesShouldWaitBecauseItsStepsVary() {
+    SplittableRandom random = new SplittableRandom(1);
+    List<Pace> paces = random.doubles(32, 0.85, 1.15).mapToObj(step -> machine(step, 1)).toList();
+
+    RoundPlan plan = plan(Timing.SYNCHRONOUS, paces);
+
+    assertThat(paces).noneMatch(plan::waits);
+    assertThat(plan.waits(machine(1.5, 1))).isTrue();
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"SYNCHRONOUS", "DEADLINE"})
   void theFastestMachineShouldIdleForAtMostAQuarterOfAStep(Timing timing) {
