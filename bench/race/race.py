@@ -172,7 +172,7 @@ def figure(seeds: list[dict[str, Any]]) -> str:
         if curves := [rows[side]["curve"] for rows in seeds if side in rows]:
             series.append(Series(label, colour, curves))
     speeds = ", ".join(f"{speed:g}" for speed in SPEEDS)
-    return svg(f"One script on machines with the speeds {speeds}; a line for each seed", series)
+    return svg(f"A small GPT in real time, at speeds {speeds}; a line for each seed", series)
 
 
 def machine() -> dict[str, Any]:
