@@ -28,16 +28,14 @@ final class CrowdSpeedup implements Experiment {
   private static final List<String> STRATEGIES = List.of("async", "sync", "gossip", "relay");
   private static final String BOUND = "bound";
   private static final String DILOCO = "DiLoCo";
-  private static final String DELAYED_NESTEROV = "delayed Nesterov with DyLU";
-  private static final int SLOW_EXCHANGE = 30;
   private static final int SEEDS = 3;
   private static final double LEAST_SPEEDUP = 0.95;
 
-  /** A crowd that trains with a method, where an exchange costs so many steps. */
-  private record Row(Crowd crowd, String method, int exchange) {
+  /** A crowd that trains with a method. */
+  private record Row(Crowd crowd, String method) {
     @Override
     public String toString() {
-      return crowd.name() + ", " + method + (exchange > 0 ? ", slow links" : "");
+      return crowd.name() + ", " + method;
     }
   }
 
@@ -112,14 +110,10 @@ final class CrowdSpeedup implements Experiment {
             : List.of(Crowd.equal(16), Crowd.equal(64), Crowd.tail(64), Crowd.tail(256)));
     List<Row> rows = new ArrayList<>();
     for (Crowd crowd : crowds) {
-      STRATEGIES.forEach(strategy -> rows.add(new Row(crowd, strategy, 0)));
-      rows.add(new Row(crowd, BOUND, 0));
+      STRATEGIES.forEach(strategy -> rows.add(new Row(crowd, strategy)));
+      rows.add(new Row(crowd, BOUND));
     }
-    sizes.forEach(size -> rows.add(new Row(Crowd.mixed(size), DILOCO, 0)));
-    if (!quick) {
-      Stream.of("async", DILOCO, DELAYED_NESTEROV)
-          .forEach(method -> rows.add(new Row(Crowd.mixed(16), method, SLOW_EXCHANGE)));
-    }
+    sizes.forEach(size -> rows.add(new Row(Crowd.mixed(size), DILOCO)));
     return rows;
   }
 
@@ -171,47 +165,28 @@ final class CrowdSpeedup implements Experiment {
     long sequences = row.crowd().sequences();
     List<Future<VirtualRun>> runs = new ArrayList<>();
     for (Map<String, String> method :
-        STRATEGIES.contains(row.method())
-            ? List.of(Map.of("strategy", row.method()))
-            : published(row)) {
-      Map<String, String> settings = new HashMap<>(method);
-      settings.put("simulation.latency", row.exchange() / 2 + "s");
-      runs.add(pool.submit(() -> row.crowd().train(text, seed, 1, sequences, settings)));
+        STRATEGIES.contains(row.method()) ? List.of(Map.of("strategy", row.method())) : diloco()) {
+      runs.add(pool.submit(() -> row.crowd().train(text, seed, 1, sequences, method)));
     }
     return runs;
   }
 
-  /** A grid of rates. Both methods get Muon and all shards, so that only the merging differs. */
-  private static List<Map<String, String>> published(Row row) {
-    boolean diloco = row.method().equals(DILOCO);
-    List<Map<String, String>> grid = new ArrayList<>();
-    for (String inner : List.of("0.005", "0.01", "0.02")) {
-      for (String outer : diloco ? List.of("1") : List.of("1", "2", "3")) {
-        grid.add(
+  /** A grid of rates. DiLoCo gets Muon and all shards too, so that only the merging differs. */
+  private static List<Map<String, String>> diloco() {
+    return Stream.of("0.005", "0.01", "0.02")
+        .map(rate ->
             Map.of(
-                "strategy",
-                diloco ? "sync" : "async",
-                "local-steps.schedule",
-                diloco ? "fixed" : "dylu",
-                "local-steps.count",
-                diloco ? "4" : Integer.toString(SLOW_EXCHANGE),
-                "outer.rule",
-                diloco ? "nesterov" : "delayed-nesterov",
-                "outer.momentum",
-                "0.6",
-                "outer.rate",
-                outer,
-                "outer.weight",
-                "1",
-                "inner.rate",
-                inner,
-                "exchange.overlap",
-                "false",
-                "shards.choice",
-                "least-visited"));
-      }
-    }
-    return grid;
+                "strategy", "sync",
+                "local-steps.schedule", "fixed",
+                "local-steps.count", "4",
+                "outer.rule", "nesterov",
+                "outer.momentum", "0.6",
+                "outer.rate", "1",
+                "outer.weight", "1",
+                "inner.rate", rate,
+                "exchange.overlap", "false",
+                "shards.choice", "least-visited"))
+        .toList();
   }
 
   private static double mean(Map<Row, List<Double>> speedups, Row row) {
@@ -224,10 +199,7 @@ final class CrowdSpeedup implements Experiment {
   private static Claim claim(Map<Row, List<Double>> speedups) {
     Row worst =
         speedups.keySet().stream()
-            .filter(row ->
-                STRATEGIES.contains(row.method())
-                    && row.exchange() == 0
-                    && row.crowd().speeds().size() > 1)
+            .filter(row -> STRATEGIES.contains(row.method()) && row.crowd().speeds().size() > 1)
             .min(Comparator.comparingDouble(row -> mean(speedups, row)))
             .orElseThrow();
     double least = mean(speedups, worst);
@@ -246,7 +218,6 @@ final class CrowdSpeedup implements Experiment {
             List.of(
                 row.crowd().name(),
                 row.crowd().totalSpeed(),
-                row.exchange(),
                 row.method(),
                 mean(speedups, row),
                 seeds.stream()
@@ -258,8 +229,7 @@ final class CrowdSpeedup implements Experiment {
             + Crowd.WIDTH
             + " wide, with a context of 32 and a batch of 1; the bound is one optimizer with the"
             + " whole crowd's batch, at its best rate",
-        List.of(
-            "machines", "sum of speeds", "steps for an exchange", "method", "speedup", "each seed"),
+        List.of("machines", "sum of speeds", "method", "speedup", "each seed"),
         rows);
   }
 
@@ -271,7 +241,7 @@ final class CrowdSpeedup implements Experiment {
                     method,
                     sizes.stream().map(Integer::doubleValue).toList(),
                     sizes.stream()
-                        .map(size -> mean(speedups, new Row(Crowd.mixed(size), method, 0)))
+                        .map(size -> mean(speedups, new Row(Crowd.mixed(size), method)))
                         .toList()))
             .toList();
     return new Figure(
