@@ -223,7 +223,8 @@ def test_steps_are_those_of_adamw_with_clipping(models: Models) -> None:
     end = node.ask("end")
     assert norm > ADAMW["clip"] and end["norm"] == pytest.approx(norm, rel=1e-4)
     assert end["losses"] == pytest.approx(losses, abs=1e-5)
-    assert torch.allclose(node.ask("get")["vector"], node.flat(values), atol=1e-6)
+    # The steps move a weight by 3e-3, and with AVX-512 rounding moves a few by 3e-6.
+    assert torch.allclose(node.ask("get")["vector"], node.flat(values), atol=1e-5)
 
 
 def test_dpo_has_the_loss_and_gradient_of_its_formula(models: Models, tmp_path: Path) -> None:

@@ -37,7 +37,8 @@ final class GroupedHelp {
                   + " --score --answer-tokens"),
           group(
               "More machines",
-              "--job --machines --invite --host --port --nodes-only --keys --join --regions"),
+              "--job --route --machines --invite --host --port --nodes-only --keys --join"
+                  + " --regions"),
           group(
               "Workers and devices",
               "--engine --device --workers --threads --processes --standby --faults"),

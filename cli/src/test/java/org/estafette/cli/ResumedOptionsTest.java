@@ -43,6 +43,7 @@ final class ResumedOptionsTest {
           "--validation 0.2",
           MODEL,
           "--lora | " + MODEL,
+          "--from-scratch | " + MODEL,
           "--rank 4 | " + MODEL,
           "--base @/moved | --init @/base",
           "--base-format q8_0 | --lora " + MODEL,
@@ -93,7 +94,8 @@ final class ResumedOptionsTest {
    * with the others.
    */
   private static final List<String> OTHERS =
-      List.of("--resume", "--out", "--job", "--dry-run", "--explain", "--help", "--version");
+      List.of(
+          "--resume", "--out", "--job", "--route", "--dry-run", "--explain", "--help", "--version");
 
   /** The configurations without an example, which most rows share. */
   private static final Map<String, RunConfig> WITHOUT = new HashMap<>();

@@ -53,7 +53,7 @@ final class AllCommandsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"train, Fine-tuning", "simulate, Fine-tuning", "sweep, Search"})
+  @CsvSource({"train, Model and data", "simulate, Model and data", "sweep, Search"})
   void everyOptionOfARunShouldBeListedOnceUnderATask(String command, String first) {
     Map<String, List<String>> groups =
         groups(call(command, "--help").out(), "  (?:-., |    )(--[a-z-]+).*");
