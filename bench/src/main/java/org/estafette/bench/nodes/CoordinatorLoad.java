@@ -33,11 +33,13 @@ final class CoordinatorLoad {
   private CoordinatorLoad() {}
 
   static Map<String, Object> measure(int nodes) throws IOException, InterruptedException {
-    // AdamW's moments for a hundred nodes would take 4 GB more.
+    // AdamW's moments for a hundred nodes would take 4 GB more, and so would the errors of a codec,
+    // which the scheduler would choose because busy cores look like slow links.
     try (Job job =
         new Job(
             nodes * MILLIS_PER_PUSH,
-            "--epochs 100 --nodes-only --rank " + RANK + " --set inner.optimizer=sgd")) {
+            "--epochs 100 --nodes-only --set inner.optimizer=sgd --set exchange.codec=none --rank "
+                + RANK)) {
       Process coordinator = job.startTask();
       job.await("the coordinator has started", () -> job.hasStarted(coordinator));
       var _ = job.startNodes(nodes);
