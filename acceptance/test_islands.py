@@ -57,7 +57,7 @@ def test_islands_share_a_run_and_outlast_a_rank(estafette: Estafette) -> None:
     fsdp = write_script(estafette.folder, "fsdp.py", FSDP)
     train = estafette.start(
         "train", "--plain", "--invite", "--host", "127.0.0.1", "--port", 0, "--out", run.path,
-        "--tokens", 10**7, *torchrun(3, ddp),
+        "--tokens", 10**7, "--set", "management.writes=true", *torchrun(3, ddp),
     )
     train.until(run.pushes, "a push")
     join = ["node", "--plain", "--join", f"file:{run.path}/invitation.txt"]
@@ -81,11 +81,10 @@ def test_islands_share_a_run_and_outlast_a_rank(estafette: Estafette) -> None:
     one.signal(signal.SIGINT)
     one.wait(None)
     estafette.run("stop", "--run", run.path)
-    for each in train, two:
-        each.wait()
-        print(each.screen)
+    train.wait(130)
+    two.wait()
     assert len(ranks) == 6 and not psutil.wait_procs(ranks, timeout=10)[1]
-    assert run.summary()["validation_loss"] < 0.1
+    assert run.summary()["final_loss"] < 0.1
     assert "0.weight" in load_file(run.model() / "model.safetensors")
 
 
