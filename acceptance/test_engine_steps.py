@@ -212,7 +212,8 @@ def test_steps_are_those_of_adamw_with_clipping(models: Models) -> None:
     node.ask("optimize", **{**ADAMW, "epsilon": 1e-4})
     losses = []
     for _ in range(3):
-        node.ask("put", node.flat(values).detach().numpy().tobytes(), replica=2)
+        # Both optimizers get the same gradient, or the model would magnify their rounding errors.
+        node.ask("put", node.ask("get")["vector"].numpy().tobytes(), replica=2)
         answer = node.on("gradient", PACKS, replica=2)
         for name, gradient in node.named(answer["vector"]).items():
             values[name].grad = gradient
@@ -223,8 +224,7 @@ def test_steps_are_those_of_adamw_with_clipping(models: Models) -> None:
     end = node.ask("end")
     assert norm > ADAMW["clip"] and end["norm"] == pytest.approx(norm, rel=1e-4)
     assert end["losses"] == pytest.approx(losses, abs=1e-5)
-    # The steps move a weight by 3e-3, and with AVX-512 rounding moves a few by 3e-6.
-    assert torch.allclose(node.ask("get")["vector"], node.flat(values), atol=1e-5)
+    assert torch.allclose(node.ask("get")["vector"], node.flat(values), atol=1e-6)
 
 
 def test_dpo_has_the_loss_and_gradient_of_its_formula(models: Models, tmp_path: Path) -> None:

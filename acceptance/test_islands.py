@@ -57,7 +57,8 @@ def test_islands_share_a_run_and_outlast_a_rank(estafette: Estafette) -> None:
     fsdp = write_script(estafette.folder, "fsdp.py", FSDP)
     train = estafette.start(
         "train", "--plain", "--invite", "--host", "127.0.0.1", "--port", 0, "--out", run.path,
-        "--tokens", 10**7, "--set", "management.writes=true", *torchrun(3, ddp),
+        "--tokens", 10**7, "--set", "management.writes=true", "--set", "evaluation.every=0.0005",
+        *torchrun(3, ddp),
     )
     train.until(run.pushes, "a push")
     join = ["node", "--plain", "--join", f"file:{run.path}/invitation.txt"]
@@ -76,6 +77,8 @@ def test_islands_share_a_run_and_outlast_a_rank(estafette: Estafette) -> None:
     two.until(lambda: not any(rank.is_running() for rank in before), "the end of its ranks")
     two.until(lambda: len(ranks_of(two)) == 2, "new ranks")
     until_all_push()
+    # A stopped run reports its last validation, and makes no further one.
+    train.until(lambda: sum(push["tokens"] for push in run.pushes()) > 60_000, "enough training")
 
     ranks = [rank for each in (train, two, one) for rank in ranks_of(each)]
     one.signal(signal.SIGINT)
@@ -84,7 +87,7 @@ def test_islands_share_a_run_and_outlast_a_rank(estafette: Estafette) -> None:
     train.wait(130)
     two.wait()
     assert len(ranks) == 6 and not psutil.wait_procs(ranks, timeout=10)[1]
-    assert run.summary()["final_loss"] < 0.1
+    assert run.summary()["validation_loss"] < 0.1
     assert "0.weight" in load_file(run.model() / "model.safetensors")
 
 

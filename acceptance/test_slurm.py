@@ -29,6 +29,19 @@ def cluster(real_model: pretrained.Pretrained, tmp_path: Path) -> Iterator[slurm
     started.close()
 
 
+def kept_tokens(run: RunFolder) -> int:
+    """Those of all pushes, except the ones that a lost coordinator had not saved."""
+    pushed = saved = 0
+    for line in run.metrics():
+        if line["type"] == "push" and line["outcome"] != "refused":
+            pushed += line["tokens"]
+        elif line.get("kind") == "checkpoint":
+            saved = pushed
+        elif "goes on from version" in line.get("text", ""):
+            pushed = saved
+    return pushed
+
+
 def test_a_run_outlasts_a_requeue_a_lost_node_a_time_limit_and_a_cancelled_job(
     cluster: slurm.Slurm,
 ) -> None:
@@ -102,7 +115,6 @@ def test_a_run_outlasts_a_requeue_a_lost_node_a_time_limit_and_a_cancelled_job(
     assert "est1" not in output(first) + output(second)
     summary = run.summary()
     state = json.loads((run.model() / "server.json").read_text())
-    # If the lost node coordinated, the pushes since its last checkpoint were repeated.
-    assert state["tokens"] == summary["planned_tokens"] <= sum(p["tokens"] for p in run.pushes())
+    assert state["tokens"] == summary["planned_tokens"] == kept_tokens(run)
     assert summary["fine_tune"]["after"] < summary["fine_tune"]["before"]
     cluster.run("history", "check", run.path)
