@@ -52,6 +52,7 @@ def find(address: str) -> Optional[Island]:
     try:
         store.wait(keys, _PATIENCE)
     except RuntimeError:
+        store.set(str(rank), "")  # A rank that comes later must not wait for this one.
         print("estafette: the other ranks have not joined, so this one is alone", file=sys.stderr)
         return None
     same = all(store.get(key).decode() == address for key in keys)

@@ -86,8 +86,8 @@ class _Callback(TrainerCallback):
 
     def _in_turn(self, original: Any, *arguments: Any, **named: Any) -> Any:
         # Rank 0 locks for its island, since it may need the other ranks to save.
-        is_locked = self._saving or self._trainer.args.process_index > 0
-        with contextlib.nullcontext() if is_locked else self._lock():
+        needs_lock = not self._saving and self._trainer.args.process_index == 0
+        with self._lock() if needs_lock else contextlib.nullcontext():
             return original(*arguments, **named)
 
     @contextlib.contextmanager

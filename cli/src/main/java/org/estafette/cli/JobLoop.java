@@ -163,11 +163,13 @@ final class JobLoop {
           checkData(DataCheck.Occasion.TAKEOVER);
           return end(ExitStatus.OK, "the run was " + seen.reason() + "; add --resume to go on");
         }
-        case FAILED ->
-            throw new RunFailedException(
-                "the run has "
-                    + seen.reason()
-                    + "; add --resume to go on, with other settings if need be");
+        case FAILED -> {
+          new RequeueRequest(System.getenv()).set(false);
+          throw new RunFailedException(
+              "the run has "
+                  + seen.reason()
+                  + "; add --resume to go on, with other settings if need be");
+        }
         default -> {
           if (InterruptHandler.received()) {
             return end(ExitStatus.INTERRUPTED, "work is left, with which the same line goes on");

@@ -105,7 +105,9 @@ final class JobTenure extends Tenure implements AutoCloseable {
 
   @Override
   RunStart start(Request asked) throws IOException {
-    Request request = asked.withGiven(asked.given().over(defaults)).with(Preset.JOB);
+    // A changed line must not send unencrypted what the run has encrypted so far.
+    Settings usual = defaults.filter(s -> !begun || !s.key().equals("gateway.direct"));
+    Request request = asked.withGiven(asked.given().over(usual)).with(Preset.JOB);
     if (!begun) {
       return new RunStart(withCheckpoints(options.withModel(request)), folder.path(), null);
     }

@@ -321,7 +321,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     }
     if (!job && route != RouteRequest.Mode.AUTO) {
       throw new ConfigException(
-          "--route without --job (expected it at each `estafette node`); --set"
+          "--route without --job (expected --route at each `estafette node`); --set"
               + " gateway.direct=never has all invited nodes take TLS");
     }
     if (job && (dryRun || !explained.isEmpty())) {

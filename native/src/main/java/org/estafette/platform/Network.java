@@ -132,7 +132,10 @@ public final class Network {
     };
   }
 
-  /** The Mbit/s of the interface of this {@link #name}; 0 if unknown. Only Linux tells. */
+  /**
+   * The Mbit/s of the interface of this {@link #name}. If Linux does not tell, it is a guess for
+   * InfiniBand, and otherwise 0.
+   */
   public long megabits(String name) {
     try {
       Path speed = root.resolve("sys/class/net").resolve(name).resolve("speed");

@@ -40,10 +40,10 @@ import org.jspecify.annotations.Nullable;
  * worker that has offered the {@link InitialParameters} gets the difference from these instead, in
  * answer to that pull and to repeated messages.
  *
- * <p>That difference travels in 4 bits. So does what a worker has missed while it waited, unless it
- * has waited for longer than {@code workers.timeout}; it then gets a first answer again. With
- * fragments, the workers of a round all send the same fragment, and get that fragment back.
- * Otherwise they would correct the same error again and again.
+ * <p>The difference from the initial parameters travels in 4 bits. So does what a worker has missed
+ * while it waited, unless it has waited for longer than {@code workers.timeout}; it is then
+ * answered like a newcomer. With fragments, the workers of a round all send the same fragment, and
+ * get that fragment back. Otherwise they would correct the same error again and again.
  *
  * <p>Once more than 32 compressing workers have records of over 640 MiB together, further workers
  * with the codec {@code 8-bit} get whole answers instead.

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The classifier's term costs a forward and a backward pass. The contrastive term costs three
  * forward passes and a copy of the parameters, and cannot change {@code logistic}. In rounds of 20
- * steps on generated data, it brought no gain alone. A weight of 0 saves a term's cost.
+ * steps on generated data, it brought no gain alone. With μ = 0, its cost is saved.
  *
  * <p>Unlike in the paper, a projector is neither averaged nor saved, and pseudo-samples are not
  * sent: each node computes them from all the data that it has.

@@ -383,7 +383,7 @@ public final class CheckpointStore {
     try (DirectoryStream<Path> leftovers =
         Files.newDirectoryStream(folder, "{.writing-version-,.deleting-}*")) {
       for (Path leftover : leftovers) {
-        unlessInUse(leftover, () -> deleteLeftover(leftover));
+        tryToDelete(leftover, () -> deleteLeftover(leftover));
       }
     }
     Set<@Nullable Path> needed = new HashSet<>();
@@ -402,7 +402,7 @@ public final class CheckpointStore {
         kept++;
         continue;
       }
-      unlessInUse(location, () -> delete(location));
+      tryToDelete(location, () -> delete(location));
     }
   }
 
@@ -434,14 +434,13 @@ public final class CheckpointStore {
   /**
    * On Windows and NFS, a reader of an old checkpoint must not make the new one count as failed.
    */
-  private static void unlessInUse(Path location, Deletion deletion) throws IOException {
+  private static void tryToDelete(Path location, Deletion deletion) throws IOException {
     try {
       deletion.run();
     } catch (FileSystemException e) {
-
       LoggerFactory.getLogger(CheckpointStore.class)
           .warn(
-              "{} cannot be removed, and is kept until the next checkpoint: {}",
+              "{} cannot be removed now; the next checkpoint tries again: {}",
               location,
               e.toString());
     }

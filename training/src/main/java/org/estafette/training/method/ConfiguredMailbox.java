@@ -79,8 +79,8 @@ public final class ConfiguredMailbox {
   }
 
   /**
-   * A rule without a momentum period has its pushes merged too. A user's own classes may count on
-   * single ones, and a simulated server gains no time by it.
+   * A rule without a momentum period has its pushes merged too. A user's strategy or mailbox may
+   * count on single ones, and a simulated server gains no time by it.
    */
   private static int period(RunConfig config) {
     int ofRule = ConfiguredMethods.mailboxPeriod(config);

@@ -107,6 +107,7 @@ record JoinRequest(
     // Earlier clients named the tensors of a lone DistributedDataParallel with its prefix.
     for (TensorSpec spec : layout.tensors()) {
       wanted.putIfAbsent(spec.name().replaceFirst("^module\\.", ""), spec);
+      wanted.putIfAbsent("module." + spec.name(), spec);
     }
     List<String> differences = new ArrayList<>();
     Set<String> matched = new HashSet<>();
