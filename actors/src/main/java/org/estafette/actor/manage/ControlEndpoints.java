@@ -1,12 +1,9 @@
 package org.estafette.actor.manage;
 
 import akka.http.javadsl.model.HttpResponse;
-import akka.http.scaladsl.model.EntityStreamSizeException;
-import akka.stream.Materializer;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +11,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.estafette.training.monitor.RunControl;
 import org.estafette.training.monitor.RunControl.Reply;
@@ -26,33 +22,30 @@ final class ControlEndpoints {
   /** Writing a checkpoint of a large model takes time; after this timeout the answer says so. */
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  private static final int MAX_BYTES = 64 * 1024;
   private static final String KEYS = "an object of keys, {\"checkpoint.every\": \"30s\"}";
   private static final String FAULT =
       "a fault, {\"kind\": \"kill\", \"who\": \"worker-0\"}, or {\"plan\": \"lossy\"}";
 
   private final ManagedNode.Run run;
   private final boolean writes;
-  private final Materializer materializer;
 
   /** What was done, and the run's new state. */
   private record Done(String detail, RunState state) {}
 
-  private ControlEndpoints(ManagedNode.Run run, boolean writes, Materializer materializer) {
+  private ControlEndpoints(ManagedNode.Run run, boolean writes) {
     this.run = run;
     this.writes = writes;
-    this.materializer = materializer;
   }
 
-  static List<HttpOperation> of(ManagedNode.Run run, boolean writes, Materializer materializer) {
-    ControlEndpoints c = new ControlEndpoints(run, writes, materializer);
+  static List<HttpOperation> of(ManagedNode.Run run, boolean writes) {
+    ControlEndpoints c = new ControlEndpoints(run, writes);
     RunControl control = run.control();
     return List.of(
         c.run("pause", call -> control.pause(call.by())),
         c.run("resume", call -> control.resume(call.by())),
         c.run("checkpoint", call -> control.checkpoint(call.by())),
         c.run("stop", call -> control.stop(call.by())),
-        c.command(
+        c.post(
             "/estafette/workers/{worker}/release",
             call -> control.release(call.parts().getFirst(), call.by())),
         c.post("/estafette/run/config", c::change),
@@ -61,30 +54,15 @@ final class ControlEndpoints {
 
   private HttpOperation run(
       String name, Function<AuthorizedRequest, CompletionStage<Reply>> handler) {
-    return command("/estafette/run/" + name, handler);
+    return post("/estafette/run/" + name, handler);
   }
 
-  /** A command without a body. */
-  private HttpOperation command(
-      String path, Function<AuthorizedRequest, CompletionStage<Reply>> handler) {
-    return post(
-        path,
-        call -> {
-          call.request().discardEntityBytes(materializer);
-          return handler.apply(call);
-        });
-  }
-
-  /**
-   * @param handler handles the request; it must read or discard the body
-   */
   private HttpOperation post(
       String path, Function<AuthorizedRequest, CompletionStage<Reply>> handler) {
     return HttpOperation.post(
         path,
         call -> {
           if (!writes) {
-            call.request().discardEntityBytes(materializer);
             return CompletableFuture.completedFuture(refused(call));
           }
           return handler
@@ -121,51 +99,22 @@ final class ControlEndpoints {
   }
 
   private CompletionStage<Reply> change(AuthorizedRequest call) {
-    return body(call, "an object of keys")
-        .thenApply(ControlEndpoints::keys)
-        .thenCompose(keys -> run.control().change(keys, call.by()));
+    return run.control().change(keys(json(call, "an object of keys")), call.by());
   }
 
   private CompletionStage<Reply> fault(AuthorizedRequest call) {
-    return body(call, "a fault, or the name of a plan")
-        .thenCompose(body -> {
-          object(body, FAULT);
-          return run.control().fault(body, call.by());
-        });
+    String body = json(call, "a fault, or the name of a plan");
+    object(body, FAULT);
+    return run.control().fault(body, call.by());
   }
 
-  /** Reads the request's JSON body. */
-  private CompletionStage<String> body(AuthorizedRequest call, String expected) {
+  private static String json(AuthorizedRequest call, String expected) {
     String type = call.request().entity().getContentType().mediaType().toString();
     if (!type.equals("application/json")) {
-      call.request().discardEntityBytes(materializer);
       throw new ProblemException(
           415, "Content-Type " + type + " (expected application/json, " + expected + ")");
     }
-    return call.request()
-        .entity()
-        .withSizeLimit(MAX_BYTES)
-        .toStrict(TIMEOUT.toMillis(), materializer)
-        .handle((entity, failure) -> {
-          if (failure != null) {
-            throw bodyFailure(failure);
-          }
-          return entity.getData().decodeString(StandardCharsets.UTF_8);
-        });
-  }
-
-  private static ProblemException bodyFailure(Throwable failure) {
-    for (Throwable t = failure; t != null; t = t.getCause()) {
-      if (t instanceof EntityStreamSizeException) {
-        return new ProblemException(
-            413, "the body is too large (expected at most " + MAX_BYTES + " bytes)");
-      }
-      if (t instanceof TimeoutException) {
-        return new ProblemException(
-            408, "the body did not arrive within " + TIMEOUT.toSeconds() + " s");
-      }
-    }
-    return new ProblemException(400, "the body cannot be read: " + failure.getMessage());
+    return RequestBody.text(call.request());
   }
 
   /** Nested objects and dotted names are equivalent, as in HOCON. */

@@ -101,7 +101,7 @@ public final class Management implements AutoCloseable {
     RequestRouter router =
         new RequestRouter(
             new RequestAuthorizer(access.loopback(), access.credentials()),
-            endpoints(managed, config.writes(), metrics, readers, materializer),
+            endpoints(managed, config.writes(), metrics, readers),
             managed.run() != null
                 ? dashboard::answer
                 : call ->
@@ -122,18 +122,14 @@ public final class Management implements AutoCloseable {
   }
 
   private static List<HttpOperation> endpoints(
-      ManagedNode managed,
-      boolean writes,
-      PrometheusExport metrics,
-      EventReaders readers,
-      Materializer materializer) {
+      ManagedNode managed, boolean writes, PrometheusExport metrics, EventReaders readers) {
     List<HttpOperation> all = new ArrayList<>(NodeEndpoints.of(managed, metrics));
     ManagedNode.@Nullable Run run = managed.run();
     if (run == null) {
       all.addAll(NodeEndpoints.elsewhere(managed));
     } else {
       all.addAll(StatusEndpoints.of(run.view(), readers));
-      all.addAll(ControlEndpoints.of(run, writes, materializer));
+      all.addAll(ControlEndpoints.of(run, writes));
     }
     return List.copyOf(all);
   }

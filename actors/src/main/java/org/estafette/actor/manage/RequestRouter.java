@@ -68,14 +68,22 @@ final class RequestRouter {
       HttpResponse refusal = authorizer.refusal(request);
       answer =
           refusal != null
-              ? discardBodyAndReply(request, refusal)
-              : route(new AuthorizedRequest(request, authorizer.user(), List.of()));
+              ? RequestBody.discarded(request, materializer).thenApply(gone -> refusal)
+              : RequestBody.received(request, materializer).thenCompose(this::routeReceived);
     } catch (Exception e) {
       answer = CompletableFuture.failedFuture(e);
     }
     return answer
         .exceptionally(failure -> problem(request, failure))
         .thenApply(r -> r.addHeaders(SECURITY_HEADERS));
+  }
+
+  private CompletionStage<HttpResponse> routeReceived(HttpRequest request) {
+    try {
+      return route(new AuthorizedRequest(request, authorizer.user(), List.of()));
+    } catch (Exception e) {
+      return CompletableFuture.failedFuture(e);
+    }
   }
 
   private CompletionStage<HttpResponse> route(AuthorizedRequest call) throws Exception {
@@ -87,34 +95,25 @@ final class RequestRouter {
       Optional<List<String>> parts = e.parts(path);
       if (parts.isPresent()) {
         if (e.method().equals(effectiveMethod)) {
-          if (effectiveMethod.equals("GET")) {
-            call.request().discardEntityBytes(materializer);
-          }
           return e.handler().answer(call.with(parts.get()));
         }
         allowed.add(e.method());
       }
     }
     if (!allowed.isEmpty()) {
-      return discardBodyAndReply(
-          call.request(), Problem.methodNotAllowed(method, String.join(", ", allowed), path));
+      return CompletableFuture.completedFuture(
+          Problem.methodNotAllowed(method, String.join(", ", allowed), path));
     }
     if (effectiveMethod.equals("GET")) {
       HttpResponse file = files.apply(call);
       if (file != null) {
-        return discardBodyAndReply(call.request(), file);
+        return CompletableFuture.completedFuture(file);
       }
     }
     if (!AkkaRoutes.described(effectiveMethod, path)) {
-      return discardBodyAndReply(call.request(), AkkaRoutes.refusal(method, path));
+      return CompletableFuture.completedFuture(AkkaRoutes.refusal(method, path));
     }
     return akka.apply(call.request()).thenCompose(r -> AkkaRoutes.asProblem(r, path, materializer));
-  }
-
-  private CompletionStage<HttpResponse> discardBodyAndReply(
-      HttpRequest request, HttpResponse response) {
-    request.discardEntityBytes(materializer);
-    return CompletableFuture.completedFuture(response);
   }
 
   private static HttpResponse problem(HttpRequest request, Throwable failure) {

@@ -3,8 +3,11 @@ package org.estafette.actor.manage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.net.Socket;
+import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import org.estafette.training.monitor.RunControl.Reply;
 import org.estafette.training.monitor.RunState;
 import org.estafette.training.text.Json;
@@ -13,6 +16,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Commands to a run, over real HTTP. */
 @Tag("system")
@@ -114,6 +119,33 @@ final class ControlTest {
     problem(form, 415);
     String long_ = "{\"name\": \"" + "x".repeat(70_000) + "\"}";
     problem(node.post("/estafette/run/config", long_), 413);
+    assertThat(run.asked).isEmpty();
+  }
+
+  /** If the server closed the connection, a client that is still sending could lose the answer. */
+  @ParameterizedTest
+  @CsvSource({
+    "run/config, Content-Type: application/json, 413",
+    "run/config, Content-Type: text/plain, 415",
+    "run/nothing, Content-Type: application/json, 404",
+    "run/pause, Origin: http://pages.example, 403"
+  })
+  void shouldKeepTheConnectionOfARefusedBody(String path, String header, int status)
+      throws Exception {
+    URI server = node.uri("/");
+    String host = " HTTP/1.1\r\nHost: " + server.getAuthority() + "\r\n";
+    int bytes = 700_000;
+    String requests =
+        ("POST /estafette/" + path + host + header + "\r\nContent-Length: " + bytes + "\r\n\r\n")
+            + "x".repeat(bytes)
+            + ("GET /estafette/run" + host + "Connection: close\r\n\r\n");
+    try (Socket socket = new Socket(server.getHost(), server.getPort())) {
+      socket.setSoTimeout(60_000);
+      socket.getOutputStream().write(requests.getBytes(StandardCharsets.US_ASCII));
+      assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+          .startsWith("HTTP/1.1 " + status)
+          .contains("HTTP/1.1 200");
+    }
     assertThat(run.asked).isEmpty();
   }
 
