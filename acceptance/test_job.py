@@ -175,6 +175,32 @@ def test_a_task_that_asks_for_tls_is_a_guest(estafette: Estafette) -> None:
 
 
 @pytest.mark.nightly
+def test_a_changed_line_keeps_the_encryption_of_the_run(estafette: Estafette) -> None:
+    job = Job(estafette.folder, fine_tune(estafette.folder))
+    first = job.start(estafette, *HERE, *SLOW, *settings({"gateway.direct": "never"}))
+    first.until(lambda: "  watch " in first.screen and job.run.pushes(), "a push")
+    first.signal(signal.SIGTERM)
+    first.wait(WORK_IS_LEFT)
+
+    tasks = job.until_all_train(*(job.start(estafette, *HERE, *SLOW, "--resume") for _ in range(2)))
+    assert "TLS through" in tasks[1].screen
+
+
+@pytest.mark.nightly
+def test_a_failed_run_is_not_requeued(
+    estafette: Estafette, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    request = estafette.folder / "requeue"
+    monkeypatch.setenv("ESTAFETTE_REQUEUE_FILE", str(request))
+    job = Job(estafette.folder, fine_tune(estafette.folder, stories=4000))
+    diverging = settings({"inner.rate": "1e30", "inner.clip": 0})
+    for said in "the run ended early", "add --resume":
+        request.touch()  # By a task that has left before.
+        assert said in job.start(estafette, *HERE, *diverging).wait(7).screen
+        assert not request.exists()
+
+
+@pytest.mark.nightly
 def test_a_task_that_is_joining_gives_no_advice_and_no_stack_trace(estafette: Estafette) -> None:
     job = Job(estafette.folder, fine_tune(estafette.folder))
     first = job.start(estafette, *HERE, *SLOW)

@@ -147,6 +147,18 @@ final class JobLoop {
 
   int run() throws Exception {
     PlatformProcesses.handleSignalsOfChildren();
+    try {
+      return untilEnd();
+    } catch (RunFailedException e) {
+      // A task that has left earlier may have asked for a requeue, which would only fail again.
+      if (look().state() == Election.State.FAILED) {
+        new RequeueRequest(System.getenv()).set(false);
+      }
+      throw e;
+    }
+  }
+
+  private int untilEnd() throws Exception {
     while (true) {
       InterruptHandler.onFirst(() -> {});
       Election.Sight seen = await(Notices.printer(out));
@@ -163,13 +175,11 @@ final class JobLoop {
           checkData(DataCheck.Occasion.TAKEOVER);
           return end(ExitStatus.OK, "the run was " + seen.reason() + "; add --resume to go on");
         }
-        case FAILED -> {
-          new RequeueRequest(System.getenv()).set(false);
-          throw new RunFailedException(
-              "the run has "
-                  + seen.reason()
-                  + "; add --resume to go on, with other settings if need be");
-        }
+        case FAILED ->
+            throw new RunFailedException(
+                "the run has "
+                    + seen.reason()
+                    + "; add --resume to go on, with other settings if need be");
         default -> {
           if (InterruptHandler.received()) {
             return end(ExitStatus.INTERRUPTED, "work is left, with which the same line goes on");
