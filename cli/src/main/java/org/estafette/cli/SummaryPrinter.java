@@ -269,10 +269,15 @@ final class SummaryPrinter {
     if (s.pushes().refusals() > 0) {
       out.printf(
           Locale.ROOT,
-          "  refused   %,d of the updates %s; docs/troubleshooting.md explains each reason%n",
+          "  refused   %,d of the updates%s; docs/troubleshooting.md explains each reason%n",
           s.pushes().refusals(),
-          s.pushes().refused());
+          reasons(s));
     }
+  }
+
+  private static String reasons(Summary s) {
+    Map<String, Long> refused = s.pushes().refused();
+    return refused.isEmpty() ? "" : " (" + NumberFormats.counts(refused) + ")";
   }
 
   private static void pushes(PrintStream out, RunConfig config, Summary s) {
@@ -282,7 +287,7 @@ final class SummaryPrinter {
         s.pushes().accepted(),
         s.pushes().merged(),
         s.pushes().refusals(),
-        s.pushes().refused().isEmpty() ? "" : " " + s.pushes().refused(),
+        reasons(s),
         s.staleness().mean(),
         s.staleness().max(),
         ConfiguredMethods.gainText(config, s.gain()).map(gain -> "; " + gain).orElse(""));
@@ -306,7 +311,7 @@ final class SummaryPrinter {
         e.held(),
         e.superseded(),
         s.pushes().refusals(),
-        s.pushes().refused().isEmpty() ? "" : " " + s.pushes().refused(),
+        reasons(s),
         e.consensus() == null ? "not measured" : String.format(Locale.ROOT, "%.4g", e.consensus()));
   }
 

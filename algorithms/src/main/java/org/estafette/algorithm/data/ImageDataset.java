@@ -217,7 +217,7 @@ public final class ImageDataset implements Images, CountedValidation, IndexedDat
   public String toString() {
     return String.format(
         Locale.ROOT,
-        "ImageDataset[%d images of %s in %d classes and %d shards, %d validation images]",
+        "%,d images of %s in %d classes and %d shards, %,d for validation",
         training.rows(),
         form(),
         classes,

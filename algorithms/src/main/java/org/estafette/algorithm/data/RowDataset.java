@@ -1,5 +1,6 @@
 package org.estafette.algorithm.data;
 
+import java.util.Locale;
 import org.apiguardian.api.API;
 
 /**
@@ -121,15 +122,13 @@ public final class RowDataset implements CountedValidation, IndexedDataset {
 
   @Override
   public String toString() {
-    return "RowDataset["
-        + training.rows()
-        + " rows of "
-        + width()
-        + " in "
-        + shards.count()
-        + " shards, "
-        + validationRows
-        + " validation rows]";
+    return String.format(
+        Locale.ROOT,
+        "%,d rows of %,d values in %d shards, %,d for validation",
+        training.rows(),
+        width(),
+        shards.count(),
+        validationRows);
   }
 
   static Batch.Rows checkWidth(Batch batch, int width) {

@@ -174,7 +174,7 @@ public final class StatusFormatter {
   }
 
   private static String pushes(Pushes p) {
-    String reasons = WorkersFormatter.reasons(p.refused());
+    String reasons = NumberFormats.counts(p.refused());
     return p.accepted()
         + " accepted, "
         + p.merged()

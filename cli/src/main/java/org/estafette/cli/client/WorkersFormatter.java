@@ -3,9 +3,7 @@ package org.estafette.cli.client;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Collectors;
 import org.estafette.training.monitor.WorkerStatus;
 import org.estafette.training.record.MachineColumns;
 import org.estafette.training.record.NumberFormats;
@@ -47,7 +45,7 @@ public final class WorkersFormatter {
         lines.add("  " + w.worker() + " is an outlier: " + w.standing().outlier());
       }
       if (!w.outcomes().refused().isEmpty()) {
-        lines.add("  " + w.worker() + " refused: " + reasons(w.outcomes().refused()));
+        lines.add("  " + w.worker() + " refused: " + NumberFormats.counts(w.outcomes().refused()));
       }
       w.restarts().forEach(r -> lines.add("  " + w.worker() + " " + restart(r)));
     }
@@ -107,12 +105,6 @@ public final class WorkersFormatter {
         r.secondsLost() == null
             ? "not back yet"
             : "back after " + NumberFormats.duration(r.secondsLost()));
-  }
-
-  static String reasons(Map<String, Long> refused) {
-    return refused.entrySet().stream()
-        .map(e -> e.getValue() + " " + e.getKey())
-        .collect(Collectors.joining(", "));
   }
 
   private static String decimal(String format, @Nullable Double value) {

@@ -1,6 +1,8 @@
 package org.estafette.training.record;
 
 import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Formats numbers for users, in the same way for reports and the terminal. */
@@ -17,6 +19,13 @@ public final class NumberFormats {
       return String.format(Locale.ROOT, "%,.0f", value);
     }
     return scaled(value);
+  }
+
+  /** For example "3 stale, 1 duplicate". */
+  public static String counts(Map<String, Long> byName) {
+    return byName.entrySet().stream()
+        .map(e -> e.getValue() + " " + e.getKey())
+        .collect(Collectors.joining(", "));
   }
 
   private static String scaled(double value) {
