@@ -1,6 +1,7 @@
 """A user's script for test_pytorch.py: fine_tune.py LIBRARY MODEL EPOCHS [SECONDS_PER_BATCH]
 
 It notes each sample that it trains on in seen-INDEX.txt, and saves its model to saved-INDEX.
+With "-fsdp" after its name, the library shards the model.
 """
 
 from __future__ import annotations
@@ -8,13 +9,15 @@ from __future__ import annotations
 import os
 import sys
 import time
+from types import SimpleNamespace
 from typing import Any
 
 import estafette
 import torch
 import transformers
 
-library, base, epochs = sys.argv[1], sys.argv[2], int(sys.argv[3])
+library, base, epochs = sys.argv[1].removesuffix("-fsdp"), sys.argv[2], int(sys.argv[3])
+is_sharded = sys.argv[1].endswith("-fsdp")
 index = os.environ["ESTAFETTE_INDEX"]
 saved = f"saved-{index}"
 torch.manual_seed(0)
@@ -46,6 +49,20 @@ options: dict[str, Any] = dict(
     report_to=[], use_cpu=True, disable_tqdm=True,
 )
 
+
+def allow_fsdp_on_cpus() -> None:
+    """Accelerate shards only on accelerators, so gloo's ranks pass for one kind of them."""
+    import accelerate.state
+
+    accelerate.PartialState(cpu=True)
+    kinds = dict(accelerate.DistributedType.__members__)
+    accelerate.state.DistributedType = SimpleNamespace(**{**kinds, "MULTI_MLU": kinds["MULTI_CPU"]})
+
+
+if is_sharded:
+    allow_fsdp_on_cpus()
+    options.update(fsdp=True, fsdp_config={"version": 2, "activation_checkpointing": True})
+
 if library == "transformers":
     model.model.layers[0].requires_grad_(False)
     trainer: Any = transformers.Trainer(
@@ -73,7 +90,8 @@ elif library == "trl":
 elif library == "accelerate":
     import accelerate
 
-    accelerator = accelerate.Accelerator(cpu=True, gradient_accumulation_steps=2)
+    fsdp = accelerate.FullyShardedDataParallelPlugin(fsdp_version=2) if is_sharded else None
+    accelerator = accelerate.Accelerator(cpu=True, gradient_accumulation_steps=2, fsdp_plugin=fsdp)
     optimizer = torch.optim.AdamW(model.parameters(), lr=3e-3)
     model, optimizer, loader = accelerator.prepare(model, optimizer, loader)
     ready()
@@ -108,3 +126,4 @@ elif library == "lightning":
     ready()
     trainer.fit(Module(), loader)
     model.save_pretrained(saved)
+assert any(hasattr(parameter, "device_mesh") for parameter in model.parameters()) == is_sharded

@@ -107,7 +107,10 @@ def test_a_task_of_a_job_is_one_island(estafette: Estafette) -> None:
     assert len(ranks) == 4 and not psutil.wait_procs(ranks, timeout=10)[1]
 
 
-@pytest.mark.parametrize("library", ["transformers", "accelerate", "lightning"])
+@pytest.mark.parametrize(
+    "library",
+    ["transformers", "accelerate", "lightning", "transformers-fsdp", "trl-fsdp", "accelerate-fsdp"],
+)
 def test_the_islands_of_a_library_train_each_sample_once(
     estafette: Estafette, library: str
 ) -> None:
@@ -119,8 +122,15 @@ def test_the_islands_of_a_library_train_each_sample_once(
     )
     seen = [int(word) for file in folder.glob("seen-*") for word in file.read_text().split()]
     assert sorted(seen) == list(range(10, 250))
-    final = load_file(run.model() / "model.safetensors")
+    file = "adapter_model.safetensors" if library.startswith("trl") else "model.safetensors"
+    final = {
+        name.removeprefix("inner."): each for name, each in load_file(run.model() / file).items()
+    }
     for index in range(2):
-        saved = load_file(folder / f"saved-{index}/model.safetensors")
-        name = "model.embed_tokens.weight"
-        torch.testing.assert_close(saved[name], final.get(name, final.get(f"inner.{name}")))
+        saved = load_file(folder / f"saved-{index}" / file)
+        torch.testing.assert_close({name: saved[name] for name in final}, final)
+    if library.startswith("transformers"):
+        base = load_file(folder / "base" / file)
+        assert final.keys() == base.keys()
+        for name, tensor in base.items():
+            assert torch.equal(final[name], tensor) == (".layers.0." in name), name

@@ -7,11 +7,13 @@ import importlib
 import json
 import os
 import shutil
+import sys
 from pathlib import Path
 from typing import Any, Callable, Mapping
 
+from ._link import Link
 from ._replica import Replica
-from ._sharding import is_sharded, local
+from ._sharding import gathered, is_sharded
 from ._tensors import plain
 
 
@@ -33,15 +35,25 @@ def whole_config(model: Any) -> Any:
     return json.loads(model.config.to_json_string())
 
 
-def save(folder: Path, replica: Replica, tokenizer: Any, warn: Callable[[str], None]) -> None:
-    """Writes the files that the run copies into each checkpoint."""
+def save(
+    folder: Path, replica: Replica, link: Link, tokenizer: Any, warn: Callable[[str], None]
+) -> None:
+    """Writes the files that the run copies into each checkpoint. Rank 0 does so for its island."""
     model = getattr(replica.model, "_orig_mod", replica.model)
+    frozen: dict[str, Any] = {}
+    if link.rank > 0:
+        gathered(frozen, model, link)
+        return
     trained = {_identity(tensor.original): name for name, tensor in replica.tensors.items()}
     try:
-        if _is_peft(model):
-            _save_adapter(folder, model, trained)
-        elif is_pretrained(model):
-            _save_model(folder, model, trained)
+        try:
+            if _is_peft(model):
+                frozen = _frozen(_describe_adapter(folder, model, trained), trained)
+            elif is_pretrained(model):
+                frozen = _frozen(_describe_model(folder, model), trained)
+        finally:
+            frozen = gathered(frozen, model, link)  # The other ranks wait for this.
+        _save_frozen(folder, frozen)
     except Exception as error:  # The run can do without: estafette.load_into needs none of it.
         for file in folder.iterdir():
             file.unlink()
@@ -53,7 +65,8 @@ def save(folder: Path, replica: Replica, tokenizer: Any, warn: Callable[[str], N
         warn(f"checkpoints will lack the tokenizer's folder {inner.name}")
 
 
-def _save_model(folder: Path, model: Any, trained: Mapping[Any, str]) -> None:
+def _describe_model(folder: Path, model: Any) -> Any:
+    """Writes its configuration, and returns the tensors that belong into a checkpoint."""
     if getattr(model, "hf_quantizer", None) is not None:
         raise ValueError("the model is quantized")
     config = json.loads(model.config.to_json_string())
@@ -61,10 +74,11 @@ def _save_model(folder: Path, model: Any, trained: Mapping[Any, str]) -> None:
     (folder / "config.json").write_text(json.dumps(config))
     if getattr(model, "generation_config", None) is not None:
         model.generation_config.to_json_file(folder / "generation_config.json")
-    _save_frozen(folder, model.state_dict(), trained)
+    return model.state_dict(keep_vars=True)
 
 
-def _save_adapter(folder: Path, model: Any, trained: Mapping[Any, str]) -> None:
+def _describe_adapter(folder: Path, model: Any, trained: Mapping[Any, str]) -> dict[str, Any]:
+    """Writes its configuration, and returns the tensors that belong into a checkpoint."""
     peft = importlib.import_module("peft")
     wrapped = isinstance(model, peft.PeftModel)  # Otherwise from transformers' add_adapter.
     active = model.active_adapters if wrapped else model.active_adapters()
@@ -74,9 +88,13 @@ def _save_adapter(folder: Path, model: Any, trained: Mapping[Any, str]) -> None:
     if config.is_prompt_learning:
         raise ValueError("PEFT computes what it saves of a learned prompt")
     prefix = "" if wrapped else "base_model.model."
-    saved = peft.get_peft_model_state_dict(model, adapter_name=active[0])
-    saved = {prefix + name: tensor for name, tensor in saved.items()}
-    own = {_identity(tensor) for tensor in model.state_dict().values()}
+    state = model.state_dict(keep_vars=True)
+    # PEFT would gather sharded tensors, for which it needs all ranks. It gets empty ones instead.
+    shown = {name: _empty_like(t) if is_sharded(t) else t for name, t in state.items()}
+    originals = {id(shown[name]): tensor for name, tensor in state.items()}
+    saved = peft.get_peft_model_state_dict(model, shown, adapter_name=active[0])
+    saved = {prefix + name: originals.get(id(tensor), tensor) for name, tensor in saved.items()}
+    own = {_identity(tensor) for tensor in state.values()}
     computed = [name for name, tensor in saved.items() if _identity(tensor) not in own]
     if computed:
         raise ValueError(f"PEFT computes {computed[0]} when it saves")
@@ -89,27 +107,35 @@ def _save_adapter(folder: Path, model: Any, trained: Mapping[Any, str]) -> None:
         config.base_model_name_or_path = os.path.abspath(base)
     config.inference_mode = True
     config.save_pretrained(str(folder))
-    _save_frozen(folder, saved, trained)
+    return dict(saved)
 
 
-def _save_frozen(folder: Path, state: Mapping[str, Any], trained: Mapping[Any, str]) -> None:
+def _empty_like(tensor: Any) -> Any:
+    return sys.modules["torch"].empty(tensor.shape, dtype=tensor.dtype, device="meta")
+
+
+def _frozen(state: Mapping[str, Any], trained: Mapping[Any, str]) -> dict[str, Any]:
+    """Those that the run does not have. A tied tensor is taken once."""
     seen = set(trained)
     frozen = {}
     for name, tensor in state.items():
-        if is_sharded(tensor) and _identity(tensor) not in seen:
-            raise ValueError(f"{name} is frozen and sharded")
-        # A tied tensor is saved once. A mask with infinities would make a checkpoint look damaged.
-        if _identity(tensor) not in seen and tensor.numel() > 0 and tensor.isfinite().all():
+        if _identity(tensor) not in seen and tensor.numel() > 0:
             seen.add(_identity(tensor))
-            frozen[plain(name)] = tensor.contiguous()
-    if frozen:
+            frozen[plain(name)] = tensor
+    return frozen
+
+
+def _save_frozen(folder: Path, frozen: Mapping[str, Any]) -> None:
+    # A mask with infinities would make a checkpoint look damaged.
+    finite = {name: t.detach().contiguous() for name, t in frozen.items() if t.isfinite().all()}
+    if finite:
         importlib.import_module("safetensors.torch").save_file(
-            frozen, str(folder / "frozen.safetensors")
+            finite, str(folder / "frozen.safetensors")
         )
 
 
 def _identity(tensor: Any) -> Any:
-    """Equal for a parameter and its entry in a state dict."""
-    if not hasattr(tensor, "data_ptr"):
+    """Equal for a parameter and its entry in a state dict. A rank's shard may have no memory."""
+    if is_sharded(tensor) or not hasattr(tensor, "data_ptr"):
         return id(tensor)
-    return tensor.device, local(tensor).data_ptr(), tuple(tensor.shape)
+    return tensor.device, tensor.data_ptr(), tuple(tensor.shape)

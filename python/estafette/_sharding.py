@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import sys
-from typing import Any, NamedTuple
+from typing import Any, Mapping, NamedTuple
+
+from ._link import Link
 
 
 class Part(NamedTuple):
@@ -43,6 +45,20 @@ def part_of(name: str, tensor: Any, rank: int) -> Part:
         else:
             raise ValueError(f"{name} is divided as {placement!r} (expected Shard or Replicate)")
     return Part(tuple(slice(part.start, part.stop) for part in ranges), is_first)
+
+
+def gathered(tensors: Mapping[str, Any], model: Any, link: Link) -> dict[str, Any]:
+    """Some of the model's tensors, whole. All ranks must call it, but only rank 0 names any."""
+    sharded = {id(tensor) for tensor in tensors.values() if is_sharded(tensor)}
+    state = {} if isinstance(model, Mapping) else model.state_dict(keep_vars=True)
+    names = {id(each): name for name, each in state.items() if id(each) in sharded}
+    wholes = {}
+    for name in link.of_all(list(names.values()))[0]:
+        # Only one is on the device at a time.
+        whole = state[name].detach().to(state[name].device_mesh.device_type).full_tensor()
+        if link.rank == 0:
+            wholes[id(state[name])] = whole.cpu()
+    return {name: wholes.get(id(tensor), tensor) for name, tensor in tensors.items()}
 
 
 def check(model: Any) -> None:

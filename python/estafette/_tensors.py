@@ -179,16 +179,16 @@ def tensors_of(model: Any, buffers: bool) -> Iterator[tuple[str, Tensor]]:
         if parameter.requires_grad and parameter.numel() > 0:
             yield plain(name), _TorchTensor(parameter)
     if buffers:
-        saved = model.state_dict().keys()
+        saved = set(map(plain, model.state_dict()))
         for name, buffer in model.named_buffers():
             inexact = buffer.is_floating_point() or buffer.is_complex()
-            if name in saved and inexact and buffer.numel() > 0:
+            if plain(name) in saved and inexact and buffer.numel() > 0:
                 yield plain(name), _Buffer(buffer, name.endswith("running_var"))
 
 
 def plain(name: str) -> str:
-    """The name without torch.compile's prefix."""
-    return name.replace("_orig_mod.", "")
+    """The name without what torch.compile and activation checkpointing add to it."""
+    return name.replace("_orig_mod.", "").replace("_checkpoint_wrapped_module.", "")
 
 
 def await_copies(tensors: Iterable[Tensor]) -> None:

@@ -26,12 +26,25 @@ def attach(trainer: Any, options: Options) -> None:
             f"{type(trainer).__name__} repeats its batches to generate from them, so they cannot"
             " be dealt to workers (expected a trainer on fixed data, such as SFTTrainer)"
         )
-    if getattr(trainer, "is_fsdp_enabled", False) and args.world_size > 1:
+    if _fsdp_version(trainer) == 1:
         raise ValueError(
-            "the trainer would shard the model only after it has joined (expected no fsdp, or a"
-            " loop of your own with fully_shard and estafette.join)"
+            "the trainer shards with FSDP1, whose parameters do not tell their place in the whole"
+            ' (expected FSDP2: fsdp_config={"version": 2})'
         )
     trainer.add_callback(_Callback(trainer, options))
+
+
+def _fsdp_version(trainer: Any) -> Optional[int]:
+    if not getattr(trainer, "is_fsdp_enabled", False) or trainer.args.world_size == 1:
+        return None
+    return int(getattr(trainer.accelerator.state.fsdp_plugin, "fsdp_version", 1))
+
+
+def _shard(trainer: Any) -> None:
+    """Sharding replaces the parameters, and the trainer would do it only after it has joined."""
+    trainer.create_optimizer()
+    trainer.model, trainer.optimizer = trainer.accelerator.prepare(trainer.model, trainer.optimizer)
+    trainer.model_wrapped = trainer.model
 
 
 class _Callback(TrainerCallback):
@@ -62,6 +75,8 @@ class _Callback(TrainerCallback):
             validates = not (trainer.eval_dataset is None or isinstance(trainer.eval_dataset, dict))
             if options.evaluate is None and validates:
                 options = options._replace(evaluate=self._validation_loss)
+            if _fsdp_version(trainer) == 2:
+                _shard(trainer)
             self._worker = options.join(trainer.model)
         return self._worker
 

@@ -314,8 +314,8 @@ class Worker:
         elif do == "evaluate":
             return self._evaluate(command)
         elif do == "save":
-            if self._link.rank == 0:
-                _files.save(Path(command["folder"]), self._replica, self._tokenizer, self._warn)
+            folder = Path(command["folder"])
+            _files.save(folder, self._replica, self._link, self._tokenizer, self._warn)
         else:
             return {"error": f"unknown command {do}; is this client from the same release?"}
         return {}

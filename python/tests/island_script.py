@@ -22,8 +22,10 @@ model = torch.nn.Sequential(torch.nn.Linear(3, 5), torch.nn.Tanh(), torch.nn.Lin
 if ranks > 1:
     dist.init_process_group("gloo")
 if kind == "fsdp":
+    from torch.distributed.algorithms._checkpoint.checkpoint_wrapper import checkpoint_wrapper
     from torch.distributed.fsdp import fully_shard
 
+    model[0] = checkpoint_wrapper(model[0])
     fully_shard(model[0])
     fully_shard(model)
 elif ranks > 1:

@@ -11,8 +11,10 @@ import subprocess
 import sys
 import tempfile
 import unittest
+from datetime import timedelta
 from pathlib import Path
 from typing import Any
+from unittest import mock
 
 import numpy as np
 
@@ -78,3 +80,18 @@ class IslandTest(unittest.TestCase):
         first, second = run("ddp", 2, 16)["seen"]
         self.assertEqual(first, [*range(16), *range(32, 48)])
         self.assertEqual(second, 2 * [*range(16, 32)])
+
+    def test_a_rank_that_comes_too_late_is_alone_too(self) -> None:
+        import torch.distributed as dist
+
+        from estafette import _island
+
+        store = dist.HashStore()
+        for rank in range(2):
+            group = mock.Mock(PrefixStore=dist.PrefixStore)
+            group.get_rank.return_value, group.get_world_size.return_value = rank, 2
+            group.distributed_c10d._get_default_store.return_value = store
+            own = dict(_PATIENCE=timedelta(milliseconds=10), _JOINS=iter([0]))
+            with mock.patch.dict(sys.modules, {"torch.distributed": group}):
+                with mock.patch.multiple(_island, **own):
+                    self.assertIsNone(_island.find("socket"))

@@ -104,21 +104,19 @@ record JoinRequest(
       wanted.put(spec.name(), spec);
       wanted.put(saved.apply(spec.name()), spec);
     }
-    // Earlier clients named the tensors of a lone DistributedDataParallel with its prefix.
+    Map<String, TensorSpec> unwrapped = new HashMap<>();
     for (TensorSpec spec : layout.tensors()) {
-      wanted.putIfAbsent(spec.name().replaceFirst("^module\\.", ""), spec);
-      wanted.putIfAbsent("module." + spec.name(), spec);
+      unwrapped.putIfAbsent(withoutWrappers(spec.name()), spec);
     }
     List<String> differences = new ArrayList<>();
     Set<String> matched = new HashSet<>();
     long[] offsets = new long[tensors.size()];
     for (int i = 0; i < offsets.length; i++) {
       Tensor own = tensors.get(i);
-      TensorSpec spec = wanted.get(own.name());
-      if (spec == null) {
+      TensorSpec spec = wanted.getOrDefault(own.name(), unwrapped.get(withoutWrappers(own.name())));
+      if (spec == null || !matched.add(spec.name())) {
         differences.add(own.name() + " " + own.shape() + " is not in the run's model");
       } else {
-        matched.add(spec.name());
         offsets[i] = spec.offset();
         if (!spec.shape().equals(own.shape())) {
           differences.add(
@@ -140,5 +138,10 @@ record JoinRequest(
               + (more > 0 ? "; and " + more + " more" : ""));
     }
     return offsets;
+  }
+
+  /** Earlier clients kept what DistributedDataParallel and checkpoint_wrapper add to a name. */
+  private static String withoutWrappers(String name) {
+    return name.replaceFirst("^module\\.", "").replace("_checkpoint_wrapped_module.", "");
   }
 }
