@@ -91,19 +91,40 @@ def test_islands_share_a_run_and_outlast_a_rank(estafette: Estafette) -> None:
     assert "0.weight" in load_file(run.model() / "model.safetensors")
 
 
-def test_a_task_of_a_job_is_one_island(estafette: Estafette) -> None:
+def test_an_island_with_a_hanging_rank_is_replaced(estafette: Estafette) -> None:
+    run = RunFolder(estafette.folder / "run")
+    train = estafette.start(
+        "train", "--plain", "--out", run.path, "--tokens", 10**7, "--set", "workers.timeout=3s",
+        *torchrun(2, write_script(estafette.folder, "fsdp.py", FSDP)),
+    )
+    train.until(run.pushes, "a push")
+    before = ranks_of(train)
+    before[1].suspend()
+    train.until(lambda: not any(rank.is_running() for rank in before), "the end of its ranks")
+    since = len(run.metrics())
+    train.until(lambda: run.pushes(since), "a push of new ranks")
+
+
+@pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGUSR1])
+def test_a_task_of_a_job_is_one_island(estafette: Estafette, number: int) -> None:
+    """The scheduler signals all processes, and the islands still hand in their rounds."""
     run = RunFolder(estafette.folder / "run")
     line = ["train", "--plain", "--job", "--host", "127.0.0.1", "--out", run.path,
-            "--tokens", 10**7,
+            "--tokens", 10**7, "--set", "local-steps.count=40",
             *torchrun(2, write_script(estafette.folder, "ddp.py"))]
     first = estafette.start(*line)
     first.until(run.pushes, "a push")
     second = estafette.start(*line)
     second.until(lambda: len({push["worker"] for push in run.pushes()}) == 2, "two islands")
     ranks = ranks_of(first) + ranks_of(second)
-    estafette.signal(signal.SIGTERM)
-    for each in first, second:
-        each.wait(130)
+    since = len(run.metrics())
+    for process in psutil.Process(second.process.pid).children(recursive=True):
+        process.send_signal(number)
+    second.signal(number)
+    second.wait(130)
+    assert "worker-1" in {push["worker"] for push in run.pushes(since)}, second
+    estafette.signal(number)
+    first.wait(130)
     assert len(ranks) == 4 and not psutil.wait_procs(ranks, timeout=10)[1]
 
 

@@ -55,9 +55,14 @@ def find(address: str) -> Optional[Island]:
         store.set(str(rank), "")  # A rank that comes later must not wait for this one.
         print("estafette: the other ranks have not joined, so this one is alone", file=sys.stderr)
         return None
-    same = all(store.get(key).decode() == address for key in keys)
-    if not same:
+    addresses = [store.get(key).decode() for key in keys]
+    if "" in addresses or len(set(addresses)) == ranks:
         return None
+    if len(set(addresses)) > 1:
+        raise RuntimeError(
+            f"the {ranks} ranks belong to {len(set(addresses))} workers (expected all on one"
+            " machine: give each machine a torchrun of its own, with --standalone)"
+        )
     if threads := os.environ.get("ESTAFETTE_THREADS"):
         torch = sys.modules["torch"]
         torch.set_num_threads(min(torch.get_num_threads(), max(1, int(threads) // ranks)))

@@ -7,10 +7,13 @@ import math
 from typing import Any, Mapping, Optional
 
 from ._feed import Feed, Options, Tally, advance
+from ._sharding import refuse_deepspeed
 from ._worker import Worker
 
 
 def attach(trainer: Any, package: str, options: Options) -> None:
+    if type(trainer.strategy).__name__ == "DeepSpeedStrategy" and trainer.num_devices > 1:
+        refuse_deepspeed()
     # Lightning comes under two names, and each accepts only callbacks of its own class.
     module = importlib.import_module("lightning.pytorch" if package == "lightning" else package)
     callback = type("Estafette", (_Hooks, module.Callback), {})

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import sys
-from typing import Any, Mapping, NamedTuple
+from typing import Any, Mapping, NamedTuple, NoReturn
 
 from ._link import Link
 
@@ -62,13 +62,30 @@ def gathered(tensors: Mapping[str, Any], model: Any, link: Link) -> dict[str, An
 
 
 def check(model: Any) -> None:
-    """Refuses the kinds of sharding whose parameters do not tell their place in the whole."""
-    old = any(type(module).__name__ == "FullyShardedDataParallel" for module in model.modules())
-    if old or any(hasattr(parameter, "ds_id") for parameter in model.parameters()):
+    """Refuses the ways to spread a model over ranks that an island cannot follow."""
+    kinds = {type(module).__name__ for module in model.modules()}
+    if "DeepSpeedEngine" in kinds or any(hasattr(each, "ds_id") for each in model.parameters()):
+        refuse_deepspeed()
+    if "FullyShardedDataParallel" in kinds:
         raise ValueError(
-            f"the model is sharded by {'FullyShardedDataParallel' if old else 'DeepSpeed'}"
+            "the model is sharded by FullyShardedDataParallel"
             " (expected DistributedDataParallel, or FSDP2's fully_shard)"
         )
+    # Its ranks need the same batches, and would get different ones.
+    most = 1 if gathering_modules(model) else 0
+    for name, parameter in model.named_parameters():
+        if is_sharded(parameter) and sum(not p.is_replicate() for p in parameter.placements) > most:
+            raise ValueError(
+                f"{name} is divided by tensor parallelism (expected DistributedDataParallel, or"
+                " FSDP2's fully_shard alone)"
+            )
+
+
+def refuse_deepspeed() -> NoReturn:
+    raise ValueError(
+        "the model is trained by DeepSpeed, whose optimizer keeps its own copy of the parameters"
+        " (expected DistributedDataParallel, or FSDP2's fully_shard)"
+    )
 
 
 def gathering_modules(model: Any) -> list[Any]:

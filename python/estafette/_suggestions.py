@@ -8,13 +8,16 @@ from typing import Sequence
 
 SUGGESTION = re.compile(r"(  (sample|chat|export|watch|resume) +)\S.* (?:generate|checkpoint|status"
                         r"|train --resume) ")
+_ADVICE = re.compile(r"  (warning|caution) |estafette: ")
+# Without a value, which would make it a part of a command.
+_OPTION = re.compile(r"--(lr|batch)(?=[.,;)]|$| or )")
 
 
 def in_python(line: str, folder: Path, again: Sequence[str]) -> str:
     """`again` has the keywords that a resume needs besides the folder, such as `reward=...`."""
     found = SUGGESTION.match(line)
     if found is None:
-        return line
+        return _OPTION.sub(r"\1=", line) if _ADVICE.match(line) else line
     here = Path.cwd()
     name = repr(str(folder.relative_to(here) if here in folder.parents else folder))
     run = f"estafette.Run({name})"

@@ -9,7 +9,7 @@ from typing import Any, Iterator, Optional
 
 from transformers import TrainerCallback
 
-from . import _system
+from . import _sharding, _system
 from ._feed import Feed, Options, Tally, advance
 from ._worker import Worker
 
@@ -26,6 +26,8 @@ def attach(trainer: Any, options: Options) -> None:
             f"{type(trainer).__name__} repeats its batches to generate from them, so they cannot"
             " be dealt to workers (expected a trainer on fixed data, such as SFTTrainer)"
         )
+    if getattr(trainer, "is_deepspeed_enabled", False) and args.world_size > 1:
+        _sharding.refuse_deepspeed()
     if _fsdp_version(trainer) == 1:
         raise ValueError(
             "the trainer shards with FSDP1, whose parameters do not tell their place in the whole"

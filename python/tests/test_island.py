@@ -20,6 +20,8 @@ import numpy as np
 
 from mock_node import EVALUATED, IN, OUT, Worker
 
+from estafette import _island, _sharding
+
 if not importlib.util.find_spec("torch") or sys.platform != "linux":
     raise unittest.SkipTest("needs torch on Linux")
 
@@ -81,17 +83,48 @@ class IslandTest(unittest.TestCase):
         self.assertEqual(first, [*range(16), *range(32, 48)])
         self.assertEqual(second, 2 * [*range(16, 32)])
 
+
+def find(store: Any, rank: int, ranks: int, address: str) -> Any:
+    """What that rank finds, without a process group."""
+    group = mock.Mock(PrefixStore=lambda prefix, whole: whole)
+    group.get_rank.return_value, group.get_world_size.return_value = rank, ranks
+    group.distributed_c10d._get_default_store.return_value = store
+    with mock.patch.dict(sys.modules, {"torch.distributed": group}):
+        with mock.patch.object(_island, "_PATIENCE", timedelta(milliseconds=10)):
+            return _island.find(address)
+
+
+class NoIslandTest(unittest.TestCase):
+    def setUp(self) -> None:
+        self.torch = importlib.import_module("torch")
+        self.store = self.torch.distributed.HashStore()
+
     def test_a_rank_that_comes_too_late_is_alone_too(self) -> None:
-        import torch.distributed as dist
+        self.assertEqual([find(self.store, rank, 2, "a") for rank in range(2)], [None, None])
 
-        from estafette import _island
+    def test_ranks_on_two_machines_are_refused(self) -> None:
+        for rank, address in enumerate("aab"):
+            self.store.set(str(rank), address)
+        with self.assertRaisesRegex(RuntimeError, "4 ranks belong to 2 workers"):
+            find(self.store, 3, 4, "b")
 
-        store = dist.HashStore()
-        for rank in range(2):
-            group = mock.Mock(PrefixStore=dist.PrefixStore)
-            group.get_rank.return_value, group.get_world_size.return_value = rank, 2
-            group.distributed_c10d._get_default_store.return_value = store
-            own = dict(_PATIENCE=timedelta(milliseconds=10), _JOINS=iter([0]))
-            with mock.patch.dict(sys.modules, {"torch.distributed": group}):
-                with mock.patch.multiple(_island, **own):
-                    self.assertIsNone(_island.find("socket"))
+    def test_the_stages_of_a_pipeline_are_refused(self) -> None:
+        with self.assertRaisesRegex(ValueError, "stages of a pipeline"):
+            _island.merged([{"tensors": [["first", [2]]]}, {"tensors": [["second", [2]]]}])
+
+    def test_other_wrappers_are_refused(self) -> None:
+        for wrapper in "DeepSpeedEngine", "FullyShardedDataParallel":
+            model = type(wrapper, (self.torch.nn.Linear,), {})(1, 1)
+            with self.assertRaisesRegex(ValueError, "by " + wrapper.removesuffix("Engine")):
+                _sharding.check(model)
+
+    def test_tensor_parallelism_is_refused(self) -> None:
+        from torch.distributed.tensor.parallel import ColwiseParallel, parallelize_module
+
+        dist = self.torch.distributed
+        dist.init_process_group("gloo", store=self.store, rank=0, world_size=1)
+        self.addCleanup(dist.destroy_process_group)
+        mesh = dist.device_mesh.init_device_mesh("cpu", (1,))
+        model = parallelize_module(self.torch.nn.Linear(2, 2), mesh, ColwiseParallel())
+        with self.assertRaisesRegex(ValueError, "weight is divided by tensor parallelism"):
+            _sharding.check(model)

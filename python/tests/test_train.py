@@ -90,6 +90,8 @@ def test_a_notebook_keeps_text_as_text_and_no_invitation() -> None:
      "  export    estafette.Run({}).export('my-model.gguf', dtype='q8_0', path=0)"),
     ("  resume    estafette train --resume --out runs/a --plain",
      "  resume    estafette.train(resume=True, out={}, reward=...)"),
+    ("  warning   The loss rose. Next time, lower --lr or raise --batch.",
+     "  warning   The loss rose. Next time, lower lr= or raise batch=."),
     ("  chat      the model's own template", "  chat      the model's own template"),
 ])
 def test_a_run_suggests_calls_and_no_commands(line: str, call: str) -> None:

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Starts, signals and ends other processes. */
 public final class PlatformProcesses {
@@ -59,6 +60,17 @@ public final class PlatformProcesses {
    */
   public static void handleSignalsOfChildren() {
     inJob = true;
+  }
+
+  /**
+   * For a program that knows nothing of that, and would die of the scheduler's warning. It gets the
+   * signal ignored, which its own children inherit.
+   */
+  public List<String> ignoringJobWarning(List<String> command) {
+    return inJob && !windows
+        ? Stream.concat(Stream.of("sh", "-c", "trap '' USR1; exec \"$@\"", "sh"), command.stream())
+            .toList()
+        : command;
   }
 
   /** Starts a program, which receives its arguments exactly as they are given. */

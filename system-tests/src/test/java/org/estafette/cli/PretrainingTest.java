@@ -81,6 +81,25 @@ final class PretrainingTest {
   }
 
   @Test
+  void aResumedRunShouldTakeTheStepsThatAreLeft() {
+    run(
+        START.replace("simulate", "train")
+            + " --epochs 0.5 --workers 3 --set history.record=true --set management.port=0");
+    run("train --resume --out #/run --epochs 1 --plain");
+    assertThat(run("history check #/run --json"))
+        .contains("\"servers\":2", "\"steps_open\":0", "\"violations\":[]");
+  }
+
+  @Test
+  void aRunThatIsExtendedBeyondItsEstimatedPassShouldSaySo() throws IOException {
+    Files.writeString(dir.resolve("a.txt"), "The robot liked to count.\n".repeat(40_000));
+    run(START + " --tokens 200");
+    String resume = "train --resume --out #/run --dry-run --tokens ";
+    assertThat(run(resume + "400")).doesNotContain("data.stream=counted");
+    assertThat(run(resume + "1M")).contains("data.stream=counted");
+  }
+
+  @Test
   void aCopyOfARunShouldGoOnFromACheckpointWithoutAJumpInTheRate() throws IOException {
     run(START.replace("simulate", "train") + " --tokens 2000 --workers 1 --set management.port=0");
     Path checkpoint = CheckpointLocator.open(dir.resolve("run")).folder();

@@ -63,6 +63,9 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
       }
       opener.notices().accept(Notice.caution(difference));
     }
+    if (dataset instanceof StreamedText text && needsCount(config, text)) {
+      opener.notices().accept(Notice.caution(repeatsEarly(config, text)));
+    }
     return new SettledData(config, dataset);
   }
 
@@ -176,6 +179,16 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
         && (!config.epochs().off()
             || (StreamSection.of(config).weights().isEmpty()
                 && config.tokens() > text.passTokens()));
+  }
+
+  /** Counting now would number the text anew, and the run would forget what it has used. */
+  private static String repeatsEarly(RunConfig config, StreamedText text) {
+    return String.format(
+        Locale.ROOT,
+        "the run is to take %,d tokens, but after %,d it repeats some while others are unused,"
+            + " because its text was not counted; start such a run with --set data.stream=counted",
+        config.tokens(),
+        text.passTokens());
   }
 
   private static boolean allowsEpochs(RunPlan plan) {

@@ -130,10 +130,14 @@ public final class Processes implements AutoCloseable {
         i -> {
           StartingProcess process =
               StartingProcess.start(
-                  platform, transport, toString(), command, environment(i), file(i, ".out"));
+                  platform, transport, toString(), commandLine(), environment(i), file(i, ".out"));
           LOG.info("started {} for worker {} of this node", process, i);
           return process;
         });
+  }
+
+  private List<String> commandLine() {
+    return RankLauncher.isIn(command) ? platform.processes().ignoringJobWarning(command) : command;
   }
 
   private Path file(int index, String suffix) {
