@@ -70,6 +70,8 @@ if library == "transformers":
         eval_dataset=samples[:4], processing_class=tokenizer,
     )
     estafette.attach(trainer)
+    if is_sharded:
+        trainer.evaluate()  # It shards the model, and leaves some of it gathered.
     ready()
     trainer.train()
     trainer.save_model(saved)

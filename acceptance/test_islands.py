@@ -91,6 +91,17 @@ def test_islands_share_a_run_and_outlast_a_rank(estafette: Estafette) -> None:
     assert "0.weight" in load_file(run.model() / "model.safetensors")
 
 
+@pytest.mark.parametrize(("failure", "said"), [
+    ("1 / 0", "status 1: [rank1]: ZeroDivisionError"),
+    ("os.kill(os.getpid(), 9)", "Signal 9 (SIGKILL)"),
+])
+def test_a_failed_rank_shows_its_cause(estafette: Estafette, failure: str, said: str) -> None:
+    wrapping = f"import os\n{FSDP}if os.environ['RANK'] == '1':\n    {failure}\n"
+    script = write_script(estafette.folder, "failing.py", wrapping)
+    ended = estafette.run("train", "--plain", *torchrun(2, script), status=7)
+    assert any(said in line for line in ended.screen.splitlines() if "status 1" in line), ended
+
+
 def test_an_island_with_a_hanging_rank_is_replaced(estafette: Estafette) -> None:
     run = RunFolder(estafette.folder / "run")
     train = estafette.start(

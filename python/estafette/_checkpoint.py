@@ -11,6 +11,7 @@ from typing import Any, Iterator, Mapping, Union
 
 import numpy as np
 
+from ._sharding import gathering_modules, is_sharded, local, part_of, reshard
 from ._tensors import as_real
 
 _TYPES = {
@@ -43,6 +44,7 @@ def load_into(model: Any, checkpoint: Union[str, Path], *, partial: bool = False
     if isinstance(model, Mapping):
         targets, needed = dict(model), dict(model)
     else:
+        reshard(gathering_modules(model))
         targets = model.state_dict(keep_vars=True)
         needed = {n: p for n, p in model.named_parameters() if p.requires_grad and p.numel() > 0}
     unwrapped = {_WRAPPERS.sub("", name): target for name, target in targets.items()}
@@ -71,7 +73,9 @@ def load_into(model: Any, checkpoint: Union[str, Path], *, partial: bool = False
             as_real(target)[...] = array
         else:
             # Converted before it leaves the CPU, because Apple's GPUs have no float64.
-            real = as_real(target).detach()
+            real = as_real(local(target)).detach()
+            if is_sharded(target):
+                array = array[part_of("a tensor", target, 0).slices]
             real.copy_(sys.modules["torch"].from_numpy(array).to(real.dtype))
 
 

@@ -48,6 +48,8 @@ class Feed:
         whole = length_of(loader)
         self.per_epoch = math.ceil(whole / worker._dealer.stride(loader)) if whole else None
         """None if the loader has no length."""
+        self.first_step = 0
+        """Where the trainer begins. Its own checkpoint may be ahead of the run's."""
         self.max_steps = math.inf
         self.max_epochs = math.inf
         self._batches = self._endless()
@@ -88,7 +90,7 @@ class Feed:
             return
         count = self.per_epoch
         if count is not None and not self._begun:
-            count -= self._batches_in(self._worker.position) % count
+            count -= self._batches_in(max(self._worker.position, self.first_step)) % count
         self._begun = True
         for batch in itertools.islice(self._batches, count):
             if batch is self:

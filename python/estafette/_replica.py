@@ -36,9 +36,7 @@ class Replica:
         self._pinned: Optional[int] = None
 
     def _reshard(self) -> None:
-        """A copy that FSDP has gathered would hide the parameters, and miss their change."""
-        for module in self._gathering:
-            module.reshard()
+        _sharding.reshard(self._gathering)
 
     def map(self, command: Mapping[str, Any]) -> None:
         with open(command["file"], "r+b") as file:

@@ -93,6 +93,12 @@ def gathering_modules(model: Any) -> list[Any]:
     return [one for one in model.modules() if hasattr(one, "reshard") and hasattr(one, "unshard")]
 
 
+def reshard(gathering: list[Any]) -> None:
+    """A copy that FSDP has gathered would hide the parameters, and miss their change."""
+    for module in gathering:
+        module.reshard()
+
+
 def is_divided(loader: Any) -> bool:
     """Whether each rank gets other batches from it, by DistributedSampler or by Accelerate."""
     if loader is None:

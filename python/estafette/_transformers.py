@@ -44,9 +44,17 @@ def _fsdp_version(trainer: Any) -> Optional[int]:
 
 def _shard(trainer: Any) -> None:
     """Sharding replaces the parameters, and the trainer would do it only after it has joined."""
+    _sharding.reshard(_sharding.gathering_modules(trainer.model))  # After an evaluation.
     trainer.create_optimizer()
     trainer.model, trainer.optimizer = trainer.accelerator.prepare(trainer.model, trainer.optimizer)
     trainer.model_wrapped = trainer.model
+
+
+def _refuse_checkpoint(*arguments: Any, **named: Any) -> None:
+    raise ValueError(
+        "with FSDP, resume_from_checkpoint would overwrite the run's model (expected"
+        " trainer.train() without it: `estafette train --resume` continues the run)"
+    )
 
 
 class _Callback(TrainerCallback):
@@ -65,6 +73,8 @@ class _Callback(TrainerCallback):
             "save_model": self._in_turn,
             "_save_checkpoint": self._in_turn,
         }
+        if _fsdp_version(trainer):
+            wrappers["_load_from_checkpoint"] = _refuse_checkpoint
         for name, wrapper in wrappers.items():
             setattr(trainer, name, functools.partial(wrapper, getattr(trainer, name)))
 
@@ -93,7 +103,8 @@ class _Callback(TrainerCallback):
     def _loader(self, original: Any) -> Feed:
         args = self._trainer.args
         seed = args.seed if args.data_seed is None else args.data_seed
-        return Feed(self._joined(), original(), args.gradient_accumulation_steps, seed)
+        loader = original()  # First, because it keeps the columns that the unwrapped model takes.
+        return Feed(self._joined(), loader, args.gradient_accumulation_steps, seed)
 
     def _train(self, original: Any, model: Any, inputs: Any, *more: Any, **named: Any) -> Any:
         self._tally.batch(inputs)
@@ -127,6 +138,9 @@ class _Callback(TrainerCallback):
         if behind > 0:
             advance(parts["lr_scheduler"], behind)
             state.global_step += behind
+            # Otherwise the first loss in its log is divided by the steps of its predecessors too.
+            self._trainer._globalstep_last_logged = state.global_step
+        self._feed.first_step = state.global_step
 
     def on_step_end(self, args: Any, state: Any, control: Any, **parts: Any) -> None:
         worker = self._joined()

@@ -7,6 +7,7 @@ from pathlib import Path
 
 import torch
 import torch.distributed as dist
+from safetensors.torch import save_file
 from torch.utils.data import DataLoader, DistributedSampler, TensorDataset
 
 sys.path.insert(0, str(Path(__file__).parent.parent))
@@ -44,6 +45,11 @@ for numbers, x, y in worker.share(loader):
     optimizer.step()
     seen += numbers.tolist()
     worker.step(loss, tokens=len(x))
+if kind == "fsdp":
+    whole = {"2.weight": torch.arange(5.0)[None], "0.bias": torch.arange(5.0)}
+    save_file(whole, out / f"{rank}.safetensors")
+    estafette.load_into(model, out / f"{rank}.safetensors", partial=True)
+    assert all(model.state_dict()[name].full_tensor().equal(whole[name]) for name in whole)
 (out / f"{rank}.json").write_text(json.dumps(seen))
 if ranks > 1:
     dist.destroy_process_group()

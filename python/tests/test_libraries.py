@@ -102,6 +102,18 @@ class LibrariesTest(unittest.TestCase):
 
         self.check(script)
 
+    def test_a_trainer_whose_checkpoint_is_ahead_of_the_run_takes_its_other_steps(self) -> None:
+        def script(model: Any, checkpoint: Any = None) -> None:
+            arguments = transformers.TrainingArguments(**ARGUMENTS, save_steps=3)
+            trainer = transformers.Trainer(model, arguments, train_dataset=SAMPLES)
+            estafette.attach(trainer)
+            trainer.train(checkpoint)
+
+        whole = self.samples_of(script, Run(0))
+        # The trainer begins its second epoch, while the run lacks a step of the first.
+        resumed = self.samples_of(lambda model: script(model, "out/checkpoint-3"), Run(0, at=2))
+        self.assertEqual(resumed, whole[8:20])
+
     def test_a_trainer_of_trl(self) -> None:
         tokenizer = transformers.AutoTokenizer.from_pretrained(TOKENIZER)
 

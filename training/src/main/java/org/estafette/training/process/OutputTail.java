@@ -24,7 +24,7 @@ public record OutputTail(String reason, boolean hung, List<String> lines) {
    * @param startOffset length of the file when the process was started
    */
   static OutputTail of(Path output, long startOffset) {
-    return of(read(output, startOffset));
+    return of(RankOutput.ofFailedRank(read(output, startOffset)));
   }
 
   /** The last lines that a process has written from that offset on, without blank ones. */
