@@ -13,7 +13,7 @@ from typing import Any, Callable, Mapping
 
 from ._link import Link
 from ._replica import Replica
-from ._sharding import gathered, is_sharded
+from ._sharding import gathered, is_sharded, state_of
 from ._tensors import plain
 
 
@@ -74,7 +74,7 @@ def _describe_model(folder: Path, model: Any) -> Any:
     (folder / "config.json").write_text(json.dumps(config))
     if getattr(model, "generation_config", None) is not None:
         model.generation_config.to_json_file(folder / "generation_config.json")
-    return model.state_dict(keep_vars=True)
+    return state_of(model)
 
 
 def _describe_adapter(folder: Path, model: Any, trained: Mapping[Any, str]) -> dict[str, Any]:
@@ -88,7 +88,7 @@ def _describe_adapter(folder: Path, model: Any, trained: Mapping[Any, str]) -> d
     if config.is_prompt_learning:
         raise ValueError("PEFT computes what it saves of a learned prompt")
     prefix = "" if wrapped else "base_model.model."
-    state = model.state_dict(keep_vars=True)
+    state = state_of(model)
     # PEFT would gather sharded tensors, for which it needs all ranks. It gets empty ones instead.
     shown = {name: _empty_like(t) if is_sharded(t) else t for name, t in state.items()}
     originals = {id(shown[name]): tensor for name, tensor in state.items()}

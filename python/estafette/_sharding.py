@@ -47,13 +47,19 @@ def part_of(name: str, tensor: Any, rank: int) -> Part:
     return Part(tuple(slice(part.start, part.stop) for part in ranges), is_first)
 
 
+def state_of(model: Any) -> Any:
+    """Its state dict, in which a sharded parameter is the model's own object."""
+    # Some models override state_dict without its options.
+    has_shards = any(map(is_sharded, model.parameters()))
+    return model.state_dict(keep_vars=True) if has_shards else model.state_dict()
+
+
 def gathered(tensors: Mapping[str, Any], model: Any, link: Link) -> dict[str, Any]:
-    """Some of the model's tensors, whole. All ranks must call it, but only rank 0 names any."""
+    """Some of the model's parameters, whole. All ranks must call it, but only rank 0 names any."""
     sharded = {id(tensor) for tensor in tensors.values() if is_sharded(tensor)}
-    state = {} if isinstance(model, Mapping) else model.state_dict(keep_vars=True)
-    names = {id(each): name for name, each in state.items() if id(each) in sharded}
+    state = {} if isinstance(model, Mapping) else dict(model.named_parameters())
     wholes = {}
-    for name in link.of_all(list(names.values()))[0]:
+    for name in link.of_all([name for name, each in state.items() if id(each) in sharded])[0]:
         # Only one is on the device at a time.
         whole = state[name].detach().to(state[name].device_mesh.device_type).full_tensor()
         if link.rank == 0:
@@ -71,7 +77,7 @@ def check(model: Any) -> None:
             "the model is sharded by FullyShardedDataParallel"
             " (expected DistributedDataParallel, or FSDP2's fully_shard)"
         )
-    # Its ranks need the same batches, and would get different ones.
+    # With tensor parallelism, the ranks need the same batches, but an island deals them out.
     most = 1 if gathering_modules(model) else 0
     for name, parameter in model.named_parameters():
         if is_sharded(parameter) and sum(not p.is_replicate() for p in parameter.placements) > most:

@@ -9,7 +9,7 @@ from typing import Sequence
 SUGGESTION = re.compile(r"(  (sample|chat|export|watch|resume) +)\S.* (?:generate|checkpoint|status"
                         r"|train --resume) ")
 _ADVICE = re.compile(r"  (warning|caution) |estafette: ")
-# Without a value, which would make it a part of a command.
+# An option that is followed by a value belongs to a command, and stays as it is.
 _OPTION = re.compile(r"--(lr|batch)(?=[.,;)]|$| or )")
 
 

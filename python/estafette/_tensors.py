@@ -179,10 +179,11 @@ def tensors_of(model: Any, buffers: bool) -> Iterator[tuple[str, Tensor]]:
         if parameter.requires_grad and parameter.numel() > 0:
             yield plain(name), _TorchTensor(parameter)
     if buffers:
-        saved = set(map(plain, model.state_dict()))
+        # This leaves out those in a checkpoint_wrapper, which the runs of earlier releases lack.
+        saved = model.state_dict().keys()
         for name, buffer in model.named_buffers():
             inexact = buffer.is_floating_point() or buffer.is_complex()
-            if plain(name) in saved and inexact and buffer.numel() > 0:
+            if name in saved and inexact and buffer.numel() > 0:
                 yield plain(name), _Buffer(buffer, name.endswith("running_var"))
 
 

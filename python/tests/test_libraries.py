@@ -200,6 +200,17 @@ class LibrariesTest(unittest.TestCase):
         node.check()
         return folder
 
+    def test_a_model_whose_state_dict_takes_no_options_is_described(self) -> None:
+        from estafette import _files, _link, _replica
+
+        model = llama()
+        model.model.norm.requires_grad_(False)
+        whole = model.state_dict()
+        model.state_dict = lambda: whole
+        alone = object.__new__(_link.Link)
+        _files.save(Path(), _replica.Replica(model, False), alone, None, self.fail)
+        self.assertEqual(list(load_file("frozen.safetensors")), ["model.norm.weight"])
+
     def test_frozen_tensors_are_saved_once(self) -> None:
         model = llama()
         model.get_input_embeddings().requires_grad_(False)

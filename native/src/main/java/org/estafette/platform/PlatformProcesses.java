@@ -63,8 +63,8 @@ public final class PlatformProcesses {
   }
 
   /**
-   * For a program that knows nothing of that, and would die of the scheduler's warning. It gets the
-   * signal ignored, which its own children inherit.
+   * In a job, makes a command and its children ignore SIGUSR1. Slurm sends that before its time
+   * limit, and torchrun would die of it.
    */
   public List<String> ignoringJobWarning(List<String> command) {
     return inJob && !windows
