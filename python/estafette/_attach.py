@@ -13,7 +13,8 @@ def attach(
     loader: Any = None,
     *,
     evaluate: Optional[Measure] = None,
-    buffers: bool = False,
+    buffers: Optional[bool] = None,
+    frozen: Optional[bool] = None,
     tokenizer: Any = None,
     launch: Optional[str] = None,
 ) -> Any:
@@ -23,10 +24,10 @@ def attach(
         loader = estafette.attach(accelerator, loader)  # Accelerate, after prepare()
 
     evaluate: as for Worker.evaluate. A trainer of transformers uses its eval_dataset by default.
-    buffers, launch: as for join.
+    buffers, frozen, launch: as for join.
     tokenizer: as for join. A trainer of transformers uses its own by default.
     """
-    options = Options(evaluate, buffers, tokenizer, launch)
+    options = Options(evaluate, buffers, frozen, tokenizer, launch)
     kinds = {(kind.__module__.split(".")[0], kind.__name__) for kind in type(trainer).__mro__}
     if ("accelerate", "Accelerator") in kinds and loader is not None:
         from . import _accelerate

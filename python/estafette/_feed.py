@@ -15,7 +15,8 @@ class Options(NamedTuple):
     """Those of attach()."""
 
     evaluate: Optional[Measure]
-    buffers: bool
+    buffers: Optional[bool]
+    frozen: Optional[bool]
     tokenizer: Any
     launch: Optional[str]
 
@@ -24,6 +25,7 @@ class Options(NamedTuple):
             model,
             optimizer=optimizer,
             buffers=self.buffers,
+            frozen=self.frozen,
             tokenizer=self.tokenizer,
             launch=self.launch,
         )

@@ -17,6 +17,16 @@ from ._sharding import gathered, is_sharded, state_of
 from ._tensors import plain
 
 
+def offer(replica: Replica, tokenizer: Any) -> dict[str, Any]:
+    """What a process that joins says about its files."""
+    fields: dict[str, Any] = {}
+    if config := whole_config(replica.model):
+        fields["config"] = config
+    if tokenizer is not None or is_pretrained(replica.model):
+        fields["files"] = True
+    return fields
+
+
 def is_pretrained(model: Any) -> bool:
     """Whether it is a model of transformers or PEFT."""
     return _is_peft(model) or hasattr(getattr(model, "config", None), "to_json_string")

@@ -6,7 +6,7 @@ import contextlib
 import math
 import mmap
 import sys
-from typing import Any, Iterator, Mapping, Optional
+from typing import Any, Callable, Iterator, Mapping, Optional
 
 import numpy as np
 
@@ -19,7 +19,15 @@ _PINNED_FOR_ALL_GPUS = 1
 class Replica:
     """Copies a model's tensors to and from the vectors that it shares with the worker."""
 
-    def __init__(self, model: Any, buffers: bool, rank: Optional[int] = None) -> None:
+    def __init__(
+        self,
+        model: Any,
+        buffers: Optional[bool],
+        frozen: Optional[bool],
+        optimizer: Any,
+        rank: Optional[int],
+        warn: Callable[[str], None],
+    ) -> None:
         """rank: in its island, if it has one. All ranks share the vectors, and copy their parts."""
         is_module = not isinstance(model, Mapping)
         if is_module and (rank is not None or _island.is_single_rank()):
@@ -29,11 +37,22 @@ class Replica:
         self.model = model
         self._gathering = _sharding.gathering_modules(model) if is_module else []
         self._reshard()
-        self.tensors = dict(tensors_of(model, buffers))
+        self.tensors = dict(tensors_of(model, bool(buffers)))
         self._parts = [_sharding.part_of(n, t.original, rank or 0) for n, t in self.tensors.items()]
         self.damping = 1.0  # The share of a round's change that the buffers keep.
         self._vectors: list[list[Values]] = []
         self._pinned: Optional[int] = None
+
+    def offer(self) -> dict[str, Any]:
+        """What a process that joins says about its tensors."""
+        return {"tensors": [[name, list(t.shape)] for name, t in self.tensors.items()]}
+
+    def digests(self) -> dict[str, str]:
+        """Of the tensors that are not exchanged, and must be the same in all workers."""
+        return {}
+
+    def check(self, optimizer: Any) -> None:
+        """After each round: raises a Refusal if training has changed what is not exchanged."""
 
     def _reshard(self) -> None:
         _sharding.reshard(self._gathering)

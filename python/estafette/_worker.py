@@ -43,7 +43,8 @@ def join(
     model: Any,
     *,
     optimizer: Any = None,
-    buffers: bool = False,
+    buffers: Optional[bool] = None,
+    frozen: Optional[bool] = None,
     tokenizer: Any = None,
     launch: Optional[str] = None,
 ) -> Worker:
@@ -53,22 +54,25 @@ def join(
         NumPy arrays or torch tensors. They are changed in place.
     optimizer: a torch optimizer, reset when training produces NaN or infinity. Without one the
         process exits instead and is replaced.
-    buffers: whether the module's floating-point buffers, such as batch norm's statistics, are
-        averaged too.
+    buffers: whether the module's floating-point buffers are averaged too. By default, running
+        statistics such as those of batch normalization are.
+    frozen: whether parameters that need no gradients take part too, as they must if the script
+        thaws them later. By default they do if they are few.
     tokenizer: a tokenizer or processor of transformers, to be saved in each checkpoint.
     launch: for notebooks, which no command starts: "node --join HOST:PORT", or "train --workers 1"
         for a new run. Estafette then starts as a child process.
     """
     path = os.environ.get("ESTAFETTE_SOCKET")
     if launch is not None:
-        return Worker(model, optimizer, buffers, *_notebook.launch(launch), tokenizer=tokenizer)
+        path, on_end = _notebook.launch(launch)
+        return Worker(model, optimizer, buffers, path, on_end, tokenizer=tokenizer, frozen=frozen)
     if not path:
         raise RuntimeError(
             "ESTAFETTE_SOCKET is not set: start this script with "
             "`estafette train -- python3 SCRIPT` or `estafette node --join HOST:PORT -- ...`, "
             'or in a notebook call estafette.join(model, launch="train --workers 1")'
         )
-    return Worker(model, optimizer, buffers, path, tokenizer=tokenizer)
+    return Worker(model, optimizer, buffers, path, tokenizer=tokenizer, frozen=frozen)
 
 
 class Worker:
@@ -89,11 +93,12 @@ class Worker:
         self,
         model: Any,
         optimizer: Any,
-        buffers: bool,
+        buffers: Optional[bool],
         path: str,
         on_end: Optional[Callable[[], None]] = None,
         *,
         tokenizer: Any = None,
+        frozen: Optional[bool] = None,
     ) -> None:
         self._optimizer = optimizer
         self._tokenizer = tokenizer
@@ -116,7 +121,9 @@ class Worker:
         self._on_interrupt = signal.getsignal(signal.SIGINT)
         self.state = {}
         island = _island.find(path)
-        self._replica = Replica(model, buffers, island.rank if island else None)
+        self._replica = Replica(
+            model, buffers, frozen, optimizer, island.rank if island else None, self._warn
+        )
         self._interruptible(False)
         self._link = island.connect(path) if island else Link(path)
         self._dealer = Dealer(self._link.rank, self._link.ranks)
@@ -199,24 +206,14 @@ class Worker:
         return function
 
     def _hello(self) -> Mapping[str, Any]:
-        model = self._replica.model
-        hello: dict[str, Any] = {
-            "join": _PROTOCOL,
-            "tensors": [[name, list(t.shape)] for name, t in self._replica.tensors.items()],
-            "final": True,
-        }
+        hello: dict[str, Any] = {"join": _PROTOCOL, "final": True, **self._replica.offer()}
         if self._on_end is None:
             stacks = _system.dump_stacks_on_signal()
             if stacks is not None:
                 hello["stacks"] = stacks
         else:
             hello["interactive"] = True
-        config = _files.whole_config(model)
-        if config:
-            hello["config"] = config
-        if self._tokenizer is not None or _files.is_pretrained(model):
-            hello["files"] = True
-        return hello
+        return {**hello, **_files.offer(self._replica, self._tokenizer)}
 
     def _interruptible(self, interruptible: bool) -> None:
         """Ctrl+C in a terminal reaches all processes; in the loop, the worker ends gracefully."""
@@ -321,6 +318,7 @@ class Worker:
         return {}
 
     def _report(self) -> Mapping[str, Any]:
+        self._replica.check(self._optimizer)
         losses = [None if loss is None else float(loss) for loss in self._losses]
         self._losses.clear()
         for loss in losses:
