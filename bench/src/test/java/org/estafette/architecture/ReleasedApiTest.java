@@ -34,7 +34,8 @@ final class ReleasedApiTest {
             "281805e0/api.list",
             "4bfdb558/api.list",
             "4dc0e19d/api.list",
-            "61a5adb46/api.list")
+            "61a5adb46/api.list",
+            "dd2dad461/api.list")
         .allSatisfy((name, types) -> assertThat(types).hasSizeGreaterThan(150));
   }
 }

@@ -13,7 +13,9 @@ import org.estafette.format.model.PretrainedModelsTest;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.Releases;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.process.Python;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("system")
 final class ReleasedTunedRunsTest {
   private static final Path RELEASED = Releases.FOLDER;
+  private static final Path SEVENTH = RELEASED.resolve("dd2dad461");
 
   @TempDir Path dir;
 
@@ -94,19 +97,53 @@ final class ReleasedTunedRunsTest {
 
   private void resumeRunOfSixthRelease(String name, String option, String length) throws Exception {
     Path release = RELEASED.resolve("61a5adb46");
-    Path run = copy(release.resolve(name));
+    List<String> options = new ArrayList<>(List.of(option, length));
+    options.addAll(List.of("--data", release.resolve("text.txt").toString()));
+    if (name.equals("lora")) {
+      options.addAll(List.of("--base", PretrainedModelsTest.folder("stories260K").toString()));
+    }
+    resume(release.resolve(name), options);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"scheduled", "all-reduce"})
+  void aCompressedRunShouldGoOnWithItsCodec(String name) throws Exception {
+    String text = SEVENTH.resolve("text.txt").toString();
+    resume(SEVENTH.resolve(name), List.of("--tokens", "28000", "--data", text), "exchange");
+  }
+
+  @Test
+  void aStreamedRunShouldGoOnWithItsSourcesAndTheirWeights() throws Exception {
+    List<String> options = new ArrayList<>(List.of("--tokens", "14000"));
+    options.addAll(List.of("--data", SEVENTH.resolve("text.txt").toString()));
+    options.addAll(List.of("--data", SEVENTH.resolve("stories.txt").toString()));
+    options.addAll(List.of("--set", "data.tokenizer=" + SEVENTH.resolve("shape")));
+    resume(SEVENTH.resolve("streamed"), options, "data.stream", "data.weights");
+  }
+
+  @Test
+  @Tag("acceptance")
+  void aScriptShouldGoOnFromItsModel() throws Exception {
+    List<String> options = new ArrayList<>(List.of("--tokens", "6400", "--"));
+    options.addAll(Python.command("numpy", SEVENTH.resolve("line.py")));
+    resume(SEVENTH.resolve("script"), options);
+  }
+
+  /**
+   * Verifies a copy of the folder, and trains it on.
+   *
+   * @param keptKeys must keep their values, like those for merging and reading
+   */
+  private void resume(Path folder, List<String> options, String... keptKeys) throws Exception {
+    Path run = copy(folder);
     JsonNode before = new ObjectMapper().readTree(run.resolve("summary.json").toFile());
     RunConfig began = ConfigReader.recorded(run.resolve("config.conf"));
     InProcessCli.Result verified = InProcessCli.call("checkpoint", "verify", run.toString());
     assertThat(verified.status()).as(verified.err()).isZero();
 
     List<String> command = new ArrayList<>(List.of("train", "--resume", "--out", run.toString()));
-    command.addAll(List.of("--plain", option, length));
-    command.addAll(List.of("--data", release.resolve("text.txt").toString()));
-    command.addAll(List.of("--set", "data.cache=" + dir.resolve("cache")));
-    if (name.equals("lora")) {
-      command.addAll(List.of("--base", PretrainedModelsTest.folder("stories260K").toString()));
-    }
+    command.addAll(List.of("--plain", "--set", "data.cache=" + dir.resolve("cache")));
+    command.addAll(options);
     InProcessCli.Result resumed = InProcessCli.call(command.toArray(String[]::new));
     assertThat(resumed.status()).as(resumed.err()).isZero();
     assertThat(resumed.out()).contains("resumed from");
@@ -116,7 +153,9 @@ final class ReleasedTunedRunsTest {
     assertThat(after.get("validation_loss").asDouble())
         .isLessThan(before.get("validation_loss").asDouble() + 0.1);
     RunConfig now = ConfigReader.recorded(run.resolve("config.conf"));
-    for (String key : List.of("outer", "topology", "relay", "data.rules")) {
+    List<String> keys = new ArrayList<>(List.of("outer", "topology", "relay", "data.rules"));
+    keys.addAll(List.of(keptKeys));
+    for (String key : keys) {
       assertThat(now.source().getAnyRef("estafette." + key))
           .isEqualTo(began.source().getAnyRef("estafette." + key));
     }
