@@ -21,8 +21,8 @@ import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server of asynchronous Local-SGD (arXiv 2401.09135, Algorithm 2). No worker waits for a
- * slower one, or for one that fails.
+ * The server of asynchronous Local-SGD (arXiv 2401.09135, Algorithm 2). The workers of a common
+ * round wait for each other, but only briefly for one that is late or has failed.
  *
  * <pre>
  * when a worker pushes Δ, computed from version v:
