@@ -6,7 +6,7 @@
   <version>${revision}</version>
   <packaging>pom</packaging>
   <name>Estafette</name>
-  <description>Actor-based asynchronous Local-SGD: train one model on many workers of unequal speed, without waiting.</description>
+  <description>Actor-based asynchronous Local-SGD: train one model on many workers of unequal speed.</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>

@@ -29,7 +29,8 @@ if TYPE_CHECKING:
     from ._checkpoint import load, load_into
     from ._command import Error
     from ._run import Run, train
-    from ._worker import Measure, RunOver, Share, Worker, join
+    from ._share import Share
+    from ._worker import Measure, RunOver, Worker, join
 else:
     # Imported on first use, because the command `estafette` is in this package and needs no NumPy.
     def __getattr__(name: str) -> Any:

@@ -15,6 +15,7 @@ def attach(
     evaluate: Optional[Measure] = None,
     buffers: Optional[bool] = None,
     frozen: Optional[bool] = None,
+    divide: bool = False,
     tokenizer: Any = None,
     launch: Optional[str] = None,
 ) -> Any:
@@ -25,9 +26,10 @@ def attach(
 
     evaluate: as for Worker.evaluate. A trainer of transformers uses its eval_dataset by default.
     buffers, frozen, launch: as for join.
+    divide: as for Worker.share.
     tokenizer: as for join. A trainer of transformers uses its own by default.
     """
-    options = Options(evaluate, buffers, frozen, tokenizer, launch)
+    options = Options(evaluate, buffers, frozen, divide, tokenizer, launch)
     kinds = {(kind.__module__.split(".")[0], kind.__name__) for kind in type(trainer).__mro__}
     if ("accelerate", "Accelerator") in kinds and loader is not None:
         from . import _accelerate

@@ -6,7 +6,7 @@ import contextlib
 import itertools
 import random
 import sys
-from typing import Any, Iterable, Iterator, Optional, Sequence
+from typing import Any, Generator, Iterable, Iterator, Optional, Sequence
 
 import numpy as np
 
@@ -15,7 +15,7 @@ class Epoch:
     """The batches of any iterable. Those that are left out are produced too, and dropped."""
 
     def __init__(self, loader: Iterable[Any], number: int, seed: int) -> None:
-        self._loader = loader
+        self.loader = loader
         self._number = number
         self._seed = int(np.random.SeedSequence([seed, number]).generate_state(1)[0])
         self._batches: Optional[Iterator[Any]] = None
@@ -25,11 +25,19 @@ class Epoch:
         """Its batches or, if only the end can tell, those so far."""
         return self._produced
 
+    def certain_length(self) -> Optional[int]:
+        """Its batches, if they are known without reading it, and the same in every epoch."""
+        return None
+
+    def items(self) -> Iterator[Any]:
+        """All its batches, from the first on."""
+        return self._seeded(self.loader)
+
     def take(self, first: int, stride: int) -> Iterator[tuple[int, Any]]:
         """Every stride-th batch from the first on, with its index."""
-        once = isinstance(self._loader, Iterator)
+        once = isinstance(self.loader, Iterator)
         if self._batches is None or (first < self._produced and not once):
-            self._batches, self._produced = self._seeded(self._loader), 0
+            self._batches, self._produced = self._seeded(self.loader), 0
         for batch in self._batches:
             index = self._produced
             self._produced += 1
@@ -38,8 +46,8 @@ class Epoch:
 
     def _seeded(self, items: Iterable[Any], chunk: int = 1) -> Iterator[Any]:
         """The items, drawn with random numbers that depend on seed and epoch alone."""
-        self._prepare(self._loader, set())
-        numbers = _RandomNumbers(self._seed)
+        self._prepare(self.loader, set())
+        numbers = RandomNumbers(self._seed)
         with numbers.in_use():
             remaining = iter(items)
         while True:
@@ -70,29 +78,57 @@ class Epoch:
 class _SequenceEpoch(Epoch):
     """A list of batches."""
 
-    _loader: Sequence[Any]
+    loader: Sequence[Any]
 
     def length(self) -> int:
-        return len(self._loader)
+        return len(self.loader)
+
+    def certain_length(self) -> Optional[int]:
+        return len(self.loader)
 
     def take(self, first: int, stride: int) -> Iterator[tuple[int, Any]]:
-        return ((i, self._loader[i]) for i in range(first, self.length(), stride))
+        return ((i, self.loader[i]) for i in range(first, self.length(), stride))
 
 
-class _SampledEpoch(Epoch):
+class SampledEpoch(Epoch):
     """A DataLoader with a sampler: only the indices of the batches that are left out are drawn."""
 
-    _loader: Any
+    loader: Any
 
     def length(self) -> int:
-        return length_of(self._loader) or self._produced
+        return length_of(self.loader) or self._produced
+
+    def certain_length(self) -> Optional[int]:
+        """A sampler that makes batches in its own way often only estimates their number."""
+        sampler = self._unwrapped().batch_sampler
+        while hasattr(sampler, "batch_sampler"):  # Accelerate's wrapper.
+            sampler = sampler.batch_sampler
+        is_usual = sampler is None or type(sampler) is sys.modules["torch"].utils.data.BatchSampler
+        return length_of(self.loader) if is_usual else None
+
+    def _unwrapped(self) -> Any:
+        return getattr(self.loader, "base_dataloader", self.loader)
+
+    def items(self) -> Iterator[Any]:
+        """The indices of the samples in each batch."""
+        plain = self._unwrapped()
+        return self._seeded(plain.sampler if plain.batch_sampler is None else plain.batch_sampler, 256)
+
+    def load(self, indices: Iterator[Any]) -> Generator[Any, None, None]:
+        """The batches with these indices."""
+        self._prepare(self.loader, set())
+        return self._load(lambda _: indices)
 
     def take(self, first: int, stride: int) -> Iterator[tuple[int, Any]]:
-        if first >= (length_of(self._loader) or sys.maxsize):
-            return
-        loader = _narrowed(self._loader, lambda all_: self._indices(all_, first, stride))
+        if first < (length_of(self.loader) or sys.maxsize):
+            batches = self._load(lambda all_: self._indices(all_, first, stride))
+            with contextlib.closing(batches):
+                yield from zip(itertools.count(first, stride), batches)
+
+    def _load(self, select: Any) -> Generator[Any, None, None]:
+        loader = _narrowed(self.loader, select)
         try:
-            yield from zip(itertools.count(first, stride), loader)
+            yield from loader
         finally:
             # Accelerate takes a loader that was left early for the active one.
             if loader in getattr(getattr(loader, "gradient_state", 0), "dataloader_references", ()):
@@ -110,7 +146,7 @@ def epoch_of(loader: Iterable[Any], number: int, seed: int) -> Epoch:
     data: Any = torch.utils.data if torch else None
     if data and isinstance(loader, data.DataLoader):
         if not isinstance(loader.dataset, data.IterableDataset):
-            return _SampledEpoch(loader, number, seed)
+            return SampledEpoch(loader, number, seed)
     return (_SequenceEpoch if isinstance(loader, Sequence) else Epoch)(loader, number, seed)
 
 
@@ -132,6 +168,7 @@ def _narrowed(loader: Any, select: Any) -> Any:
         name = "sampler" if loader.batch_sampler is None else "batch_sampler"
         fields[name] = _Selection(fields[name], select)
         fields["_iterator"] = None  # Persistent workers would go on with the former sampler.
+        fields["in_order"] = True
     return copy
 
 
@@ -147,7 +184,7 @@ class _Selection:
         yield from self._select(self._sampler)
 
 
-class _RandomNumbers:
+class RandomNumbers:
     """Other states for the global generators of Python, NumPy and torch."""
 
     def __init__(self, seed: int) -> None:

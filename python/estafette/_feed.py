@@ -8,6 +8,7 @@ import warnings
 from typing import Any, Iterator, Mapping, NamedTuple, Optional
 
 from ._epoch import length_of
+from ._loop import Loop, Plan
 from ._worker import Measure, Worker, join
 
 
@@ -17,6 +18,7 @@ class Options(NamedTuple):
     evaluate: Optional[Measure]
     buffers: Optional[bool]
     frozen: Optional[bool]
+    divide: bool
     tokenizer: Any
     launch: Optional[str]
 
@@ -35,7 +37,7 @@ class Options(NamedTuple):
 
 
 class Feed:
-    """A worker's batches for a trainer, which counts epochs and steps itself.
+    """A worker's equal share of the batches, for a trainer in a run without a queue.
 
     A trainer needs epochs of one length. If the batches do not divide evenly, an epoch therefore
     ends with the first of the next, as with torch's DistributedSampler.
@@ -56,6 +58,10 @@ class Feed:
         self.max_epochs = math.inf
         self._batches = self._endless()
         self._begun = False
+
+    def begin(self, plan: Plan) -> None:
+        """Tells the run how long the training is."""
+        self._worker._begin_loop(self._loader, plan)
 
     @property
     def dataset(self) -> Any:
@@ -78,7 +84,7 @@ class Feed:
     def _endless(self) -> Iterator[Any]:
         """All batches, with the feed itself after each pass over a loader without a length."""
         dealer = self._worker._dealer
-        while not self._worker.should_stop and dealer.epochs < self.max_epochs:
+        while self._worker._end is None and dealer.epochs < self.max_epochs:
             before = dealer.dealt
             yield from dealer.deal(self._loader, self._seed, self._batches_in)
             if dealer.empty():
@@ -88,16 +94,65 @@ class Feed:
 
     def __iter__(self) -> Iterator[Any]:
         self._worker._wake()
-        if self._worker.position >= self.max_steps:
+        if self._worker._position >= self.max_steps:
             return
         count = self.per_epoch
         if count is not None and not self._begun:
-            count -= self._batches_in(max(self._worker.position, self.first_step)) % count
+            count -= self._batches_in(max(self._worker._position, self.first_step)) % count
         self._begun = True
         for batch in itertools.islice(self._batches, count):
             if batch is self:
                 return
             yield batch
+
+
+class QueueFeed:
+    """A worker's batches from the run's queue, for a trainer.
+
+    The trainer sees the length that one process would have. One of its epochs lasts until the run
+    hands this worker a step of the next.
+    """
+
+    def __init__(self, worker: Worker, loader: Any) -> None:
+        worker.share(loader)  # Tells the worker that the loop ends by itself.
+        self._worker = worker
+        self._loader = loader
+        self.loop: Optional[Loop] = None
+        self.pace = 1.0
+        """The steps that the trainer counts for each of the run's."""
+
+    def begin(self, plan: Plan, own_steps: Optional[float]) -> Loop:
+        """own_steps: those that the trainer expects to take; None if it does not know."""
+        self.loop = loop = self._worker._begin_loop(self._loader, plan._replace(aligned=True))
+        if own_steps and loop.expected_steps:
+            self.pace = own_steps / loop.expected_steps
+        return loop
+
+    @property
+    def dataset(self) -> Any:
+        return self._loader.dataset
+
+    def __len__(self) -> int:
+        return len(self._loader)
+
+    def counted(self, ahead: int = 0) -> int:
+        """The steps that the trainer is to have counted, now or so many of the run's later."""
+        assert self.loop is not None
+        return int((self._worker._global_step - self.loop.start + ahead) * self.pace + 1e-6)
+
+    def __iter__(self) -> Iterator[Any]:
+        loop = self.loop
+        if loop is None:
+            yield from self.before_training()
+            loop = self.loop
+        if loop is not None and loop.ready():
+            epoch = loop.epoch
+            while loop.ready() and loop.epoch <= epoch:
+                yield loop.take_batch()
+
+    def before_training(self) -> Iterator[Any]:
+        """For a script that looks at the trainer's loader."""
+        return iter(self._loader)
 
 
 class Tally:
@@ -114,11 +169,14 @@ class Tally:
         if loss is not None:
             self._losses.append(loss.detach().float().mean())
 
+    def has_losses(self) -> bool:
+        return bool(self._losses)
+
     def step(self, worker: Worker, *, mean: bool) -> None:
         """mean: whether the losses have yet to be divided by the number of batches."""
         losses, tokens = self._losses, self._tokens
         self._losses, self._tokens = [], 0
-        if not worker.should_stop:
+        if worker._end is None:
             loss = sum(losses) / (len(losses) if mean else 1) if losses else None
             worker.step(loss, tokens=max(1, int(tokens)))
 

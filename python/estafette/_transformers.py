@@ -4,13 +4,17 @@ from __future__ import annotations
 
 import contextlib
 import functools
+import math
 import os
-from typing import Any, Iterator, Optional
+import sys
+from typing import Any, Iterator, Optional, Union
 
 from transformers import TrainerCallback
 
 from . import _sharding, _system
-from ._feed import Feed, Options, Tally, advance
+from ._feed import Feed, Options, QueueFeed, Tally, advance
+from ._loop import Plan
+from ._schedules import is_scheduler
 from ._worker import Worker
 
 
@@ -33,7 +37,8 @@ def attach(trainer: Any, options: Options) -> None:
             "the trainer shards with FSDP1, whose parameters do not tell their place in the whole"
             ' (expected FSDP2: fsdp_config={"version": 2})'
         )
-    trainer.add_callback(_Callback(trainer, options))
+    # It comes first, because the others act on the step count that it corrects.
+    trainer.callback_handler.callbacks.insert(0, _Callback(trainer, options))
 
 
 def _fsdp_version(trainer: Any) -> Optional[int]:
@@ -66,6 +71,7 @@ class _Callback(TrainerCallback):
         self._tally = Tally()
         self._worker: Optional[Worker] = None
         self._saving = False
+        self._clock: Optional[_Clock] = None
         trainer.args.ignore_data_skip = True  # The run knows where to go on.
         wrappers: dict[str, Any] = {
             "get_train_dataloader": self._loader,
@@ -73,6 +79,12 @@ class _Callback(TrainerCallback):
             "save_model": self._in_turn,
             "_save_checkpoint": self._in_turn,
         }
+        optional = {
+            "set_initial_training_values": self._with_room,
+            "get_batch_samples": self._batches,
+            "_maybe_log_save_evaluate": self._report,
+        }
+        wrappers.update({name: each for name, each in optional.items() if hasattr(trainer, name)})
         if _fsdp_version(trainer):
             wrappers["_load_from_checkpoint"] = _refuse_checkpoint
         for name, wrapper in wrappers.items():
@@ -89,7 +101,7 @@ class _Callback(TrainerCallback):
                 options = options._replace(evaluate=self._validation_loss)
             if _fsdp_version(trainer) == 2:
                 _shard(trainer)
-            self._worker = options.join(trainer.model)
+            self._worker = trainer.estafette_worker = options.join(trainer.model)
         return self._worker
 
     def _validation_loss(self) -> float:
@@ -100,17 +112,42 @@ class _Callback(TrainerCallback):
         )
         return float(result.metrics["eval_loss"])
 
-    def _loader(self, original: Any) -> Feed:
+    def _plan(self, steps: Optional[int] = None) -> Plan:
         args = self._trainer.args
         seed = args.seed if args.data_seed is None else args.data_seed
+        return Plan("whole", None, args.gradient_accumulation_steps, seed, self._options.divide, steps)
+
+    def _loader(self, original: Any) -> Union[Feed, QueueFeed]:
         loader = original()  # First, because it keeps the columns that the unwrapped model takes.
-        return Feed(self._joined(), loader, args.gradient_accumulation_steps, seed)
+        worker, plan = self._joined(), self._plan()
+        if worker._queued:
+            return QueueFeed(worker, loader)
+        return Feed(worker, loader, plan.batches_per_step, plan.seed)
+
+    def _with_room(self, original: Any, *arguments: Any, **named: Any) -> Any:
+        """The run ends the training, so the trainer must not run out of epochs before it does."""
+        self._epochs, *rest = original(*arguments, **named)
+        worker = self._joined()
+        return (self._epochs * (worker._shards + 1 if worker._queued else 1), *rest)
+
+    def _batches(self, original: Any, batches: Any, count: int, *more: Any) -> Any:
+        if self._clock is None:
+            return original(batches, count, *more)
+        real, items = original(batches, self._clock.begin_step(), *more)
+        return self._clock.padded(real, count), items
+
+    def _report(self, original: Any, *arguments: Any, **named: Any) -> Any:
+        if self._clock is not None:
+            self._clock.skip_repetitions()
+        return original(*arguments, **named)
 
     def _train(self, original: Any, model: Any, inputs: Any, *more: Any, **named: Any) -> Any:
+        if self._clock is not None and self._clock.skips_batch():
+            return sys.modules["torch"].zeros((), device=self._trainer.args.device)
         self._tally.batch(inputs)
         loss = original(model, inputs, *more, **named)
         self._tally.loss(loss)
-        return loss
+        return loss if self._clock is None else loss * self._clock.counted_as
 
     def _in_turn(self, original: Any, *arguments: Any, **named: Any) -> Any:
         # Rank 0 locks for its island, since it may need the other ranks to save.
@@ -133,8 +170,19 @@ class _Callback(TrainerCallback):
         worker = self._joined()
         worker._optimizer = parts["optimizer"]
         self._feed = parts["train_dataloader"]
+        if isinstance(self._feed, QueueFeed):
+            # A limit of steps counts for each worker, and epochs count for the run.
+            plan = self._plan(state.max_steps * worker._shards if args.max_steps > 0 else None)
+            if args.max_steps <= 0:
+                epochs = math.ceil(args.num_train_epochs)
+                is_cut = epochs != args.num_train_epochs
+                plan = plan._replace(epochs=epochs, steps=state.max_steps if is_cut else None)
+            state.num_train_epochs = getattr(self, "_epochs", state.num_train_epochs)
+            self._clock = _Clock(self._trainer, worker, self._feed, plan)
+            return
+        self._feed.begin(self._plan(state.max_steps * worker._shards))
         self._feed.max_steps = state.max_steps
-        behind = min(worker.position, state.max_steps) - state.global_step
+        behind = min(worker._position, state.max_steps) - state.global_step
         if behind > 0:
             advance(parts["lr_scheduler"], behind)
             state.global_step += behind
@@ -144,11 +192,77 @@ class _Callback(TrainerCallback):
 
     def on_step_end(self, args: Any, state: Any, control: Any, **parts: Any) -> None:
         worker = self._joined()
-        if self._feed.per_epoch is not None:
-            state.epoch = state.global_step / self._feed.steps_per_epoch()
         self._tally.step(worker, mean=False)
-        if worker.should_stop:
+        if self._clock is not None:
+            self._clock.end_step(control)
+        elif self._feed.per_epoch is not None:
+            state.epoch = state.global_step / self._feed.steps_per_epoch()
+        if worker._end is not None:
             control.should_training_stop = True
 
     def on_train_end(self, args: Any, state: Any, control: Any, **parts: Any) -> None:
+        self._clock = None
         self._joined().finish()
+
+
+class _Clock:
+    """Makes a trainer count the steps of the run, of which its worker takes any number."""
+
+    def __init__(self, trainer: Any, worker: Worker, feed: QueueFeed, plan: Plan) -> None:
+        self._trainer, self._worker, self._feed = trainer, worker, feed
+        state = trainer.state
+        self._loop = feed.begin(plan, state.max_steps)
+        scheduler = getattr(trainer.lr_scheduler, "scheduler", trainer.lr_scheduler)
+        if is_scheduler(scheduler):
+            worker._schedules.follow(scheduler, feed.pace, self._loop.start)
+        self._counted = feed.counted() if self._loop.ready() else state.max_steps
+        # Otherwise the first loss in its log is divided by the steps of its predecessors too.
+        state.global_step = trainer._globalstep_last_logged = self._counted
+        self.counted_as = 1
+        """The steps by which the count goes on. The logged loss is divided by them."""
+        self._padding = self._real = 0
+        self._repeats = False
+
+    def begin_step(self) -> int:
+        """Returns the number of its batches."""
+        after = min(self._feed.counted(ahead=1), self._trainer.state.max_steps)
+        self.counted_as = max(0, after - self._counted)
+        return min(self._loop.pending, self._loop.plan.batches_per_step) if self._loop.ready() else 0
+
+    def padded(self, batches: list[Any], count: int) -> list[Any]:
+        """The trainer expects a short step only as its own last of an epoch."""
+        self._real = len(batches)
+        self._padding = max(0, count - len(batches)) if batches else 0
+        return batches[:1] * self._padding + batches
+
+    def skips_batch(self) -> bool:
+        if self._real:
+            self._trainer.current_gradient_accumulation_steps = self._real
+        self._padding -= 1
+        return self._padding >= 0
+
+    def end_step(self, control: Any) -> None:
+        state, args, before = self._trainer.state, self._trainer.args, self._counted
+        if self._loop.ready():
+            self._counted = max(before, min(before + self.counted_as, state.max_steps - 1))
+        else:
+            control.should_training_stop = True
+            is_complete = self._worker._end is None
+            self._counted = state.max_steps if is_complete else before + self.counted_as
+        state.global_step, self._repeats = self._counted, self._counted == before
+        if self._loop.steps_of_epoch:
+            state.epoch = self._counted / self._feed.pace / self._loop.steps_of_epoch
+        # The count may have jumped over the step at which one of these is due.
+        for name, flag in ("logging", "should_log"), ("eval", "should_evaluate"), ("save", "should_save"):
+            every = getattr(state, f"{name}_steps")
+            by_steps = getattr(args, f"{name}_strategy", None) == "steps" and every
+            is_delayed = name == "eval" and self._counted < (args.eval_delay or 0)
+            if by_steps and not is_delayed and self._counted // every > before // every:
+                setattr(control, flag, True)
+
+    def skip_repetitions(self) -> None:
+        """A count that has stayed the same was logged and saved before."""
+        if self._repeats:
+            control = self._trainer.control
+            control.should_log = control.should_evaluate = control.should_save = False
+        self._repeats = False

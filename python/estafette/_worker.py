@@ -4,31 +4,45 @@ from __future__ import annotations
 
 import atexit
 import contextlib
-import itertools
 import json
 import math
 import os
+import reprlib
 import signal
 import sys
 import threading
 import traceback
+import zlib
 from pathlib import Path
-from typing import Any, Callable, Generic, Iterable, Iterator, Mapping, Optional, Tuple, TypeVar
-from typing import Union
+from typing import Any, Callable, Iterable, Mapping, NamedTuple, NoReturn, Optional, Tuple, Union
 
 from . import _files, _island, _notebook, _system
 from ._dealer import Dealer, Place
 from ._link import Link
+from ._loop import Loop, Plan
+from ._refusal import Refusal
 from ._replica import Replica
+from ._schedules import Schedules
+from ._share import Batch, Share
 
 _PROTOCOL = 1
 # More losses in a row that are not finite than a GradScaler needs to find its scale.
 _MAX_OVERFLOWS = 50
 # A script that begins more epochs after the run's end is taken for an endless loop.
 _MAX_LATE_EPOCHS = 1000
+# The digests of more tensors are joined, so that they fit into a message.
+_MAX_DIGESTS = 64
 
 Measure = Callable[[], Union[float, Tuple[float, float]]]
-Batch = TypeVar("Batch")
+
+
+class Order(NamedTuple):
+    """A step from the run's queue: `count` units from `first` on, with `left` such in its round."""
+
+    first: int
+    count: int  # type: ignore[assignment]
+    left: int
+    progress: float
 
 
 class RunOver(SystemExit):
@@ -78,13 +92,8 @@ def join(
 class Worker:
     """This process's connection to a run."""
 
-    learning_rate_scale: float = 1.0
-    """The scheduled learning rate, as a fraction of its peak."""
-
-    shards: int = 1
-
-    position: int = 0
-    """Steps taken on the shard before, by any worker."""
+    interrupted: bool = False
+    """Whether the run was stopped before it had finished, as by Ctrl+C or a time limit."""
 
     state: dict[str, Any]
     """JSON that is kept after each round, for a successor of this process and for --resume."""
@@ -102,7 +111,25 @@ class Worker:
     ) -> None:
         self._optimizer = optimizer
         self._tokenizer = tokenizer
-        self._shard = 0
+        self._shard, self._shards, self._position = 0, 1, 0
+        self._rate = 1.0
+        self._global_step = 0.0
+        self._units = 0  # Of a step, if the run has a queue.
+        self._order: Optional[Order] = None
+        self._changed = threading.Condition()
+        self._stepping = threading.current_thread()
+        self._follows_loops = False  # Whether the worker wants to be told of the script's loops.
+        self._loop: Optional[Loop] = None
+        self._told: Optional[str] = None  # The kind of the loop that the worker knows.
+        self._about_loop: Mapping[str, Any] = {}
+        self._digests: Optional[dict[str, str]] = None
+        self._loops = self._epochs = self._next_start = self._dealt = 0
+        self._open_losses: list[Any] = []  # Those of the run's present step.
+        self._open_tokens = 0
+        self._schedules = Schedules(self)
+        # What the script has looked at shows what it counts on.
+        self._counts_on_equal_shares = self._knows_position = False
+        self._follows_run = self._follows_rate = self._waits_for_stop = False
         self._expected: Optional[int] = None  # The position, if the worker simply goes on.
         self._losses: list[Any] = []
         self._overflows = 0
@@ -142,9 +169,50 @@ class Worker:
         self._shard = shard
 
     @property
+    def shards(self) -> int:
+        """The parts of the training data, which is the number of the run's --workers."""
+        self._counts_on_equal_shares = True
+        return self._shards
+
+    @shards.setter
+    def shards(self, shards: int) -> None:
+        self._shards = shards
+
+    @property
+    def position(self) -> int:
+        """The steps that this worker and its predecessors have taken."""
+        self._knows_position = True
+        return self._position
+
+    @position.setter
+    def position(self, position: int) -> None:
+        self._position = position
+
+    @property
+    def global_step(self) -> int:
+        """The steps of all workers together, as one process would count them."""
+        self._follows_run = True
+        return int(self._global_step)
+
+    @property
+    def learning_rate_scale(self) -> float:
+        """The scheduled learning rate, as a fraction of its peak."""
+        self._follows_run = self._follows_rate = True
+        return self._rate
+
+    @learning_rate_scale.setter
+    def learning_rate_scale(self, scale: float) -> None:
+        self._rate = scale
+
+    @property
+    def _queued(self) -> bool:
+        return self._units > 0
+
+    @property
     def should_stop(self) -> bool:
         """Whether the run is over. Without this check or share(), step() ends the script."""
         self._checks_stop = True
+        self._waits_for_stop |= self._loops == 0  # As in `while not worker.should_stop`.
         return self._end is not None
 
     def share(
@@ -154,20 +222,27 @@ class Worker:
         epochs: Optional[int] = 1,
         batches_per_step: int = 1,
         seed: int = 0,
+        scheduler: Any = None,
+        divide: bool = False,
     ) -> Share[Batch]:
-        """This worker's batches of a loader that all workers have, from where its shard stands.
+        """This worker's batches of a loader that all workers have, from where the run stands.
 
-        A loop over them ends when the run does, or when all workers are out of data. The model
-        then holds the run's parameters. Each further loop is the next epoch.
+        A loop over them ends when its epochs are trained, or when the run is over. The model then
+        holds the run's parameters. Each further loop is the next epoch.
 
         loader: a DataLoader or a list, of which only this worker's batches are loaded, or any
             other iterable.
         epochs: how many one loop takes; None to go on until the run is over.
         batches_per_step: how many the script takes between two calls of step().
         seed: decides how each epoch is shuffled, in place of the script's own seeds.
+        scheduler: a learning-rate scheduler of torch that is made for one process, and stepped
+            with the optimizer. It follows the steps of all workers together.
+        divide: whether a slow worker may get parts of batches. The loss must be their mean.
         """
         self._checks_stop = self._needs_model = self._knows_shard = True
-        return Share(self, loader, epochs, batches_per_step, seed)
+        if scheduler is not None:
+            self._schedules.follow(getattr(scheduler, "scheduler", scheduler), 1, self._next_start)
+        return Share(self, loader, epochs, batches_per_step, seed, divide)
 
     def step(self, loss: Any = None, tokens: int = 1) -> None:
         """Ends a local step. At the end of a round the parameters are exchanged in place.
@@ -175,26 +250,99 @@ class Worker:
         loss: of this step, a number or a tensor with one element, which stays on its device.
         tokens: tokens (or samples) in this step; the run's length is measured in them.
         """
+        if self._told is None or (self._idle and self._told != "own"):
+            self._tell_loop({"kind": "own"})
         self._wake()
         if self._end is not None:
             raise RunOver(self._end)
         self._steps += 1
+        self._stepping = threading.current_thread()
         if self._steps == 1:
             self._check_seed()
-        self._losses.append(loss.detach() if hasattr(loss, "detach") else loss)
-        self._expected = self.position + 1
-        self._send({"tokens": int(tokens)})
+        self._open_losses.append(loss.detach() if hasattr(loss, "detach") else loss)
+        self._open_tokens += int(tokens)
+        if self._loop is None or not self._loop.pending:
+            self._end_step()
+
+    def _end_step(self) -> None:
+        """Ends the run's step, which is usually one of the script's."""
+        losses = [loss for loss in self._open_losses if loss is not None]
+        loss = losses[0] if len(losses) == 1 else sum(losses) / len(losses) if losses else None
+        steps = 1 if self._loop is None or self._loop.over else self._loop.covered
+        self._losses += [loss] * steps
+        self._expected = self._position + 1
+        self._send({"tokens": self._open_tokens, **({"steps": steps} if steps > 1 else {})})
+        self._open_losses, self._open_tokens = [], 0
         self._serve()
 
     def finish(self) -> None:
         """Ends training: waits until the other workers have too, and loads the run's model.
 
-        A loop over share() does this itself, unless it is left with `break`.
+        The others take the batches that are left. A loop over share() does this itself, also at a
+        `break`.
         """
         self._checks_stop = self._needs_model = True
+        self._wait_for_others()
+        if self._loop is not None:
+            self._loop.close()
+
+    def stop(self) -> None:
+        """Ends the whole run as finished, as for early stopping, and loads its final model."""
+        self._checks_stop = self._needs_model = True
+        if self._end is None:
+            self._idle = False
+            self._wait_for_others(stop=True)
+        self.finish()
+
+    def _wait_for_others(self, **more: bool) -> None:
         if self._end is None and not self._idle:
-            self._send({"last": True, "wait": self._dealer.epochs})
+            self._open_losses, self._open_tokens = [], 0
+            self._send({"last": True, "wait": self._dealer.epochs, **more})
             self._serve()
+
+    def _begin_loop(self, loader: Iterable[Any], plan: Plan) -> Loop:
+        if self._end is not None:
+            self._late_epochs += 1
+            if self._late_epochs > _MAX_LATE_EPOCHS:
+                raise RunOver(self._end)
+        if self._queued and self._loop is not None and not self._loop.over:
+            self._loop.leave()
+        self._loop = loop = Loop(self, loader, plan)
+        loop.begin()
+        if loop.number == 1 and self._follows_rate and self._about_loop.get("scheduled"):
+            self._warn(
+                "learning_rate_scale has ended with the script's first loop, because the run cannot"
+                " know how many follow (expected --tokens, or one loop with epochs=N)"
+            )
+        if plan.divide and not self._queued and loop.number == 0:
+            self._warn(
+                "divide=True has no effect, because each worker of this run has its own part of the"
+                " data (expected a new run with shards.queue, which is the default)"
+            )
+        return loop
+
+    def _tell_loop(self, loop: Mapping[str, Any]) -> Mapping[str, Any]:
+        """Returns the run's answer, which is empty if there is none."""
+        self._told, self._about_loop = loop["kind"], {}
+        if self._follows_loops and self._end is None:
+            if self._digests is None:
+                self._digests = _fewer(self._replica.digests())
+            self._send({"loop": {**loop, "tensors": self._digests}})
+            self._serve()
+            if "refusal" in self._about_loop:
+                self._refuse(Refusal(self._about_loop["refusal"]))
+        return self._about_loop
+
+    def _reach(self, step: float) -> None:
+        """The run has come to that step."""
+        self._global_step = max(self._global_step, step)
+        self._schedules.reach(self._global_step)
+
+    def _refuse(self, why: Refusal) -> NoReturn:
+        if self._follows_loops:
+            self._send({"refusal": str(why)})
+        self._end = str(why)
+        raise why
 
     def evaluate(self, function: Measure) -> Measure:
         """Registers a function that evaluates the global model at each validation.
@@ -252,6 +400,15 @@ class Worker:
 
     def _serve(self) -> None:
         """Executes the worker's commands until it is the script's turn."""
+        try:
+            self._obey()
+        except Refusal as why:
+            self._refuse(why)
+        finally:
+            with self._changed:
+                self._changed.notify_all()
+
+    def _obey(self) -> None:
         while self._end is None:
             command = self._link.receive()
             if command is None:
@@ -260,25 +417,39 @@ class Worker:
             do = command["do"]
             if do == "step":
                 return self._begin_step(command)
+            if do == "loop":
+                self._about_loop, self._rate = command, command.get("rate", self._rate)
+                return None
             if do == "idle":
-                self._idle = True
+                self._idle, self._order = True, None
+                if "units" in command:
+                    self._take_place(command)
                 return self._interruptible(True)
             if do == "end":
                 return self._ended(command.get("reason", "the run is over"))
             self._send(self._answer(do, command))
 
     def _begin_step(self, command: Mapping[str, Any]) -> None:
+        self._take_place(command)
+        self._rate = command.get("rate", 1.0)
+        self._replica.damping = command.get("buffers", 1.0)
+        if self._queued:
+            self._order = Order(*(command[name] for name in Order._fields))
+        if self._loop is None or self._told == "own":
+            progress = self._order.progress if self._order else self._position * self._shards
+            self._global_step = max(self._global_step, progress)
+
+    def _take_place(self, command: Mapping[str, Any]) -> None:
         place = Place(command.get("shard", 0), command.get("shards", 1), command.get("at", 0))
         # Between two loops the script's own count of batches is the better one.
         goes_on = self._expected in (place.steps, -1)
-        if not goes_on or (place.shard, place.shards) != (self._shard, self.shards):
+        if not goes_on or (place.shard, place.shards) != (self._shard, self._shards):
             self._dealer.move(place)
-        self._shard, self.shards, self.position = place
-        self.learning_rate_scale = command.get("rate", 1.0)
-        self._replica.damping = command.get("buffers", 1.0)
+        self._shard, self._shards, self._position = place
+        self._units = command.get("units", 0)
 
     def _ended(self, reason: str) -> None:
-        self._end = reason
+        self._end, self._order = reason, None
         self._link.close()
         self._dealer.stop()
         if sys.platform == "win32":
@@ -290,6 +461,7 @@ class Worker:
         if self._has_final:
             self._interruptible(True)
         elif self._needs_model:
+            self.interrupted = True
             print("estafette: this worker has left without the run's final model", file=sys.stderr)
             if self._on_end is None:
                 raise RunOver(reason)  # The code after the loop would save another in its place.
@@ -297,6 +469,7 @@ class Worker:
     def _answer(self, do: str, command: Mapping[str, Any]) -> Mapping[str, Any]:
         if do == "map":
             self._replica.map(command)
+            self._follows_loops = command.get("loops", False)
             self.state = command.get("state", {})
             self._saved_state = json.dumps(self.state)
         elif do in ("read", "write", "add"):
@@ -304,7 +477,7 @@ class Worker:
                 self._reset()
             self._replica.transfer(do, command)
             if command.get("final"):
-                self._has_final = True
+                self._has_final, self.interrupted = True, command.get("interrupted", False)
                 return {"stays": self._checks_stop}
         elif do == "losses":
             return self._report()
@@ -357,103 +530,43 @@ class Worker:
             except Exception:  # It is the user's function, and training can continue without it.
                 traceback.print_exc()
                 return {"failed": traceback.format_exc(limit=1)}
-        values = result if isinstance(result, tuple) else (result,)
-        return {name: _finite(x) for name, x in zip(("loss", "accuracy"), values) if x is not None}
+        values = result if isinstance(result, (tuple, list)) else (result,)
+        try:
+            named = zip(("loss", "accuracy"), values)
+            return {name: _finite(x) for name, x in named if x is not None}
+        except (TypeError, ValueError, RuntimeError):
+            self._evaluator = None  # It would say the same at every validation.
+            return {
+                "failed": f"the function for evaluate has returned {reprlib.repr(result)} (expected"
+                " the loss as one number, or a tuple of the loss and the accuracy)"
+            }
 
     def _leave(self) -> None:
         """At the end of the script: submits the steps of an unfinished round."""
         if self._end is None and not hasattr(sys, "last_value"):
+            if self._loop is not None and not self._loop.over and not self._idle:
+                self._warn(
+                    "the script has ended before its loop, so the code after that loop had this"
+                    " worker's own model (expected worker.finish() before it, for the run's model)"
+                )
             self._checks_stop, self._needs_model = True, False
             with contextlib.suppress(OSError):
                 self._send({"last": True})
                 self._serve()
 
 
+def _fewer(digests: Mapping[str, str]) -> dict[str, str]:
+    names = sorted(digests)
+    each = max(1, -(-len(names) // _MAX_DIGESTS))
+    groups = [names[first : first + each] for first in range(0, len(names), each)]
+    return {
+        " to ".join(dict.fromkeys([group[0], group[-1]])): (
+            f"{zlib.crc32(' '.join(digests[name] for name in group).encode()):08x}"
+        )
+        for group in groups
+    }
+
+
 def _finite(number: Any) -> Optional[float]:
     """JSON has no NaN and no infinity."""
     return float(number) if number is not None and math.isfinite(number) else None
-
-
-class Share(Generic[Batch]):
-    """What Worker.share returns: a loader with one worker's batches."""
-
-    def __init__(
-        self,
-        worker: Worker,
-        loader: Iterable[Batch],
-        epochs: Optional[int],
-        batches_per_step: int,
-        seed: int,
-    ) -> None:
-        if batches_per_step < 1 or (epochs is not None and epochs < 1):
-            raise ValueError(f"{epochs=}, {batches_per_step=} (expected at least 1 each)")
-        if isinstance(loader, Iterator) and epochs not in (1, None):
-            raise ValueError(
-                f"{epochs=} with an iterator, which can be read once (expected a DataLoader, a"
-                " list, or another iterable that can start again)"
-            )
-        self.worker = worker
-        self._loader = loader
-        self._epochs = epochs
-        self._batches_per_step = batches_per_step
-        self._seed = seed
-
-    def __getattr__(self, name: str) -> Any:
-        if name in ("dataset", "batch_size"):
-            return getattr(self._loader, name)
-        raise AttributeError(name)
-
-    def __len__(self) -> int:
-        """The most batches that one loop gives a worker."""
-        if self._epochs is None:
-            raise TypeError("a share with epochs=None has no length")
-        whole: Any = self._loader
-        return math.ceil(len(whole) * self._epochs / self.worker._dealer.stride(whole))
-
-    def __iter__(self) -> Iterator[Batch]:
-        worker, dealer = self.worker, self.worker._dealer
-        if worker._end is not None:
-            worker._late_epochs += 1
-            if worker._late_epochs > _MAX_LATE_EPOCHS:
-                raise RunOver(worker._end)
-        worker._wake()
-        batches = self._dealt()
-        for batch in self._in_step(batches) if worker._link.ranks > 1 else batches:
-            yield batch
-            self._after_batch()
-        # A process that catches up with its predecessor does not wait after epochs long past. An
-        # epoch's last step may have had fewer batches, so it can be less far than it seems.
-        is_due = dealer.lead() <= (self._batches_per_step - 1) * dealer.epochs
-        if worker._end is not None or all(worker._link.of_all(is_due)):
-            worker.finish()
-
-    def _dealt(self) -> Iterator[Batch]:
-        dealer = self.worker._dealer
-        for _ in itertools.islice(itertools.count(), self._epochs):
-            yield from dealer.deal(self._loader, self._seed, self._batches_in)
-            if self.worker.should_stop or dealer.empty():
-                break
-
-    def _in_step(self, batches: Iterator[Batch]) -> Iterator[Batch]:
-        """As with DistributedSampler, a rank that runs out before the others repeats a batch."""
-        latest: list[Batch] = []
-        while not self.worker.should_stop:
-            fresh = list(itertools.islice(batches, 1))
-            latest = fresh or latest
-            have = self.worker._link.of_all((bool(fresh), bool(latest)))
-            if not any(new for new, _ in have) or not all(some for _, some in have):
-                return
-            yield latest[0]
-
-    def _batches_in(self, steps: int) -> int:
-        return steps * self._batches_per_step
-
-    def _after_batch(self) -> None:
-        # A loader around this one may fetch a little ahead, so that a few steps prove nothing.
-        dealt, steps = self.worker._dealer.dealt, self.worker._steps
-        if steps and dealt == 32 * self._batches_per_step and steps <= 20:
-            self.worker._warn(
-                f"the script took {dealt} batches for {steps} steps, so it would repeat batches"
-                " after a restart (expected worker.share(loader, batches_per_step=N) if N batches"
-                " make a step)"
-            )

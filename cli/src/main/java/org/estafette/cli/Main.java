@@ -16,7 +16,7 @@ import picocli.CommandLine.IVersionProvider;
 /** The command {@code estafette}. */
 @Command(
     name = "estafette",
-    description = "Trains one model on many workers of unequal speed, without waiting.",
+    description = "Trains one model on many workers of unequal speed.",
     synopsisSubcommandLabel = "COMMAND",
     mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class,

@@ -1,5 +1,7 @@
 package org.estafette.cli;
 
+import org.estafette.actor.record.FindingKind;
+import java.util.Objects;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -85,6 +87,11 @@ final class ServerOutput {
     }
   }
 
+  /** A script's epochs may have more tokens than the configuration. */
+  private long plannedTokens(Summary summary) {
+    return Math.max(config.tokens(), Objects.requireNonNullElse(summary.plannedTokens(), 0L));
+  }
+
   /**
    * Prints the summary and returns the exit status.
    *
@@ -95,7 +102,7 @@ final class ServerOutput {
     SummaryPrinter.print(out, detail, folder, config, summary, ended.checkpoint());
     // Steps of examples may fall a few tokens short of the budget; only privacy ends a run early.
     boolean complete = ended.finished() && !Privacy.of(config).contains(Privacy.NOISE);
-    if (ended.checkpoint() != null && !complete && summary.tokens() < config.tokens()) {
+    if (ended.checkpoint() != null && !complete && summary.tokens() < plannedTokens(summary)) {
       SummaryPrinter.resumption(out, resumeWith);
     }
     if (json) {
@@ -103,6 +110,10 @@ final class ServerOutput {
     }
     if (!ended.failure().isEmpty()) {
       throw new RunFailedException("the last checkpoint could not be written: " + ended.failure());
+    }
+    if (summary.verdict() != null
+        && summary.verdict().findings().stream().anyMatch(FindingKind.SCRIPT_FAILED::is)) {
+      throw new RunFailedException("training is complete, but the code after the script's loop has failed");
     }
     return switch (ended.end()) {
       case RunEnd.Finished _ -> ExitStatus.OK.code();

@@ -39,8 +39,9 @@ public final class LiveConfig {
    *
    * @param checkpoints whether the time between two checkpoints has changed
    * @param validations whether the tokens between two validations have changed
+   * @param tokens whether the run's length was set
    */
-  public record Intervals(boolean checkpoints, boolean validations) {}
+  public record Intervals(boolean checkpoints, boolean validations, boolean tokens) {}
 
   /** Tokens between two validations. */
   public long validationTokens() {
@@ -88,7 +89,8 @@ public final class LiveConfig {
     apply.accept(
         new Intervals(
             !changed.output().checkpoint().every().equals(previous.output().checkpoint().every()),
-            validationTokens(changed) != validationTokens(previous)));
+            validationTokens(changed) != validationTokens(previous),
+ keys.containsKey("tokens")));
     log.live().config(text);
     String what =
         keys.keySet().stream()

@@ -15,6 +15,7 @@ import org.estafette.training.record.PlainText;
  * @param takesDeals whether it understands {@link WorkerMessage.Deal}; likewise
  * @param dividesSteps whether it trains on any samples that an order names, and not only on whole
  *     steps; likewise
+ * @param tellsLoops whether it understands {@link WorkerMessage.ScriptPlaced}; likewise
  */
 public record NodeFacts(
     String host,
@@ -23,10 +24,11 @@ public record NodeFacts(
     boolean ownData,
     boolean validates,
     boolean takesDeals,
-    boolean dividesSteps) {
+    boolean dividesSteps,
+    boolean tellsLoops) {
   /** Of somebody who does not validate, and takes only whole steps. */
   public NodeFacts(String host, String hardware, String route, boolean ownData) {
-    this(host, hardware, route, ownData, false, true, false);
+    this(host, hardware, route, ownData, false, true, false, true);
   }
 
   public NodeFacts {
@@ -38,16 +40,16 @@ public record NodeFacts(
   /** These facts with a remark after the route, such as the worker's region. */
   public NodeFacts noting(String remark) {
     return new NodeFacts(
-        host, hardware, route + ", " + remark, ownData, validates, takesDeals, dividesSteps);
+        host, hardware, route + ", " + remark, ownData, validates, takesDeals, dividesSteps, tellsLoops);
   }
 
   /** These facts for a worker that can take parts of steps. */
   public NodeFacts dividingSteps() {
-    return new NodeFacts(host, hardware, route, ownData, validates, takesDeals, true);
+    return new NodeFacts(host, hardware, route, ownData, validates, takesDeals, true, tellsLoops);
   }
 
   /** These facts for the worker that validates if the coordinator cannot. */
   public NodeFacts validating() {
-    return new NodeFacts(host, hardware, route, ownData, true, takesDeals, dividesSteps);
+    return new NodeFacts(host, hardware, route, ownData, true, takesDeals, dividesSteps, tellsLoops);
   }
 }

@@ -36,7 +36,10 @@ public record ProtocolVersions(String release, int newest, int oldest, int wire)
   /** The name of this release. */
   public static final String RELEASE = readRelease();
 
-  private static final int NEWEST = 5;
+  private static final int NEWEST = 6;
+
+  // The first version whose scripts take their batches from one queue.
+  private static final int SCRIPT_QUEUE = 6;
 
   // The first version whose nodes know the all-reduce.
   private static final int ALL_REDUCE = 5;
@@ -80,6 +83,11 @@ public record ProtocolVersions(String release, int newest, int oldest, int wire)
   /** These versions for a run with an all-reduce, in which an older node could not relay. */
   ProtocolVersions withAllReduce() {
     return new ProtocolVersions(release, newest, Math.max(oldest, ALL_REDUCE), wire);
+  }
+
+  /** These versions for scripts with a queue, whose batches an older node would repeat. */
+  ProtocolVersions withScriptQueue() {
+    return new ProtocolVersions(release, newest, Math.max(oldest, SCRIPT_QUEUE), wire);
   }
 
   /** Why this release cannot join a cluster of the other one; empty if it can. */

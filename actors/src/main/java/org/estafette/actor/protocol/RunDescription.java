@@ -91,6 +91,9 @@ public record RunDescription(
     if (config.withoutServer() && ConfiguredPeers.compresses(config)) {
       all = all.withAllReduce();
     }
+    if (parts.feed().queued()) {
+      all = all.withScriptQueue();
+    }
     ProtocolVersions any = config.rewards().enabled() ? all.withRewards() : all;
     ProtocolVersions own =
         SharedModelKind.of(config) == SharedModelKind.MODULES

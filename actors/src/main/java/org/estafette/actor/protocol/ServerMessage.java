@@ -1,5 +1,6 @@
 package org.estafette.actor.protocol;
 
+import org.estafette.training.process.ScriptLoop;
 import akka.actor.Address;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.receptionist.ServiceKey;
@@ -77,9 +78,15 @@ public sealed interface ServerMessage {
    *
    * @param key of the node, or of the worker that failed; empty if unknown
    * @param host the machine's name
+   * @param forGood whether it is a worker whose process is not replaced any more
    */
-  record NodeFailed(String key, String host, String reason)
+  record NodeFailed(String key, String host, String reason, boolean forGood)
       implements ServerMessage, ControlMessage {
+    /** A failure after which the node may try again. */
+    public NodeFailed(String key, String host, String reason) {
+      this(key, host, reason, false);
+    }
+
     public NodeFailed {
       key = PlainText.line(key, PlainText.NAME);
       host = PlainText.line(host, PlainText.NAME);
@@ -122,8 +129,21 @@ public sealed interface ServerMessage {
   /** Concerns the ends of the loops in users' scripts. */
   sealed interface OfScripts extends ServerMessage {}
 
-  /** A worker's script has ended its loop after that many epochs, and waits for the model. */
-  record OutOfData(int slot, int incarnation, long epochs) implements OfScripts, ControlMessage {}
+  /**
+   * A worker's script has ended its loop after that many epochs, and waits for the model.
+   *
+   * @param stopsRun whether it asks to end the whole run; false from releases that do not say
+   */
+  record OutOfData(int slot, int incarnation, long epochs, boolean stopsRun)
+      implements OfScripts, ControlMessage {}
+
+  /**
+   * A worker's script begins a loop. Repeated until {@link WorkerMessage.LoopNoted} has come.
+   *
+   * @param question numbers the worker's messages of this kind
+   */
+  record LoopBegun(int slot, int incarnation, long question, ScriptLoop loop)
+      implements OfScripts, ControlMessage {}
 
   /** A worker has the model for its script that was sent under that number. */
   record ModelReceived(long id, int slot) implements OfScripts, ControlMessage {}
@@ -136,6 +156,9 @@ public sealed interface ServerMessage {
 
   /** Scripts that are out of data have waited long enough for workers that have not joined. */
   record WorkersOverdue() implements OfScripts {}
+
+  /** The code after the scripts' loops has had its time. */
+  record ScriptsOverdue() implements OfScripts {}
 
   /**
    * {@link org.estafette.algorithm.Pull} as a control message.
@@ -173,9 +196,15 @@ public sealed interface ServerMessage {
    * A worker leaves.
    *
    * @param failure why it cannot continue; null if it leaves on purpose
+   * @param forGood whether its process is not replaced any more; false from releases that do not say
    */
-  record Deregister(int slot, int incarnation, @Nullable String failure)
+  record Deregister(int slot, int incarnation, @Nullable String failure, boolean forGood)
       implements ServerMessage, ControlMessage {
+    /** A worker that may be replaced. */
+    public Deregister(int slot, int incarnation, @Nullable String failure) {
+      this(slot, incarnation, failure, false);
+    }
+
     public Deregister {
       failure = failure == null ? null : PlainText.line(failure, PlainText.REASON);
     }

@@ -1,5 +1,6 @@
 package org.estafette.actor.protocol;
 
+import org.estafette.training.process.LoopAnswer;
 import akka.actor.typed.ActorRef;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
@@ -242,8 +243,28 @@ public sealed interface WorkerMessage {
   /** The run will send its model for the worker's script; older releases do not. */
   record ModelPromised() implements WorkerMessage, ControlMessage {}
 
-  /** The worker's script has ended its loop after that many epochs, and waits for the model. */
-  record OutOfData(long epochs) implements WorkerMessage {}
+  /**
+   * The run follows the loops of the worker's script. It precedes each answer to a registration.
+   *
+   * @param steps that the workers in that slot have taken before
+   */
+  record ScriptPlaced(int slot, int incarnation, long steps)
+      implements WorkerMessage, ControlMessage {}
+
+  /** The script begins a loop, and its training thread waits for the run's answer. */
+  record LoopBegun() implements WorkerMessage {}
+
+  /** The answer to {@link ServerMessage.LoopBegun}. */
+  record LoopNoted(long question, LoopAnswer answer) implements WorkerMessage, ControlMessage {}
+
+  /** See {@link ServerMessage.OutOfData}. */
+  record OutOfData(long epochs, boolean stopsRun) implements WorkerMessage {}
+
+  /** The run has ended the script's loop, so the worker takes no part in rounds any more. */
+  record Released() implements WorkerMessage {}
+
+  /** The script has exited, after it was given the run's final model. */
+  record ScriptEnded() implements WorkerMessage {}
 
   /** The script has begun another loop. */
   record MoreData() implements WorkerMessage {}

@@ -1,5 +1,7 @@
 package org.estafette.actor.server;
 
+import org.estafette.algorithm.scheduler.LoopLedger;
+import java.util.Optional;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
@@ -444,6 +446,11 @@ final class MeanModel implements ModelSource {
   @Override
   public void budget(long tokens) {
     coordinator.budget(tokens);
+  }
+
+  @Override
+  public Optional<LoopLedger> loops() {
+    return coordinator.loops();
   }
 
   @Override

@@ -1,5 +1,7 @@
 package org.estafette.actor.server;
 
+import org.estafette.algorithm.scheduler.LoopLedger;
+import java.util.Optional;
 import java.util.List;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.RunEnd;
@@ -99,6 +101,14 @@ interface ModelSource extends AutoCloseable {
 
   /** The budget has changed; it is more than {@link #tokens}. */
   void budget(long tokens);
+
+  /** The account of the steps that scripts share; empty unless they take them from a queue. */
+  default Optional<LoopLedger> loops() {
+    return Optional.empty();
+  }
+
+  /** Hands out the steps that a change of its {@link #loops} has made available. */
+  default void loopsChanged() {}
 
   /** Quarantines a worker for its answers; false if there is no quarantine for it. */
   default boolean quarantine(PeerId worker, String why) {

@@ -1,5 +1,7 @@
 package org.estafette.actor.server;
 
+import org.estafette.algorithm.scheduler.LoopLedger;
+import org.estafette.algorithm.scheduler.Loop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.util.ArrayDeque;
@@ -306,6 +308,11 @@ final class PeerCoordinator {
     ledger.budget(budgetSteps, now());
   }
 
+  /** See {@link ModelSource#loops}. */
+  Optional<LoopLedger> loops() {
+    return setup.parts().feed().queued() ? Optional.of(new OfScripts()) : Optional.empty();
+  }
+
   /** Whether the counted rounds have used up the budget. */
   boolean finished() {
     return finished;
@@ -337,6 +344,29 @@ final class PeerCoordinator {
 
   private double now() {
     return setup.log().clock().getAsDouble();
+  }
+
+  private final class OfScripts implements LoopLedger {
+    @Override
+    public void open(Loop loop) {
+      ledger.open(loop, now());
+    }
+
+    @Override
+    public void parts(PeerId worker, int parts) {
+      roster.parts(worker, parts);
+    }
+
+    @Override
+    public double done() {
+      return (double) ledger.samplesDone() / Loop.UNITS;
+    }
+
+    /** Only the mean of the workers' steps is known. */
+    @Override
+    public long stepsOf(PeerId worker) {
+      return monitor.now().localSteps() / setup.config().workers().count();
+    }
   }
 
   private final class ToWorkers implements PeerLedger.Workers, PeerRoster.Workers {

@@ -1,5 +1,8 @@
 package org.estafette.actor.server;
 
+import org.estafette.training.plan.EngineKind;
+import org.estafette.actor.record.Verdict;
+import java.util.stream.Stream;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.PostStop;
@@ -150,20 +153,24 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
 
   private final ValidationScheduler validations;
   private final CheckpointScheduler checkpoints;
+  private final ScriptLoops loops;
+  private final ScriptLength length;
   private final ScriptEndings scripts;
+  private final DivideAdvice dividing = new DivideAdvice();
   private final RunWaits waits;
   private final UpdateSink sink;
 
   /** Why the run ends; null until then. */
   private @Nullable RunEnd ending;
 
-  /** The budget of local steps as derived from training processes' reports; 0 until then. */
-  private long measuredBudget;
+  /** What the verdict says about the length of the scripts' loops. */
+  private List<Verdict.Finding> ofLength = List.of();
 
   private @Nullable LastRounds lastRounds;
   private boolean interrupted;
   private boolean validatedLast;
   private boolean savedLast;
+  private boolean dismissed;
   private boolean over;
   private @Nullable RuntimeException failure;
 
@@ -266,9 +273,19 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     ModelHandover handover =
         new ModelHandover(
             context, setup.start().run(), setup.start().generation(), port, model, timeout);
+    this.loops =
+        new ScriptLoops(
+            monitor,
+            model,
+            setup.budget().tokensGiven(),
+            text -> log.event(Metric.RunKind.NOTE, EventTopic.WARNING.text(text)));
+    this.length = new ScriptLength(setup.budget(), config, monitor, model, validations, loops, this::note);
     this.scripts =
         new ScriptEndings(
-            context, setup.config().workers(), handover, workers, model, validations, this::excuse);
+            context, setup.config().workers(), handover, workers, model, validations, loops, this::excuse);
+    if (model.loops().isPresent()) {
+      monitor.follow(dividing);
+    }
     this.sink = new UpdateSink(u -> context.getSelf().tell(new ServerMessage.Deliver(u)));
     port.register(PeerId.SERVER, sink);
     validations.startWithUntrained(
@@ -382,6 +399,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       case ServerMessage.NodeFailed m -> {
         nodes.on(m);
         monitor.failedToJoin(m.host(), m.reason());
+        if (m.forGood() && runsScripts()) {
+          scripts.failed(m.key(), m.key(), m.reason(), true);
+        }
       }
       case ServerMessage.MachinesJoined m -> gate.machinesJoined();
       case ServerMessage.PingDue m -> {
@@ -390,6 +410,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         if (ending == null) {
           unused.update(setup.log().clock().getAsDouble(), workers.all(), model::whyUnused);
           waits.whileTraining();
+          dividing
+              .due(loops::couldDivide)
+              .ifPresent(this::note);
         } else {
           waits.whileEnding(validatesLast() && validations.inProgress());
         }
@@ -440,7 +463,11 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     setup.checkpoints().optimizerSnapshot().ifPresent(s -> s.serve(monitor.now().localSteps()));
     if (ending == null) {
       setup.faults().version(monitor.now().version());
-      if (model.finished() || tokensUsedUp() || scripts.completed()) {
+      RegisteredWorker stopping = setup.budget().measuresTokens() ? scripts.stoppedBy() : null;
+      if (length.isReached() || model.finished() || scripts.completed()) {
+        end(RunEnd.FINISHED);
+      } else if (stopping != null) {
+        note("the script of " + stopping.id() + " has stopped the run");
         end(RunEnd.FINISHED);
       } else if (!monitor.divergenceReason().isEmpty()) {
         end(new RunEnd.Other(monitor.divergenceReason()));
@@ -457,25 +484,12 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     }
   }
 
-  /**
-   * If only the training processes know the tokens per step, converts the token budget to steps
-   * using their reports so far.
-   */
-  private boolean tokensUsedUp() {
-    RunMonitor.Snapshot now = monitor.now();
-    if (!setup.budget().measuresTokens() || now.localSteps() == 0) {
-      return false;
-    }
-    if (now.tokens() >= now.budgetTokens()) {
-      return true;
-    }
-    setup.budget().measured(now.localSteps(), now.tokens());
-    long steps = setup.budget().steps(now.budgetTokens());
-    if (steps != measuredBudget) {
-      measuredBudget = steps;
-      model.budget(now.budgetTokens());
-    }
-    return false;
+  private void note(String text) {
+    log.event(Metric.RunKind.NOTE, EventTopic.ADVICE.text(text));
+  }
+
+  private boolean runsScripts() {
+    return setup.parts().plan().engine() == EngineKind.SCRIPT;
   }
 
   private void validateAndSave() {
@@ -517,6 +531,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     }
     RegisteredWorker known = workers.find(m.worker());
     if (known != null) {
+      scripts.welcome(known);
       model.welcome(known); // The reply was lost, or is still in flight.
       pauses.tell(known);
       return;
@@ -530,6 +545,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       workers.markOlder(worker);
     } else if (m.facts().takesDeals()) {
       workers.markTakingDeals(worker);
+    }
+    if (m.facts() != null && m.facts().tellsLoops() && setup.budget().measuresTokens()) {
+      workers.markTellingLoops(worker);
     }
     getContext().unwatch(m.worker()); // It may have waited as an earlier incarnation.
     getContext().watchWith(m.worker(), new ServerMessage.Gone(worker.id(), worker.incarnation()));
@@ -545,6 +563,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     model.ownData(worker.id(), ownData);
     model.dividesSteps(worker.id(), m.facts() != null && m.facts().dividesSteps());
     answers.ifPresent(a -> a.joined(worker, ownData));
+    scripts.welcome(worker);
     model.welcome(worker);
     pauses.tell(worker);
     model.joined(worker);
@@ -577,7 +596,11 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     boolean complete =
         workers.present().stream()
             .anyMatch(w -> w.id().equals(id) && (w.guest() || setup.hosts().isChain(w.key())));
-    gone(id, m.incarnation(), MemberMonitor.Cause.reported(m, complete));
+    RegisteredWorker worker = workers.findPresent(m.slot(), m.incarnation());
+    if (worker != null && m.failure() != null && runsScripts()) {
+      scripts.failed(worker, m.failure(), m.forGood());
+    }
+    gone(id, m.incarnation(), MemberMonitor.Cause.reported(m, complete || runsScripts()));
   }
 
   private void gone(@Nullable RegisteredWorker worker, MemberMonitor.Cause cause) {
@@ -592,12 +615,12 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
    * @param reported why it is gone; null if nobody has reported that
    */
   private void gone(PeerId id, int incarnation, MemberMonitor.@Nullable Cause reported) {
-    RegisteredWorker worker =
-        workers.present().stream()
-            .filter(w -> w.id().equals(id) && w.incarnation() == incarnation)
-            .findFirst()
-            .orElse(null);
+    RegisteredWorker worker = workers.findPresent(id.slot(), incarnation);
     if (worker == null) {
+      return;
+    }
+    if (dismissed) {
+      scripts.gone(worker, true);
       return;
     }
     MemberMonitor.Cause cause = reported == null ? nodes.cause(worker) : reported;
@@ -757,7 +780,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     }
     setup.checkpoints().keep(config.now().output().checkpoint().keep());
     long tokens = config.now().tokens();
-    if (tokens != monitor.now().budgetTokens()) {
+    if (changed.tokens()) {
+      loops.limit();
+      setup.budget().endedByScripts(false);
       monitor.budget(tokens);
       model.budget(tokens);
     }
@@ -814,6 +839,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       return;
     }
     ending = end;
+    if (end instanceof RunEnd.Finished) {
+      ofLength = length.finish(scripts.stoppedBy() != null);
+    }
     pauses.over();
     setup.faults().ending();
     log.stopping(end);
@@ -853,10 +881,15 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       }
     }
 
-    if (!checkpoints.inProgress() && scripts.conclude(last)) {
-      over = true;
+    if (!dismissed && !checkpoints.inProgress() && scripts.conclude(last)) {
+      dismissed = true;
+      scripts.awaitExits();
       workers.dismissAll(end.reason());
       setup.hosts().end(end.reason());
+    }
+    if (dismissed && (scripts.haveExited() || !validatesLast())) {
+      over = true;
+      monitor.scripts().judged(Stream.concat(ofLength.stream(), scripts.findings().stream()).toList());
       RunResult result = checkpoints.result(end);
       log.live()
           .judged(

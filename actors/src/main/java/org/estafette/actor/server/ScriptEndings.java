@@ -1,5 +1,9 @@
 package org.estafette.actor.server;
 
+import org.estafette.training.process.LoopAnswer;
+import org.estafette.actor.record.Verdict;
+import java.util.HashSet;
+import java.util.Set;
 import akka.actor.Cancellable;
 import akka.actor.typed.javadsl.ActorContext;
 import java.time.Duration;
@@ -24,6 +28,9 @@ final class ScriptEndings {
   /** How long scripts wait for a worker that may be starting, in worker timeouts. */
   private static final int TIMEOUTS = 5;
 
+  /** A node ends the code after a script's loop after 30 worker timeouts. */
+  private static final int TIMEOUTS_AFTER_LOOP = 31;
+
   private final ActorContext<ServerMessage> context;
   private final WorkersSection configured;
   private final WorkerRegistry workers;
@@ -32,8 +39,17 @@ final class ScriptEndings {
   private final ValidationScheduler validations;
   private final Consumer<RegisteredWorker> excuse;
   private final ModelHandover handover;
+  private final ScriptLoops loops;
+  private final ScriptFailures failures = new ScriptFailures();
+
+  /** The workers that have the final model, and whose scripts have not exited yet. */
+  private final Set<RegisteredWorker> finishing = new HashSet<>();
+
+  private @Nullable RegisteredWorker stoppedBy;
+  private int latestLoop = -1;
   private @Nullable Cancellable patience;
   private boolean patienceOver;
+  private int awaitedWorkers;
   private long validatedVersion;
   private boolean sentLast;
 
@@ -47,7 +63,9 @@ final class ScriptEndings {
       WorkerRegistry workers,
       ModelSource model,
       ValidationScheduler validations,
+      ScriptLoops loops,
       Consumer<RegisteredWorker> excuse) {
+    this.loops = loops;
     this.context = context;
     this.configured = configured;
     this.workers = workers;
@@ -61,16 +79,72 @@ final class ScriptEndings {
   void on(ServerMessage.OfScripts message) {
     switch (message) {
       case ServerMessage.OutOfData m -> {
-        RegisteredWorker worker = workers.find(PeerId.worker(m.slot()));
-        if (worker != null && worker.incarnation() == m.incarnation()) {
-          waiting.add(worker, m.epochs());
+        RegisteredWorker worker = workers.findPresent(m.slot(), m.incarnation());
+        if (worker != null && (workers.trains(worker) || m.stopsRun())) {
+          waiting.add(worker, isQueued() ? 0 : m.epochs());
+          stoppedBy = m.stopsRun() && stoppedBy == null ? worker : stoppedBy;
         }
       }
+      case ServerMessage.LoopBegun m -> {
+        RegisteredWorker worker = workers.findPresent(m.slot(), m.incarnation());
+        if (worker != null) {
+          begin(worker, m);
+        }
+      }
+      case ServerMessage.ScriptsOverdue m -> finishing.clear();
       case ServerMessage.ModelReceived m -> handover.received(m);
       case ServerMessage.HandoverFailed m -> dismiss(handover.failed(m));
       case ServerMessage.HandoverOverdue m -> dismiss(handover.overdue(m));
       case ServerMessage.WorkersOverdue m -> patienceOver = patience != null;
     }
+  }
+
+  private void begin(RegisteredWorker worker, ServerMessage.LoopBegun m) {
+    LoopAnswer answer = loops.begin(worker.id(), m.loop());
+    if (m.loop().number() > latestLoop) {
+      latestLoop = m.loop().number();
+      failures.trainingGoesOn();
+    }
+    worker.actor().tell(new WorkerMessage.LoopNoted(m.question(), answer));
+  }
+
+  /** With a queue, all scripts are in the same loop, so all are released together. */
+  private boolean isQueued() {
+    return model.loops().isPresent();
+  }
+
+  /** A worker has registered, or has asked again. */
+  void welcome(RegisteredWorker worker) {
+    failures.registered(worker.key());
+    if (workers.tellsLoops(worker)) {
+      loops.place(worker);
+    }
+  }
+
+  /** A worker's process has failed; {@link #gone} follows. */
+  void failed(RegisteredWorker worker, String why, boolean forGood) {
+    if (waiting.isReleased(worker.id()) || finishing.contains(worker)) {
+      failures.failedAfterLoop(worker.key(), worker.id().toString(), why);
+    }
+    failed(worker.key(), worker.id().toString(), why, forGood);
+  }
+
+  /** The same for a worker that may not have registered. */
+  void failed(String key, String name, String why, boolean forGood) {
+    failures.failed(key, name, why, forGood);
+    if (forGood && failures.hasFailedAfterLoop(key)) {
+      waiting.failedAfterLoop();
+    }
+  }
+
+  /** What the verdict says about workers that have failed. */
+  List<Verdict.Finding> findings() {
+    return failures.findings(isQueued());
+  }
+
+  /** The worker whose script has asked to end the run; null if none has. */
+  @Nullable RegisteredWorker stoppedBy() {
+    return stoppedBy;
   }
 
   /** Without the model, their scripts end instead of waiting for ever. */
@@ -81,17 +155,30 @@ final class ScriptEndings {
 
   /** A worker is gone, whether it trained or waited. */
   void gone(RegisteredWorker worker, boolean orderly) {
+    if (!orderly) {
+      failures.lost(worker.key());
+    } else if (waiting.isReleased(worker.id())) {
+      failures.succeeded(worker.key());
+    }
+    finishing.remove(worker);
+    loops.gone(worker.id());
     waiting.gone(worker, orderly);
     handover.gone(worker);
   }
 
   /** Whether all scripts have ended after their last epoch. */
   boolean completed() {
-    return waiting.completed() && workers.all().isEmpty();
+    // A script that is still starting may be the one that saves the model.
+    return waiting.completed()
+        && workers.all().isEmpty()
+        && !awaits(failures.starting(configured.count()));
   }
 
   /** While the run goes on: releases the waiting scripts once nobody trains any more. */
   void advance() {
+    if (loops.isOver()) {
+      workers.all().forEach(worker -> waiting.add(worker, 0));
+    }
     if (waiting.isEmpty() && patience == null) {
       return;
     }
@@ -102,11 +189,13 @@ final class ScriptEndings {
       outOfData.forEach(excuse);
     }
     if (!workers.all().isEmpty() || !waiting.allIdle()) {
-      stopWaitingForOthers();
+      if (!workers.all().isEmpty()) {
+        stopWaitingForOthers();
+      }
       return;
     }
     ServerState state = model.last();
-    if (state == null || awaitsOthers() || validations.inProgress()) {
+    if (state == null || (!loops.isOver() && awaits(missing())) || validations.inProgress()) {
       return;
     }
     if (state.version() != validatedVersion) {
@@ -124,8 +213,11 @@ final class ScriptEndings {
           + " to receive the model for the code after the script's loop";
     }
     if (patience != null && !patienceOver) {
-      return waiting.missing(configured.count())
-          + " more of the run's --workers to join, because the others are out of data";
+      return awaitedWorkers + " more of the run's --workers to join, because the others are out of data";
+    }
+    if (!finishing.isEmpty()) {
+      return "the code after the loop in the script of "
+          + machines.names(finishing.stream().map(RegisteredWorker::id).toList());
     }
     return workers.all().isEmpty() && !waiting.isEmpty() && !validations.inProgress()
         ? "the script of "
@@ -134,9 +226,15 @@ final class ScriptEndings {
         : "";
   }
 
-  private boolean awaitsOthers() {
-    int missing = waiting.missing(configured.count());
+  /** The workers that may yet train on their part of the data. */
+  private int missing() {
+    return waiting.missing(configured.count() - failures.givenUp());
+  }
+
+  private boolean awaits(int missing) {
+    awaitedWorkers = missing;
     if (missing == 0 || patienceOver) {
+      stopWaitingForOthers();
       return false;
     }
     if (patience == null) {
@@ -171,6 +269,24 @@ final class ScriptEndings {
       handover.send(last, workers.wantingModel(), ModelPurpose.FINAL);
     }
     return !handover.inProgress();
+  }
+
+  /** The workers are told that the run has finished. From now on, their scripts' exits count. */
+  void awaitExits() {
+    workers.wantingModel().stream().filter(workers::tellsLoops).forEach(finishing::add);
+    if (!finishing.isEmpty()) {
+      stopWaitingForOthers();
+      var _ =
+          context.scheduleOnce(
+              configured.timeout().multipliedBy(TIMEOUTS_AFTER_LOOP),
+              context.getSelf(),
+              new ServerMessage.ScriptsOverdue());
+    }
+  }
+
+  /** Whether all scripts have exited since {@link #awaitExits}. */
+  boolean haveExited() {
+    return finishing.isEmpty();
   }
 
   void close() {

@@ -1,5 +1,8 @@
 package org.estafette.actor.server;
 
+import org.estafette.algorithm.server.ScriptQueue;
+import org.estafette.algorithm.scheduler.LoopLedger;
+import java.util.Optional;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.typed.Cluster;
@@ -116,7 +119,7 @@ final class ServerDriver implements ModelSource {
           .servers()
           .newServer(setup.start().run(), setup.model().initialParameters());
     }
-    setup.budget().measured(resume.localSteps(), resume.tokens());
+    setup.budget().measured(setup.budget().batches(resume), resume.tokens());
     return restored(
         setup, resume, setup.parts().servers().newServer(setup.start().run(), empty(setup)));
   }
@@ -357,12 +360,22 @@ final class ServerDriver implements ModelSource {
 
   @Override
   public void budget(long tokens) {
-    long done = setup.log().monitor().now().localSteps();
+    long done = (long) (double) loops().map(LoopLedger::done).orElse((double) setup.log().monitor().now().localSteps());
     server.budget(
         setup.budget().measuresTokens()
             ? Math.max(done + 1, setup.budget().steps(tokens))
             : setup.budget().steps(tokens));
     peersChanged(); // Assigns work to workers that were idle.
+  }
+
+  @Override
+  public Optional<LoopLedger> loops() {
+    return ScriptQueue.of(server);
+  }
+
+  @Override
+  public void loopsChanged() {
+    peersChanged();
   }
 
   @Override

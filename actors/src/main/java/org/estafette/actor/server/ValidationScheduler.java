@@ -38,6 +38,11 @@ final class ValidationScheduler implements AutoCloseable {
   private boolean ofUntrained;
   private long next;
 
+  /** The run's length if scripts decide it; otherwise 0. */
+  private long ofScripts;
+
+  private long intervalFrom;
+
   /** What the model that is being validated was trained on. */
   private long modelTokens;
 
@@ -93,9 +98,23 @@ final class ValidationScheduler implements AutoCloseable {
     if (validator != null) {
       monitor.forecast().expect(validator.work(config.now()));
     }
-    next =
-        monitor.now().tokens()
-            + (validator == null ? config.validationTokens() : validator.interval(config.now()));
+    intervalFrom = monitor.now().tokens();
+    next = intervalFrom + interval();
+  }
+
+  private long interval() {
+    if (validator != null) {
+      return validator.interval(config.now());
+    }
+    return ofScripts > 0
+        ? Math.max(1, (long) (config.now().output().evaluation().every() * ofScripts))
+        : config.validationTokens();
+  }
+
+  /** Spreads the validations over so many tokens, in place of the configured ones. */
+  void followLength(long tokens) {
+    ofScripts = tokens;
+    next = intervalFrom + interval();
   }
 
   boolean due() {

@@ -47,7 +47,18 @@ final class WaitingWorkers {
     if (orderly) {
       departed.add(worker.id());
     }
-    completed = orderly && entry != null && entry.released();
+    completed |= orderly && entry != null && entry.released();
+  }
+
+  /** The code after a script's loop has failed for good, so that script has ended too. */
+  void failedAfterLoop() {
+    completed = true;
+  }
+
+  /** Whether the worker's script is between its loop and what it does next. */
+  boolean isReleased(PeerId worker) {
+    Entry entry = entries.get(worker);
+    return entry != null && entry.released();
   }
 
   boolean isEmpty() {
@@ -86,7 +97,7 @@ final class WaitingWorkers {
     return released;
   }
 
-  /** Whether the last script has ended after its release. */
+  /** Whether scripts have ended after their release, and no other has trained since. */
   boolean completed() {
     return completed && entries.isEmpty();
   }

@@ -31,6 +31,7 @@ final class WorkerRegistry {
   private final TreeMap<Integer, RegisteredWorker> live = new TreeMap<>();
   private final WaitingWorkers waiting = new WaitingWorkers();
   private final Set<PeerId> wantingModel = new HashSet<>();
+  private final Set<PeerId> tellingLoops = new HashSet<>();
   private final Set<PeerId> older = new HashSet<>();
   private final Set<PeerId> takingDeals = new HashSet<>();
   private final Newest<ActorRef<WorkerMessage>> replaced = new Newest<>(REMEMBERED, actor -> {});
@@ -64,6 +65,7 @@ final class WorkerRegistry {
     live.put(slot, worker);
     waiting.registered(worker.id());
     wantingModel.remove(worker.id());
+    tellingLoops.remove(worker.id());
     older.remove(worker.id());
     takingDeals.remove(worker.id());
     return worker;
@@ -94,6 +96,15 @@ final class WorkerRegistry {
   /** Notes that the worker understands {@link WorkerMessage.Deal}. */
   void markTakingDeals(RegisteredWorker worker) {
     takingDeals.add(worker.id());
+  }
+
+  /** Notes that the worker understands {@link WorkerMessage.ScriptPlaced}. */
+  void markTellingLoops(RegisteredWorker worker) {
+    tellingLoops.add(worker.id());
+  }
+
+  boolean tellsLoops(RegisteredWorker worker) {
+    return tellingLoops.contains(worker.id());
   }
 
   boolean takesDeals(RegisteredWorker worker) {
@@ -151,6 +162,14 @@ final class WorkerRegistry {
   /** Those that train and those that wait. */
   List<RegisteredWorker> present() {
     return Stream.concat(live.values().stream(), waiting.all().stream()).distinct().toList();
+  }
+
+  /** That incarnation, whether it trains or waits; null if it is gone. */
+  @Nullable RegisteredWorker findPresent(int slot, int incarnation) {
+    return present().stream()
+        .filter(w -> w.id().slot() == slot && w.incarnation() == incarnation)
+        .findFirst()
+        .orElse(null);
   }
 
   /** Those that train, and those whose scripts have nothing to do. */

@@ -57,13 +57,15 @@ public record Resumption(
       StoredCheckpoint from, RunFolder folder, StateCheckpoints checkpoints, StepBudget budget)
       throws IOException {
     ServerState state = checkpoints.read(from);
-    budget.measured(state.localSteps(), state.tokens());
+    SavedCounters counters = checkpoints.counters(from);
+    budget.measured(budget.batches(state), state.tokens());
+    budget.endedByScripts(
+        counters != null && counters.scripts() != null && counters.scripts().unlimited() && !budget.tokensGiven());
     if (state.finished()
         && budget.wholeSteps(state.localSteps(), state.tokens(), state.samples()) >= budget.steps()
         && hasSummary(folder, state)) {
       return Optional.empty();
     }
-    SavedCounters counters = checkpoints.counters(from);
     return Optional.of(
         new Resumption(
             from,

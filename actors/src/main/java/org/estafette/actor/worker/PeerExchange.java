@@ -303,8 +303,7 @@ final class PeerExchange implements WorkerExchange {
   /** The run actor removed this worker as lost, so the others refuse its messages. */
   @Override
   public void registerAgain() {
-    leave();
-    registered = null;
+    suspend();
     server.register();
   }
 
@@ -421,6 +420,12 @@ final class PeerExchange implements WorkerExchange {
     early.clear();
     wanted = null;
     deal = null;
+  }
+
+  @Override
+  public void suspend() {
+    leave();
+    registered = null;
   }
 
   @Override

@@ -133,8 +133,8 @@ final class ProgressReporter implements AutoCloseable {
   }
 
   /** Tells the run why a worker that it has never heard of will not come. */
-  void failedEarly(String why) {
-    server.tell(new ServerMessage.NodeFailed(setup.key(), setup.facts().host(), why));
+  void failedEarly(String why, boolean forGood) {
+    server.tell(new ServerMessage.NodeFailed(setup.key(), setup.facts().host(), why, forGood));
   }
 
   private void reportLink(WorkerMessage.@Nullable Ping ping) {

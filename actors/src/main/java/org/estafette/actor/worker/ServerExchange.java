@@ -270,6 +270,11 @@ final class ServerExchange implements WorkerExchange {
   }
 
   @Override
+  public void suspend() {
+    close();
+  }
+
+  @Override
   public void close() {
     PeerId self = slot.id();
     if (self != null) {

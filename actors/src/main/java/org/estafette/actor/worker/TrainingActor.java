@@ -1,5 +1,6 @@
 package org.estafette.actor.worker;
 
+import org.estafette.actor.protocol.RunEnd;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.AbstractBehavior;
@@ -68,6 +69,12 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
   private final LocalEffects local;
   private final WorkerExchange exchange;
   private final ProgressReporter progress;
+  private final ScriptContact loops;
+  private final boolean queued;
+
+  /** The processes of this worker that have failed in a row before its present one. */
+  private final int failuresBefore;
+
   private final BiConsumer<Long, List<Double>> graded;
 
   /**
@@ -81,17 +88,22 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
 
   private boolean leaving;
   private boolean modelPromised;
+
+  /** Whether the run has finished, and only the code after the script's loop is left. */
+  private boolean awaitsScript;
+
   private double telemetryDue;
 
-  static Behavior<WorkerMessage> create(WorkerSetup setup) {
+  static Behavior<WorkerMessage> create(WorkerSetup setup, int failuresBefore) {
     return Behaviors.setup(
-        context -> Behaviors.withTimers(timers -> new TrainingActor(context, timers, setup)));
+        context -> Behaviors.withTimers(timers -> new TrainingActor(context, timers, setup, failuresBefore)));
   }
 
   private TrainingActor(
       ActorContext<WorkerMessage> context,
       TimerScheduler<WorkerMessage> timers,
-      WorkerSetup setup) {
+      WorkerSetup setup,
+      int failuresBefore) {
     super(context);
     context.setLoggerName(TrainingActor.class); // Its helpers use the same name.
     TensorPort port = setup.port();
@@ -126,8 +138,12 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
         && setup.config().server().outer().byAgreement()) {
       thread.askScript();
     }
-    setup.threads().start(thread);
+    this.failuresBefore = failuresBefore;
+    this.queued = setup.parts().feed().queued();
     this.server = new ServerRegistration(context, timers, setup);
+    this.loops = new ScriptContact(timers, context.getSelf()::tell, server::tell);
+    thread.tellLoopsTo(loops);
+    setup.threads().start(thread);
     this.slot = new WorkerSlot(setup, thread, faults, context.getSelf()::tell);
     this.local = new LocalEffects(context, key, port, thread, slot, pausable);
     this.exchange =
@@ -180,6 +196,9 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
   }
 
   private Behavior<WorkerMessage> handle(WorkerMessage message) {
+    if (awaitsScript) {
+      return afterRun(message);
+    }
     Behavior<WorkerMessage> next = dispatch(message);
     progress.update(pausable.paused());
     return next;
@@ -222,6 +241,12 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
       case WorkerMessage.Kill m -> onKill(m);
       case WorkerMessage.Unfreeze m -> {}
       case WorkerMessage.ModelPromised m -> modelPromised = true;
+      case WorkerMessage.ScriptPlaced m -> loops.on(m);
+      case WorkerMessage.LoopBegun m -> loops.ask();
+      case WorkerMessage.LoopNoted m -> loops.on(m);
+      // Without its place, a script could not tell its loops. The registration is repeated.
+      case WorkerMessage.Registered m when queued && !loops.hasPlaced(m.incarnation()) -> {}
+      case WorkerMessage.PeerRegistered m when queued && !loops.hasPlaced(m.incarnation()) -> {}
       case WorkerMessage.ForScorer m -> slot.ask(m);
       case WorkerMessage.UnloadScorer m -> slot.unloadScorer();
       case WorkerMessage.ScorerAnswered m -> server.tell(m.answer());
@@ -242,7 +267,11 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
           return leave(WorkerExchange.Departure.TRAINER_ENDED);
         }
         local.roundOver();
-        server.tell(new ServerMessage.OutOfData(self.slot(), slot.incarnation(), m.epochs()));
+        server.tell(new ServerMessage.OutOfData(self.slot(), slot.incarnation(), m.epochs(), m.stopsRun()));
+      }
+      case WorkerMessage.Released m -> {
+        local.roundOver();
+        exchange.suspend();
       }
       case WorkerMessage.MoreData m -> exchange.registerAgain();
       case WorkerMessage.ModelReceived m -> {
@@ -301,9 +330,13 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
     if (process != null && process.orderly()) {
       return leave(WorkerExchange.Departure.TRAINER_ENDED);
     }
-    deregister(m.what().lines().findFirst().orElse("")); // The others see a single line.
+    boolean forGood = process != null && (awaitsScript || process.isLast(failuresBefore));
+    deregister(m.what().lines().findFirst().orElse(""), forGood); // The others see a single line.
     if (m.cause() instanceof ChainLostException) {
       return Behaviors.stopped(); // Its parent forms the chain anew.
+    }
+    if (awaitsScript && process != null) {
+      throw process.forGood();
     }
     throw new IllegalStateException(key + " cannot train: " + m.what(), m.cause());
   }
@@ -424,7 +457,30 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
     getContext().getLog().debug("{}: run over: {}", key, m.reason());
     getContext().getSystem().classicSystem().eventStream().publish(m);
     errors.delete();
+    if (RunEnd.parse(m.reason()) instanceof RunEnd.Finished && thread.endFinished()) {
+      awaitsScript = true;
+      loops.close();
+      exchange.suspend();
+      return this;
+    }
     return Behaviors.stopped();
+  }
+
+  /** The run waits to hear whether the code after the script's loop succeeds. */
+  private Behavior<WorkerMessage> afterRun(WorkerMessage message) {
+    switch (message instanceof WorkerMessage.Waiting ? inbox.poll() : message) {
+      case WorkerMessage.TrainingFailed m -> {
+        return onFailure(m);
+      }
+      case WorkerMessage.ScriptEnded _, WorkerMessage.Stop _ -> {
+        return Behaviors.stopped();
+      }
+      case WorkerMessage.Arrived m -> m.update().discard();
+      case WorkerMessage.Deliver m -> m.update().discard();
+      case WorkerMessage.RoundDone m -> m.delta().close();
+      case null, default -> {}
+    }
+    return this;
   }
 
   private Behavior<WorkerMessage> leave(WorkerExchange.Departure why) {
@@ -438,15 +494,19 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
   }
 
   private void deregister(@Nullable String failure) {
+    deregister(failure, false);
+  }
+
+  private void deregister(@Nullable String failure, boolean forGood) {
     PeerId self = slot.id();
     if (failure == null) {
       errors.delete();
     }
     if (self != null) {
       progress.leaving();
-      server.tell(new ServerMessage.Deregister(self.slot(), slot.incarnation(), failure));
+      server.tell(new ServerMessage.Deregister(self.slot(), slot.incarnation(), failure, forGood));
     } else if (failure != null) {
-      progress.failedEarly(failure);
+      progress.failedEarly(failure, forGood);
     }
   }
 
@@ -454,6 +514,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
     if (leaving) {
       deregister(null); // The node stopped waiting for the last answer.
     }
+    loops.close();
     progress.close();
     exchange.close();
     slot.close();

@@ -1,5 +1,6 @@
 package org.estafette.actor.worker;
 
+import org.estafette.training.process.LoopContact;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -93,6 +94,8 @@ final class TrainingThread extends Thread {
   private volatile boolean wantsModel;
   private volatile @Nullable InitialParameters ofScript;
   private boolean asksScript;
+  private LoopContact loops = LoopContact.NONE;
+  private volatile boolean interrupted = true;
   private volatile boolean released;
   private volatile @Nullable Lease finalModel;
   private boolean ended;
@@ -190,6 +193,7 @@ final class TrainingThread extends Thread {
    * @param id to confirm
    */
   void release(long id, Lease model) {
+    tell.accept(new WorkerMessage.Released());
     offer(new Release(model));
     tell.accept(new WorkerMessage.ModelReceived(id));
   }
@@ -224,6 +228,23 @@ final class TrainingThread extends Thread {
   /** Asks a script for its own initial parameters. Call it before the thread starts. */
   void askScript() {
     asksScript = true;
+  }
+
+  /** Says whom a script tells of its loops. Call it before the thread starts. */
+  void tellLoopsTo(LoopContact run) {
+    loops = run;
+  }
+
+  /**
+   * Ends the thread of a run that has finished.
+   *
+   * @return whether a script gets the final model, and {@link WorkerMessage.ScriptEnded} or a
+   *     failure will follow
+   */
+  synchronized boolean endFinished() {
+    interrupted = false;
+    end();
+    return finalModel != null && !ended;
   }
 
   /** What the script has answered; null if there is none, or it was not asked. */
@@ -276,9 +297,10 @@ final class TrainingThread extends Thread {
   public void run() {
     try (LocalTrainer t = trainer.get()) {
       loaded = true;
-      wantsModel = t instanceof ExternalTrainer script && script.wantsModel();
-      if (asksScript && t instanceof ExternalTrainer script) {
-        ofScript = script.ownParameters();
+      if (t instanceof ExternalTrainer script) {
+        script.connect(loops);
+        wantsModel = script.wantsModel();
+        ofScript = asksScript ? script.ownParameters() : null;
       }
       tell.accept(new WorkerMessage.Ready());
       for (Task task = tasks.take(); !(task instanceof End); task = next()) {
@@ -302,7 +324,8 @@ final class TrainingThread extends Thread {
       }
       Lease last = finalModel;
       if (last != null && t instanceof ExternalTrainer script) {
-        script.finish(last.vector());
+        script.finish(last.vector(), interrupted);
+        tell.accept(new WorkerMessage.ScriptEnded());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -337,13 +360,15 @@ final class TrainingThread extends Thread {
       script.release(model.vector());
     }
     released = false;
-    tell.accept(new WorkerMessage.MoreData());
+    if (!reportsOutOfData(script)) {
+      tell.accept(new WorkerMessage.MoreData());
+    }
   }
 
   /** Tells the actor if the trainer's script is out of data. */
   private boolean reportsOutOfData(LocalTrainer t) {
     if (t instanceof ExternalTrainer script && script.outOfData().isPresent()) {
-      tell.accept(new WorkerMessage.OutOfData(script.outOfData().getAsLong()));
+      tell.accept(new WorkerMessage.OutOfData(script.outOfData().getAsLong(), script.stopsRun()));
       return true;
     }
     return false;
@@ -448,7 +473,10 @@ final class TrainingThread extends Thread {
       case EndOverlap r -> round.base(r);
       case GiveUp g -> round.giveUp(g.why());
       case Evaluate e -> evaluateNow(trainer, e);
-      case Release r -> r.close(); // A script that trains does not wait for it.
+      case Release r -> {
+        upcoming = r;
+        round.giveUp("the script's loop is over");
+      }
       case Train t -> {
         upcoming = t;
         round.giveUp("another round was assigned");

@@ -24,6 +24,9 @@ sealed interface WorkerExchange permits ServerExchange, PeerExchange {
   /** Registers as a new incarnation, after the run has stopped counting on this one. */
   void registerAgain();
 
+  /** Ends the participant, which would keep asking for rounds, until the worker registers again. */
+  void suspend();
+
   /** When a worker leaves on purpose. */
   enum Departure {
     WHILE_TRAINING,

@@ -18,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  * fails for another reason, this actor does the same.
  */
 final class WorkerRestarter {
-  /** After this many lost processes in a row without a completed round, there is no replacement. */
-  private static final int MAX_FAILED_STARTS = 4;
-
   /** Delay before a restart, from the third lost process in a row. */
   private static final long BACKOFF_SECONDS = 2;
 
@@ -51,7 +48,7 @@ final class WorkerRestarter {
 
   private void begin() {
     ActorRef<WorkerMessage> next =
-        WorkerSpawner.start(context, setup, "incarnation-" + ++incarnations);
+        WorkerSpawner.start(context, setup, "incarnation-" + ++incarnations, consecutiveFailures);
     context.watch(next);
     worker = next;
   }
@@ -93,14 +90,12 @@ final class WorkerRestarter {
       return Behaviors.same();
     }
     ProcessFailure process = ProcessFailure.in(failed.cause());
-    if (process != null) {
-      consecutiveFailures = process.worked() ? 1 : consecutiveFailures + 1;
-      if (consecutiveFailures < MAX_FAILED_STARTS) {
+    if (process != null && !process.isLast(consecutiveFailures)) {
+      consecutiveFailures = process.inARow(consecutiveFailures);
         long backoff = consecutiveFailures <= 2 ? 0 : BACKOFF_SECONDS;
         context.getLog().warn("{}\nRestarting it in {} s.", process.getMessage(), backoff);
         timers.startSingleTimer(new WorkerMessage.Restart(), Duration.ofSeconds(backoff));
         return Behaviors.same();
-      }
     }
     throw failed.cause() instanceof RuntimeException e
         ? e

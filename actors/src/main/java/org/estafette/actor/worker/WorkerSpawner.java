@@ -59,15 +59,23 @@ public final class WorkerSpawner {
   /** Starts a worker under that name, which is neither watched nor replaced. */
   public static ActorRef<WorkerMessage> start(
       ActorContext<?> context, WorkerSetup setup, String name) {
+    return start(context, setup, name, 0);
+  }
+
+  /**
+   * @param failuresBefore the processes of this worker that have failed in a row
+   */
+  static ActorRef<WorkerMessage> start(
+      ActorContext<?> context, WorkerSetup setup, String name, int failuresBefore) {
     if (setup.config().withoutServer()) {
       MailboxRegistry.get(Adapter.toClassic(context.getSystem()))
           .choose(() -> ConfiguredMailbox.create(setup.config()));
     }
     return setup.config().withoutServer()
         ? context.spawn(
-            TrainingActor.create(setup),
+            TrainingActor.create(setup, failuresBefore),
             name,
             MailboxSelector.fromConfig("estafette-update-mailbox"))
-        : context.spawn(TrainingActor.create(setup), name);
+        : context.spawn(TrainingActor.create(setup, failuresBefore), name);
   }
 }

@@ -1,5 +1,6 @@
 package org.estafette.algorithm.peer;
 
+import org.estafette.algorithm.scheduler.Loop;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -112,6 +113,13 @@ public final class PeerLedger {
       HandOver handOver,
       Workers workers) {
     StepDealer dealer = new StepDealer(plan, new ShardedSteps(batch, budget, choice), workers);
+    return new PeerLedger(start, Optional.of(dealer), handOver, workers);
+  }
+
+  /** The same for users' scripts, which {@link #open} their loops as they go along. */
+  public static PeerLedger ofScripts(
+      PeerProgress start, PeerPlan plan, long budget, HandOver handOver, Workers workers) {
+    StepDealer dealer = new StepDealer(plan, new ShardedSteps(budget), workers);
     return new PeerLedger(start, Optional.of(dealer), handOver, workers);
   }
 
@@ -334,6 +342,16 @@ public final class PeerLedger {
   /** The whole batches that count, if they are dealt. */
   public OptionalLong batchesDone() {
     return dealer.map(d -> OptionalLong.of(d.batchesDone())).orElse(OptionalLong.empty());
+  }
+
+  /** The samples that count; 0 unless they are dealt. */
+  public long samplesDone() {
+    return dealer.map(d -> d.samplesDone(List.of())).orElse(0L);
+  }
+
+  /** Deals the steps of that loop of the scripts from now on. */
+  public void open(Loop loop, double at) {
+    dealer.ifPresent(d -> d.open(loop, at));
   }
 
   /** The run has another length, in steps. */

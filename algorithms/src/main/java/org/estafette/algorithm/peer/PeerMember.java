@@ -23,6 +23,9 @@ final class PeerMember {
   final StepTimes times = new StepTimes();
   Place place = Place.IN;
 
+  /** The most parts into which it can divide a batch. A script tells that only after joining. */
+  int parts;
+
   /** Bad rounds while it is in, and good trials while it is quarantined. */
   int inARow;
 
@@ -44,6 +47,11 @@ final class PeerMember {
     this.id = id;
     this.abilities = abilities;
     this.mayWait = mayWait;
+    this.parts = abilities.divides() ? Integer.MAX_VALUE : 1;
+  }
+
+  boolean divides() {
+    return parts > 1;
   }
 
   /** The whole batches that it trains in a second; NaN if that is unknown. */

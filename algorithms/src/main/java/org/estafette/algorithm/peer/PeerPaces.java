@@ -175,7 +175,7 @@ public final class PeerPaces {
   }
 
   private Pace pace(PeerMember worker) {
-    int parts = limits != null && worker.abilities.divides() ? limits.parts() : 1;
+    int parts = limits == null ? 1 : Math.min(limits.parts(), worker.parts);
     LinkPlan link = scheduler.link();
     return worker.times.pace(
         new StepTimes.Terms(parts, link == null ? exchange : link.stall(), false, worker.mayWait),

@@ -102,6 +102,14 @@ public final class PeerRoster {
     }
   }
 
+  /** Says into how many parts a worker that has joined can divide a batch. */
+  public void parts(PeerId worker, int parts) {
+    PeerMember member = members.get(worker);
+    if (member != null) {
+      member.parts = parts;
+    }
+  }
+
   /**
    * These workers, who have joined, begin to train together.
    *

@@ -1,5 +1,7 @@
 package org.estafette.algorithm.peer;
 
+import org.estafette.algorithm.scheduler.LoopSamples;
+import org.estafette.algorithm.scheduler.Loop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -21,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class ShardedSteps {
   private final List<SampleQueue> shards;
   private final @Nullable Stretches stretches;
+  private final @Nullable LoopSamples ofScripts;
   private final int batch;
   private long budget;
   private long taken;
@@ -34,6 +37,7 @@ final class ShardedSteps {
     this.batch = batch;
     this.budget = budget;
     this.stretches = null;
+    this.ofScripts = null;
   }
 
   /** One shard, of which each worker takes {@link Stretches}. */
@@ -42,6 +46,28 @@ final class ShardedSteps {
     this.batch = batch;
     this.budget = budget;
     this.stretches = new Stretches(shards.getFirst(), batch, choice.passSteps());
+    this.ofScripts = null;
+  }
+
+  /** One shard, through which users' scripts go in loops. */
+  ShardedSteps(long budget) {
+    this.shards = List.of(new SampleQueue(Loop.UNITS));
+    this.batch = Loop.UNITS;
+    this.budget = budget;
+    this.stretches = null;
+    this.ofScripts = new LoopSamples(shards.getFirst());
+  }
+
+  /** See {@link LoopSamples#open}. */
+  long open(Loop loop) {
+    long skipped = ofScripts == null ? 0 : ofScripts.open(loop);
+    taken += skipped;
+    return skipped;
+  }
+
+  /** The present loop of the scripts. */
+  Loop loop() {
+    return ofScripts == null ? Loop.UNKNOWN : ofScripts.loop();
   }
 
   int shards() {
@@ -63,11 +89,13 @@ final class ShardedSteps {
 
   /** The batches that are left, of which the last may be a part. */
   long left() {
-    return Math.max(0, budget - taken());
+    return Math.max(0, Math.min(budget, loop().end()) - taken());
   }
 
   private SampleQueue.Choice choice(int shard, boolean divides) {
-    return new SampleQueue.Choice(within(shard, budget) * batch, !divides, false);
+    return ofScripts != null
+        ? ofScripts.choice(!divides, false)
+        : new SampleQueue.Choice(within(shard, budget) * batch, !divides, false);
   }
 
   /** The shard with the earliest sample that such a worker can take; −1 if there is none. */
@@ -93,9 +121,11 @@ final class ShardedSteps {
     }
     Work most = work.withSteps((int) Math.min(work.steps(), left() / work.share()));
     Samples samples =
-        stretches == null
-            ? shards.get(shard).take(most, choice(shard, divides))
-            : stretches.take(slot, most, !divides);
+        stretches != null
+            ? stretches.take(slot, most, !divides)
+            : ofScripts != null
+                ? ofScripts.take(slot, most, choice(shard, divides))
+                : shards.get(shard).take(most, choice(shard, divides));
     if (samples == null) {
       return null;
     }
@@ -105,7 +135,7 @@ final class ShardedSteps {
         shard,
         samples.step(batch),
         samples.steps(),
-        stretches == null ? samples.first() / batch * shards() : (taken - samples.count()) / batch,
+        stretches == null && ofScripts == null ? samples.first() / batch * shards() : (taken - samples.count()) / batch,
         samples.work(batch).share());
   }
 

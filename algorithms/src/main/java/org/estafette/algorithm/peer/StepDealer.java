@@ -1,5 +1,6 @@
 package org.estafette.algorithm.peer;
 
+import org.estafette.algorithm.scheduler.Loop;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -138,7 +139,7 @@ final class StepDealer {
   private void deal(Holdings held, double at) {
     PeerId worker = held.worker.id;
     held.since = held.rounds.isEmpty() ? at : held.since;
-    boolean divides = held.worker.abilities.divides();
+    boolean divides = held.worker.divides();
     if (!divides && nobodyCanTakeTheRest()) {
       done -= steps.completeBatch();
     }
@@ -160,7 +161,7 @@ final class StepDealer {
   /** Whether at most parts of batches are left, and nobody who could train on them. */
   private boolean nobodyCanTakeTheRest() {
     return holdings.values().stream()
-            .allMatch(held -> held.rounds.isEmpty() && !held.worker.abilities.divides())
+            .allMatch(held -> held.rounds.isEmpty() && !held.worker.divides())
         && steps.earliest(false) < 0;
   }
 
@@ -230,6 +231,12 @@ final class StepDealer {
     dealToIdle(at);
   }
 
+  /** See {@link ShardedSteps#open(Loop)}. */
+  void open(Loop loop, double at) {
+    done += steps.open(loop);
+    dealToIdle(at);
+  }
+
   /** The samples that count, without those of these rounds. */
   long samplesDone(List<DealtRound> undone) {
     return done - undone.stream().mapToLong(round -> round.samples(steps.batch()).count()).sum();
@@ -245,7 +252,7 @@ final class StepDealer {
     return irregular;
   }
 
-  /** See {@link ShardedSteps#open}; the rounds that workers hold are not done either. */
+  /** See {@link ShardedSteps#open(List)}; the rounds that workers hold are not done either. */
   List<OpenSteps> open(List<DealtRound> undone) {
     List<DealtRound> all = new ArrayList<>(undone);
     holdings.values().forEach(held -> all.addAll(held.rounds));
@@ -260,5 +267,6 @@ final class StepDealer {
     irregular = progress.irregularSteps();
     ownShards &= progress.open().isEmpty() && done % steps.batch() == 0;
     steps.restore(done, progress.open());
+    done += steps.open(steps.loop());
   }
 }

@@ -169,6 +169,20 @@ public final class SampleQueue {
     }
   }
 
+  /** Drops the samples before that one which nobody has, and returns their number. */
+  long skipTo(long sample) {
+    long skipped = Math.max(0, sample - fresh);
+    fresh += skipped;
+    while (!returned.isEmpty() && returned.firstKey() < sample) {
+      Map.Entry<Long, Long> first = returned.pollFirstEntry();
+      skipped += Math.min(sample, first.getValue()) - first.getKey();
+      if (first.getValue() > sample) {
+        returned.put(sample, first.getValue());
+      }
+    }
+    return skipped;
+  }
+
   /** Begins anew, with that many first samples handed out. */
   public void restore(long handedOut) {
     returned.clear();

@@ -29,6 +29,9 @@ public final class Stretches {
   private final int batch;
   private final long pass;
 
+  /** The samples that the passes cover. */
+  private final Range all;
+
   /** By machine, the sample after its latest round. */
   private final Map<Integer, Long> places = new TreeMap<>();
 
@@ -37,6 +40,17 @@ public final class Stretches {
    * @param passSteps the whole steps of a pass over the data
    */
   public Stretches(SampleQueue queue, int batch, long passSteps) {
+    this(queue, batch, passSteps, new Range(0, Long.MAX_VALUE));
+  }
+
+  /** For the epochs of a script's loop. */
+  static Stretches of(SampleQueue queue, Loop loop) {
+    Range all = new Range(loop.start() * Loop.UNITS, loop.end() * Loop.UNITS);
+    return new Stretches(queue, Loop.UNITS, loop.stretch(), all);
+  }
+
+  private Stretches(SampleQueue queue, int batch, long passSteps, Range all) {
+    this.all = all;
     this.queue = queue;
     this.batch = batch;
     this.pass = Math.clamp(passSteps, 1, MOST_STEPS) * batch;
@@ -64,12 +78,12 @@ public final class Stretches {
 
   /** What is left of the present pass; the next one if that is nothing. */
   private List<Range> open(int unit) {
-    long end = Math.ceilDiv(queue.fresh(), pass) * pass;
+    long end = all.from() + Math.ceilDiv(queue.fresh() - all.from(), pass) * pass;
     List<Range> open = new ArrayList<>(queue.returned());
     open.add(new Range(queue.fresh(), end));
-    open.replaceAll(range -> range.inUnitsOf(unit));
+    open.replaceAll(range -> new Range(range.from(), Math.min(range.to(), all.to())).inUnitsOf(unit));
     open.removeIf(range -> range.count() == 0);
-    return open.isEmpty() ? List.of(new Range(end, end + pass)) : open;
+    return open.isEmpty() ? List.of(new Range(end, Math.min(end + pass, all.to()))) : open;
   }
 
   /** Null if the machine has come to the end of its stretch. */

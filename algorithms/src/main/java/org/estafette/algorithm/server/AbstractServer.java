@@ -258,7 +258,7 @@ abstract class AbstractServer implements Server {
 
   /** Ends the run if its budget is used up. */
   final void finish(Effects effects) {
-    if (!finished && budget.exhausted()) {
+    if (!finished && budget.completed()) {
       finished = true;
       effects.decided(new Decision.Finished(version, budget.done(), tokens));
     }

@@ -110,6 +110,9 @@ final class FinishTogether extends AsyncSharing {
 
   private double lateAt(KnownWorker holder, KnownWorker backup, double now) {
     Round round = holder.round();
+    if (!budget.racesRounds()) {
+      return overdueAt(round, backup, backup.timings, holder.timings);
+    }
     double again = MARGIN * backup.timings.roundSeconds(round.work(), false);
     if (now + again < Deliveries.due(holder)) {
       return now;

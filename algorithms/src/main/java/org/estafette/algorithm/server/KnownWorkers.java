@@ -30,7 +30,9 @@ final class KnownWorkers {
   /** Announced before a worker's first pull, and so before it is known. */
   private final Set<PeerId> withOwnData = new HashSet<>();
 
-  private final BitSet dividing = new BitSet();
+  /** By slot, the most parts into which a worker can divide a batch. */
+  private final Map<Integer, Integer> parts = new HashMap<>();
+
   private final BitSet ofCoordinator = new BitSet();
 
   /** The number of workers that cover only some of the parameters. */
@@ -88,11 +90,19 @@ final class KnownWorkers {
 
   /** See {@link Server#dividesSteps}. */
   void dividesSteps(PeerId worker, boolean divides) {
-    dividing.set(worker.slot(), divides);
+    parts(worker, divides ? Integer.MAX_VALUE : 1);
+  }
+
+  void parts(PeerId worker, int most) {
+    parts.put(worker.slot(), most);
+  }
+
+  int parts(KnownWorker worker) {
+    return parts.getOrDefault(worker.id().slot(), 1);
   }
 
   boolean divides(KnownWorker worker) {
-    return dividing.get(worker.id().slot());
+    return parts(worker) > 1;
   }
 
   void startedByCoordinator(PeerId worker) {

@@ -78,6 +78,9 @@ record Policies<S extends StepSharing>(
   }
 
   private static StepBudget budgetOf(ServerPlan plan, KnownWorkers workers) {
+    if (plan.shards().equals(ScriptQueue.CHOICE)) {
+      return new ScriptSteps(plan, workers);
+    }
     if (plan.shards() instanceof ShardChoice.InStretches(long passSteps)) {
       return new StretchedSteps(plan, workers, passSteps);
     }

@@ -335,7 +335,8 @@ public final class RoundCoordinator extends AbstractServer {
       close(effects);
     }
     int needed = awaitingQuorum ? Math.max(1, quorum) : 1;
-    if (held || running || finished || workers.all().size() < needed) {
+    boolean betweenLoops = budget.exhausted() && !budget.completed();
+    if (held || running || finished || betweenLoops || workers.all().size() < needed) {
       return;
     }
     if (workers.all().stream().filter(RoundCoordinator::awaitsRound).count() >= needed) {

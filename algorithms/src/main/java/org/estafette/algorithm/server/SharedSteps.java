@@ -1,5 +1,6 @@
 package org.estafette.algorithm.server;
 
+import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -19,7 +20,7 @@ import org.estafette.algorithm.train.TrainOrder;
  * the next million on, so that no worker confuses them with the former server's. A lone worker's
  * long round takes at most half of the remaining steps, so that a joining node finds work.
  */
-sealed class SharedSteps extends StepBudget permits StretchedSteps {
+sealed class SharedSteps extends StepBudget permits StretchedSteps, ScriptSteps {
   final SampleQueue queue;
 
   SharedSteps(ServerPlan plan, KnownWorkers workers) {
@@ -28,7 +29,7 @@ sealed class SharedSteps extends StepBudget permits StretchedSteps {
   }
 
   /** Samples that came back go only to trusted workers. */
-  private SampleQueue.Choice choice(KnownWorker worker, boolean standsBack) {
+  SampleQueue.Choice choice(KnownWorker worker, boolean standsBack) {
     // After the budget was lowered, samples may have come back that lie beyond it.
     long end = Math.max(totalSamples(), queue.fresh());
     return new SampleQueue.Choice(end, !workers.divides(worker), standsBack);
@@ -72,7 +73,11 @@ sealed class SharedSteps extends StepBudget permits StretchedSteps {
     if (queue.left(choice(worker, standsBack)) == 0) {
       repeat(queue.completeBatch());
     }
-    return Objects.requireNonNull(queue.take(work, choice(worker, standsBack)));
+    return Objects.requireNonNull(take(worker, work, choice(worker, standsBack)));
+  }
+
+  @Nullable Samples take(KnownWorker worker, Work work, SampleQueue.Choice choice) {
+    return queue.take(work, choice);
   }
 
   @Override

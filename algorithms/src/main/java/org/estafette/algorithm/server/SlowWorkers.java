@@ -79,7 +79,7 @@ final class SlowWorkers {
     LinkPlan link = LinkCosts.planned(plan, worker);
     StepTimes.Terms terms =
         new StepTimes.Terms(
-            workers.divides(worker) ? parts : 1,
+            Math.min(parts, workers.parts(worker)),
             link == null ? Math.max(0, worker.timings.usualOverhead()) : link.seconds(),
             worker.round().overlaps() && link == null,
             enabled && !workers.hasOwnData(worker));

@@ -23,7 +23,14 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
 
   private final BatchSize batchSize;
   private long[] shardProgress;
+
+  /** The length of the run. */
+  private long runSamples;
+
+  /** The samples up to which it can go for now, which are fewer if a script's loop ends sooner. */
   private long totalSamples;
+
+  private long loopSamples = Long.MAX_VALUE;
   private long doneSamples;
   private long heldSamples;
   private long doneSteps;
@@ -33,7 +40,8 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
     this.workers = workers;
     this.batchSize = plan.batch();
     this.batch = batchSize.samples();
-    this.totalSamples = samplesOf(plan.budget());
+    this.runSamples = samplesOf(plan.budget());
+    this.totalSamples = runSamples;
     this.shardProgress = new long[plan.shardSizes().length];
   }
 
@@ -133,8 +141,19 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
     return !cutShort && !available();
   }
 
+  /** Whether no samples are left for now. */
   final boolean exhausted() {
     return doneSamples >= totalSamples;
+  }
+
+  /** Whether the whole run is done, and not only a script's loop. */
+  final boolean completed() {
+    return doneSamples >= runSamples;
+  }
+
+  /** Whether a round may be repeated before it is overdue, only because another worker is quicker. */
+  boolean racesRounds() {
+    return true;
   }
 
   /** The steps that are done or held on each shard; only to be read. */
@@ -148,13 +167,26 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
       throw new IllegalArgumentException(
           "budget=" + localSteps + " local steps (expected more than the " + position() + " done)");
     }
-    totalSamples = samplesOf(localSteps);
+    runSamples = samplesOf(localSteps);
+    totalSamples = Math.min(runSamples, loopSamples);
     cutShort = false;
+  }
+
+  /** Hands out nothing from that step on, without ending the run there. */
+  final void stopAt(long step) {
+    loopSamples = samplesOf(step);
+    totalSamples = Math.min(runSamples, loopSamples);
+  }
+
+  /** Counts so many samples as done, although nobody has trained on them. */
+  final void skip(long samples) {
+    doneSamples += samples;
   }
 
   /** Cuts the budget down to what is assigned already. */
   final void end() {
     totalSamples -= unassignedSamples();
+    runSamples = totalSamples;
     cutShort = true;
   }
 

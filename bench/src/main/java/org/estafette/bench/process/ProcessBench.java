@@ -53,9 +53,10 @@ public final class ProcessBench {
         new TrainerPlan(
             layout.build(),
             UnaryOperator.identity(),
-            () -> LearningRate.constant(1),
+            _ -> LearningRate.constant(1),
             1,
             1,
+            false,
             false,
             BufferDamping.NONE,
             null,

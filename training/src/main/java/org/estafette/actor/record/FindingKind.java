@@ -17,7 +17,10 @@ public enum FindingKind {
   IDLE_MACHINE,
   WORSE_THAN_GUESSING,
   STOPPED,
-  DATA_CHANGED;
+  DATA_CHANGED,
+  DATA_DIFFERS,
+  WORKER_FAILED,
+  SCRIPT_FAILED;
 
   /** A finding of this kind. */
   public Verdict.Finding of(String text) {

@@ -40,6 +40,9 @@ public final class ConfigWriter {
   private static final List<String> JOBS =
       List.of(ROOT + "compute.gpu-share", ROOT + "cluster.takeover-after");
 
+  /** No release before 0.8.0 knows this one, which only the runs of scripts set. */
+  private static final List<String> SCRIPTS = List.of(ROOT + "shards.queue");
+
   private ConfigWriter() {}
 
   /**
@@ -54,7 +57,7 @@ public final class ConfigWriter {
         all = all.withValue(ROOT + setting.key(), withReason(setting));
       }
     }
-    for (List<String> keys : List.of(RECENT, LINES, PRETRAINING, JOBS)) {
+    for (List<String> keys : List.of(RECENT, LINES, PRETRAINING, JOBS, SCRIPTS)) {
       all = withoutUnused(keys, all);
     }
     // An earlier standby must refuse epochs and fine-tunes, whose parts of batches it would

@@ -101,6 +101,16 @@ final class CrowdRules {
                   "a fast worker would repeat its own part of the data, and never see the rest")
               .detail(),
           choose(
+                  ShardsSection.QUEUE.name(),
+                  true,
+                  run ->
+                      isScript(run)
+                          && byAgreement(run)
+                          && run.isOpen("shards.choice")
+                          && run.isOpen("shards.count"),
+                  "with equal parts of an epoch, the fast workers would wait for the slow ones")
+              .detail(),
+          choose(
                   "local-steps.use-all",
                   false,
                   run -> byAgreement(run) && hasLikeShards(run),

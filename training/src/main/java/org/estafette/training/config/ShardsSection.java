@@ -7,19 +7,26 @@ import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.path.PathShape;
 
 /** {@code estafette.shards}, with "auto" resolved. */
-public record ShardsSection(MethodChoice choice, int count) {
+public record ShardsSection(MethodChoice choice, int count, boolean queue) {
+  static final Option<Boolean> QUEUE =
+      Option.flag(
+          "shards.queue",
+          false,
+          "The workers of a script take its batches from one queue, by their speed. Otherwise each"
+              + " has an equal part of them.");
+
   private static final Option<Optional<Integer>> COUNT =
       Option.integer("shards.count", 1, Range.atLeast(1), "\"auto\": one per worker.").or("auto");
 
   static final Keys KEYS =
       new Keys()
           .method(MethodKind.SHARD_CHOICE, "own", "The shard that a worker trains on.")
-          .add(COUNT);
+          .add(COUNT).add(QUEUE);
 
   static ShardsSection read(
       SectionReader v, StrategyKind strategy, int workers, PathsSection paths) {
     return new ShardsSection(
         MethodKind.SHARD_CHOICE.choose(v, strategy),
-        paths.shape().map(PathShape::paths).orElse(v.get(COUNT).orElse(workers)));
+        paths.shape().map(PathShape::paths).orElse(v.get(COUNT).orElse(workers)), v.get(QUEUE));
   }
 }

@@ -46,14 +46,19 @@ public final class ScriptEngine implements Engine {
         new TrainerPlan(
             setup.model().layout(),
             setup.model().saved().names(),
-            () -> ConfiguredMethods.rate(config, budget.steps()),
+            steps -> ConfiguredMethods.rate(config, steps > 0 ? steps : stepsOfTokens(budget)),
             config.inner().rate(),
             setup.feed().dataset().shards(),
+            setup.feed().queued(),
             setup.plan().exchange() == ExchangeKind.PEERS,
             bufferDamping(config),
             encoder,
             config.workers().timeout().toNanos() / 1e9,
             budget::measured));
+  }
+
+  private static long stepsOfTokens(StepBudget budget) {
+    return budget.measuresTokens() ? budget.stepsOfMeanSize(budget.tokens()) : budget.steps();
   }
 
   private static BufferDamping bufferDamping(RunConfig config) {

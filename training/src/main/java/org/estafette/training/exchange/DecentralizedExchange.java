@@ -133,6 +133,10 @@ public final class DecentralizedExchange extends Exchange {
     BatchSize batch = feed.budget().batch();
     PeerProgress start = PeerProgress.of(resume, batch);
     PeerLedger.HandOver handOver = ConfiguredPeers.handOver(config);
+    if (feed.queued()) {
+      return PeerLedger.ofScripts(
+          start, ConfiguredPeers.plan(config, 0), feed.budget().steps(), handOver, workers);
+    }
     if (feed.sharing() instanceof ShardChoice.InStretches choice) {
       return PeerLedger.ofStretches(
           start,

@@ -1,5 +1,6 @@
 package org.estafette.training.feed;
 
+import org.estafette.algorithm.server.ScriptQueue;
 import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -45,6 +46,7 @@ public final class Feed {
   /** Whether workers without a server take the steps of the only shard in turn. */
   private final boolean inTurns;
 
+  private final boolean queued;
   private final StepBudget budget;
   private final Supplier<DataTransform> transforms;
   private final @Nullable Curriculum curriculum;
@@ -62,7 +64,9 @@ public final class Feed {
     this.own = ownData && kind != FeedKind.ROUTED; // A round names its path, whoever has the data.
     this.config = plan.config();
     this.dataset = dataset;
-    this.inTurns = config.withoutServer() && shared() && !(dataset instanceof StreamedText);
+    this.queued = queues(plan);
+    this.inTurns =
+        config.withoutServer() && shared() && !queued && !(dataset instanceof StreamedText);
     DataOrder order = ConfiguredMethods.order(config);
     this.curriculum = order instanceof Curriculum chosen ? chosen : null;
 
@@ -92,7 +96,7 @@ public final class Feed {
     }
     this.budget =
         run == null
-            ? new StepBudget(config, dataset, byEpochs() ? counted : null, divisible())
+            ? new StepBudget(config, dataset, byEpochs() ? counted : null, divisible(), queued)
             : new StepBudget(config, run);
   }
 
@@ -165,11 +169,23 @@ public final class Feed {
 
   /** Whether the workers share the dataset's only shard, and take each of its samples once. */
   public boolean shared() {
-    return byEpochs() || streams();
+    return byEpochs() || streams() || queued;
+  }
+
+  /** Whether the workers are users' scripts, which take their batches from one queue. */
+  public boolean queued() {
+    return queued;
+  }
+
+  private static boolean queues(RunPlan plan) {
+    return plan.feed() == FeedKind.PROGRAMS_OWN && plan.config().shards().queue();
   }
 
   /** How the workers divide a shard that is {@link #shared}. */
   public ShardChoice sharing() {
+    if (queued) {
+      return ScriptQueue.CHOICE;
+    }
     return dataset instanceof StreamedText text
         ? new ShardChoice.InStretches(text.stepsOfEpochs(0, 1, config.model().stepBatch()))
         : new ShardChoice.Shared();

@@ -1,5 +1,6 @@
 package org.estafette.training.feed;
 
+import org.estafette.algorithm.scheduler.Loop;
 import java.util.Locale;
 import java.util.Objects;
 import org.estafette.actor.config.ConfigException;
@@ -33,6 +34,7 @@ public final class StepBudget {
   private static final int FEWEST_PROBLEMS = 2;
 
   private final long tokens;
+  private final boolean tokensGiven;
   private final boolean measuresTokens;
   private final int batchSize;
 
@@ -63,11 +65,19 @@ public final class StepBudget {
   /** If external processes read the data, 1 until their first report. */
   private volatile double tokensPerStep;
 
+  /** See {@link Feed#queued}. */
+  private final boolean queued;
+
+  /** Whether the scripts' own loops end the run, and its tokens don't. */
+  private volatile boolean endedByScripts;
+
   /**
    * @param shared the steps that all workers share; null if each has a shard of its own
    * @param bySamples see {@link Feed#divisible}
    */
-  StepBudget(RunConfig config, Dataset dataset, @Nullable CountedEpochs shared, boolean bySamples) {
+  StepBudget(RunConfig config, Dataset dataset, @Nullable CountedEpochs shared, boolean bySamples, boolean queued) {
+    this.queued = queued;
+    this.tokensGiven = areGiven(config);
     this.tokens = config.tokens();
     this.measuresTokens = config.data().kind().name().equals(ProcessModel.KIND);
     this.batchSize = config.model().stepBatch();
@@ -104,6 +114,8 @@ public final class StepBudget {
   StepBudget(RunConfig config, RunData run) {
     this.tokens = config.tokens();
     this.measuresTokens = false;
+    this.queued = false;
+    this.tokensGiven = areGiven(config);
     this.batchSize = config.model().stepBatch();
     this.shared = null;
 
@@ -114,6 +126,13 @@ public final class StepBudget {
     this.size = 0;
     this.tokensPerStep = Math.nextUp((double) tokens / run.steps()); // Steps are rounded up.
     this.sharedSteps = 0;
+  }
+
+  /** A privacy budget is spent by the planned steps, so a private run must keep them. */
+  private static boolean areGiven(RunConfig config) {
+    return !config.hasDefault("tokens")
+        || config.settings().givenBy("tokens").isUser()
+        || !config.hasDefault("privacy.epsilon");
   }
 
   /** Counting packs every epoch of examples, so an endless run gets an estimate. */
@@ -200,6 +219,11 @@ public final class StepBudget {
     return tokens;
   }
 
+  /** Whether somebody has asked for those tokens, so that they are not only the default. */
+  public boolean tokensGiven() {
+    return tokensGiven;
+  }
+
   /** Local steps of the whole run. */
   public long steps() {
     return steps(tokens);
@@ -210,7 +234,17 @@ public final class StepBudget {
     if (shared != null) {
       return tokens == this.tokens ? sharedSteps : countSteps(shared, tokens);
     }
+    return endedByScripts ? Loop.ENDLESS : stepsOfMeanSize(tokens);
+  }
+
+  /** The steps that have that many tokens, even if the run goes on beyond them. */
+  public long stepsOfMeanSize(long tokens) {
     return Math.max(1, (long) Math.ceil(tokens / tokensPerStep));
+  }
+
+  /** Says whether the scripts' own loops end the run, so that its steps have no limit. */
+  public void endedByScripts(boolean ended) {
+    endedByScripts = ended;
   }
 
   /**
@@ -244,6 +278,9 @@ public final class StepBudget {
 
   /** The samples in which the budget is counted. */
   public BatchSize batch() {
+    if (queued) {
+      return new BatchSize(Loop.UNITS, 0);
+    }
     if (shared != null) {
       return new BatchSize(
           batchSize, 0, sharesBatch ? Math.min(batchSize, FEWEST_PROBLEMS) : batchSize);
@@ -264,10 +301,10 @@ public final class StepBudget {
     return measuresTokens;
   }
 
-  /** Updates the tokens per step, which convert the budget and the schedule to steps. */
-  public void measured(long steps, long tokens) {
+  /** Updates the tokens per whole step, which convert the budget and the schedule to steps. */
+  public void measured(double steps, long tokens) {
     if (measuresTokens && steps > 0 && tokens > 0) {
-      tokensPerStep = (double) tokens / steps;
+      tokensPerStep = tokens / steps;
     }
   }
 }

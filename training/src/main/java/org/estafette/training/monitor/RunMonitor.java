@@ -47,6 +47,7 @@ public final class RunMonitor {
   private final OpenRounds openRounds = new OpenRounds();
   private final RoundShares roundShares = new RoundShares();
   private final WorkerMachines machines = new WorkerMachines();
+  private final ScriptProgress scripts = new ScriptProgress();
   private final WorkGaps gaps = new WorkGaps();
   private final LossWatch lossWatch = new LossWatch();
   private final DivergedRounds diverged = new DivergedRounds();
@@ -315,6 +316,7 @@ public final class RunMonitor {
     counts.resume(saved);
     work.restoreOtherData(saved.otherDataSteps());
     gaps.restore(saved.gaps());
+    scripts.save(saved.scripts());
     participants.resume(saved.restarts());
     exchanges.resume(saved.exchanges());
     doubts.restore(saved.doubts() == null ? List.of() : saved.doubts());
@@ -342,7 +344,12 @@ public final class RunMonitor {
         s.updates().wasted(),
         doubts.lasting(),
         work.otherDataSteps(),
-        gaps.lasting());
+        gaps.lasting(), scripts.saved());
+  }
+
+  /** How far the users' scripts have come. */
+  public ScriptProgress scripts() {
+    return scripts;
   }
 
   /** Changes the length of the run. */

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param otherDataSteps as {@link RunMonitor#otherDataSteps}. They are saved apart, because earlier
  *     releases refuse counters with a field that they do not know.
  * @param gaps saved apart too
+ * @param scripts saved apart too; null unless users' scripts train
  */
 public record SavedCounters(
     double seconds,
@@ -38,14 +39,15 @@ public record SavedCounters(
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable DiscardedWork wasted,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable List<WorkerDoubt> doubts,
     @JsonIgnore Map<String, Long> otherDataSteps,
-    @JsonIgnore WorkGaps.Lasting gaps) {
+    @JsonIgnore WorkGaps.Lasting gaps,
+    @JsonIgnore ScriptProgress.@Nullable Saved scripts) {
   public SavedCounters {
     otherDataSteps = otherDataSteps == null ? Map.of() : otherDataSteps;
     gaps = gaps == null ? WorkGaps.Lasting.NONE : gaps;
   }
 
   /** A copy with what is saved apart. */
-  public SavedCounters with(Map<String, Long> steps, WorkGaps.Lasting lasting) {
+  public SavedCounters with(Map<String, Long> steps, WorkGaps.Lasting lasting, ScriptProgress.@Nullable Saved loop) {
     return new SavedCounters(
         seconds,
         trainingSeconds,
@@ -56,7 +58,7 @@ public record SavedCounters(
         wasted,
         doubts,
         steps,
-        lasting);
+        lasting, loop);
   }
 
   /** A copy whose clocks have gone on to that second. */
@@ -71,6 +73,6 @@ public record SavedCounters(
         wasted,
         doubts,
         otherDataSteps,
-        gaps);
+        gaps, scripts);
   }
 }

@@ -79,6 +79,7 @@ public final class UnusedKeys {
               "data.path",
               "workers that are not your own program, which reads its own data",
               c -> !c.data().kind().name().equals("process")),
+          new Rule("shards.queue", "a program of your own", c -> c.model().external()),
           new Rule("model.fine-tuning", "tuning = on", c -> is(c, "tuning", "on")),
           new Rule(
               "outer.averaging",

@@ -168,7 +168,7 @@ public final class EngineProcess implements AutoCloseable {
    */
   public ProcessFailure giveUp(String what) {
     ProcessFailure lost =
-        PlainCause.attach(starting.process().failure(what, worked), name + " has failed");
+        PlainCause.attach(starting.process().failure(what, () -> worked), name + " has failed");
     failure = lost;
     close();
     return lost;

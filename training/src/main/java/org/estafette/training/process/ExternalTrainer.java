@@ -10,6 +10,9 @@ import org.estafette.memory.FlatVector;
  * needs the run's model rather than its own.
  */
 public interface ExternalTrainer extends LocalTrainer {
+  /** Says whom to tell of the script's loops. Call it before the first round. */
+  void connect(LoopContact run);
+
   /** Whether the script asks for the run's model at the end of its loop. */
   boolean wantsModel();
 
@@ -19,13 +22,21 @@ public interface ExternalTrainer extends LocalTrainer {
   /** How many epochs the script has ended, if it is out of data and waits for the model. */
   OptionalLong outOfData();
 
+  /** Whether a script that is out of data has asked to end the whole run. */
+  boolean stopsRun();
+
   /**
-   * Gives the model to a script that is out of data, and waits until it begins another loop.
+   * Gives the model to a script whose loop is over, and waits until it begins another loop.
    *
    * @throws ProcessFailure an orderly one if the script ends instead
    */
   void release(FlatVector model);
 
-  /** Gives the script the run's final model; only {@link #close} may follow. */
-  void finish(FlatVector model);
+  /**
+   * Gives the script the run's final model, and waits for its end; only {@link #close} may follow.
+   *
+   * @param interrupted whether the run was stopped before it had finished
+   * @throws ProcessFailure if the code after the script's loop fails
+   */
+  void finish(FlatVector model, boolean interrupted);
 }

@@ -1,5 +1,6 @@
 package org.estafette.training.process;
 
+import java.time.Duration;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -19,13 +20,19 @@ final class JoinedProcess implements AutoCloseable {
   /** After the run's end a process may finish its own work, such as saving, for this long. */
   private static final long END_SECONDS = 15;
 
+  /** A process has done much after so many steps, or after training for so long. */
+  private static final long MANY_STEPS = 10;
+
+  private static final Duration LONG_TRAINING = Duration.ofMinutes(1);
+
   private final TrainingProcess process;
   private final ProcessLink link;
   private final JoinRequest request;
   private @Nullable SharedVectors vectors;
   private List<VectorParts.Part> parts = List.of();
   private String lastCommand = "";
-  private boolean worked;
+  private long steps;
+  private long firstRoundAt;
   private long endSeconds = END_SECONDS;
 
   /**
@@ -72,6 +79,7 @@ final class JoinedProcess implements AutoCloseable {
     map.put("vectors", shared.byteOffsets());
     map.put("offsets", offsets);
     map.put("state", state);
+    map.put("loops", true);
     ask("map", map);
     shared.unlink();
     return shared;
@@ -81,9 +89,18 @@ final class JoinedProcess implements AutoCloseable {
     return parts;
   }
 
-  /** Records that the process has completed a round. */
-  void worked() {
-    worked = true;
+  /** Records that the process has completed a round of so many steps. */
+  void worked(int roundSteps) {
+    firstRoundAt = steps == 0 ? System.nanoTime() : firstRoundAt;
+    steps += roundSteps;
+  }
+
+  /** A script that fails by itself after each first round must not be restarted for ever. */
+  private boolean hasWorked() {
+    return steps > 0
+        && (!process.failedByItself()
+            || steps >= MANY_STEPS
+            || System.nanoTime() - firstRoundAt > LONG_TRAINING.toNanos());
   }
 
   /** Sends a command and waits for the answer. */
@@ -121,6 +138,11 @@ final class JoinedProcess implements AutoCloseable {
     } catch (IOException e) {
       throw failed(Objects.requireNonNullElse(e.getMessage(), "closed its connection"));
     }
+    if (answer.has("refusal")) {
+      String why = answer.path("refusal").asText();
+      close(END_SECONDS);
+      throw ProcessFailure.lost(process + " cannot take part: " + why, false).forGood();
+    }
     if (answer.has("error")) {
       throw failed("could not " + lastCommand + ": " + answer.path("error").asText());
     }
@@ -129,7 +151,7 @@ final class JoinedProcess implements AutoCloseable {
 
   /** Kills the process and returns the failure to throw. */
   ProcessFailure failed(String what) {
-    ProcessFailure failure = process.failure(what, worked);
+    ProcessFailure failure = process.failure(what, this::hasWorked);
     boolean interrupted = process.interrupted();
     close(0);
     return interrupted ? ProcessFailure.left(process + " was interrupted") : failure;
@@ -140,8 +162,26 @@ final class JoinedProcess implements AutoCloseable {
     endSeconds = Math.max(END_SECONDS, (long) seconds);
   }
 
+  /** Whether the process has exited with an error of its own. */
+  boolean failedByItself() {
+    return process.failedByItself();
+  }
+
+  /**
+   * Asks the process to exit, and waits.
+   *
+   * @throws ProcessFailure if its exit status is not 0
+   */
+  void awaitExit() {
+    requestExit();
+    if (process.failsWithin(endSeconds)) {
+      throw failed("has failed");
+    }
+    endSeconds = 1; // It has had its time.
+  }
+
   /** Asks the process to exit. */
-  void requestExit() {
+  private void requestExit() {
     try {
       link.send(Map.of("do", "end", "reason", "the worker is stopping"));
     } catch (IOException e) {

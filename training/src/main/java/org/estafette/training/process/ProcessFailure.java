@@ -9,11 +9,16 @@ import org.jspecify.annotations.Nullable;
 public final class ProcessFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
+  /** A process is replaced so often unless it has worked in between. */
+  private static final int RETRIES = 3;
+
   private final boolean orderly;
   private final boolean worked;
+  private final int retries;
 
-  private ProcessFailure(String message, boolean orderly, boolean worked) {
+  private ProcessFailure(String message, boolean orderly, boolean worked, int retries) {
     super(message);
+    this.retries = retries;
     this.orderly = orderly;
     this.worked = worked;
   }
@@ -24,12 +29,22 @@ public final class ProcessFailure extends RuntimeException {
    * @param worked whether it had completed a round
    */
   static ProcessFailure lost(String message, boolean worked) {
-    return new ProcessFailure(message, false, worked);
+    return new ProcessFailure(message, false, worked, RETRIES);
   }
 
   /** The process has left on purpose, with nothing lost. */
   static ProcessFailure left(String message) {
-    return new ProcessFailure(message, true, true);
+    return new ProcessFailure(message, true, true, 0);
+  }
+
+  /** The same failure if only so many further processes are worth trying. */
+  ProcessFailure withRetries(int most) {
+    return new ProcessFailure(String.valueOf(getMessage()), orderly, worked, most);
+  }
+
+  /** The same failure if no further process is to be tried. */
+  public ProcessFailure forGood() {
+    return withRetries(0);
   }
 
   /** Whether the process left on purpose, and so is not restarted. */
@@ -37,9 +52,14 @@ public final class ProcessFailure extends RuntimeException {
     return orderly;
   }
 
-  /** Whether the process had completed a round, so that restarting it is worthwhile. */
-  public boolean worked() {
-    return worked;
+  /** The failures in a row without work in between, if there were so many before this one. */
+  public int inARow(int before) {
+    return worked ? 1 : before + 1;
+  }
+
+  /** Whether no further process is worth trying, after so many failures before this one. */
+  public boolean isLast(int before) {
+    return inARow(before) > retries;
   }
 
   /** The process's failure that led to this exception; null if it has another cause. */

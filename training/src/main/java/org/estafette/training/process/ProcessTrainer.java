@@ -1,5 +1,10 @@
 package org.estafette.training.process;
 
+import org.estafette.algorithm.train.LearningRate;
+import org.estafette.algorithm.scheduler.Work;
+import org.estafette.algorithm.scheduler.Samples;
+import org.estafette.algorithm.scheduler.Loop;
+import java.util.function.Supplier;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,7 +14,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.server.InitialParameters;
-import org.estafette.algorithm.train.LearningRate;
 import org.estafette.algorithm.train.RoundTally;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
@@ -65,6 +69,16 @@ final class ProcessTrainer implements ExternalTrainer {
   private boolean last;
   private OptionalLong outOfData = OptionalLong.empty();
   private double longestStep;
+  private LoopContact run = LoopContact.NONE;
+
+  /** Null until the script has begun a loop. */
+  private @Nullable ScriptLoop loop;
+
+  private long scheduleSteps;
+  private LearningRate schedule;
+  private boolean stopsRun;
+  private double allBatches;
+  private long allTokens;
   private int shard;
   private long shardStep;
 
@@ -84,6 +98,7 @@ final class ProcessTrainer implements ExternalTrainer {
     this.in = vectors.get(SharedVectors.IN);
     this.out = vectors.get(SharedVectors.OUT);
     this.base = in;
+    this.schedule = plan.schedule().apply(0);
     this.cpu = plan.preparation() == null ? null : Devices.open("cpu");
   }
 
@@ -100,7 +115,7 @@ final class ProcessTrainer implements ExternalTrainer {
   @Override
   public void load(FlatVector parameters) {
     if (last) {
-      throw ProcessFailure.left(process + " has finished");
+      throw finished();
     }
     base = in;
     if (parameters instanceof Float32Vector v) {
@@ -146,23 +161,21 @@ final class ProcessTrainer implements ExternalTrainer {
     shard = order.shard();
     shardStep = order.shardStep();
     // A script trains on each batch once, so rounds that were skipped must not skip any.
-    long from = plan.skipsRounds() && reached >= 0 ? reached : shardStep;
-    LearningRate schedule = plan.schedule().get();
+    long from = plan.queued() ? position() : plan.skipsRounds() && reached >= 0 ? reached : shardStep;
+    schedule = plan.schedule().apply(scheduleSteps);
     long tokens = 0;
     int taken = 0;
     double rates = 0;
     tally.set(0, 0, Double.NaN, Double.NaN);
     while (taken < order.steps() && !last && !interrupted.getAsBoolean()) {
       double rate = schedule.at(order, taken);
-      JsonNode answer = step(rate, from + taken, plan.buffers().factor(order));
-      last = answer.path("last").asBoolean();
-      if (last && answer.path("wait").isIntegralNumber()) {
-        outOfData = OptionalLong.of(answer.path("wait").asLong());
-      }
+      JsonNode answer = step(order, taken, from + taken);
+      noteEnd(answer);
       if (!last) {
+        int steps = Math.clamp(answer.path("steps").asInt(1), 1, order.steps() - taken);
         tokens += answer.path("tokens").asLong();
-        rates += rate;
-        taken++;
+        rates += steps * rate;
+        taken += steps;
         tally.set(taken, tokens, Double.NaN, rate); // A process tells its losses after the round.
       }
     }
@@ -194,8 +207,12 @@ final class ProcessTrainer implements ExternalTrainer {
     }
     if (taken > 0) {
       diverged = !Double.isFinite(sum);
-      plan.trained().round(taken, tokens);
-      process.worked();
+      allBatches += taken * order.share();
+      allTokens += tokens;
+      plan.trained().measured(allBatches, allTokens);
+      if (!exiting()) {
+        process.worked(taken);
+      }
     }
     return new TrainedRound(
         taken,
@@ -206,6 +223,30 @@ final class ProcessTrainer implements ExternalTrainer {
         report.path("rate").asDouble(Double.NaN),
         report.path("norm").asDouble(Double.NaN),
         taken > 0 && counted == 0);
+  }
+
+  /** The steps that this worker and its predecessors have taken. */
+  private long position() {
+    return reached >= 0 ? reached : run.place().map(LoopContact.Place::steps).orElse(0L);
+  }
+
+  private void noteEnd(JsonNode answer) {
+    last = answer.path("last").asBoolean();
+    stopsRun = last && answer.path("stop").asBoolean();
+    outOfData =
+        last && answer.path("wait").isIntegralNumber()
+            ? OptionalLong.of(answer.path("wait").asLong())
+            : OptionalLong.empty();
+  }
+
+  @Override
+  public void connect(LoopContact contact) {
+    run = contact;
+  }
+
+  @Override
+  public boolean stopsRun() {
+    return stopsRun;
   }
 
   @Override
@@ -231,35 +272,80 @@ final class ProcessTrainer implements ExternalTrainer {
 
   @Override
   public void release(FlatVector model) {
-    in.copyFrom(model);
-    process.ask("read", read(Map.of()));
-    outOfData = OptionalLong.empty();
-    last = process.ask("idle", Map.of()).path("last").asBoolean();
-    if (last) {
-      process.allowAtEnd(AFTER_LOOP_TIMEOUTS * plan.timeout());
-      throw ProcessFailure.left(process + " has finished");
+    if (!exiting()) {
+      deferred = null;
+      in.copyFrom(model);
+      process.ask("read", read(Map.of()));
+      awaitCodeAfterLoop();
+    }
+    if (exiting()) {
+      throw finished();
+    }
+  }
+
+  /** A script has left on purpose only if its exit status says so too. */
+  private ProcessFailure finished() {
+    process.awaitExit();
+    return ProcessFailure.left(process + " has finished");
+  }
+
+  private void awaitCodeAfterLoop() {
+    ScriptLoop before = loop;
+    try {
+      process.send("idle", plan.queued() ? place(position()) : Map.of());
+      noteEnd(answer(Double.POSITIVE_INFINITY, Map::of));
+      if (exiting()) {
+        process.allowAtEnd(AFTER_LOOP_TIMEOUTS * plan.timeout());
+        process.awaitExit();
+      }
+    } catch (ProcessFailure e) {
+      // Another process would fail there too, but after a single epoch it may have more to train.
+      boolean trainedAll = before != null && before.kind() == ScriptLoop.Kind.WHOLE;
+      throw process.failedByItself() ? e.withRetries(trainedAll ? 0 : 1) : e;
     }
   }
 
   @Override
-  public void finish(FlatVector model) {
+  public void finish(FlatVector model, boolean interrupted) {
     if (exiting()) {
-      return;
+      throw finished();
     }
     deferred = null;
     in.copyFrom(model);
-    JsonNode answer = process.ask("read", Map.of("vector", SharedVectors.IN, "final", true));
+    JsonNode answer =
+        process.ask(
+            "read", Map.of("vector", SharedVectors.IN, "final", true, "interrupted", interrupted));
     if (answer.path("stays").asBoolean()) {
       process.allowAtEnd(AFTER_LOOP_TIMEOUTS * plan.timeout());
     }
+    process.awaitExit();
   }
 
-  private JsonNode step(double rate, long at, double buffers) {
-    Map<String, Object> step = new LinkedHashMap<>();
-    step.put("rate", rate / plan.highestRate());
-    step.put("shard", shard);
-    step.put("shards", plan.shards());
-    step.put("at", at);
+  private Map<String, Object> place(long at) {
+    Map<String, Object> place = new LinkedHashMap<>();
+    int slot = run.place().map(LoopContact.Place::slot).orElse(0);
+    place.put("shard", plan.queued() ? slot % plan.shards() : shard);
+    place.put("shards", plan.shards());
+    place.put("at", at);
+    if (plan.queued()) {
+      place.put("units", Loop.UNITS);
+    }
+    return place;
+  }
+
+  private JsonNode step(TrainOrder order, int taken, long at) {
+    Supplier<Map<String, Object>> rate = () -> Map.of("rate", schedule.at(order, taken) / plan.highestRate());
+    Map<String, Object> step = place(at);
+    step.putAll(rate.get());
+    if (plan.queued()) {
+      Work work = new Work(order.steps(), order.share());
+      Samples left = Samples.of(order.shardStep(), work, Loop.UNITS).after(taken);
+      step.put("first", left.first());
+      step.put("count", left.ofStep());
+      step.put("left", left.steps());
+      step.put("progress", order.scheduleStep() + taken * order.scheduleStride());
+    }
+    double buffers = plan.buffers().factor(order);
     if (buffers < 1) {
       step.put("buffers", buffers);
     }
@@ -268,8 +354,41 @@ final class ProcessTrainer implements ExternalTrainer {
     if (deferred != null) {
       deferred.await();
     }
-    JsonNode answer = process.answer(stepTimeout());
+    JsonNode answer = answer(stepTimeout(), rate);
     longestStep = Math.max(longestStep, (System.nanoTime() - began) / 1e9);
+    if (loop == null && !answer.path("last").asBoolean()) {
+      loop = ScriptLoop.UNTOLD;
+      var _ = run.begin(ScriptLoop.UNTOLD);
+    }
+    return answer;
+  }
+
+  /**
+   * Waits for the answer to a command. Before it, the script may begin any number of loops.
+   *
+   * @param anew the fields of the command that depend on the loop
+   */
+  private JsonNode answer(double seconds, Supplier<Map<String, Object>> anew) {
+    JsonNode answer = process.answer(seconds);
+    while (answer.path("loop").isObject()) {
+      ScriptLoop begun;
+      try {
+        begun = ScriptLoop.read(answer.path("loop"));
+      } catch (IllegalArgumentException e) {
+        throw process.failed(
+            "begins a loop of the kind "
+                + answer.path("loop").path("kind")
+                + " (expected own, endless, repeated, epoch or whole)");
+      }
+      loop = begun;
+      LoopAnswer reply = run.begin(begun);
+      scheduleSteps = reply.scheduleSteps();
+      schedule = plan.schedule().apply(scheduleSteps);
+      Map<String, Object> command = reply.command();
+      command.putAll(anew.get());
+      process.send("loop", command);
+      answer = process.answer(seconds);
+    }
     return answer;
   }
 
@@ -307,7 +426,7 @@ final class ProcessTrainer implements ExternalTrainer {
     }
     prepare(v, shard, shardStep);
     if (exiting()) {
-      process.requestExit(); // It need not wait until its push is answered.
+      process.awaitExit(); // The round of a script that then fails must not be pushed.
     }
   }
 

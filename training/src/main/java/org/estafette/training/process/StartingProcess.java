@@ -69,7 +69,7 @@ final class StartingProcess {
     try {
       link = new ProcessLink(listener.accept());
     } catch (IOException e) {
-      throw process.failure("was aborted before it joined", false);
+      throw process.failure("was aborted before it joined", () -> false);
     } finally {
       listener.close();
     }

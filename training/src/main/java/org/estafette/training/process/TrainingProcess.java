@@ -1,5 +1,6 @@
 package org.estafette.training.process;
 
+import java.util.function.BooleanSupplier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,6 +12,9 @@ import org.estafette.training.invitation.GivenInvitation;
 
 /** A process that runs the user's training script, or an engine. Its output goes to a file. */
 final class TrainingProcess {
+  /** The exit status of a process that a signal has killed is this plus the signal's number. */
+  private static final int FIRST_SIGNAL = 128;
+
   private final Platform platform;
   private final String name;
   private final Path output;
@@ -68,23 +72,34 @@ final class TrainingProcess {
     return !process.isAlive() && platform.scripts().interrupted(process.exitValue());
   }
 
+  /** Whether it has exited with an error of its own, and not by a signal. */
+  boolean failedByItself() {
+    return !process.isAlive() && process.exitValue() > 0 && process.exitValue() < FIRST_SIGNAL;
+  }
+
+  /** Waits for its exit, and returns whether that has come in time and with a status other than 0. */
+  boolean failsWithin(long seconds) {
+    try {
+      return process.waitFor(seconds, TimeUnit.SECONDS) && process.exitValue() != 0;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
   /**
    * A failure whose message says what happened, followed by the end of the process's output.
    *
    * @param what such as "closed its connection"; replaced by the exit status if the process has
    *     exited
-   * @param worked whether it had completed a round
+   * @param worked whether it had done enough to be worth replacing; asked once it has exited
    */
-  ProcessFailure failure(String what, boolean worked) {
-    try {
-      process.waitFor(2, TimeUnit.SECONDS); // The socket closes before the process exits.
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+  ProcessFailure failure(String what, BooleanSupplier worked) {
+    var _ = failsWithin(2); // The socket closes before the process exits.
     String how = process.isAlive() ? what : describeExit(process.exitValue());
     OutputTail tail = OutputTail.of(output, outputOffset);
     // The last output of a killed process does not explain why it died.
-    boolean explained = process.isAlive() ? tail.hung() : process.exitValue() == 1;
+    boolean explained = process.isAlive() ? tail.hung() : failedByItself();
     return ProcessFailure.lost(
         this
             + " "
@@ -93,7 +108,7 @@ final class TrainingProcess {
             + (tail.lines().isEmpty()
                 ? "\n  It printed nothing to " + output
                 : "\n  " + output + " ends with\n    " + String.join("\n    ", tail.lines())),
-        worked);
+        worked.getAsBoolean());
   }
 
   private String describeExit(int status) {

@@ -30,6 +30,8 @@ public enum EventTopic {
   START("start: ", Label.START),
   /** Something that harms the model. */
   WARNING("warning: ", Label.WARNING),
+  /** Something else that the user should know. */
+  ADVICE("note: ", Label.NOTE),
   /** What a run does after Ctrl+C. */
   INTERRUPTED("interrupted: ", Label.NONE),
 

@@ -1,5 +1,6 @@
 package org.estafette.training.run;
 
+import org.estafette.training.monitor.ScriptProgress;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.type.TypeReference;
@@ -63,6 +64,7 @@ public final class StateCheckpoints {
   private static final String LENGTHS = "simulation_lengths";
   private static final String OTHER_DATA = "other_data_steps";
   private static final String GAPS = "gaps";
+  private static final String SCRIPTS = "scripts";
   private static final String DIGESTS = "digests";
   private static final String GENERATION = "epoch";
   private static final ObjectMapper JSON =
@@ -193,6 +195,9 @@ public final class StateCheckpoints {
     if (!counters.gaps().equals(WorkGaps.Lasting.NONE)) {
       b.attribute(GAPS, Json.LINES.convertValue(counters.gaps(), Map.class));
     }
+    if (counters.scripts() != null) {
+      b.attribute(SCRIPTS, Json.LINES.convertValue(counters.scripts(), Map.class));
+    }
     if (inner.isPresent()) {
       inner.get().addTo(b, state.localSteps());
     }
@@ -253,7 +258,8 @@ public final class StateCheckpoints {
                     new TypeReference<Map<String, Long>>() {}),
                 Json.LINES.convertValue(
                     checkpoint.attributes().getOrDefault(GAPS, WorkGaps.Lasting.NONE),
-                    WorkGaps.Lasting.class))
+                    WorkGaps.Lasting.class),
+ Json.LINES.convertValue(checkpoint.attributes().get(SCRIPTS), ScriptProgress.Saved.class))
         : null;
   }
 

@@ -81,6 +81,7 @@ public final class RunJudge {
     judge.answers();
     judge.steps(saved);
     judge.data();
+    judge.findings.addAll(monitor.scripts().findings());
     if (finished) { // Nobody expects all the work of a run that was stopped.
       judge.length();
       judge.shards();
@@ -272,7 +273,8 @@ public final class RunJudge {
               : String.join(", ", hosts.keySet()));
     }
     DiscardedWork wasted = end.updates().wasted();
-    if (wasted != null && config.withoutServer() && EngineKind.of(config) == EngineKind.SCRIPT) {
+    boolean undealt = EngineKind.of(config) == EngineKind.SCRIPT && !parts.feed().queued();
+    if (wasted != null && config.withoutServer() && undealt) {
       add(
           FindingKind.DATA_LEFT_OUT,
           "The run has gone back by %,d steps, whose batches your program may not have read again.",

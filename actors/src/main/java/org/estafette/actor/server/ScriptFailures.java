@@ -1,0 +1,117 @@
+package org.estafette.actor.server;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.estafette.actor.control.RegisteredWorker;
+import org.estafette.actor.record.FindingKind;
+import org.estafette.actor.record.Verdict;
+
+/** Knows which workers' scripts have failed, and which of them will be back. By their keys. */
+final class ScriptFailures {
+  private record Failure(String worker, String why) {}
+
+  private final Set<String> seen = new HashSet<>();
+  private final Set<String> restarting = new HashSet<>();
+  private final Map<String, Failure> givenUp = new LinkedHashMap<>();
+  private final Map<String, Failure> afterLoop = new LinkedHashMap<>();
+
+  void registered(String key) {
+    seen.add(key);
+    restarting.remove(key);
+    givenUp.remove(key);
+  }
+
+  /** A worker has gone without meaning to, and the run's own are replaced. */
+  void lost(String key) {
+    if (RegisteredWorker.startedByRun(key) && !givenUp.containsKey(key)) {
+      restarting.add(key);
+    }
+  }
+
+  /**
+   * A worker's process has failed.
+   *
+   * @param worker its name for users
+   */
+  void failed(String key, String worker, String why, boolean forGood) {
+    seen.add(key);
+    if (forGood) {
+      restarting.remove(key);
+      givenUp.put(key, new Failure(worker, why));
+    } else {
+      restarting.add(key);
+    }
+  }
+
+  /** It was the code after the script's loop that has failed. */
+  void failedAfterLoop(String key, String worker, String why) {
+    afterLoop.put(key, new Failure(worker, why));
+  }
+
+  /** The worker's script has ended as it should, so a failure of its predecessor is made good. */
+  void succeeded(String key) {
+    afterLoop.remove(key);
+  }
+
+  /** Another loop has begun, so no failure so far was that of the code after the last one. */
+  void trainingGoesOn() {
+    afterLoop.clear();
+  }
+
+  boolean hasFailedAfterLoop(String key) {
+    return afterLoop.containsKey(key);
+  }
+
+  /** The number of workers that have failed for good. */
+  int givenUp() {
+    return givenUp.size();
+  }
+
+  /**
+   * The workers whose scripts are starting: replacements, and the run's own that have not joined.
+   *
+   * @param configured the run's workers
+   */
+  int starting(int configured) {
+    boolean hasOwn = seen.stream().anyMatch(RegisteredWorker::startedByRun);
+    return restarting.size() + (hasOwn ? Math.max(0, configured - seen.size()) : 0);
+  }
+
+  /**
+   * @param queued whether the other workers have taken the batches of those that failed
+   */
+  List<Verdict.Finding> findings(boolean queued) {
+    List<Verdict.Finding> findings = new ArrayList<>();
+    afterLoop.values().stream()
+        .limit(1)
+        .forEach(first ->
+            findings.add(
+                FindingKind.SCRIPT_FAILED.of(
+                    "Training is complete up to the end of the script's loop, but the code after it"
+                        + " has failed in "
+                        + (afterLoop.size() > 1 ? afterLoop.size() + " workers" : first.worker())
+                        + ": "
+                        + first.why()
+                        + ". The checkpoint has the trained model.")));
+    List<Failure> others =
+        givenUp.entrySet().stream()
+            .filter(e -> !afterLoop.containsKey(e.getKey()))
+            .map(Map.Entry::getValue)
+            .toList();
+    if (!others.isEmpty()) {
+      findings.add(
+          FindingKind.WORKER_FAILED.of(
+              (others.size() > 1 ? others.size() + " workers have" : others.getFirst().worker() + " has")
+                  + " failed for good"
+                  + (queued ? "" : ", and the rest of that part of the data was left out")
+                  + ": "
+                  + others.getFirst().why()
+                  + "."));
+    }
+    return findings;
+  }
+}

@@ -1,0 +1,236 @@
+package org.estafette.actor.server;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.estafette.actor.control.RegisteredWorker;
+import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.actor.record.FindingKind;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.scheduler.Loop;
+import org.estafette.algorithm.scheduler.LoopLedger;
+import org.estafette.training.monitor.RunMonitor;
+import org.estafette.training.monitor.ScriptData;
+import org.estafette.training.monitor.ScriptProgress.Saved;
+import org.estafette.training.process.LoopAnswer;
+import org.estafette.training.process.ScriptLoop;
+import org.estafette.training.process.ScriptLoop.Kind;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows the loops of the users' scripts. All scripts go through the same loops, and the first to
+ * begin one says how many steps it has. The run's ledger then hands out those steps, and no more.
+ * Used by the actor's thread.
+ */
+final class ScriptLoops {
+  private final RunMonitor monitor;
+  private final ModelSource model;
+  private final Consumer<String> warn;
+
+  /** What each worker is in now, as far as it has said. */
+  private final Map<PeerId, ScriptLoop> told = new HashMap<>();
+
+  /** The latest loop; null before the first. */
+  private @Nullable Saved latest;
+
+  /** What the script that began it has said; null if that was before a resume. */
+  private @Nullable ScriptLoop first;
+
+  private Kind kind = Kind.OWN;
+  private boolean tokensGiven;
+  private boolean warnedOfData;
+  private Loop open = Loop.UNKNOWN;
+
+  /**
+   * @param tokensGiven whether the user has set the run's tokens
+   * @param warn shows a warning
+   */
+  ScriptLoops(RunMonitor monitor, ModelSource model, boolean tokensGiven, Consumer<String> warn) {
+    this.monitor = monitor;
+    this.model = model;
+    this.warn = warn;
+    this.latest = monitor.scripts().saved();
+    this.tokensGiven = tokensGiven || (latest != null && latest.tokensGiven());
+  }
+
+  /** Tells a worker that registers where it stands. */
+  void place(RegisteredWorker worker) {
+    long steps = model.loops().map(ledger -> ledger.stepsOf(worker.id())).orElse(0L);
+    worker
+        .actor()
+        .tell(new WorkerMessage.ScriptPlaced(worker.id().slot(), worker.incarnation(), steps));
+  }
+
+  /** A worker's script begins a loop, or has found out more about the one that it is in. */
+  LoopAnswer begin(PeerId worker, ScriptLoop loop) {
+    Saved before = latest;
+    boolean past = before != null && loop.kind() != Kind.OWN && loop.number() < before.loop();
+    if (before != null && !past) {
+      Optional<LoopAnswer> objection = compare(worker, loop, before);
+      if (objection.isPresent()) {
+        return objection.get();
+      }
+    }
+    told.put(worker, loop);
+    model.loops().ifPresent(ledger -> ledger.parts(worker, Math.max(1, loop.parts())));
+    Saved now = past && before != null ? before : note(loop);
+    reopen();
+    long end = now.steps() < 0 ? -1 : now.start() + now.steps();
+    boolean scheduled = unlimited() && end > 0;
+    return new LoopAnswer("", 0, now.start(), past, done(), end, scheduled ? end : 0);
+  }
+
+  private Optional<LoopAnswer> compare(PeerId worker, ScriptLoop loop, Saved before) {
+    ScriptComparison both =
+        new ScriptComparison(loop.data(), before.data(), model.loops().isPresent());
+    Optional<String> refusal = both.otherTensors();
+    if (refusal.isPresent() || loop.kind() == Kind.OWN || isNew(loop, before)) {
+      return refusal.map(LoopAnswer::refused);
+    }
+    if (both.needsOtherWidth()) {
+      return Optional.of(LoopAnswer.recount(before.data().width()));
+    }
+    // A run may be resumed on other data, and one without an end only repeats some samples sooner.
+    if (first != null && loop.kind().isFinite() && both.otherLength().isPresent()) {
+      return both.otherLength().map(LoopAnswer::refused);
+    }
+    both.otherLength().or(both::otherSamples).ifPresent(why -> dataDiffers(worker, why));
+    return Optional.empty();
+  }
+
+  private void dataDiffers(PeerId worker, String why) {
+    if (!warnedOfData) {
+      warnedOfData = true;
+      String text = "The data of " + worker + " differs: " + why + ".";
+      warn.accept(text);
+      monitor.findings().add(FindingKind.DATA_DIFFERS.of(text));
+    }
+  }
+
+  private static boolean isNew(ScriptLoop loop, Saved before) {
+    return loop.number() > before.loop();
+  }
+
+  private Saved note(ScriptLoop loop) {
+    Saved before = latest;
+    Saved now;
+    if (loop.kind() == Kind.OWN) {
+      // Such a loop has no number, so it only stands in until the first real one.
+      now = before != null ? before : new Saved(-1, 0, -1, 0, false, tokensGiven, loop.data());
+    } else if (before == null || isNew(loop, before)) {
+      now = next(loop, before);
+      first = loop;
+      kind = loop.kind();
+    } else {
+      // After a resume, the script may have other epochs than the checkpoint's had.
+      long steps = first == null ? loop.steps() : Math.max(before.steps(), loop.steps());
+      ScriptData data = first == null ? loop.data() : before.data();
+      first = first == null ? loop : first;
+      kind = first.kind();
+      now = saved(before.loop(), before.start(), steps, before.skipped(), first.kind(), data);
+    }
+    save(now);
+    return now;
+  }
+
+  private Saved next(ScriptLoop loop, @Nullable Saved before) {
+    long done = (long) Math.ceil(done());
+    long end = before == null || before.steps() < 0 ? done : before.start() + before.steps();
+    long start = loop.start() >= 0 ? loop.start() : Math.max(end, done);
+    long skipped = (before == null ? 0 : before.skipped()) + Math.max(0, start - done);
+    return saved(loop.number(), start, loop.steps(), skipped, loop.kind(), loop.data());
+  }
+
+  private Saved saved(int loop, long start, long steps, long skipped, Kind of, ScriptData data) {
+    return new Saved(loop, start, steps, skipped, of.isFinite() && !tokensGiven, tokensGiven, data);
+  }
+
+  private void save(Saved now) {
+    latest = now;
+    monitor.scripts().save(now);
+  }
+
+  /** A script whose loop has no end must not run out of steps, whatever the others do. */
+  private void reopen() {
+    Saved now = latest;
+    if (now == null || first == null) {
+      return;
+    }
+    boolean ends = now.steps() >= 0 && told.values().stream().allMatch(l -> l.kind().ends());
+    Loop loop =
+        new Loop(now.start(), ends ? now.start() + now.steps() : Loop.ENDLESS, first.stretch());
+    if (!loop.equals(open)) {
+      open = loop;
+      model.loops().ifPresent(ledger -> ledger.open(loop));
+      model.loopsChanged();
+    }
+  }
+
+  /** A worker is gone. */
+  void gone(PeerId worker) {
+    if (told.remove(worker) != null) {
+      reopen();
+    }
+  }
+
+  /** The user has changed the run's tokens. */
+  void limit() {
+    tokensGiven = true;
+    Saved now = latest;
+    if (now != null) {
+      save(saved(now.loop(), now.start(), now.steps(), now.skipped(), kind, now.data()));
+    }
+  }
+
+  /** Whether all steps of the latest loop are in the model, so that the workers get no more. */
+  boolean isOver() {
+    return model.loops().filter(ledger -> ledger.done() >= open.end()).isPresent();
+  }
+
+  /** Whether the run goes on until its scripts end. */
+  boolean unlimited() {
+    return !tokensGiven && latest != null && latest.unlimited();
+  }
+
+  boolean tokensGiven() {
+    return tokensGiven;
+  }
+
+  /** That of the latest loop. */
+  Kind kind() {
+    return kind;
+  }
+
+  /** The steps that are in the model or were skipped. */
+  double done() {
+    return model.loops().map(LoopLedger::done).orElseGet(() -> monitor.now().batches());
+  }
+
+  /** About the step at which the latest loop ends; 0 if nobody knows. */
+  long expectedEnd() {
+    if (latest == null || first == null) {
+      return 0;
+    }
+    long steps = latest.steps() >= 0 ? latest.steps() : first.expected();
+    return steps > 0 ? latest.start() + steps : 0;
+  }
+
+  /** The steps of the latest loop that are not in the model; negative if that is not known. */
+  long stepsLeft() {
+    return latest == null || latest.steps() < 0
+        ? -1
+        : Math.max(0, (long) Math.ceil(latest.start() + latest.steps() - done()));
+  }
+
+  /** The steps that earlier loops have left out. */
+  long skipped() {
+    return latest == null ? 0 : latest.skipped();
+  }
+
+  /** Whether the worker's script could divide its batches, and has not asked for that. */
+  boolean couldDivide(PeerId worker) {
+    ScriptLoop loop = told.get(worker);
+    return loop != null && loop.parts() == 0 && model.loops().isPresent();
+  }
+}

@@ -1,0 +1,18 @@
+package org.estafette.algorithm.scheduler;
+
+import org.estafette.algorithm.PeerId;
+
+/** The account of the steps that users' scripts share, with a server or without. */
+public interface LoopLedger {
+  /** Hands out the steps of that loop from now on, and skips what earlier ones have left. */
+  void open(Loop loop);
+
+  /** Says into how many parts a worker can divide a batch; 1 if it takes only whole ones. */
+  void parts(PeerId worker, int parts);
+
+  /** The steps that are in the model or were skipped, with parts of batches as fractions. */
+  double done();
+
+  /** How many steps the workers in that slot have taken so far, as far as that is known. */
+  long stepsOf(PeerId worker);
+}

@@ -1,0 +1,51 @@
+package org.estafette.algorithm.server;
+
+import java.util.Optional;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.pace.ShardChoice;
+import org.estafette.algorithm.scheduler.Loop;
+import org.estafette.algorithm.scheduler.LoopLedger;
+
+/** The outside of a server's {@link ScriptSteps}. Send {@code PeersChanged} after each change. */
+public final class ScriptQueue implements LoopLedger {
+  /**
+   * The choice of a plan with such steps. Each worker keeps its shard as well, for a script that
+   * draws its own batches.
+   */
+  public static final ShardChoice CHOICE = (slot, sizes, _, _) -> slot % sizes.length;
+
+  private final ScriptSteps steps;
+
+  private ScriptQueue(ScriptSteps steps) {
+    this.steps = steps;
+  }
+
+  /** The queue of a server; empty unless its plan has the {@link #CHOICE}. */
+  public static Optional<LoopLedger> of(Server server) {
+    return ForwardingServer.innermost(server) instanceof AbstractServer inner
+            && inner.budget instanceof ScriptSteps steps
+        ? Optional.of(new ScriptQueue(steps))
+        : Optional.empty();
+  }
+
+  @Override
+  public void open(Loop loop) {
+    steps.open(loop);
+  }
+
+  @Override
+  public void parts(PeerId worker, int parts) {
+    steps.workers.parts(worker, parts);
+  }
+
+  @Override
+  public double done() {
+    return (double) steps.samplesDone() / steps.batch;
+  }
+
+  @Override
+  public long stepsOf(PeerId worker) {
+    long[] progress = steps.shardProgress();
+    return progress[worker.slot() % progress.length];
+  }
+}

@@ -1,0 +1,261 @@
+"""Makes a script's learning-rate schedulers follow the run, whatever steps its worker takes."""
+
+from __future__ import annotations
+
+import functools
+import gc
+import sys
+import warnings
+import weakref
+from typing import TYPE_CHECKING, Any, Callable, Iterator, Optional
+
+if TYPE_CHECKING:
+    from ._loop import Loop
+    from ._worker import Worker
+
+_ONE_PROCESS = "worker.share(loader, scheduler=scheduler), with the length that one process needs"
+_BY_RUN = "a rate that follows from worker.global_step, or a scheduler of torch"
+
+# The classes of the schedulers are changed, because an attribute of their own would get into their
+# state dicts. Their step() reports here.
+_active: Optional[weakref.ref[Schedules]] = None
+
+
+class _Clock:
+    """How one scheduler is stepped."""
+
+    def __init__(self, origin: int) -> None:
+        self.origin = origin
+        """The step of the run at which the scheduler was made."""
+        self.pace: Optional[float] = None
+        """Its steps for each of the run's; None while the script steps it."""
+        self.is_whole = False
+        """Whether it is known to be made for all steps of the run."""
+        self.passed = 0
+        self.calls = [0, 0]
+        """How often the script has called it in its step before, and in this one."""
+
+
+class Schedules:
+    """Steps each scheduler that the script would step after every batch.
+
+    One that is as long as the loop, or as an equal share of it, ends with the loop. Any other goes
+    as fast as it would in a worker with an equal share.
+    """
+
+    def __init__(self, worker: Worker) -> None:
+        self._worker = worker
+        self._clocks: weakref.WeakKeyDictionary[Any, _Clock] = weakref.WeakKeyDictionary()
+        self._optimizers: weakref.WeakSet[Any] = weakref.WeakSet()
+        self._loop: Optional[Loop] = None
+        self._rates: Optional[list[float]] = None
+        self._searched = self._inside = self._by_hand = self._restarted = False
+        self._rates_seen = 0
+        self._warned: set[str] = set()
+
+    def follow(self, scheduler: Any, pace: Optional[float], origin: int) -> None:
+        """Takes a scheduler that is made for the whole run. Without a pace, its calls tell that."""
+        if not is_scheduler(scheduler):
+            raise TypeError(
+                f"scheduler={type(scheduler).__name__} (expected one of torch.optim.lr_scheduler"
+                " that is stepped after every batch; others can follow worker.global_step)"
+            )
+        self._activate()
+        clock = self._clocks.setdefault(scheduler, _Clock(origin))
+        clock.pace, clock.is_whole = pace if clock.pace is None else clock.pace, True
+
+    def begin(self, loop: Loop) -> None:
+        """A plain loop begins, whose schedulers the script need not name."""
+        self._loop, self._rates = loop, None
+        torch = sys.modules.get("torch")
+        if torch is not None and not self._searched:
+            self._searched, self._restarted = True, self._worker._position > 0
+            self._activate()
+            kinds = (torch.optim.Optimizer, _base())
+            found = [each for each in gc.get_objects() if issubclass(type(each), kinds)]
+            inner = {id(part) for each in found for part in getattr(each, "_schedulers", ())}
+            for each in found:
+                if not isinstance(each, _base()):
+                    self._optimizers.add(each)
+                elif is_scheduler(each) and id(each) not in inner and hasattr(each, "optimizer"):
+                    self._clocks.setdefault(each, _Clock(0))
+        for scheduler, clock in self._clocks.items():
+            clock.calls = [0, 0]
+            clock.pace = self._pace_by_length(scheduler, clock, 1) or clock.pace
+
+    def _activate(self) -> None:
+        global _active
+        _active = weakref.ref(self)
+        for kind in _with_subclasses(_base()):
+            if "step" in vars(kind) and not hasattr(kind.step, "_reports"):
+                kind.step = _reporting(kind.step)
+
+    def _stepped(self, scheduler: Any, step: Callable[[], Any]) -> Any:
+        """The script steps a scheduler."""
+        is_new = getattr(scheduler, "_is_initial", False) or not getattr(scheduler, "_step_count", 1)
+        if self._inside or (is_new and not hasattr(scheduler, "_schedulers")):
+            return step()
+        if self._loop is not None:
+            self._clocks.setdefault(scheduler, _Clock(self._loop.start))
+            self._optimizers.add(scheduler.optimizer)
+        clock = self._clocks.get(scheduler)
+        if clock is not None:
+            clock.calls[1] += 1
+            if clock.pace is not None:
+                return None
+            clock.passed += 1
+        return self._quietly(step)
+
+    def _quietly(self, step: Callable[[], Any]) -> Any:
+        self._inside = True
+        try:
+            return step()
+        finally:
+            self._inside = False
+
+    def reach(self, step: float) -> None:
+        """Sets the rates for that step of the run."""
+        changed = self._rates is not None and self._rates != self._present_rates()
+        for scheduler, clock in list(self._clocks.items()):
+            before, now = clock.calls
+            clock.calls = [now, 0]
+            if clock.pace is None and now > 0:
+                changed = changed and self._rates_seen > 2 and before != now
+                clock.pace = self._pace(scheduler, clock, now) if before == now else None
+            if clock.pace is not None:
+                self.advance(scheduler, int((step - clock.origin) * clock.pace + 1e-6))
+        self._rates_seen = 1 if self._rates is None else self._rates_seen + 1
+        self._rates = self._present_rates()
+        if changed and not self._by_hand:
+            self._by_hand = True
+            self._check_own_count()
+
+    def advance(self, scheduler: Any, position: int) -> None:
+        """Brings a scheduler that is followed to its own step of that number."""
+        clock = self._clocks[scheduler]
+        position = min(position, getattr(scheduler, "total_steps", position))
+        with warnings.catch_warnings():
+            warnings.simplefilter("ignore")  # That the optimizer has not stepped yet.
+            for _ in range(position - getattr(scheduler, "last_epoch", clock.passed)):
+                self._quietly(scheduler.step)
+                clock.passed += 1
+
+    def _present_rates(self) -> list[float]:
+        optimizers = sorted({*self._optimizers, self._worker._optimizer} - {None}, key=id)
+        groups = [group for each in optimizers for group in getattr(each, "param_groups", ())]
+        return sorted({float(group["lr"]) for group in groups if "lr" in group})
+
+    def _pace_by_length(self, scheduler: Any, clock: _Clock, calls: int) -> Optional[float]:
+        """None unless it is about as long as the loop, or as an equal share of it."""
+        loop, length = self._loop, _length_of(scheduler)
+        if loop is None or not length or loop.plan.kind != "whole" or clock.origin != loop.start:
+            return None
+        steps, shards = loop.expected_steps, self._worker._shards
+        slack = max(loop.plan.epochs or 1, steps / 50) * calls
+        # A scheduler that is stepped once an epoch must not pass for one of a tiny loop.
+        fits = [abs(length - calls * steps / n) <= slack < length / 2 for n in (1, shards)]
+        return length / steps if steps and any(fits) else None
+
+    def _pace(self, scheduler: Any, clock: _Clock, calls: int) -> float:
+        """For a scheduler that the script calls so often in each step."""
+        by_length = self._pace_by_length(scheduler, clock, calls)
+        worker, loop, length = self._worker, self._loop, _length_of(scheduler)
+        if by_length is not None or loop is None:
+            return by_length or calls
+        # A length that is no number of epochs is a limit of steps, which counts for each worker.
+        is_limit = bool(length and loop.steps_of_epoch and length % loop.steps_of_epoch)
+        if clock.is_whole and not is_limit:
+            return calls
+        ends_anyway = length is not None and length * worker._shards <= calls * loop.expected_steps
+        if loop.plan.kind in ("whole", "epoch") and not (ends_anyway or clock.is_whole):
+            if worker._shards > 1 and not worker._counts_on_equal_shares:
+                self._warn(
+                    f"the script's {type(scheduler).__name__} takes one step for {worker._shards} of"
+                    " the run, so a schedule that is made for all batches will not end (expected"
+                    f" {_ONE_PROCESS})"
+                )
+        return calls / worker._shards
+
+    def _check_own_count(self) -> None:
+        worker = self._worker
+        if worker._follows_run or worker._knows_position:
+            return
+        if self._restarted and not worker.state:
+            self._warn(
+                f"this process goes on after {worker._position:,} steps, but its learning rate"
+                f" seems to begin anew (expected {_BY_RUN})"
+            )
+        elif worker._shards > 1 and not worker._counts_on_equal_shares:
+            self._warn(
+                "the script changes its learning rate by its own count, but takes only one of"
+                f" {worker._shards} steps, so its schedule may not end (expected {_BY_RUN})"
+            )
+
+    def has_had_its_share(self, loop: Loop) -> bool:
+        """Whether the worker must leave the rest to others, or its own schedule would overrun."""
+        worker = self._worker
+        if loop is not self._loop or loop.steps is None or loop.plan.divide:
+            return False
+        end = loop.start + loop.steps
+        if worker._shards == 1 or worker._position < -(-end // worker._shards):
+            return False
+        is_unseen = not self._present_rates() and worker._counts_on_equal_shares
+        if not any(worker._link.of_all((self._by_hand or is_unseen) and not worker._follows_run)):
+            return False
+        if end - worker._global_step > max(loop.steps / 10, 2 * worker._shards):
+            self._warn(
+                "this worker waits after an equal share of the steps, because the script's schedule"
+                f" may count on that (expected {_BY_RUN}; work then follows speed)"
+            )
+        return True
+
+    def _warn(self, text: str) -> None:
+        if text not in self._warned:
+            self._warned.add(text)
+            self._worker._warn(text)
+
+
+def _base() -> Any:
+    module = sys.modules["torch"].optim.lr_scheduler
+    return getattr(module, "LRScheduler", None) or module._LRScheduler
+
+
+def is_scheduler(scheduler: Any) -> bool:
+    """One that follows validation losses has no position."""
+    return "torch" in sys.modules and isinstance(scheduler, _base()) and not hasattr(scheduler, "best")
+
+
+def _with_subclasses(kind: Any) -> Iterator[Any]:
+    yield kind
+    for subclass in kind.__subclasses__():
+        yield from _with_subclasses(subclass)
+
+
+def _reporting(step: Callable[..., Any]) -> Callable[..., Any]:
+    @functools.wraps(step)
+    def reporting(scheduler: Any, *arguments: Any, **named: Any) -> Any:
+        schedules = _active() if _active is not None else None
+        call = functools.partial(step, scheduler, *arguments, **named)
+        is_plain = all(each is None for each in (*arguments, *named.values()))
+        if schedules is None or not is_plain or not is_scheduler(scheduler):
+            return call()
+        return schedules._stepped(scheduler, call)
+
+    setattr(reporting, "_reports", True)
+    return reporting
+
+
+def _length_of(scheduler: Any) -> Optional[int]:
+    """The steps after which a schedule ends; None if it has no end, or does not tell."""
+    parts = getattr(scheduler, "_schedulers", None)
+    if parts and hasattr(scheduler, "_milestones"):
+        last = _length_of(parts[-1])
+        return last and last + max(scheduler._milestones, default=0)
+    if parts:
+        return max(_length_of(part) or 0 for part in parts) or None
+    # Transformers gives a partial function to LambdaLR.
+    for function in getattr(scheduler, "lr_lambdas", ()):
+        if length := getattr(function, "keywords", {}).get("num_training_steps"):
+            return int(length)
+    lengths = [getattr(scheduler, name, None) for name in ("total_steps", "T_max", "total_iters")]
+    return next((int(length) for length in lengths if length), None)

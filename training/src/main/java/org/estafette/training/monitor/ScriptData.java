@@ -1,0 +1,75 @@
+package org.estafette.training.monitor;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/**
+ * What a script says about its data and its model, so that workers which differ are noticed. A list
+ * or a text in it is empty if the script cannot tell.
+ *
+ * @param batches of an epoch; 0 if that is not known
+ * @param accumulated the batches of which a rank makes one step
+ * @param width the batches of one step, of all ranks together
+ * @param order the places of the first samples in the data set
+ * @param content digests of their integers and texts, and of their places in the whole data
+ * @param sketch a random projection of the other numbers in each, with a variance of 1
+ * @param tensors a digest of each tensor that is not exchanged, by its name
+ */
+public record ScriptData(
+    long batches,
+    int accumulated,
+    int width,
+    List<String> order,
+    List<String> content,
+    List<Double> sketch,
+    Map<String, String> tensors) {
+  /** Machines may decode the same picture a little differently. */
+  private static final double TOLERANCE = 0.1;
+
+  /** What a script that says nothing has. */
+  public static final ScriptData NONE =
+      new ScriptData(0, 1, 1, List.of(), List.of(), List.of(), Map.of());
+
+  public ScriptData {
+    batches = Math.max(0, batches);
+    accumulated = Math.max(1, accumulated);
+    width = Math.max(1, width);
+    order = order == null ? List.of() : order;
+    content = content == null ? List.of() : content;
+    sketch = sketch == null ? List.of() : sketch;
+    tensors = tensors == null ? Map.of() : tensors;
+  }
+
+  /** The steps of an epoch; 0 if that is not known. */
+  public long stepsOfEpoch() {
+    return Math.ceilDiv(batches, width);
+  }
+
+  /** Whether both begin with other samples of their data sets. */
+  public boolean hasOtherOrderThan(ScriptData other) {
+    return differ(order, other.order);
+  }
+
+  /** Whether the first samples of both hold other values. */
+  public boolean hasOtherSamplesThan(ScriptData other) {
+    return differ(content, other.content)
+        || IntStream.range(0, Math.min(sketch.size(), other.sketch.size()))
+            .anyMatch(i -> Math.abs(sketch.get(i) - other.sketch.get(i)) > TOLERANCE);
+  }
+
+  private static boolean differ(List<String> one, List<String> other) {
+    return IntStream.range(0, Math.min(one.size(), other.size()))
+        .filter(i -> !one.get(i).isEmpty() && !other.get(i).isEmpty())
+        .anyMatch(i -> !one.get(i).equals(other.get(i)));
+  }
+
+  /** The names of the tensors that both have, but with other values. */
+  public List<String> tensorsUnlike(ScriptData other) {
+    return tensors.entrySet().stream()
+        .filter(e -> !e.getValue().equals(other.tensors.getOrDefault(e.getKey(), e.getValue())))
+        .map(Map.Entry::getKey)
+        .sorted()
+        .toList();
+  }
+}
