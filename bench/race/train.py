@@ -127,7 +127,7 @@ class Trainer:
 
 
 def with_estafette(trainer: Trainer) -> None:
-    """This is the loop of python/examples/gpt.py."""
+    """This is the loop of python/examples/gpt.py, in which slow machines take parts of batches."""
     import estafette
 
     initial = trainer.parameters()
@@ -144,7 +144,7 @@ def with_estafette(trainer: Trainer) -> None:
     worker = estafette.join(trainer.model, optimizer=trainer.optimizer)
     worker.evaluate(evaluate)
     trainer.machine = lines.own_number() if trainer.plan.has_lines else worker.shard
-    for batch in worker.share(loader, epochs=None, seed=trainer.plan.seed):
+    for batch in worker.share(loader, epochs=None, seed=trainer.plan.seed, divide=True):
         loss = trainer.step(batch, worker.learning_rate_scale)
         worker.step(loss, tokens=len(batch) * CONTEXT)
     trainer.finish()

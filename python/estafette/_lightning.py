@@ -160,7 +160,7 @@ class _Clock:
                 pace = feed.pace / config.frequency if by_steps else 0
                 worker._schedules.follow(config.scheduler, pace, self._loop.start)
                 self._by_epochs += [] if by_steps else [config]
-        self._epoch = self._counted = 0
+        self._epoch = self._counted = self._after = 0
         if self._loop.ready():
             self._count(feed.counted())
             self.end_epoch()
@@ -207,12 +207,19 @@ class _Clock:
             is_complete = self._worker._end is None and math.isfinite(self._last_step)
             self._count(int(self._last_step) if is_complete else self._after)
             _stop(trainer)
-        if self._loop.epoch > self._epoch or not goes_on:
-            # Only after its last batch does Lightning validate.
-            batches = trainer.fit_loop.epoch_loop.batch_progress
-            batches.is_last_batch = True
-            if math.isfinite(trainer.num_training_batches):
-                batches.current.ready = trainer.num_training_batches
+        batches, length = trainer.fit_loop.epoch_loop.batch_progress, trainer.num_training_batches
+        batches.is_last_batch = self._loop.epoch > self._epoch or not goes_on
+        if not math.isfinite(length):
+            return
+        if batches.is_last_batch:
+            batches.current.ready = length  # Only then does Lightning validate.
+        else:
+            # The epoch must not end before the run's does, however many batches this worker takes.
+            each = self._loop.plan.batches_per_step
+            most = max(0, length - self._loop.pending) // each * each
+            fetcher = trainer.fit_loop._data_fetcher
+            batches.current.ready = fetcher.fetched = min(batches.current.ready, most)
+            fetcher.done = False
 
 
 def _stop(trainer: Any) -> None:

@@ -86,6 +86,8 @@ class Share(Generic[Batch]):
             raise
 
     def _from_queue(self, loop: Loop) -> Iterator[Batch]:
+        if loop.over and loop.steps is not None and self.worker._end is None:
+            self.worker._reach(loop.start + loop.steps)  # Others have trained it.
         while loop.ready():
             yield loop.take_batch()
 

@@ -17,6 +17,9 @@ from ._loop import Plan
 from ._schedules import is_scheduler
 from ._worker import Worker
 
+# A worker that takes parts of batches may need so many times the steps of one process.
+_ROOM = 64
+
 
 def attach(trainer: Any, options: Options) -> None:
     args = trainer.args
@@ -72,6 +75,7 @@ class _Callback(TrainerCallback):
         self._worker: Optional[Worker] = None
         self._saving = False
         self._clock: Optional[_Clock] = None
+        self._epochs: Optional[int] = None
         trainer.args.ignore_data_skip = True  # The run knows where to go on.
         wrappers: dict[str, Any] = {
             "get_train_dataloader": self._loader,
@@ -126,14 +130,15 @@ class _Callback(TrainerCallback):
 
     def _with_room(self, original: Any, *arguments: Any, **named: Any) -> Any:
         """The run ends the training, so the trainer must not run out of epochs before it does."""
-        self._epochs, *rest = original(*arguments, **named)
+        epochs, *rest = original(*arguments, **named)
+        self._epochs = epochs
         worker = self._joined()
-        return (self._epochs * (worker._shards + 1 if worker._queued else 1), *rest)
+        return (epochs * (_ROOM * worker._shards if worker._queued else 1), *rest)
 
     def _batches(self, original: Any, batches: Any, count: int, *more: Any) -> Any:
         if self._clock is None:
             return original(batches, count, *more)
-        real, items = original(batches, self._clock.begin_step(), *more)
+        real, items = original(batches, min(count, self._clock.begin_step()), *more)
         return self._clock.padded(real, count), items
 
     def _report(self, original: Any, *arguments: Any, **named: Any) -> Any:
@@ -177,7 +182,7 @@ class _Callback(TrainerCallback):
                 epochs = math.ceil(args.num_train_epochs)
                 is_cut = epochs != args.num_train_epochs
                 plan = plan._replace(epochs=epochs, steps=state.max_steps if is_cut else None)
-            state.num_train_epochs = getattr(self, "_epochs", state.num_train_epochs)
+            state.num_train_epochs = self._epochs or state.num_train_epochs
             self._clock = _Clock(self._trainer, worker, self._feed, plan)
             return
         self._feed.begin(self._plan(state.max_steps * worker._shards))
@@ -227,7 +232,7 @@ class _Clock:
         """Returns the number of its batches."""
         after = min(self._feed.counted(ahead=1), self._trainer.state.max_steps)
         self.counted_as = max(0, after - self._counted)
-        return min(self._loop.pending, self._loop.plan.batches_per_step) if self._loop.ready() else 0
+        return self._loop.pending if self._loop.ready() else 0
 
     def padded(self, batches: list[Any], count: int) -> list[Any]:
         """The trainer expects a short step only as its own last of an epoch."""

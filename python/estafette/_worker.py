@@ -545,7 +545,8 @@ class Worker:
         """At the end of the script: submits the steps of an unfinished round."""
         if self._end is None and not hasattr(sys, "last_value"):
             if self._loop is not None and not self._loop.over and not self._idle:
-                self._warn(
+                # It is not printed, because the last line of a script that fails is its message.
+                self._warnings.append(
                     "the script has ended before its loop, so the code after that loop had this"
                     " worker's own model (expected worker.finish() before it, for the run's model)"
                 )

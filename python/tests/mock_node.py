@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import itertools
 import json
 import os
 import socket
@@ -10,7 +11,7 @@ import sys
 import tempfile
 import threading
 from pathlib import Path
-from typing import Any, Callable
+from typing import Any, Callable, Iterator
 from unittest import mock
 
 import numpy as np
@@ -26,6 +27,8 @@ FINAL = 0.125
 
 class Worker:
     """The worker's side of the protocol, with a script of commands."""
+
+    abilities: dict[str, Any] = {}
 
     def __init__(self, script: Callable[[Worker], None], tcp: bool = False) -> None:
         self.folder = tempfile.TemporaryDirectory()
@@ -53,7 +56,8 @@ class Worker:
             file = self.folder.name + "/vectors"
             self.vectors = np.memmap(file, "float32", "w+", shape=(3, sum(sizes)))
             starts = [i * sum(sizes) * 4 for i in range(3)]
-            self.ask("map", file=file, vectors=starts, offsets=self.offsets, state={"seen": 1})
+            place = {"file": file, "vectors": starts, "offsets": self.offsets}
+            self.ask("map", **place, state={"seen": 1}, **self.abilities)
             script(self)
             self.tell("end", reason="over")
         except BaseException as error:
@@ -133,3 +137,73 @@ class Run(Worker):
                 if isinstance(getattr(function, "__self__", None), estafette.Worker):
                     function()
             self.check()
+
+
+UNITS = 6720
+
+
+class Queue(Run):
+    """A run with a queue, in which other workers take at once whatever this one does not get."""
+
+    abilities = {"loops": True}
+
+    def __init__(
+        self,
+        mine: Callable[[int], bool] = lambda _: True,
+        *,
+        orders: Iterator[tuple[int, int]] | None = None,
+        steps: int = 10**6,
+        at: int = 0,
+        answer: dict[str, Any] | None = None,
+    ) -> None:
+        """mine: the steps that it gets, unless `orders` gives the first unit and count of each."""
+        self.loops: list[Any] = []
+        self.lasts: list[Any] = []
+        self._orders = orders or ((n * UNITS, UNITS) for n in itertools.count() if mine(n))
+        self._starts: dict[int, int] = {}
+        self._end: int | None = None
+        self._done, self._answer = 0.0, answer
+        super().__init__(at=at, steps=steps)
+
+    def _ask_through_loops(self, do: str, **fields: Any) -> Any:
+        answer = self.ask(do, shard=0, shards=self.shards, at=self.at, units=UNITS, **fields)
+        while loop := answer.get("loop"):
+            self.loops.append(loop)
+            start = self._starts.setdefault(loop.get("number", -1), self._end or 0)
+            self._end = None if loop.get("steps") is None else start + loop["steps"]
+            reply = {"start": start, "past": False, "done": self._done, "end": self._end}
+            reply, self._answer = self._answer or reply, None
+            answer = self.ask("loop", **reply)
+        return answer
+
+    def _train(self) -> None:
+        first, count = next(self._orders)
+        while len(self.tokens) < self.steps:
+            if self._end is None or first < self._end * UNITS:
+                step = {"first": first, "count": count, "left": 1, "progress": first / UNITS}
+                answer = self._ask_through_loops("step", **step)
+                if "refusal" in answer:
+                    return self.lasts.append(answer)
+                self.reports.append(self.ask("losses"))
+                if not answer.get("last"):
+                    self.tokens.append(answer["tokens"])
+                    self.at += 1
+                    first, count = next(self._orders)
+                    continue
+                self.lasts.append(answer)
+                if "wait" not in answer:
+                    return None
+                if answer.get("stop"):
+                    break
+            self._done = self._end or 0
+            while first < self._done * UNITS:
+                first, count = next(self._orders)
+            self.vectors[IN] = FINAL
+            self.ask("read", vector=IN)
+            if self._ask_through_loops("idle").get("last"):
+                return None
+        self.vectors[IN] = FINAL
+        self.ask("read", vector=IN, final=True, interrupted=len(self.tokens) == self.steps)
+
+    def warnings(self) -> str:
+        return " ".join(report["warning"] for report in self.reports if "warning" in report)

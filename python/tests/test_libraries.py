@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import io
+import itertools
 import json
 import logging
 import os
@@ -13,7 +14,7 @@ import warnings
 from pathlib import Path
 from typing import Any, Callable
 
-from mock_node import FINAL, Run, Worker, estafette
+from mock_node import FINAL, UNITS, Queue, Run, Worker, estafette
 
 try:
     import accelerate
@@ -46,8 +47,8 @@ def llama() -> Any:
     )
 
 
-def loader() -> Any:
-    return torch.utils.data.DataLoader(SAMPLES, batch_size=2, shuffle=True)
+def loader(size: int = 2) -> Any:
+    return torch.utils.data.DataLoader(SAMPLES, batch_size=size, shuffle=True)
 
 
 class LibrariesTest(unittest.TestCase):
@@ -92,6 +93,111 @@ class LibrariesTest(unittest.TestCase):
         for epoch in slice(12), slice(12, None):
             self.assertEqual(sorted(seen[0][epoch] + seen[1][epoch]), list(range(4, 28)))
         self.assertNotEqual(seen[0][:12], seen[0][12:])
+
+    def check_with_a_queue(
+        self, script: Callable[..., None], rates: list[float], own_steps: int = 0
+    ) -> None:
+        """The script has two epochs of 8 batches, of which 3 make a step, and so 6 steps.
+
+        own_steps: how many show that the script steps its scheduler after each
+        """
+        whole = Queue()
+        alone = self.samples_of(script, whole)
+        for epoch in alone[:24], alone[24:]:
+            self.assertEqual(sorted(epoch), list(range(4, 28)))
+        for rate, report in list(zip(rates, whole.reports))[own_steps:]:
+            self.assertAlmostEqual(report["rate"], rate)
+        self.assertEqual(whole.tokens, [27, 27, 18] * 2)
+
+        steps = [alone[a:b] for a, b in itertools.pairwise([0, 9, 18, 24, 33, 42, 48])]
+        # The short step of an epoch may come before others, and a whole epoch may be left out.
+        for order in [0, 2, 1, 5], [4], [0, 1, 2, 3, 4]:
+            run = Queue(orders=((n * UNITS, UNITS) for n in [*order, 6]))
+            self.assertEqual(self.samples_of(script, run), sum((steps[n] for n in order), []))
+            if len(order) > own_steps:
+                self.assertAlmostEqual(run.reports[-1]["rate"], rates[order[-1]])
+        thirds = Queue(orders=((n * UNITS // 3, UNITS // 3) for n in itertools.count()))
+        parts = self.samples_of(lambda model: script(model, divide=True), thirds)
+        self.assertEqual((sorted(parts), thirds.loops[0]["parts"]), (sorted(alone), 3))
+        self.assertEqual(thirds.tokens, [9] * 6 + [6] * 3 + [9] * 6 + [6] * 3)
+
+    def test_a_trainer_of_transformers_counts_the_steps_of_the_run(self) -> None:
+        states = []
+
+        def script(model: Any, divide: bool = False, **more: Any) -> None:
+            sizes = {"per_device_train_batch_size": 3, "gradient_accumulation_steps": 3}
+            arguments = transformers.TrainingArguments(**{**ARGUMENTS, **sizes, **more})
+            trainer = transformers.Trainer(model, arguments, train_dataset=SAMPLES)
+            estafette.attach(trainer, divide=divide)
+            trainer.train()
+            rate = trainer.lr_scheduler.get_last_lr()[0]
+            states.append((trainer.state.global_step, trainer.state.epoch, rate))
+
+        self.check_with_a_queue(script, [0.6, 0.5, 0.4, 0.3, 0.2, 0.1])
+        self.assertEqual(set(states), {(6, 2, 0)})
+
+        # Its own limit counts for each of the two workers, and this one takes nearly all steps.
+        run = Queue(lambda step: step != 3)
+        self.samples_of(lambda model: script(model, max_steps=4, save_steps=3), run)
+        self.assertEqual((len(run.tokens), states[-1][0], states[-1][2]), (7, 4, 0))
+        self.assertAlmostEqual(run.reports[-1]["rate"], 0.15)
+        self.assertTrue(os.path.isdir("out/checkpoint-3"))
+
+    def test_a_loop_with_accelerate_follows_the_run_and_ends_with_its_model(self) -> None:
+        def script(model: Any, divide: bool = False) -> None:
+            accelerator = accelerate.Accelerator(cpu=True, gradient_accumulation_steps=3)
+            optimizer = torch.optim.SGD(model.parameters(), lr=0.6)
+            rates = transformers.get_linear_schedule_with_warmup(optimizer, 0, 6)
+            parts = accelerator.prepare(model, optimizer, loader(3), rates)
+            model, optimizer, batches, rates = parts
+            batches = estafette.attach(accelerator, batches, divide=divide)
+            for _ in range(2):
+                for batch in batches:
+                    with accelerator.accumulate(model):
+                        accelerator.backward(model(**batch).loss)
+                        optimizer.step()
+                        rates.step()
+                        optimizer.zero_grad()
+            self.assertEqual(rates.get_last_lr(), [0])
+
+        self.check_with_a_queue(script, [0.6, 0.5, 0.4, 0.3, 0.2, 0.1], own_steps=2)
+
+    def test_a_trainer_of_lightning_ends_each_epoch_with_the_run(self) -> None:
+        validated: list[int] = []
+
+        def script(model: Any, divide: bool = False, data: Any = None) -> None:
+            class Module(lightning.LightningModule):
+                def __init__(self) -> None:
+                    super().__init__()
+                    self.inner = model
+
+                def training_step(self, batch: Any) -> Any:
+                    return self.inner(**batch).loss
+
+                def validation_step(self, batch: Any) -> None:
+                    validated.append(self.current_epoch)
+
+                def configure_optimizers(self) -> Any:
+                    optimizer = torch.optim.SGD(self.parameters(), lr=0.6)
+                    return [optimizer], [torch.optim.lr_scheduler.StepLR(optimizer, 1, 0.5)]
+
+            trainer = lightning.Trainer(
+                max_epochs=2, accelerator="cpu", accumulate_grad_batches=3, logger=False,
+                enable_checkpointing=False, enable_progress_bar=False, num_sanity_val_steps=0,
+            )
+            estafette.attach(trainer, divide=divide)
+            trainer.fit(Module(), loader(3) if data is None else data, [0])
+
+        self.check_with_a_queue(script, [0.6] * 3 + [0.3] * 3)
+        self.assertEqual(validated, [0, 1, 0, 1, 1, 0, 1, 0, 1])
+
+        class Stream(torch.utils.data.IterableDataset):  # type: ignore[type-arg]
+            def __iter__(self) -> Any:
+                return iter(SAMPLES)
+
+        stream = torch.utils.data.DataLoader(Stream(), 3)
+        seen = self.samples_of(lambda model: script(model, data=stream), Queue())
+        self.assertEqual(seen, list(range(4, 28)) * 2)
 
     def test_a_trainer_of_transformers(self) -> None:
         def script(model: Any) -> None:
@@ -208,7 +314,7 @@ class LibrariesTest(unittest.TestCase):
         whole = model.state_dict()
         model.state_dict = lambda: whole
         alone = object.__new__(_link.Link)
-        _files.save(Path(), _replica.Replica(model, False), alone, None, self.fail)
+        _files.save(Path(), _replica.Replica(model, False, False, None, None, self.fail), alone, None, self.fail)
         self.assertEqual(list(load_file("frozen.safetensors")), ["model.norm.weight"])
 
     def test_frozen_tensors_are_saved_once(self) -> None:

@@ -1,6 +1,8 @@
 package org.estafette.actor.server;
 
+import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -16,50 +18,55 @@ final class DivideAdvice implements Consumer<Metric> {
   /** Steps that differ less fit into common rounds without much waiting. */
   private static final double NOTABLY_SLOWER = 1.5;
 
-  /** The first rounds include a script's start. */
-  private static final int LEAST_ROUNDS = 4;
+  /** A smaller batch would hardly shorten a quicker step, which is mostly overhead. */
+  private static final double SHORTEST_STEP_SECONDS = 0.05;
 
-  /** A worker's quickest step, which other work on its machine has disturbed the least. */
-  private record Quickest(String worker, double seconds, int rounds) {
-    Quickest with(Quickest next) {
-      return new Quickest(worker, Math.min(seconds, next.seconds), rounds + 1);
-    }
-  }
+  /** A worker's step is the median of so many rounds, since the first includes its start. */
+  private static final int ROUNDS = 5;
 
-  private final Map<String, Quickest> steps = new HashMap<>();
+  private record Step(String worker, double seconds) {}
+
+  private final Map<String, Deque<Double>> latest = new HashMap<>();
   private boolean given;
 
   @Override
   public void accept(Metric metric) {
     if (!given && metric instanceof Metric.PushRecord p && p.steps() > 0 && p.roundSeconds() > 0) {
-      Quickest round = new Quickest(p.worker(), p.roundSeconds() / p.steps(), 1);
-      steps.merge(p.worker(), round, Quickest::with);
+      Deque<Double> steps = latest.computeIfAbsent(p.worker(), _ -> new ArrayDeque<>());
+      steps.add(p.roundSeconds() / p.steps());
+      if (steps.size() > ROUNDS) {
+        steps.remove();
+      }
     }
   }
 
   /** The advice, the first time that it is due. */
   Optional<String> due(Predicate<PeerId> couldDivide) {
-    List<Quickest> known =
-        steps.values().stream()
-            .filter(each -> each.rounds() >= LEAST_ROUNDS)
-            .sorted(Comparator.comparingDouble(Quickest::seconds))
+    List<Step> known =
+        latest.entrySet().stream()
+            .filter(e -> e.getValue().size() == ROUNDS)
+            .map(e -> new Step(e.getKey(), e.getValue().stream().sorted().toList().get(ROUNDS / 2)))
+            .sorted(Comparator.comparingDouble(Step::seconds))
             .toList();
     if (given || known.isEmpty()) {
       return Optional.empty();
     }
-    Quickest slowest = known.getLast();
+    Step slowest = known.getLast();
     double times = slowest.seconds() / known.getFirst().seconds();
-    given = times >= NOTABLY_SLOWER && PeerId.named(slowest.worker()).filter(couldDivide).isPresent();
-    return given
-        ? Optional.of(
-            String.format(
-                Locale.ROOT,
-                "a step of %s takes %.1f times as long as one of %s, so the run would gain from"
-                    + " divide=True in worker.share or attach. That suits a loss that is a mean over"
-                    + " the samples, and no batch normalization",
-                slowest.worker(),
-                times,
-                known.getFirst().worker()))
-        : Optional.empty();
+    given =
+        times >= NOTABLY_SLOWER
+            && slowest.seconds() >= SHORTEST_STEP_SECONDS
+            && PeerId.named(slowest.worker()).filter(couldDivide).isPresent();
+    if (!given) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        String.format(
+            Locale.ROOT,
+            "a step of %s takes %.1f times as long as one of %s, so the run would gain from"
+                + " divide=True in worker.share or attach, if the loss is a mean over the samples",
+            slowest.worker(),
+            times,
+            known.getFirst().worker()));
   }
 }

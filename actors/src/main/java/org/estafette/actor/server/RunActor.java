@@ -372,6 +372,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
 
   private Behavior<ServerMessage> handle(ServerMessage message) {
     switch (message) {
+      // These were on their way when a script's loop ended, and would make the worker join again.
+      case ServerMessage.Deliver m when workers.isExcused(m.update().header().sender()) -> m.update().discard();
+      case ServerMessage.PullRequest m when workers.isExcused(new PeerId(m.slot())) -> {}
       case ServerMessage.Deliver m -> {
         heardFrom(m.update().header().sender());
         model.on(m);

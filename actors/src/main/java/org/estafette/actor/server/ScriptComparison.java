@@ -34,7 +34,7 @@ record ScriptComparison(ScriptData own, ScriptData first, boolean queued) {
             + String.join(", ", names.subList(0, Math.min(names.size(), NAMES_SHOWN)))
             + (more > 0 ? " and " + more + " more" : "")
             + " are not exchanged, and have other values than in the run's first process (expected"
-            + " the same ones: call torch.manual_seed(0) before the model is made, or pass"
+            + " the same ones: call torch.manual_seed(0) before the model is made, or pass both"
             + " frozen=True and buffers=True to join)");
   }
 

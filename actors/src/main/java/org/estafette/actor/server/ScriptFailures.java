@@ -12,7 +12,11 @@ import org.estafette.actor.record.Verdict;
 
 /** Knows which workers' scripts have failed, and which of them will be back. By their keys. */
 final class ScriptFailures {
-  private record Failure(String worker, String why) {}
+  private record Failure(String worker, String why) {
+    Failure {
+      why = why.replaceFirst("\\.$", ""); // It ends a sentence of the verdict.
+    }
+  }
 
   private final Set<String> seen = new HashSet<>();
   private final Set<String> restarting = new HashSet<>();

@@ -61,6 +61,10 @@ final class WaitingWorkers {
     return entry != null && entry.released();
   }
 
+  boolean has(PeerId worker) {
+    return entries.containsKey(worker);
+  }
+
   boolean isEmpty() {
     return entries.isEmpty();
   }

@@ -154,6 +154,11 @@ final class WorkerRegistry {
     return holds(worker.id(), worker.incarnation());
   }
 
+  /** Whether the worker only waits for the model, or is in the code after its script's loop. */
+  boolean isExcused(PeerId id) {
+    return waiting.has(id) && find(id) == null;
+  }
+
   /** The workers whose scripts are out of data. */
   WaitingWorkers waiting() {
     return waiting;

@@ -2,6 +2,9 @@ package org.estafette.actor.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.estafette.training.monitor.ScriptData;
+import org.estafette.training.process.LoopAnswer;
+import org.estafette.training.process.ScriptLoop;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRefResolver;
@@ -202,7 +205,22 @@ final class ControlMessagesTest {
             1, 2, new SampledGroup(3, 4, 5, 6, List.of(List.of(7)), List.of(0.1))),
         new ServerMessage.Evaluated(
             1, 2, 3, true, 0.5, Double.NaN, "", new ServerMessage.Scored(true, -4, 5, List.of(6))),
-        new ServerMessage.OutOfData(1, 2, 3),
+        new ServerMessage.OutOfData(1, 2, 3, true),
+        new ServerMessage.LoopBegun(
+            1,
+            2,
+            3,
+            new ScriptLoop(
+                ScriptLoop.Kind.WHOLE,
+                4,
+                -1,
+                5,
+                6,
+                7,
+                8,
+                new ScriptData(9, 2, 4, List.of("a"), List.of(""), List.of(0.5), Map.of("w", "b")))),
+        new WorkerMessage.LoopNoted(3, new LoopAnswer("", 0, 1, true, 2.5, -1, 4)),
+        new WorkerMessage.ScriptPlaced(1, 2, 3),
         new ServerMessage.ModelReceived(1, 2),
         new WorkerMessage.InjectFault(3, 2.5, 7, "{\"kind\": \"lose\"}"),
         new WorkerMessage.Kill(3, Double.POSITIVE_INFINITY),

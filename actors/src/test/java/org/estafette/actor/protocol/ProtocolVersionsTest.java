@@ -42,6 +42,14 @@ final class ProtocolVersionsTest {
   }
 
   @Test
+  void onlyScriptsWithAQueueShouldTurnAwayTheReleaseBeforeIt() {
+    ProtocolVersions released = new ProtocolVersions("0.7.0", 5, 0, 1);
+    assertThat(released.refusal(ProtocolVersions.own(1).withAllReduce())).isEmpty();
+    assertThat(released.refusal(ProtocolVersions.own(1).withScriptQueue()))
+        .endsWith("upgrade Estafette on this node");
+  }
+
+  @Test
   void onlyARunWithRewardsShouldTurnAwayTheReleaseBeforeThem() {
     ProtocolVersions released = new ProtocolVersions("0.1.0", 3, 0, 1);
     assertThat(released.refusal(ProtocolVersions.own(1))).isEmpty();

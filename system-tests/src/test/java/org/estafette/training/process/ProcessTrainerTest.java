@@ -43,9 +43,10 @@ final class ProcessTrainerTest {
     return new TrainerPlan(
         layout,
         UnaryOperator.identity(),
-        () -> LearningRate.constant(0.5),
+        _ -> LearningRate.constant(0.5),
         0.5,
         2,
+        false,
         skipsRounds,
         BufferDamping.NONE,
         null,

@@ -1,5 +1,6 @@
 package org.estafette.training.process;
 
+import java.io.EOFException;
 import java.time.Duration;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
@@ -135,6 +136,9 @@ final class JoinedProcess implements AutoCloseable {
     } catch (SocketTimeoutException e) {
       String refusal = process.printStacks(request.stacks()).map(r -> " (" + r + ")").orElse("");
       throw failed(e.getMessage() + refusal);
+    } catch (EOFException e) {
+      var _ = process.failsWithin(END_SECONDS); // PyTorch takes seconds to exit on a busy machine.
+      throw failed("closed its connection");
     } catch (IOException e) {
       throw failed(Objects.requireNonNullElse(e.getMessage(), "closed its connection"));
     }

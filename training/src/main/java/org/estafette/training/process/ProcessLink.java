@@ -1,5 +1,6 @@
 package org.estafette.training.process;
 
+import java.io.EOFException;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
@@ -101,7 +102,7 @@ final class ProcessLink implements AutoCloseable {
       }
       return false;
     } catch (ClosedSelectorException e) {
-      throw new IOException("closed its connection", e); // The process has ended.
+      throw (IOException) new EOFException("closed its connection").initCause(e); // The process has ended.
     } finally {
       if (interrupted) {
         Thread.currentThread().interrupt();
@@ -112,7 +113,7 @@ final class ProcessLink implements AutoCloseable {
   private int read(ByteBuffer into) throws IOException {
     int read = channel.read(into);
     if (read < 0) {
-      throw new IOException("closed its connection");
+      throw new EOFException("closed its connection");
     }
     return read;
   }

@@ -77,6 +77,7 @@ final class ProcessTrainer implements ExternalTrainer {
   private long scheduleSteps;
   private LearningRate schedule;
   private boolean stopsRun;
+  private String warning = "";
   private double allBatches;
   private long allTokens;
   private int shard;
@@ -184,9 +185,9 @@ final class ProcessTrainer implements ExternalTrainer {
     if (report.path("state").isObject()) {
       state.accept(report.path("state"));
     }
-    if (report.path("warning").isTextual()) {
-      // Only errors reach the screen.
-      LOG.error("{} warns: {}", process, report.path("warning").asText());
+    warning = report.path("warning").asText();
+    if (!exiting()) {
+      showWarning();
     }
     // If the parameters are finite, a step without a loss has done no harm.
     boolean finite = report.path("finite").asBoolean();
@@ -223,6 +224,14 @@ final class ProcessTrainer implements ExternalTrainer {
         report.path("rate").asDouble(Double.NaN),
         report.path("norm").asDouble(Double.NaN),
         taken > 0 && counted == 0);
+  }
+
+  /** A script that exits is warned only if it does not fail, or the warning would mislead. */
+  private void showWarning() {
+    if (!warning.isEmpty()) {
+      LOG.error("{} warns: {}", process, warning); // Only errors reach the screen.
+    }
+    warning = "";
   }
 
   /** The steps that this worker and its predecessors have taken. */
@@ -427,6 +436,7 @@ final class ProcessTrainer implements ExternalTrainer {
     prepare(v, shard, shardStep);
     if (exiting()) {
       process.awaitExit(); // The round of a script that then fails must not be pushed.
+      showWarning();
     }
   }
 

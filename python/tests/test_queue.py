@@ -1,0 +1,339 @@
+"""Loops over `share` in a run that hands out their steps from a queue."""
+
+from __future__ import annotations
+
+import contextlib
+import io
+import itertools
+import queue
+import random
+import threading
+import warnings
+from typing import Any, Callable, Iterator
+
+import numpy as np
+import pytest
+
+from mock_node import FINAL, UNITS, Queue, estafette
+
+torch = pytest.importorskip("torch")
+tqdm = pytest.importorskip("tqdm").tqdm
+DataLoader, schedulers = torch.utils.data.DataLoader, torch.optim.lr_scheduler
+
+
+class Stream(torch.utils.data.IterableDataset):  # type: ignore[name-defined]
+    def __init__(self, size: int, shuffler: Callable[[], Any] = lambda: random) -> None:
+        self.size, self.shuffler = size, shuffler
+
+    def __iter__(self) -> Iterator[int]:
+        return iter(self.shuffler().sample(range(self.size), self.size))
+
+
+class Buckets:
+    """Makes batches of any size, and only estimates their number."""
+
+    def __init__(self, size: int) -> None:
+        self.size = size
+
+    def __len__(self) -> int:
+        return self.size // 8
+
+    def __iter__(self) -> Iterator[list[int]]:
+        left = random.sample(range(self.size), self.size)
+        while left:
+            cut = random.randint(2, 6)
+            yield left[:cut]
+            left = left[cut:]
+
+
+LOADERS: dict[str, Callable[[int], Any]] = {
+    "sampled": lambda size: DataLoader(range(size), 4, shuffle=True),
+    "processes": lambda size: DataLoader(range(size), 4, shuffle=True, num_workers=1),
+    "buckets": lambda size: DataLoader(range(size), batch_sampler=Buckets(size)),
+    "stream": lambda size: DataLoader(Stream(size), 4),
+    "list": lambda size: [np.arange(size)[first : first + 4] for first in range(0, size, 4)],
+}
+
+
+@pytest.fixture(autouse=True)
+def quiet() -> Iterator[None]:
+    with contextlib.redirect_stderr(io.StringIO()), warnings.catch_warnings():
+        warnings.simplefilter("ignore")
+        yield
+
+
+def join(**options: Any) -> tuple[Any, Any]:
+    model = {"w": np.zeros(2, "f4")}
+    return model, estafette.join(model, **options)
+
+
+def train(run: Queue, loader: Any, loops: int = 1, **options: Any) -> list[int]:
+    seen: list[int] = []
+    with run:
+        model, worker = join()
+        for _ in range(loops):
+            for n, batch in enumerate(worker.share(loader, **options), 1):
+                seen += batch.tolist()
+                if n % options.get("batches_per_step", 1) == 0:
+                    worker.step(1.0, tokens=len(batch))
+        assert (model["w"] == FINAL).all()
+    return seen
+
+
+@pytest.mark.parametrize("seed", range(20))
+def test_any_division_of_the_steps_takes_each_sample_once_an_epoch(seed: int) -> None:
+    draw = random.Random(seed)
+    kind, size, epochs = list(LOADERS)[seed % 5], draw.randint(9, 40), draw.randint(1, 3)
+    divide = draw.random() < 0.5
+    options = {"batches_per_step": draw.randint(1, 3), "divide": divide}
+    options.update({"loops": epochs} if kind == "list" else {"epochs": epochs})
+    # Each worker gets rounds of any size, and the last few of them in any order.
+    rounds: list[list[tuple[int, int]]] = [[], []]
+    first = 0
+    while first < 70 * UNITS:
+        count = min(draw.randint(1, 4) * UNITS // 4 if divide else UNITS, UNITS)
+        count = min(count, UNITS - first % UNITS) if kind == "list" else count
+        draw.choice(rounds).append((first, count))
+        first += count
+    seen = [train(Queue(orders=iter(own)), LOADERS[kind](size), **options) for own in rounds]
+    assert sorted(sum(seen, [])) == sorted(list(range(size)) * epochs)
+
+
+@pytest.mark.parametrize("kind", LOADERS)
+def test_the_steps_of_a_lost_round_get_their_own_batches(kind: str) -> None:
+    def steps(*numbers: int) -> list[int]:
+        orders = iter([(n * UNITS, UNITS) for n in (*numbers, 999)])
+        return train(Queue(orders=orders), LOADERS[kind](48), epochs=2)
+
+    assert steps(14, 1, 9, 0) == steps(14) + steps(1) + steps(9) + steps(0)
+
+
+def test_the_run_is_told_how_a_loop_ends() -> None:
+    def told(script: Callable[[Any], Any], steps: int = 3) -> tuple[str, Any]:
+        with Queue(steps=steps) as run:
+            _, worker = join()
+            for _ in script(worker):
+                worker.step()
+        return run.loops[0]["kind"], run.loops[0].get("steps")
+
+    data = list(range(7))
+    assert told(lambda worker: worker.share(data)) == ("epoch", 7)
+    assert told(lambda worker: worker.share(data, epochs=3)) == ("whole", 21)
+    assert told(lambda worker: worker.share(data, epochs=None)) == ("endless", None)
+    assert told(lambda worker: worker.should_stop or worker.share(data)) == ("repeated", 7)
+    assert told(lambda worker: range(2)) == ("own", None)
+
+
+@pytest.mark.parametrize("wrap", [iter, enumerate, tqdm, lambda it: itertools.islice(it, 2)])
+def test_a_loop_that_is_left_ends_with_the_model_of_the_run(wrap: Any) -> None:
+    with Queue():
+        model, worker = join()
+        steps = 0
+        for _ in wrap(worker.share(list(range(9)))):
+            worker.step()
+            steps += 1
+            if steps == 3:
+                break
+        assert (model["w"] == FINAL).all()
+
+
+def test_an_exception_in_the_loop_does_not_wait_for_the_others() -> None:
+    with Queue() as run:
+        model, worker = join()
+        with pytest.raises(OSError):
+            for n in tqdm(worker.share(list(range(9)))):
+                worker.step()
+                if n == 2:
+                    open("no/such/file")
+        assert (model["w"] == 0).all()
+    assert run.lasts == [{"last": True}]
+    assert "worker.finish()" in run.warnings()
+
+
+def test_a_look_at_the_first_batch_costs_no_epoch() -> None:
+    with Queue() as run:
+        _, worker = join()
+        batches = worker.share(list(range(5)))
+        assert next(iter(batches)) == 0
+        for _ in batches:
+            worker.step()
+    assert len(run.tokens) == 5
+
+
+def test_a_thread_that_reads_ahead_waits_for_the_steps() -> None:
+    with Queue() as run:
+        model, worker = join()
+        ahead: queue.Queue[Any] = queue.Queue()
+
+        def read() -> None:
+            for batch in itertools.chain(worker.share(list(range(1, 6))), [None]):
+                ahead.put(batch)
+
+        threading.Thread(target=read).start()
+        for batch in iter(ahead.get, None):
+            worker.step(tokens=batch)
+    assert run.tokens == [1, 2, 3, 4, 5]
+
+
+def test_a_script_can_stop_the_run_and_tell_that_from_an_interruption() -> None:
+    for stops in True, False:
+        with Queue(steps=4) as run:
+            model, worker = join()
+            for n in worker.share(list(range(9))):
+                worker.step()
+                if stops and n == 1:
+                    worker.stop()
+        assert (len(run.tokens), worker.interrupted) == ((2, False) if stops else (4, True))
+        assert (model["w"] == FINAL).all()
+
+
+def test_a_refusal_is_raised_and_ends_the_worker() -> None:
+    with Queue(answer={"refusal": "its loader is shorter"}) as run:
+        _, worker = join()
+        with pytest.raises(RuntimeError, match="its loader is shorter"):
+            list(worker.share([1]))
+    assert run.lasts == [{"refusal": "its loader is shorter"}]
+
+
+def test_a_narrower_worker_makes_several_steps_of_each_of_the_run() -> None:
+    run = Queue(answer={"width": 3})
+    assert sorted(train(run, LOADERS["sampled"](28))) == list(range(28))
+    assert (run.loops[1]["steps"], run.tokens) == (3, [12, 12, 4])
+
+
+def test_data_that_differs_is_described_differently() -> None:
+    def described(loader: Any) -> Any:
+        with Queue(steps=1) as run:
+            _, worker = join()
+            for _ in worker.share(loader):
+                worker.step()
+        return [run.loops[0].get(name) for name in ("order", "content", "sketch")]
+
+    class Augmented(list):  # type: ignore[type-arg]
+        def __getitem__(self, index: Any) -> Any:
+            return super().__getitem__(index) + torch.rand(3) + np.random.default_rng().random()
+
+    data = list(torch.randn(99, 3))
+    alike = [
+        lambda: DataLoader(data, random.choice([2, 4]), shuffle=True),
+        lambda: DataLoader(Augmented(data), 4, shuffle=True),
+        lambda: DataLoader(Stream(99), 4),
+    ]
+    unlike = [
+        lambda: DataLoader(torch.utils.data.random_split(data, [50, 49])[0], 4, num_workers=1),
+        lambda: DataLoader(list(torch.randn(99, 3)), 4),
+        lambda: DataLoader(Stream(99, random.Random), 4),
+    ]
+    same = [described(make()) == described(make()) for make in alike + unlike]
+    assert same == [True] * 3 + [False] * 3
+
+
+def scheduled(
+    run: Queue, make: Callable[[Any, Any], Any], named: bool = False, loops: int = 1
+) -> list[float]:
+    """The rate of each step, and after the last, in 20 steps of the run."""
+    rates = []
+    with run:
+        model = torch.nn.Linear(1, 1)
+        optimizer = torch.optim.SGD(model.parameters(), 1.0)
+        worker = estafette.join(model)
+        scheduler = make(optimizer, worker)
+        options = {"epochs": 2 // loops, "scheduler": scheduler if named else None}
+        for _ in range(loops):
+            for _ in worker.share(list(range(10)), **options):
+                rates.append(optimizer.param_groups[0]["lr"])
+                optimizer.step()
+                worker.step()
+                scheduler.step()
+    return [round(rate, 6) for rate in (*rates, optimizer.param_groups[0]["lr"])]
+
+
+def linear(steps: int) -> Callable[[Any, Any], Any]:
+    return lambda optimizer, _: schedulers.LinearLR(optimizer, 1, 0, steps)
+
+
+def by_function(optimizer: Any, _: Any) -> Any:
+    return schedulers.LambdaLR(optimizer, lambda step: 1 - step / 20)
+
+
+def test_a_schedule_as_long_as_the_loop_or_an_equal_share_ends_with_the_run() -> None:
+    assert scheduled(Queue(lambda n: n % 4 == 2), linear(20)) == [0.9, 0.7, 0.5, 0.3, 0.1, 0]
+    assert scheduled(Queue(lambda n: n >= 17, at=8), linear(20)) == [0.15, 0.1, 0.05, 0]
+    fast = scheduled(Queue(lambda n: n != 5), linear(10))
+    assert (len(fast), fast[:3], fast[-3:]) == (20, [1, 1, 0.9], [0.1, 0.1, 0])
+
+
+def test_a_schedule_of_several_parts_is_followed() -> None:
+    def warm(optimizer: Any, _: Any) -> Any:
+        parts = [schedulers.ConstantLR(optimizer, 0.5, 4), schedulers.LinearLR(optimizer, 1, 0, 16)]
+        return schedulers.SequentialLR(optimizer, parts, [4])
+
+    assert scheduled(Queue(lambda n: n % 6 == 0), warm) == [0.5, 0.875, 0.5, 0.125, 0]
+
+
+@pytest.mark.parametrize("loops", [1, 2])
+def test_any_other_schedule_takes_one_argument_and_says_so(loops: int) -> None:
+    named, unnamed = Queue(lambda n: n % 4 == 2), Queue(lambda n: n % 2 == 0)
+    assert scheduled(named, by_function, True, loops) == [0.9, 0.7, 0.5, 0.3, 0.1, 0]
+    assert scheduled(unnamed, by_function, False, loops)[-1] == 0.5
+    assert not named.warnings()
+    assert "scheduler=scheduler" in unnamed.warnings()
+
+
+def test_a_scheduler_that_is_stepped_after_each_epoch_is_left_alone() -> None:
+    with Queue(lambda n: n % 3 == 0) as run:
+        model = torch.nn.Linear(1, 1)
+        optimizer = torch.optim.SGD(model.parameters(), 1.0)
+        scheduler = schedulers.StepLR(optimizer, 1, 0.5)
+        worker = estafette.join(model)
+        for _ in range(3):
+            for _ in worker.share(list(range(4))):
+                worker.step()
+            scheduler.step()
+    assert (scheduler.get_last_lr(), run.warnings()) == ([0.125], "")
+
+
+def by_hand(run: Queue, rate: Callable[[Any, Any, int], float]) -> list[float]:
+    rates = []
+    with run:
+        model = torch.nn.Linear(1, 1)
+        optimizer = torch.optim.SGD(model.parameters(), 1.0)
+        worker = estafette.join(model)
+        worker.state.clear()
+        batches = worker.share(list(range(20)), epochs=2)
+        for n, _ in enumerate(batches):
+            optimizer.param_groups[0]["lr"] = rate(worker, batches, n)
+            rates.append(optimizer.param_groups[0]["lr"])
+            worker.step()
+    return rates
+
+
+def test_a_script_that_counts_on_equal_shares_gets_no_more() -> None:
+    run = Queue()
+    assert min(by_hand(run, lambda _, batches, n: 1 - n / len(batches))) == pytest.approx(0.05)
+    assert "worker.global_step" in run.warnings()
+    run = Queue()
+    rates = by_hand(run, lambda worker, _, n: 1 - worker.global_step / 40)
+    assert (len(rates), rates[-1], run.warnings()) == (40, pytest.approx(0.025), "")
+
+
+def test_a_rate_that_begins_anew_in_a_replacement_is_warned_of() -> None:
+    run = Queue(lambda n: n >= 30, at=12)
+    by_hand(run, lambda _, batches, n: 1 - n / 20)
+    assert "goes on after" in run.warnings()
+
+
+def test_an_evaluation_that_returns_no_number_is_named_and_training_goes_on() -> None:
+    class Evaluating(Queue):
+        def ask(self, do: str, **fields: Any) -> Any:
+            if do == "losses" and not self.tokens:
+                self.evaluated = super().ask("evaluate", vector=2)
+            return super().ask(do, **fields)
+
+    with Evaluating() as run:
+        _, worker = join()
+        worker.evaluate(lambda: {"loss": 1.0})
+        for _ in worker.share([1, 2]):
+            worker.step()
+    assert "evaluate has returned {'loss': 1.0} (expected the loss" in run.evaluated["failed"]
+    assert len(run.tokens) == 2
