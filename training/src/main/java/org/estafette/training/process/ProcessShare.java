@@ -30,7 +30,7 @@ public record ProcessShare(int workers, int threads, String devices) {
     int processors = Runtime.getRuntime().availableProcessors();
     ProcessShare share =
         new ProcessShare(workers, config.threadsOfEach(workers, processors), config.names());
-    var _ = share.gpus(System.getenv());
+    var _ = gpus(share.devices(), System.getenv());
     return share;
   }
 
@@ -45,7 +45,7 @@ public record ProcessShare(int workers, int threads, String devices) {
     if (!inherited.containsKey(THREADS)) {
       own.put(THREADS, Integer.toString(threads));
     }
-    List<Map<String, String>> gpus = gpus(inherited);
+    List<Map<String, String>> gpus = gpus(devices, inherited);
     if (!gpus.isEmpty()) {
       own.putAll(gpus.get(index % gpus.size()));
     }
@@ -58,7 +58,7 @@ public record ProcessShare(int workers, int threads, String devices) {
    */
   Map<String, String> islandEnvironment(int index, Map<String, String> inherited) {
     Map<String, String> own = new LinkedHashMap<>();
-    List<Map<String, String>> gpus = gpus(inherited);
+    List<Map<String, String>> gpus = gpus(ofIslands(inherited), inherited);
     int each = gpus.isEmpty() ? 0 : Math.max(1, gpus.size() / workers);
     for (int i = 0; i < each; i++) {
       gpus.get((index * each + i) % gpus.size())
@@ -71,13 +71,21 @@ public record ProcessShare(int workers, int threads, String devices) {
     return own;
   }
 
+  /** Each island counts its cards from 0, so several that saw all would crowd onto the first. */
+  private String ofIslands(Map<String, String> inherited) {
+    if (workers == 1 || !devices.strip().equals("auto")) {
+      return devices;
+    }
+    return gpus("cuda:*", inherited).isEmpty() ? "xpu:*" : "cuda:*";
+  }
+
   /** Intel's selector names its backend only once. */
   private static String both(String cards, String next) {
     return cards + "," + next.substring(next.indexOf(':') + 1);
   }
 
   /** For each GPU that is named, the variables that select it. */
-  private List<Map<String, String>> gpus(Map<String, String> inherited) {
+  private static List<Map<String, String>> gpus(String devices, Map<String, String> inherited) {
     List<Map<String, String>> all = new ArrayList<>();
     for (MatchResult name : GPU.matcher(devices).results().toList()) {
       VisibleGpus visible = new VisibleGpus(name.group(1), inherited);

@@ -83,6 +83,25 @@ class ProcessShareTest {
   }
 
   @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          2 | auto | CUDA=0,1,2,3                   | CUDA=2,3
+          2 | auto | CUDA= ZE_AFFINITY_MASK=0,1,2,3 | ZE_AFFINITY_MASK=2,3
+          2 | auto | CUDA=                          | ''
+          2 | cpu  | CUDA=0,1,2,3                   | ''
+          1 | auto | CUDA=0,1,2,3                   | ''
+          """)
+  void severalIslandsDivideTheGpusThatNobodyHasNamed(
+      int workers, String devices, String inherited, String ofLast) {
+    assertThat(
+            new ProcessShare(workers, 1, devices)
+                .islandEnvironment(workers - 1, variables(inherited)))
+        .isEqualTo(variables((ofLast + " OMP_NUM_THREADS=1 ESTAFETTE_THREADS=1").strip()));
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "/opt/bin/torchrun --nproc-per-node 4 train.py, true",
     "uv run accelerate launch train.py, true",
