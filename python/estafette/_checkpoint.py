@@ -6,13 +6,16 @@ import json
 import math
 import re
 import sys
+import warnings
 from pathlib import Path
 from typing import Any, Iterator, Mapping, Union
 
 import numpy as np
 
+from . import _digests
+from ._selection import is_statistic, listed
 from ._sharding import gathering_modules, is_sharded, local, part_of, reshard
-from ._tensors import as_real
+from ._tensors import as_real, rounded
 
 _TYPES = {
     "F64": "<f8", "F32": "<f4", "F16": "<f2", "BF16": "<u2", "BOOL": "?",
@@ -37,15 +40,16 @@ def load_into(model: Any, checkpoint: Union[str, Path], *, partial: bool = False
     """Loads a checkpoint into a torch module, compiled or wrapped or not, or a dict of arrays.
 
     Raises ValueError, and changes nothing, if a tensor of the checkpoint does not fit the model,
-    or if the checkpoint lacks a parameter that needs gradients.
+    or if the checkpoint lacks a parameter that needs gradients. Warns if it lacks statistics, or
+    if the run had other values in the tensors that it did not train.
 
-    partial: allows the latter, for a model of which only a part was trained.
+    partial: allows missing parameters, for a model of which only a part was trained.
     """
     if isinstance(model, Mapping):
         targets, needed = dict(model), dict(model)
     else:
         reshard(gathering_modules(model))
-        targets = model.state_dict(keep_vars=True)
+        targets = {**dict(model.named_buffers()), **model.state_dict(keep_vars=True)}
         needed = {n: p for n, p in model.named_parameters() if p.requires_grad and p.numel() > 0}
     unwrapped = {_WRAPPERS.sub("", name): target for name, target in targets.items()}
     problems, pairs = [], []
@@ -54,6 +58,8 @@ def load_into(model: Any, checkpoint: Union[str, Path], *, partial: bool = False
         if target is None:
             problems.append(f"{name} is not in the model")
             continue
+        if name.endswith("running_var"):
+            np.maximum(array, 0, out=array)  # As the workers do, since momentum may overshoot.
         pairs.append((target, array))
         shape = tuple(as_real(target).shape)
         if shape != array.shape:
@@ -76,7 +82,43 @@ def load_into(model: Any, checkpoint: Union[str, Path], *, partial: bool = False
             real = as_real(local(target)).detach()
             if is_sharded(target):
                 array = array[part_of("a tensor", target, 0).slices]
-            real.copy_(sys.modules["torch"].from_numpy(array).to(real.dtype))
+            values = sys.modules["torch"].from_numpy(array)
+            if values.is_floating_point() and not real.is_floating_point():
+                values = rounded(values, real.dtype)
+            real.copy_(values.to(real.dtype))
+    if not isinstance(model, Mapping):
+        _warn_of_the_rest(model, Path(checkpoint), found)
+
+
+def _warn_of_the_rest(model: Any, checkpoint: Path, loaded: set[int]) -> None:
+    """What a checkpoint lacks may make the model another than the one that was validated."""
+    statistics = [
+        name
+        for name, buffer in model.named_buffers()
+        if is_statistic(name) and id(buffer) not in loaded
+    ]
+    if statistics:
+        warnings.warn(
+            f"{checkpoint} lacks the statistics {listed(statistics)}, so the model keeps its own"
+            " (expected a run that exchanges buffers); unless they were frozen, compute them with"
+            " torch.optim.swa_utils.update_bn",
+            stacklevel=3,
+        )
+    file = checkpoint / _digests.FILE
+    if file.exists():
+        of_run = {_WRAPPERS.sub("", n): text for n, text in json.loads(file.read_bytes()).items()}
+        different = [
+            name
+            for name, text in _digests.digests(model, (), None).items()
+            if of_run.get(_WRAPPERS.sub("", name), text) != text
+        ]
+        if different:
+            warnings.warn(
+                f"the run of {checkpoint} had other values in {listed(different)}, which it has"
+                " not saved (expected the same: load the weights, or set the seed, that the"
+                " training script did)",
+                stacklevel=3,
+            )
 
 
 def _files(path: Path) -> list[Path]:

@@ -1,18 +1,21 @@
-"""What a checkpoint needs besides the trained tensors, so that transformers and PEFT open it."""
+"""What a checkpoint needs besides the trained tensors, so that torch and its libraries open it."""
 
 from __future__ import annotations
 
 import copy
 import importlib
 import json
+import math
 import os
 import shutil
 import sys
 from pathlib import Path
 from typing import Any, Callable, Mapping
 
+from . import _digests, _safetensors
 from ._link import Link
 from ._replica import Replica
+from ._selection import FEW, buffers_of, is_ordinary, is_statistic
 from ._sharding import gathered, is_sharded, state_of
 from ._tensors import plain
 
@@ -22,9 +25,15 @@ def offer(replica: Replica, tokenizer: Any) -> dict[str, Any]:
     fields: dict[str, Any] = {}
     if config := whole_config(replica.model):
         fields["config"] = config
-    if tokenizer is not None or is_pretrained(replica.model):
+    if tokenizer is not None or is_pretrained(replica.model) or _has_untrained(replica.model):
         fields["files"] = True
     return fields
+
+
+def _has_untrained(model: Any) -> bool:
+    if isinstance(model, Mapping):
+        return False
+    return bool(buffers_of(model)) or not all(p.requires_grad for p in model.parameters())
 
 
 def is_pretrained(model: Any) -> bool:
@@ -61,9 +70,14 @@ def save(
                 frozen = _frozen(_describe_adapter(folder, model, trained), trained)
             elif is_pretrained(model):
                 frozen = _frozen(_describe_model(folder, model), trained)
+            elif not isinstance(model, Mapping) and replica.buffers is not False:
+                frozen = _other_buffers(model, replica)
         finally:
             frozen = gathered(frozen, model, link)  # The other ranks wait for this.
         _save_frozen(folder, frozen)
+        lacking = {name: text for name, text in replica.digests().items() if name not in frozen}
+        if lacking and not is_pretrained(model):
+            (folder / _digests.FILE).write_text(json.dumps(lacking))
     except Exception as error:  # The run can do without: estafette.load_into needs none of it.
         for file in folder.iterdir():
             file.unlink()
@@ -120,6 +134,19 @@ def _describe_adapter(folder: Path, model: Any, trained: Mapping[Any, str]) -> d
     return dict(saved)
 
 
+def _other_buffers(model: Any, replica: Replica) -> dict[str, Any]:
+    """The counts and masks that a strict load_state_dict asks for, unless they are large."""
+    saved = set(map(plain, model.state_dict()))
+    size = sum(math.prod(tensor.shape) for tensor in replica.tensors.values())
+    return {
+        name: buffer
+        for name, buffer in buffers_of(model).items()
+        if name in saved and name not in replica.tensors and not is_statistic(name)
+        and is_ordinary(buffer) and not is_sharded(buffer) and not buffer.is_complex()
+        and buffer.numel() <= max(FEW, size)
+    }
+
+
 def _empty_like(tensor: Any) -> Any:
     return sys.modules["torch"].empty(tensor.shape, dtype=tensor.dtype, device="meta")
 
@@ -137,11 +164,9 @@ def _frozen(state: Mapping[str, Any], trained: Mapping[Any, str]) -> dict[str, A
 
 def _save_frozen(folder: Path, frozen: Mapping[str, Any]) -> None:
     # A mask with infinities would make a checkpoint look damaged.
-    finite = {name: t.detach().contiguous() for name, t in frozen.items() if t.isfinite().all()}
+    finite = {name: t for name, t in frozen.items() if t.isfinite().all()}
     if finite:
-        importlib.import_module("safetensors.torch").save_file(
-            finite, str(folder / "frozen.safetensors")
-        )
+        _safetensors.write(folder / "frozen.safetensors", finite)
 
 
 def _identity(tensor: Any) -> Any:

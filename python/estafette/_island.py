@@ -158,7 +158,8 @@ def merged(messages: list[Message]) -> Message:
     """What the island says. Unless all ranks have a part in something, rank 0 speaks for them."""
     first = messages[0]
     result = dict(first)
-    if any(other.get("tensors") != first.get("tensors") for other in messages):
+    offers = [[each.get(field) for field in ("tensors", "optional", "spare")] for each in messages]
+    if any(offer != offers[0] for offer in offers):
         raise ValueError(
             "the ranks have different tensors, as the stages of a pipeline do (expected one model,"
             " with DistributedDataParallel or fully_shard)"

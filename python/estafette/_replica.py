@@ -6,14 +6,17 @@ import contextlib
 import math
 import mmap
 import sys
-from typing import Any, Callable, Iterator, Mapping, Optional
+from typing import Any, Callable, Container, Iterator, Mapping, Optional
 
 import numpy as np
 
-from . import _island, _sharding
-from ._tensors import Values, await_copies, tensors_of
-
-_PINNED_FOR_ALL_GPUS = 1
+from . import _digests, _island, _sharding
+from ._optimizers import Optimizers
+from ._pinning import Pinning
+from ._refusal import Refusal
+from ._selection import Need, buffers_of, candidates, listed, parameters_of
+from ._tensors import Tensor, Values, await_copies, plain, shape_of, tensor_of
+from ._unexchanged import Unexchanged
 
 
 class Replica:
@@ -37,72 +40,156 @@ class Replica:
         self.model = model
         self._gathering = _sharding.gathering_modules(model) if is_module else []
         self._reshard()
-        self.tensors = dict(tensors_of(model, bool(buffers)))
-        self._parts = [_sharding.part_of(n, t.original, rank or 0) for n, t in self.tensors.items()]
+        self.buffers = buffers
         self.damping = 1.0  # The share of a round's change that the buffers keep.
-        self._vectors: list[list[Values]] = []
-        self._pinned: Optional[int] = None
+        self._rank = rank or 0
+        self._warn = warn
+        self._offered = candidates(model, buffers, frozen)
+        self.tensors: dict[str, Tensor] = {}
+        """Those that take part. Until the run has said which, those that a new run would have."""
+        self._parts: dict[str, _sharding.Part] = {}
+        self._take({each.name for each in self._offered if each.need is not Need.SPARE})
+        self._vectors: list[dict[str, Values]] = []
+        self._pinning: Optional[Pinning] = None
+        self._optimizers = Optimizers(warn)
+        self._unexchanged: Optional[Unexchanged] = None
+        self._batch_counts: list[tuple[Any, Any]] = []
+
+    def _take(self, names: Container[str]) -> None:
+        self.tensors = {
+            name: self.tensors.get(name) or tensor_of(name, tensor, is_buffer)
+            for name, tensor, is_buffer, _ in self._offered
+            if name in names
+        }
+        self._parts = {
+            name: _sharding.part_of(name, tensor.original, self._rank)
+            for name, tensor in self.tensors.items()
+        }
 
     def offer(self) -> dict[str, Any]:
         """What a process that joins says about its tensors."""
-        return {"tensors": [[name, list(t.shape)] for name, t in self.tensors.items()]}
+        fields: dict[str, Any] = {"tensors": []}
+        for name, tensor, _, need in self._offered:
+            field = {Need.REQUIRED: "tensors", Need.WANTED: "optional", Need.SPARE: "spare"}[need]
+            fields.setdefault(field, []).append([name, list(shape_of(tensor))])
+        return fields
 
     def digests(self) -> dict[str, str]:
         """Of the tensors that are not exchanged, and must be the same in all workers."""
-        return {}
+        if isinstance(self.model, Mapping):
+            return {}
+        self._reshard()
+        return _digests.digests(self.model, self.tensors, self.buffers)
 
     def check(self, optimizer: Any) -> None:
         """After each round: raises a Refusal if training has changed what is not exchanged."""
+        self._reshard()
+        self._follow()
+        parameters = {} if isinstance(self.model, Mapping) else parameters_of(self.model)
+        if self._unexchanged is not None:
+            self._unexchanged.check(parameters, self.tensors, self._optimizers.has_stepped)
+        self._optimizers.check(optimizer, self.tensors, parameters.values())
 
     def _reshard(self) -> None:
         _sharding.reshard(self._gathering)
 
+    def _follow(self) -> None:
+        """Finds the tensors that have taken the place of exchanged ones, as after `.to()`."""
+        if isinstance(self.model, Mapping):
+            return
+        parameters, buffers = parameters_of(self.model), buffers_of(self.model)
+        present = set(map(id, parameters.values()))
+        unfit = []
+        for name, tensor in self.tensors.items():
+            now = tensor.original
+            if tensor.is_buffer:
+                now = buffers.get(name, now)
+            elif id(now) not in present:  # Pruning, for example, only renames a parameter.
+                now = parameters.get(name, now)
+            same_kind = _sharding.is_sharded(now) == _sharding.is_sharded(tensor.original)
+            if same_kind and shape_of(now) == tensor.shape:
+                tensor.original = now
+            elif now is tensor.original and tensor.is_buffer:
+                tensor.let_go()
+            elif now is tensor.original:
+                unfit.append(f"{name} {list(shape_of(now))} (expected {list(tensor.shape)})")
+        if unfit:
+            raise Refusal(
+                f"the script has resized parameters after it joined: {listed(unfit)}. Call"
+                " estafette.join once the model is complete, as after resize_token_embeddings"
+            )
+
     def map(self, command: Mapping[str, Any]) -> None:
         with open(command["file"], "r+b") as file:
             memory = mmap.mmap(file.fileno(), 0)
+        # A worker of an earlier release gives offsets for the required tensors only.
+        offsets = {o.name: at for o, at in zip(self._offered, command["offsets"]) if at >= 0}
+        self._take(offsets)
         self._vectors = [
-            [
-                np.frombuffer(memory, "<f4", math.prod(t.shape), start + 4 * offset).reshape(
-                    t.shape
-                )
-                for t, offset in zip(self.tensors.values(), command["offsets"])
-            ]
+            {
+                name: np.frombuffer(
+                    memory, "<f4", math.prod(tensor.shape), start + 4 * offsets[name]
+                ).reshape(tensor.shape)
+                for name, tensor in self.tensors.items()
+            }
             for start in command["vectors"]
         ]
-        if any(tensor.on_gpu for tensor in self.tensors.values()):
-            # Pinned memory is copied faster. The third vector is only used to evaluate.
-            address = np.frombuffer(memory, "u1").ctypes.data
-            cuda = sys.modules["torch"].cuda.cudart()
-            cuda.cudaHostRegister(address, command["vectors"][2], _PINNED_FOR_ALL_GPUS)
-            self._pinned = address
+        # The third vector is only used to evaluate.
+        self._pinning = Pinning(np.frombuffer(memory, "u1")[: command["vectors"][2]])
+        self._pinning.prepare(self.tensors.values())
+        if not isinstance(self.model, Mapping):
+            self._unexchanged = Unexchanged(self.model, self.tensors, self.buffers, self._warn)
+            self._batch_counts = [
+                (module, module.num_batches_tracked.clone())
+                for name, module in self.model.named_modules()
+                if getattr(module, "num_batches_tracked", None) is not None
+                and plain(f"{name}.running_mean").lstrip(".") in self.tensors
+            ]
 
     def unmap(self) -> None:
-        if self._pinned is not None:
-            sys.modules["torch"].cuda.cudart().cudaHostUnregister(self._pinned)
-        self._vectors, self._pinned = [], None  # The mapping ends with its last view.
+        if self._pinning is not None:
+            self._pinning.release()
+        self._vectors, self._pinning = [], None  # The mapping ends with its last view.
 
     def transfer(self, what: str, command: Mapping[str, Any]) -> None:
         """Reads, writes or adds all tensors, or a range, so that both sides copy in parallel."""
         first = command.get("first", 0)
         part = slice(first, first + command["count"] if "count" in command else None)
-        tensors = list(self.tensors.values())[part]
+        names = [each.name for each in self._offered[part] if each.name in self.tensors]
         self._reshard()
+        if first == 0:
+            self._begin_transfer(what, bool(command.get("final")))
         vector = self._vectors[command["vector"]]
-        for tensor, values, own in zip(tensors, vector[part], self._parts[part]):
+        for name in names:
+            tensor, values, own = self.tensors[name], vector[name], self._parts[name]
             if what == "write":
                 tensor.damp(self.damping)
             if what != "write" or own.is_first_copy:
                 getattr(tensor, what)(values[own.slices] if own.slices else values)
-        await_copies(tensors)
+        await_copies(self.tensors[name] for name in names)
+
+    def _begin_transfer(self, what: str, is_final: bool) -> None:
+        self._follow()
+        if self._pinning is not None:
+            self._pinning.prepare(self.tensors.values())
+        if what != "write":
+            self._optimizers.before_exchange()
+        if what == "read":
+            # All workers end with the counts in the checkpoints. Without a momentum, a layer needs
+            # its count for as long as it trains.
+            for module, count in self._batch_counts:
+                if is_final or getattr(module, "momentum", None) is not None:
+                    module.num_batches_tracked = count.to(module.running_mean.device, copy=True)
 
     def finite(self) -> bool:
         return all(tensor.finite() for tensor in self.tensors.values())
 
     def gradient_norm(self) -> Optional[float]:
         """Of the last step, if its gradients are still there, and whole."""
-        if any(own.slices for own in self._parts):
+        if any(own.slices for own in self._parts.values()):
             return None
-        gradients = [getattr(tensor.original, "grad", None) for tensor in self.tensors.values()]
+        parameters = [tensor.original for tensor in self.tensors.values() if not tensor.is_buffer]
+        gradients = [getattr(parameter, "grad", None) for parameter in parameters]
         norms = [gradient.detach().norm().float() for gradient in gradients if gradient is not None]
         if not norms:
             return None
@@ -113,10 +200,13 @@ class Replica:
     @contextlib.contextmanager
     def evaluating(self, command: Mapping[str, Any]) -> Iterator[None]:
         """Meanwhile the model holds the command's vector, in evaluation mode."""
+        self._reshard()
+        self._follow()
         with contextlib.ExitStack() as undo:
             for tensor in self.tensors.values():
                 undo.callback(tensor.restore, tensor.copy())
             self.transfer("read", command)
+            undo.callback(self._follow)
             undo.callback(self._reshard)
             if not isinstance(self.model, Mapping):
                 undo.callback(_set_modes, [(m, m.training) for m in self.model.modules()])

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import sys
-from typing import Any, Iterable, Iterator, Mapping
+from typing import Any, Iterable
 
 import numpy as np
 
@@ -19,9 +19,11 @@ class Tensor:
     `residual`; otherwise small updates would be lost and the model would drift.
     """
 
+    is_buffer = False
+
     def __init__(self, original: Any) -> None:
         self.original = original
-        self.shape = tuple(int(n) for n in (original if is_sharded(original) else self.value).shape)
+        self.shape = shape_of(original)
         self.residual: Any = None
 
     @property
@@ -34,6 +36,9 @@ class Tensor:
 
     def damp(self, factor: float) -> None:
         """Only buffers keep less than the whole change of a round."""
+
+    def let_go(self) -> None:
+        """Only a buffer can go on without the model's tensor, which no longer has its shape."""
 
     def read(self, values: Values) -> None:
         raise NotImplementedError
@@ -93,18 +98,32 @@ class _TorchTensor(Tensor):
         self._set(self.torch.from_numpy(values))
 
     def _set(self, wanted: Any) -> None:
-        with self.torch.no_grad():
+        with self._changing():
             value = self.value
-            value.copy_(wanted, non_blocking=self.on_gpu)
-            if value.dtype not in (self.torch.float32, self.torch.float64):
-                self.residual = wanted.to(value.device) - value.float()
+            if value.dtype == self.torch.float64 and not self.original.requires_grad:
+                # A constant keeps the digits that float32 lacks.
+                wanted = wanted.to(value.device)
+                wanted = value.where(value.float() == wanted, wanted.double())
+            value.copy_(self._representable(wanted), non_blocking=self.on_gpu)
+            is_exact = value.dtype in (self.torch.float32, self.torch.float64)
+            self.residual = None if is_exact else wanted.to(value.device) - value.float()
+
+    def _representable(self, wanted: Any) -> Any:
+        return wanted if self.value.is_floating_point() else rounded(wanted, self.value.dtype)
+
+    def _changing(self) -> Any:
+        """A buffer that was assigned in inference mode can be changed only in that mode."""
+        return self.torch.inference_mode() if self.value.is_inference() else self.torch.no_grad()
 
     def write(self, values: Values) -> None:
         with self.torch.no_grad():
             self.torch.from_numpy(values).copy_(self._exact(), non_blocking=self.on_gpu)
 
     def _exact(self) -> Any:
-        return self.value if self.residual is None else self.value.float() + self.residual
+        value = self.value
+        if self.residual is None:
+            return value
+        return value.float() + self.residual.to(value.device)  # The script may have moved it.
 
     def add(self, values: Values) -> None:
         with self.torch.no_grad():
@@ -115,7 +134,7 @@ class _TorchTensor(Tensor):
         return self.value.detach().clone(), self.residual
 
     def restore(self, copy: Any) -> None:
-        with self.torch.no_grad():
+        with self._changing():
             self.value.copy_(copy[0])
         self.residual = copy[1]
 
@@ -125,6 +144,8 @@ class _TorchTensor(Tensor):
 
 class _Buffer(_TorchTensor):
     """A module's buffer, which remembers the value from which its round has started."""
+
+    is_buffer = True
 
     def __init__(self, original: Any, variance: bool) -> None:
         super().__init__(original)
@@ -137,7 +158,8 @@ class _Buffer(_TorchTensor):
     def _set(self, wanted: Any) -> None:
         super()._set(wanted)
         if self.variance:
-            self.value.detach().clamp_(min=0)  # Outer momentum may overshoot.
+            with self._changing():
+                self.value.clamp_(min=0)  # Outer momentum may overshoot.
 
     def read(self, values: Values) -> None:
         super().read(values)
@@ -149,10 +171,19 @@ class _Buffer(_TorchTensor):
 
     def damp(self, factor: float) -> None:
         now = self._now()
-        if factor < 1:
-            now = self.start.to(now.device).lerp(now, factor)
-            self._set(now)
+        start = self.start.to(now.device)
+        # A batch that overflows spoils the statistics, even if the optimizer skips its step.
+        now = now.where(now.isfinite(), start)
+        if factor < 1 and self.value.dtype != self.torch.bool:  # A flag is set wholly, or not.
+            now = start.lerp(now, factor)
+        self._set(now)
         self.start = now
+
+    def let_go(self) -> None:
+        self.original, self.residual = self.start.clone(), None
+
+    def finite(self) -> bool:
+        return True  # What is not finite does not reach the run.
 
     def copy(self) -> Any:
         return super().copy(), self.start
@@ -169,22 +200,23 @@ def as_real(value: Any) -> Any:
     return sys.modules["torch"].view_as_real(value.detach()) if value.is_complex() else value
 
 
-def tensors_of(model: Any, buffers: bool) -> Iterator[tuple[str, Tensor]]:
-    """What is exchanged of a torch module or a dict, by name."""
-    if isinstance(model, Mapping):
-        for name, value in model.items():
-            yield name, _Array(value) if isinstance(value, np.ndarray) else _TorchTensor(value)
-        return
-    for name, parameter in model.named_parameters():
-        if parameter.requires_grad and parameter.numel() > 0:
-            yield plain(name), _TorchTensor(parameter)
-    if buffers:
-        # This leaves out those in a checkpoint_wrapper, which the runs of earlier releases lack.
-        saved = model.state_dict().keys()
-        for name, buffer in model.named_buffers():
-            inexact = buffer.is_floating_point() or buffer.is_complex()
-            if name in saved and inexact and buffer.numel() > 0:
-                yield plain(name), _Buffer(buffer, name.endswith("running_var"))
+def shape_of(value: Any) -> tuple[int, ...]:
+    """That of the whole tensor in a vector."""
+    return tuple(int(n) for n in (value if is_sharded(value) else as_real(value)).shape)
+
+
+def rounded(values: Any, dtype: Any) -> Any:
+    """The nearest that a tensor of integers or of flags can hold; a plain copy would truncate."""
+    torch = sys.modules["torch"]
+    if dtype == torch.bool:
+        return values >= 0.5
+    return values.round().clamp(min=torch.iinfo(dtype).min, max=min(torch.iinfo(dtype).max, 2**62))
+
+
+def tensor_of(name: str, value: Any, is_buffer: bool) -> Tensor:
+    if is_buffer:
+        return _Buffer(value, name.endswith("running_var"))
+    return _Array(value) if isinstance(value, np.ndarray) else _TorchTensor(value)
 
 
 def plain(name: str) -> str:

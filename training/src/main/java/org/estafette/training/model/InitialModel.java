@@ -14,7 +14,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.format.model.AdapterConfig;
 import org.estafette.format.model.BaseWeights;
@@ -28,6 +30,7 @@ import org.estafette.format.safetensors.StoredTensor;
 import org.estafette.format.tokenizer.HubTokenizer;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
+import org.estafette.memory.TensorSpec;
 import org.estafette.training.config.ModelSection;
 import org.estafette.training.config.RunConfig;
 import org.jspecify.annotations.Nullable;
@@ -68,15 +71,35 @@ public final class InitialModel {
     return file;
   }
 
-  /** The tensors in a file, in its order. */
+  /** The tensors in a file, in its order, without counts and other integers. */
   public static Layout layout(Path file) throws IOException {
     Layout.Builder layout = Layout.builder();
     try (SafetensorsFile tensors = SafetensorsFile.open(file)) {
       for (StoredTensor tensor : tensors.tensors()) {
-        layout.add(tensor.name(), tensor.shape().stream().mapToInt(Math::toIntExact).toArray());
+        if (tensor.dtype().isFloating()) {
+          layout.add(tensor.name(), tensor.shape().stream().mapToInt(Math::toIntExact).toArray());
+        }
       }
     }
     return layout.build();
+  }
+
+  /**
+   * Whether a script's tensor of some name can get its initial values.
+   *
+   * @param init {@code model.init}; empty if the script's own values count
+   */
+  public static Predicate<String> provides(String init) throws IOException {
+    if (init.isEmpty()) {
+      return _ -> true;
+    }
+    if (!Files.isRegularFile(Path.of(init))) {
+      return _ -> false;
+    }
+    return layout(Path.of(init)).tensors().stream()
+            .map(TensorSpec::name)
+            .collect(Collectors.toSet())
+        ::contains;
   }
 
   /**

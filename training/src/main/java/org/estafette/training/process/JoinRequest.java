@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
@@ -14,7 +15,7 @@ import org.estafette.memory.TensorSpec;
 /**
  * The first message from a training process.
  *
- * @param tensors names and shapes of what it trains, in its own order
+ * @param tensors what it can exchange, in its own order
  * @param interactive whether a user drives the steps, so that they never time out
  * @param stacks number of the signal that makes it dump its stack traces; 0 for none
  * @param config JSON for the {@code config.json} next to the saved model; empty for none
@@ -30,9 +31,31 @@ record JoinRequest(
     boolean wantsModel) {
   private static final int VERSION = 1;
   private static final int DIFFERENCES_SHOWN = 5;
+  private static final String IF_UNTRAINED =
+      ". If these are buffers or frozen parameters, join with the same buffers= and frozen= as the"
+          + " run's first process, and with a client that is newer than 0.7.0";
 
-  /** A tensor that the process trains. */
-  record Tensor(String name, List<Integer> shape) {}
+  /** The offset of a tensor that the run does not have. */
+  static final long ABSENT = -1;
+
+  /** How much a process needs a tensor to take part. Each has its own list in the message. */
+  enum Need {
+    /** A run without it refuses the process. */
+    REQUIRED("tensors"),
+    /** A new run gets it, but an existing one may lack it. */
+    OPTIONAL("optional"),
+    /** It takes part only in a run that has it already. */
+    SPARE("spare");
+
+    private final String field;
+
+    Need(String field) {
+      this.field = field;
+    }
+  }
+
+  /** A tensor that the process can exchange. */
+  record Tensor(String name, List<Integer> shape, Need need) {}
 
   /**
    * Reads the message.
@@ -51,25 +74,17 @@ record JoinRequest(
     }
     List<Tensor> tensors = new ArrayList<>();
     Set<String> names = new HashSet<>();
-    for (JsonNode tensor : message.path("tensors")) {
-      List<Integer> shape = new ArrayList<>();
-      long size = 1;
-      for (JsonNode n : tensor.path(1)) {
-        if (!n.canConvertToInt() || n.intValue() < 1) {
+    for (Need need : Need.values()) {
+      for (JsonNode tensor : message.path(need.field)) {
+        String name = tensor.path(0).asText();
+        if (name.isEmpty() || !names.add(name)) {
           throw new IllegalArgumentException(
-              "has a tensor " + tensor + " (expected a name and a list of sizes >= 1)");
+              "has a tensor " + tensor + " (expected each name once, not empty)");
         }
-        shape.add(n.intValue());
-        size = Math.multiplyExact(size, n.intValue());
+        tensors.add(new Tensor(name, shape(tensor), need));
       }
-      String name = tensor.path(0).asText();
-      if (name.isEmpty() || !names.add(name)) {
-        throw new IllegalArgumentException(
-            "has a tensor " + tensor + " (expected each name once, not empty)");
-      }
-      tensors.add(new Tensor(name, shape));
     }
-    if (tensors.isEmpty()) {
+    if (tensors.stream().noneMatch(tensor -> tensor.need() == Need.REQUIRED)) {
       throw new IllegalArgumentException(
           "trains no tensors (expected parameters that need gradients)");
     }
@@ -83,17 +98,42 @@ record JoinRequest(
         message.path("final").asBoolean());
   }
 
-  /** A layout with these tensors, in this order. */
+  private static List<Integer> shape(JsonNode tensor) {
+    List<Integer> shape = new ArrayList<>();
+    long size = 1;
+    for (JsonNode n : tensor.path(1)) {
+      if (!n.canConvertToInt() || n.intValue() < 1) {
+        throw new IllegalArgumentException(
+            "has a tensor " + tensor + " (expected a name and a list of sizes >= 1)");
+      }
+      shape.add(n.intValue());
+      size = Math.multiplyExact(size, n.intValue());
+    }
+    return shape;
+  }
+
+  /** The layout of a new run that begins with the process's own values. */
   Layout layout() {
+    return layout(_ -> true);
+  }
+
+  /**
+   * The layout of a new run, in the order of the process.
+   *
+   * @param hasValues whether the run has initial values for an optional tensor of that name
+   */
+  Layout layout(Predicate<String> hasValues) {
     Layout.Builder layout = Layout.builder();
     for (Tensor t : tensors) {
-      layout.add(t.name(), t.shape().stream().mapToInt(Integer::intValue).toArray());
+      if (t.need() == Need.REQUIRED || (t.need() == Need.OPTIONAL && hasValues.test(t.name()))) {
+        layout.add(t.name(), t.shape().stream().mapToInt(Integer::intValue).toArray());
+      }
     }
     return layout.build();
   }
 
   /**
-   * Where each tensor begins in a vector of the run.
+   * Where each tensor begins in a vector of the run, or {@link #ABSENT}.
    *
    * @param saved maps names of the layout to those in checkpoints; the process may use either
    * @throws IllegalArgumentException if the run has other tensors; names the differences
@@ -115,7 +155,10 @@ record JoinRequest(
       Tensor own = tensors.get(i);
       TensorSpec spec = wanted.getOrDefault(own.name(), unwrapped.get(withoutWrappers(own.name())));
       if (spec == null || !matched.add(spec.name())) {
-        differences.add(own.name() + " " + own.shape() + " is not in the run's model");
+        offsets[i] = ABSENT;
+        if (own.need() == Need.REQUIRED) {
+          differences.add(own.name() + " " + own.shape() + " is not in the run's model");
+        }
       } else {
         offsets[i] = spec.offset();
         if (!spec.shape().equals(own.shape())) {
@@ -124,6 +167,7 @@ record JoinRequest(
         }
       }
     }
+    boolean onlyLacksSome = differences.isEmpty();
     for (TensorSpec spec : layout.tensors()) {
       if (!matched.contains(spec.name())) {
         differences.add(
@@ -135,7 +179,8 @@ record JoinRequest(
       throw new IllegalArgumentException(
           "trains a different model from the run's: "
               + String.join("; ", differences.subList(0, differences.size() - Math.max(0, more)))
-              + (more > 0 ? "; and " + more + " more" : ""));
+              + (more > 0 ? "; and " + more + " more" : "")
+              + (onlyLacksSome ? IF_UNTRAINED : ""));
     }
     return offsets;
   }

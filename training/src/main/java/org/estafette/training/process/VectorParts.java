@@ -40,24 +40,29 @@ final class VectorParts {
   /**
    * Divides a vector into parts of similar size.
    *
-   * @param offsets of the tensors, in the order of the process
+   * @param offsets of the tensors, in the order of the process; negative for those that the run
+   *     lacks
    * @param length of the vector
    */
   static List<Part> of(long[] offsets, long length) {
-    long[] sorted = offsets.clone();
-    Arrays.sort(sorted);
+    long[] sorted = Arrays.stream(offsets).filter(offset -> offset >= 0).sorted().toArray();
+    int left = sorted.length;
     long wanted = Math.max(MIN_PART_LENGTH, length / MAX_PARTS);
     List<Part> parts = new ArrayList<>();
     List<Extent> extents = new ArrayList<>();
     int first = 0;
     long size = 0;
     for (int i = 0; i < offsets.length; i++) {
+      if (offsets[i] < 0) {
+        continue;
+      }
+      left--;
       int place = Arrays.binarySearch(sorted, offsets[i]);
       long end = place + 1 < sorted.length ? sorted[place + 1] : length;
       boolean next = !extents.isEmpty() && extents.getLast().end() == offsets[i];
       extents.add(new Extent(next ? extents.removeLast().begin() : offsets[i], end));
       size += end - offsets[i];
-      if (size >= wanted || i + 1 == offsets.length) {
+      if (size >= wanted || left == 0) {
         parts.add(new Part(Map.of("first", first, "count", i + 1 - first), List.copyOf(extents)));
         extents.clear();
         first = i + 1;

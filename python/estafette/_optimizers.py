@@ -1,0 +1,149 @@
+"""Watches what the script's torch optimizers step, also those that `join` was not given."""
+
+from __future__ import annotations
+
+import itertools
+import sys
+import weakref
+from typing import Any, Callable, Iterable, Iterator, Mapping, NamedTuple, Optional
+
+import numpy as np
+
+from ._refusal import Refusal
+from ._selection import is_ordinary, listed
+from ._sharding import local
+from ._tensors import Tensor, as_real
+
+# Tensors are compared by their first elements, which a flat copy of the whole model shares too.
+_HEAD = 32
+_SHORTEST_HEAD = 4
+_MOST_COPIES = 8
+# A copy is this near to its parameter, relative to the spread of the elements.
+_NEAR = 0.2
+
+
+class _Copy(NamedTuple):
+    """A master weight: the optimizer steps it, and the script copies it into a parameter."""
+
+    name: str
+    parameter: Tensor
+    master: Any
+
+    def heads(self) -> tuple[bytes, bytes]:
+        return _head(self.parameter.original).tobytes(), _head(self.master).tobytes()
+
+
+class Optimizers:
+    def __init__(self, warn: Callable[[str], None]) -> None:
+        self._warn = warn
+        self._stepped: dict[int, weakref.ref[Any]] = {}
+        self._copies: list[_Copy] = []
+        self._before_exchange: Optional[list[tuple[bytes, bytes]]] = None
+        self._overwritten: list[str] = []
+        self._has_judged = False
+        # Torch has these hooks from version 2 on.
+        hooks = sys.modules.get("torch.optim.optimizer")
+        for when, method in ("pre", self._before_step), ("post", self._after_step):
+            if register := getattr(hooks, f"register_optimizer_step_{when}_hook", None):
+                weakref.finalize(self, register(_weakly(method)).remove)
+
+    def has_stepped(self, tensor: Any) -> bool:
+        """Whether an optimizer has, since the last check."""
+        return id(tensor) in self._stepped and self._stepped[id(tensor)]() is tensor
+
+    def _after_step(self, optimizer: Any) -> None:
+        for tensor in _held_by(optimizer):
+            if id(tensor) not in self._stepped and tensor.grad is not None:
+                self._stepped[id(tensor)] = weakref.ref(tensor)
+
+    def before_exchange(self) -> None:
+        if self._copies and self._before_exchange is None:
+            self._before_exchange = [copy.heads() for copy in self._copies]
+
+    def _before_step(self, optimizer: Any) -> None:
+        """A script may bring its master weights up to date after an exchange, and is then right."""
+        before, self._before_exchange = self._before_exchange, None
+        for copy, (parameter, master) in zip(self._copies, before or []):
+            parameter_now, master_now = copy.heads()
+            if parameter_now != parameter and master_now == master:
+                self._overwritten.append(copy.name)
+
+    def check(self, given: Any, exchanged: Mapping[str, Tensor], others: Iterable[Any]) -> None:
+        """After a round. given: the optimizer of join, or None. others: the model's parameters."""
+        if self._overwritten:
+            raise Refusal(
+                f"the optimizer steps copies of {listed(dict.fromkeys(self._overwritten))}, which"
+                " overwrite what the workers exchange (expected an optimizer of the model's own"
+                " parameters). Join with the copies, as in estafette.join(dict(zip(names,"
+                " copies))), and copy them into the model after worker.step; or keep the model in"
+                " float32, and use torch.autocast"
+            )
+        if not self._has_judged:
+            known = {id(tensor.original) for tensor in exchanged.values()} | set(map(id, others))
+            stepped = [tensor() for key, tensor in self._stepped.items() if key not in known]
+            held = [t for t in _held_by(given) if id(t) not in known and t.requires_grad]
+            foreign = {id(t): t for t in stepped + held if t is not None and is_ordinary(t)}
+            if foreign:
+                self._judge(list(foreign.values()), exchanged)
+        self._stepped.clear()
+
+    def _judge(self, foreign: list[Any], exchanged: Mapping[str, Tensor]) -> None:
+        self._has_judged = True
+        # A dict of `parameter.data`, or the views of a flat parameter, are the same memory.
+        memory = {_memory(tensor.original) for tensor in exchanged.values()}
+        foreign = [tensor for tensor in foreign if _memory(tensor) not in memory]
+        if not foreign:
+            return
+        masters = [tensor for tensor in foreign if self.has_stepped(tensor)]
+        self._copies = list(itertools.islice(self._copies_among(masters, exchanged), _MOST_COPIES))
+        if not self._copies:
+            self._warn(
+                "an optimizer steps tensors that are not in the model that has joined, so each"
+                " worker has its own, and checkpoints have none. Their shapes are"
+                f" {listed(str(list(tensor.shape)) for tensor in foreign)} (expected all that is"
+                " trained in one module, such as a torch.nn.ModuleDict)"
+            )
+
+    def _copies_among(self, masters: list[Any], exchanged: Mapping[str, Tensor]) -> Iterator[_Copy]:
+        heads = {
+            name: _head(tensor.original)
+            for name, tensor in exchanged.items()
+            if not tensor.is_buffer and not self.has_stepped(tensor.original)
+        }
+        for master in masters:
+            own = _head(master)
+            for name, head in heads.items():
+                if _SHORTEST_HEAD <= len(head) <= len(own):
+                    distance = np.linalg.norm(own[: len(head)] - head)
+                    if distance < _NEAR * np.linalg.norm(head - head.mean()):
+                        yield _Copy(name, exchanged[name], master)
+                        break
+
+
+def _held_by(optimizer: Any) -> Iterator[Any]:
+    for group in getattr(optimizer, "param_groups", ()):
+        yield from group.get("params", ())
+
+
+def _head(tensor: Any) -> Any:
+    first = as_real(local(tensor)).reshape(-1)[:_HEAD]
+    return first if isinstance(first, np.ndarray) else first.detach().cpu().double().numpy()
+
+
+def _memory(tensor: Any) -> int:
+    """Where its storage begins."""
+    if isinstance(tensor, np.ndarray):
+        return int(tensor.ctypes.data)
+    own = local(tensor)
+    return int(own.data_ptr() - own.storage_offset() * own.element_size())
+
+
+def _weakly(method: Callable[[Any], None]) -> Callable[..., None]:
+    """A hook of all optimizers must not keep a model alive, as in a notebook that joins again."""
+    reference = weakref.WeakMethod(method)
+
+    def hook(optimizer: Any, *_: Any) -> None:
+        if alive := reference():
+            alive(optimizer)
+
+    return hook
