@@ -74,9 +74,9 @@ class Optimizers:
             raise Refusal(
                 f"the optimizer steps copies of {listed(dict.fromkeys(self._overwritten))}, which"
                 " overwrite what the workers exchange (expected an optimizer of the model's own"
-                " parameters). Join with the copies, as in estafette.join(dict(zip(names,"
-                " copies))), and copy them into the model after worker.step; or keep the model in"
-                " float32, and use torch.autocast"
+                " parameters). Keep the model in float32, and use torch.autocast. Or call"
+                " estafette.join(dict(zip(names, copies))), and copy them into the model before"
+                " each forward pass, also in the function for evaluate"
             )
         if not self._has_judged:
             known = {id(tensor.original) for tensor in exchanged.values()} | set(map(id, others))
