@@ -179,7 +179,7 @@ class Replica:
             # its count for as long as it trains.
             for module, count in self._batch_counts:
                 if is_final or getattr(module, "momentum", None) is not None:
-                    module.num_batches_tracked = count.to(module.running_mean.device, copy=True)
+                    module.num_batches_tracked.copy_(count)
 
     def finite(self) -> bool:
         return all(tensor.finite() for tensor in self.tensors.values())
