@@ -50,7 +50,9 @@ def candidates(model: Any, buffers: Optional[bool], frozen: Optional[bool]) -> l
         found += _buffers(model, bool(buffers), bool(buffers and frozen), max(FEW, trained))
     if frozen is not False:
         rest = {name: p for name, p in parameters.items() if not p.requires_grad}
-        are_few = _size(rest.values()) <= max(FEW, trained // 10) and not _has_adapter(model)
+        # The base of an adapter is pretrained, and is meant to stay as it is.
+        is_base = _has_adapter(model) or any("lora_" in name for name in parameters)
+        are_few = _size(rest.values()) <= max(FEW, trained // 10) and not is_base
         need = Need.REQUIRED if frozen else Need.WANTED if are_few else Need.SPARE
         found += [
             Candidate(name, parameter, False, need)

@@ -205,6 +205,11 @@ class ChoiceTest(Case):
         self.assertEqual([n for n in worker.places if "default" not in n], [])
         self.assertEqual([n for n in worker.replica.digests() if ".3." in n], [])
 
+    def test_no_base_of_a_handwritten_lora_travels(self) -> None:
+        model = network().requires_grad_(False)
+        model[0].lora_A = nn.Parameter(torch.zeros(2, 4))
+        self.assertEqual(list(self.join(model).places), ["0.lora_A"])
+
     def test_the_options_can_keep_everything_else_out(self) -> None:
         model = network(nn.BatchNorm1d(8).requires_grad_(False))
         worker = self.join(model, buffers=False, frozen=False)
