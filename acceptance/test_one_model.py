@@ -6,7 +6,7 @@ import sys
 
 import pytest
 import torch
-from safetensors.torch import load_file
+from safetensors.torch import load_file, save_file
 
 import one_model
 from launcher import Estafette, settings
@@ -63,3 +63,10 @@ def test_a_resumed_run_keeps_its_random_weights(estafette: Estafette) -> None:
 def test_a_run_without_statistics_resumes_with_a_warning(estafette: Estafette) -> None:
     train(estafette, "--tokens", 4000, *SCRIPT, False)
     assert "1.running_mean" in train(estafette, "--resume", "--tokens", 8000, *SCRIPT)
+
+
+@pytest.mark.nightly
+def test_a_file_without_statistics_begins_a_run_with_a_warning(estafette: Estafette) -> None:
+    save_file(dict(one_model.network().named_parameters()), estafette.folder / "init.safetensors")
+    screen = train(estafette, "--init", "init.safetensors", "--tokens", 4000, *SCRIPT)
+    assert "1.running_mean" in screen

@@ -119,7 +119,7 @@ final class TrainingProgram {
    */
   static RunConfig fetchModel(
       Processes processes, RunConfig config, RunFolder folder, Tenure tenure) throws IOException {
-    Processes.FirstModel first = processes.begin();
+    Processes.FirstModel first = processes.begin(InitialModel.provides(config.model().init()));
     tenure.checkHeld();
     processes.saveFiles(ScriptFiles.in(folder.path()));
     RunConfig known = with(config, first.layout());

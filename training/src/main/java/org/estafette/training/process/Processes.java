@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.memory.Float32Vector;
@@ -86,9 +87,10 @@ public final class Processes implements AutoCloseable {
   /**
    * Starts the processes of all workers, and asks the first for its model.
    *
+   * @param hasValues whether the run has initial values for an optional tensor of that name
    * @throws ProcessFailure if it ends before it joins, or has no tensors
    */
-  public FirstModel begin() {
+  public FirstModel begin(Predicate<String> hasValues) {
     for (int i = 0; i < share.workers(); i++) {
       start(i);
     }
@@ -96,7 +98,7 @@ public final class Processes implements AutoCloseable {
     synchronized (this) {
       joined.put(0, first);
     }
-    Layout layout = first.request().layout();
+    Layout layout = first.request().layout(hasValues);
     SharedVectors vectors = first.map(layout, UnaryOperator.identity(), state(0));
     first.ask("write", Map.of("vector", SharedVectors.OUT));
     Float32Vector parameters = Float32Vector.allocate(layout.length());
