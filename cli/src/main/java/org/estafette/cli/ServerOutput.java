@@ -1,11 +1,11 @@
 package org.estafette.cli;
 
-import org.estafette.actor.record.FindingKind;
-import java.util.Objects;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.estafette.actor.protocol.RunEnd;
+import org.estafette.actor.record.FindingKind;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.server.RunResult;
 import org.estafette.cli.client.ManagementFile;
@@ -113,7 +113,8 @@ final class ServerOutput {
     }
     if (summary.verdict() != null
         && summary.verdict().findings().stream().anyMatch(FindingKind.SCRIPT_FAILED::is)) {
-      throw new RunFailedException("training is complete, but the code after the script's loop has failed");
+      throw new RunFailedException(
+          "training is complete, but the code after the script's loop has failed");
     }
     return switch (ended.end()) {
       case RunEnd.Finished _ -> ExitStatus.OK.code();

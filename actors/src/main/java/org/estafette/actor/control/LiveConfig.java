@@ -90,7 +90,7 @@ public final class LiveConfig {
         new Intervals(
             !changed.output().checkpoint().every().equals(previous.output().checkpoint().every()),
             validationTokens(changed) != validationTokens(previous),
- keys.containsKey("tokens")));
+            keys.containsKey("tokens")));
     log.live().config(text);
     String what =
         keys.keySet().stream()

@@ -40,7 +40,14 @@ public record NodeFacts(
   /** These facts with a remark after the route, such as the worker's region. */
   public NodeFacts noting(String remark) {
     return new NodeFacts(
-        host, hardware, route + ", " + remark, ownData, validates, takesDeals, dividesSteps, tellsLoops);
+        host,
+        hardware,
+        route + ", " + remark,
+        ownData,
+        validates,
+        takesDeals,
+        dividesSteps,
+        tellsLoops);
   }
 
   /** These facts for a worker that can take parts of steps. */
@@ -50,6 +57,7 @@ public record NodeFacts(
 
   /** These facts for the worker that validates if the coordinator cannot. */
   public NodeFacts validating() {
-    return new NodeFacts(host, hardware, route, ownData, true, takesDeals, dividesSteps, tellsLoops);
+    return new NodeFacts(
+        host, hardware, route, ownData, true, takesDeals, dividesSteps, tellsLoops);
   }
 }

@@ -1,6 +1,5 @@
 package org.estafette.actor.protocol;
 
-import org.estafette.training.process.ScriptLoop;
 import akka.actor.Address;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.receptionist.ServiceKey;
@@ -22,6 +21,7 @@ import org.estafette.device.DeviceUse;
 import org.estafette.fault.FaultEvent;
 import org.estafette.training.monitor.RunControl;
 import org.estafette.training.monitor.Validation;
+import org.estafette.training.process.ScriptLoop;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.PlainText;
 import org.estafette.training.reward.SampledGroup;
@@ -196,7 +196,8 @@ public sealed interface ServerMessage {
    * A worker leaves.
    *
    * @param failure why it cannot continue; null if it leaves on purpose
-   * @param forGood whether its process is not replaced any more; false from releases that do not say
+   * @param forGood whether its process is not replaced any more; false from releases that do not
+   *     say
    */
   record Deregister(int slot, int incarnation, @Nullable String failure, boolean forGood)
       implements ServerMessage, ControlMessage {

@@ -1,6 +1,5 @@
 package org.estafette.actor.protocol;
 
-import org.estafette.training.process.LoopAnswer;
 import akka.actor.typed.ActorRef;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
@@ -16,6 +15,7 @@ import org.estafette.algorithm.peer.DealtRound;
 import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.channel.Endpoint;
 import org.estafette.memory.Lease;
+import org.estafette.training.process.LoopAnswer;
 import org.estafette.training.record.PlainText;
 import org.estafette.training.reward.SampledGroup;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,5 @@
 package org.estafette.actor.server;
 
-import org.estafette.algorithm.scheduler.LoopLedger;
-import java.util.Optional;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
@@ -9,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +23,7 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.peer.ModelTraffic;
 import org.estafette.algorithm.peer.PeerProgress;
 import org.estafette.algorithm.scheduler.ExchangeTimes;
+import org.estafette.algorithm.scheduler.LoopLedger;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;

@@ -1,13 +1,13 @@
 package org.estafette.actor.server;
 
-import org.estafette.algorithm.scheduler.LoopLedger;
-import java.util.Optional;
 import java.util.List;
+import java.util.Optional;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.scheduler.ExchangeTimes;
+import org.estafette.algorithm.scheduler.LoopLedger;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;

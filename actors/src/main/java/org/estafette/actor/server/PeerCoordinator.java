@@ -1,7 +1,5 @@
 package org.estafette.actor.server;
 
-import org.estafette.algorithm.scheduler.LoopLedger;
-import org.estafette.algorithm.scheduler.Loop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.util.ArrayDeque;
@@ -27,6 +25,8 @@ import org.estafette.algorithm.peer.PeerRoster;
 import org.estafette.algorithm.peer.RoundPace;
 import org.estafette.algorithm.peer.RoundReceipt;
 import org.estafette.algorithm.scheduler.ExchangeTimes;
+import org.estafette.algorithm.scheduler.Loop;
+import org.estafette.algorithm.scheduler.LoopLedger;
 import org.estafette.training.monitor.RunMonitor;
 
 /**

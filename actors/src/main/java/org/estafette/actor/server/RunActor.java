@@ -1,8 +1,5 @@
 package org.estafette.actor.server;
 
-import org.estafette.training.plan.EngineKind;
-import org.estafette.actor.record.Verdict;
-import java.util.stream.Stream;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.PostStop;
@@ -20,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.estafette.actor.control.DownedNode;
 import org.estafette.actor.control.EventLog;
 import org.estafette.actor.control.LiveConfig;
@@ -32,6 +30,7 @@ import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.actor.record.Verdict;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.algorithm.server.ServerState;
@@ -50,6 +49,7 @@ import org.estafette.training.monitor.LineAdvice;
 import org.estafette.training.monitor.RunControl.Reply;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.monitor.UnpushedSteps;
+import org.estafette.training.plan.EngineKind;
 import org.estafette.training.record.EventTopic;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.PlainText;
@@ -279,10 +279,18 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             model,
             setup.budget().tokensGiven(),
             text -> log.event(Metric.RunKind.NOTE, EventTopic.WARNING.text(text)));
-    this.length = new ScriptLength(setup.budget(), config, monitor, model, validations, loops, this::note);
+    this.length =
+        new ScriptLength(setup.budget(), config, monitor, model, validations, loops, this::note);
     this.scripts =
         new ScriptEndings(
-            context, setup.config().workers(), handover, workers, model, validations, loops, this::excuse);
+            context,
+            setup.config().workers(),
+            handover,
+            workers,
+            model,
+            validations,
+            loops,
+            this::excuse);
     if (model.loops().isPresent()) {
       monitor.follow(dividing);
     }
@@ -373,7 +381,8 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   private Behavior<ServerMessage> handle(ServerMessage message) {
     switch (message) {
       // These were on their way when a script's loop ended, and would make the worker join again.
-      case ServerMessage.Deliver m when workers.isExcused(m.update().header().sender()) -> m.update().discard();
+      case ServerMessage.Deliver m when workers.isExcused(m.update().header().sender()) ->
+          m.update().discard();
       case ServerMessage.PullRequest m when workers.isExcused(new PeerId(m.slot())) -> {}
       case ServerMessage.Deliver m -> {
         heardFrom(m.update().header().sender());
@@ -413,9 +422,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         if (ending == null) {
           unused.update(setup.log().clock().getAsDouble(), workers.all(), model::whyUnused);
           waits.whileTraining();
-          dividing
-              .due(loops::couldDivide)
-              .ifPresent(this::note);
+          dividing.due(loops::couldDivide).ifPresent(this::note);
         } else {
           waits.whileEnding(validatesLast() && validations.inProgress());
         }
@@ -892,7 +899,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     }
     if (dismissed && (scripts.haveExited() || !validatesLast())) {
       over = true;
-      monitor.scripts().judged(Stream.concat(ofLength.stream(), scripts.findings().stream()).toList());
+      monitor
+          .scripts()
+          .judged(Stream.concat(ofLength.stream(), scripts.findings().stream()).toList());
       RunResult result = checkpoints.result(end);
       log.live()
           .judged(

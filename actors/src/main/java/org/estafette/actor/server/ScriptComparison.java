@@ -49,7 +49,8 @@ record ScriptComparison(ScriptData own, ScriptData first, boolean queued) {
         String.format(
             Locale.ROOT,
             "an epoch of its loader has %,d %s, and the run's has %,d, so some samples would be"
-                + " trained twice and others never (expected the same data in every worker, and %s)",
+                + " trained twice and others never (expected the same data in every worker, and"
+                + " %s)",
             here,
             queued ? "steps" : "batches",
             there,

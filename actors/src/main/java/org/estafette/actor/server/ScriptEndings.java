@@ -1,23 +1,22 @@
 package org.estafette.actor.server;
 
-import org.estafette.training.process.LoopAnswer;
-import org.estafette.actor.record.Verdict;
-import java.util.HashSet;
-import java.util.Set;
 import akka.actor.Cancellable;
 import akka.actor.typed.javadsl.ActorContext;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.ModelPurpose;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.algorithm.PeerId;
+import org.estafette.actor.record.Verdict;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.training.config.WorkersSection;
 import org.estafette.training.monitor.WorkerMachines;
+import org.estafette.training.process.LoopAnswer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -213,7 +212,8 @@ final class ScriptEndings {
           + " to receive the model for the code after the script's loop";
     }
     if (patience != null && !patienceOver) {
-      return awaitedWorkers + " more of the run's --workers to join, because the others are out of data";
+      return awaitedWorkers
+          + " more of the run's --workers to join, because the others are out of data";
     }
     if (!finishing.isEmpty()) {
       return "the code after the loop in the script of "

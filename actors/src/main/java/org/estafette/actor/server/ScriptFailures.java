@@ -109,7 +109,9 @@ final class ScriptFailures {
     if (!others.isEmpty()) {
       findings.add(
           FindingKind.WORKER_FAILED.of(
-              (others.size() > 1 ? others.size() + " workers have" : others.getFirst().worker() + " has")
+              (others.size() > 1
+                      ? others.size() + " workers have"
+                      : others.getFirst().worker() + " has")
                   + " failed for good"
                   + (queued ? "" : ", and the rest of that part of the data was left out")
                   + ": "

@@ -1,9 +1,9 @@
 package org.estafette.actor.server;
 
-import java.util.function.Consumer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 import org.estafette.actor.control.LiveConfig;
 import org.estafette.actor.record.FindingKind;
 import org.estafette.actor.record.Verdict;
@@ -66,8 +66,8 @@ final class ScriptLength {
       note.accept(
           String.format(
               Locale.ROOT,
-              "the run has passed %,d tokens, and goes on until the script ends; if the script has no"
-                  + " end, give --tokens",
+              "the run has passed %,d tokens, and goes on until the script ends; if the script has"
+                  + " no end, give --tokens",
               limit));
     }
     budget.endedByScripts(loops.unlimited());

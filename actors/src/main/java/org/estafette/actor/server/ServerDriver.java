@@ -1,13 +1,11 @@
 package org.estafette.actor.server;
 
-import org.estafette.algorithm.server.ScriptQueue;
-import org.estafette.algorithm.scheduler.LoopLedger;
-import java.util.Optional;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.typed.Cluster;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -32,7 +30,9 @@ import org.estafette.algorithm.Update;
 import org.estafette.algorithm.View;
 import org.estafette.algorithm.path.ModuleStore;
 import org.estafette.algorithm.scheduler.ExchangeTimes;
+import org.estafette.algorithm.scheduler.LoopLedger;
 import org.estafette.algorithm.server.RoundCoordinator;
+import org.estafette.algorithm.server.ScriptQueue;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.server.WorkerRecord;
@@ -360,7 +360,12 @@ final class ServerDriver implements ModelSource {
 
   @Override
   public void budget(long tokens) {
-    long done = (long) (double) loops().map(LoopLedger::done).orElse((double) setup.log().monitor().now().localSteps());
+    long done =
+        (long)
+            (double)
+                loops()
+                    .map(LoopLedger::done)
+                    .orElse((double) setup.log().monitor().now().localSteps());
     server.budget(
         setup.budget().measuresTokens()
             ? Math.max(done + 1, setup.budget().steps(tokens))

@@ -60,7 +60,10 @@ public record Resumption(
     SavedCounters counters = checkpoints.counters(from);
     budget.measured(budget.batches(state), state.tokens());
     budget.endedByScripts(
-        counters != null && counters.scripts() != null && counters.scripts().unlimited() && !budget.tokensGiven());
+        counters != null
+            && counters.scripts() != null
+            && counters.scripts().unlimited()
+            && !budget.tokensGiven());
     if (state.finished()
         && budget.wholeSteps(state.localSteps(), state.tokens(), state.samples()) >= budget.steps()
         && hasSummary(folder, state)) {

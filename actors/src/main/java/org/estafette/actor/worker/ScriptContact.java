@@ -13,8 +13,8 @@ import org.estafette.training.process.ScriptLoop;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes what a script says about its loops to the run, until an answer has come. The training thread
- * uses it as a {@link LoopContact}, and the worker's actor does the rest.
+ * Takes what a script says about its loops to the run, until an answer has come. The training
+ * thread uses it as a {@link LoopContact}, and the worker's actor does the rest.
  */
 final class ScriptContact implements LoopContact {
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(3);

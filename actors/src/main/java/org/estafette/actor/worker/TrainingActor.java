@@ -1,6 +1,5 @@
 package org.estafette.actor.worker;
 
-import org.estafette.actor.protocol.RunEnd;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.AbstractBehavior;
@@ -17,6 +16,7 @@ import java.util.function.Consumer;
 import org.estafette.actor.control.PausableTimers;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.discovery.JoinException;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.Decision;
@@ -95,8 +95,8 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
   private double telemetryDue;
 
   static Behavior<WorkerMessage> create(WorkerSetup setup, int failuresBefore) {
-    return Behaviors.setup(
-        context -> Behaviors.withTimers(timers -> new TrainingActor(context, timers, setup, failuresBefore)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> new TrainingActor(context, timers, setup, failuresBefore)));
   }
 
   private TrainingActor(
@@ -267,7 +267,8 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
           return leave(WorkerExchange.Departure.TRAINER_ENDED);
         }
         local.roundOver();
-        server.tell(new ServerMessage.OutOfData(self.slot(), slot.incarnation(), m.epochs(), m.stopsRun()));
+        server.tell(
+            new ServerMessage.OutOfData(self.slot(), slot.incarnation(), m.epochs(), m.stopsRun()));
       }
       case WorkerMessage.Released m -> {
         local.roundOver();

@@ -1,6 +1,5 @@
 package org.estafette.actor.worker;
 
-import org.estafette.training.process.LoopContact;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -20,6 +19,7 @@ import org.estafette.device.Cancellation;
 import org.estafette.memory.Lease;
 import org.estafette.training.exchange.OptimizerSnapshot;
 import org.estafette.training.process.ExternalTrainer;
+import org.estafette.training.process.LoopContact;
 import org.jspecify.annotations.Nullable;
 
 /** The thread that takes a worker's local steps. The trainer is used by this thread only. */

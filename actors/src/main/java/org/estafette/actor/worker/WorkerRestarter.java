@@ -92,10 +92,10 @@ final class WorkerRestarter {
     ProcessFailure process = ProcessFailure.in(failed.cause());
     if (process != null && !process.isLast(consecutiveFailures)) {
       consecutiveFailures = process.inARow(consecutiveFailures);
-        long backoff = consecutiveFailures <= 2 ? 0 : BACKOFF_SECONDS;
-        context.getLog().warn("{}\nRestarting it in {} s.", process.getMessage(), backoff);
-        timers.startSingleTimer(new WorkerMessage.Restart(), Duration.ofSeconds(backoff));
-        return Behaviors.same();
+      long backoff = consecutiveFailures <= 2 ? 0 : BACKOFF_SECONDS;
+      context.getLog().warn("{}\nRestarting it in {} s.", process.getMessage(), backoff);
+      timers.startSingleTimer(new WorkerMessage.Restart(), Duration.ofSeconds(backoff));
+      return Behaviors.same();
     }
     throw failed.cause() instanceof RuntimeException e
         ? e

@@ -2,9 +2,6 @@ package org.estafette.actor.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.estafette.training.monitor.ScriptData;
-import org.estafette.training.process.LoopAnswer;
-import org.estafette.training.process.ScriptLoop;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRefResolver;
@@ -25,6 +22,9 @@ import org.estafette.channel.Endpoint;
 import org.estafette.device.DeviceUse;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.ConfigWriter;
+import org.estafette.training.monitor.ScriptData;
+import org.estafette.training.process.LoopAnswer;
+import org.estafette.training.process.ScriptLoop;
 import org.estafette.training.record.Metric;
 import org.estafette.training.reward.SampledGroup;
 import org.junit.jupiter.api.Test;
@@ -218,7 +218,8 @@ final class ControlMessagesTest {
                 6,
                 7,
                 8,
-                new ScriptData(9, 2, 4, List.of("a"), List.of(""), List.of(0.5), Map.of("w", "b")))),
+                new ScriptData(
+                    9, 2, 4, List.of("a"), List.of(""), List.of(0.5), Map.of("w", "b")))),
         new WorkerMessage.LoopNoted(3, new LoopAnswer("", 0, 1, true, 2.5, -1, 4)),
         new WorkerMessage.ScriptPlaced(1, 2, 3),
         new ServerMessage.ModelReceived(1, 2),

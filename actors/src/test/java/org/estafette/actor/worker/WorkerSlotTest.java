@@ -52,7 +52,8 @@ final class WorkerSlotTest {
                         port,
                         threads,
                         new NodeFacts("here", "1 core", "UDP", false),
-                        WorkerListener.NONE), 0),
+                        WorkerListener.NONE),
+                    0),
                 "first",
                 Props.empty());
         first.tell(new WorkerMessage.Registered(1, 1, 1, port.endpoint(), List.of(), true));

@@ -1,6 +1,5 @@
 package org.estafette.algorithm.peer;
 
-import org.estafette.algorithm.scheduler.Loop;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -15,6 +14,7 @@ import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.pace.ShardChoice;
+import org.estafette.algorithm.scheduler.Loop;
 import org.jspecify.annotations.Nullable;
 
 /**

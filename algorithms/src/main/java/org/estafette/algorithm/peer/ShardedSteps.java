@@ -1,12 +1,12 @@
 package org.estafette.algorithm.peer;
 
-import org.estafette.algorithm.scheduler.LoopSamples;
-import org.estafette.algorithm.scheduler.Loop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.estafette.algorithm.pace.ShardChoice;
+import org.estafette.algorithm.scheduler.Loop;
+import org.estafette.algorithm.scheduler.LoopSamples;
 import org.estafette.algorithm.scheduler.SampleQueue;
 import org.estafette.algorithm.scheduler.SampleQueue.Range;
 import org.estafette.algorithm.scheduler.Samples;
@@ -135,7 +135,9 @@ final class ShardedSteps {
         shard,
         samples.step(batch),
         samples.steps(),
-        stretches == null && ofScripts == null ? samples.first() / batch * shards() : (taken - samples.count()) / batch,
+        stretches == null && ofScripts == null
+            ? samples.first() / batch * shards()
+            : (taken - samples.count()) / batch,
         samples.work(batch).share());
   }
 

@@ -1,6 +1,5 @@
 package org.estafette.algorithm.peer;
 
-import org.estafette.algorithm.scheduler.Loop;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -9,6 +8,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
+import org.estafette.algorithm.scheduler.Loop;
 import org.estafette.algorithm.scheduler.Work;
 import org.estafette.algorithm.server.OpenSteps;
 

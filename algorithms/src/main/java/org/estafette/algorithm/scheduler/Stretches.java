@@ -81,7 +81,8 @@ public final class Stretches {
     long end = all.from() + Math.ceilDiv(queue.fresh() - all.from(), pass) * pass;
     List<Range> open = new ArrayList<>(queue.returned());
     open.add(new Range(queue.fresh(), end));
-    open.replaceAll(range -> new Range(range.from(), Math.min(range.to(), all.to())).inUnitsOf(unit));
+    open.replaceAll(
+        range -> new Range(range.from(), Math.min(range.to(), all.to())).inUnitsOf(unit));
     open.removeIf(range -> range.count() == 0);
     return open.isEmpty() ? List.of(new Range(end, Math.min(end + pass, all.to()))) : open;
   }

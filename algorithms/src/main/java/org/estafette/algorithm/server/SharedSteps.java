@@ -1,6 +1,5 @@
 package org.estafette.algorithm.server;
 
-import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -12,6 +11,7 @@ import org.estafette.algorithm.scheduler.SampleQueue;
 import org.estafette.algorithm.scheduler.Samples;
 import org.estafette.algorithm.scheduler.Work;
 import org.estafette.algorithm.train.TrainOrder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A budget on one shard that all workers share, each sample of which must enter the model once.

@@ -151,7 +151,9 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
     return doneSamples >= runSamples;
   }
 
-  /** Whether a round may be repeated before it is overdue, only because another worker is quicker. */
+  /**
+   * Whether a round may be repeated before it is overdue, only because another worker is quicker.
+   */
   boolean racesRounds() {
     return true;
   }

@@ -21,12 +21,14 @@ public record ShardsSection(MethodChoice choice, int count, boolean queue) {
   static final Keys KEYS =
       new Keys()
           .method(MethodKind.SHARD_CHOICE, "own", "The shard that a worker trains on.")
-          .add(COUNT).add(QUEUE);
+          .add(COUNT)
+          .add(QUEUE);
 
   static ShardsSection read(
       SectionReader v, StrategyKind strategy, int workers, PathsSection paths) {
     return new ShardsSection(
         MethodKind.SHARD_CHOICE.choose(v, strategy),
-        paths.shape().map(PathShape::paths).orElse(v.get(COUNT).orElse(workers)), v.get(QUEUE));
+        paths.shape().map(PathShape::paths).orElse(v.get(COUNT).orElse(workers)),
+        v.get(QUEUE));
   }
 }

@@ -1,6 +1,5 @@
 package org.estafette.training.feed;
 
-import org.estafette.algorithm.server.ScriptQueue;
 import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -21,6 +20,7 @@ import org.estafette.algorithm.data.TokenDataset;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.ProcessModel;
 import org.estafette.algorithm.pace.ShardChoice;
+import org.estafette.algorithm.server.ScriptQueue;
 import org.estafette.algorithm.train.CurriculumBatches;
 import org.estafette.algorithm.train.DataTransform;
 import org.estafette.training.config.MethodChoice;

@@ -1,6 +1,5 @@
 package org.estafette.training.feed;
 
-import org.estafette.algorithm.scheduler.Loop;
 import java.util.Locale;
 import java.util.Objects;
 import org.estafette.actor.config.ConfigException;
@@ -13,6 +12,7 @@ import org.estafette.algorithm.data.TextDataset;
 import org.estafette.algorithm.data.TokenDataset;
 import org.estafette.algorithm.model.ProcessModel;
 import org.estafette.algorithm.pace.BatchSize;
+import org.estafette.algorithm.scheduler.Loop;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.training.config.Epochs;
 import org.estafette.training.config.RunConfig;
@@ -75,7 +75,12 @@ public final class StepBudget {
    * @param shared the steps that all workers share; null if each has a shard of its own
    * @param bySamples see {@link Feed#divisible}
    */
-  StepBudget(RunConfig config, Dataset dataset, @Nullable CountedEpochs shared, boolean bySamples, boolean queued) {
+  StepBudget(
+      RunConfig config,
+      Dataset dataset,
+      @Nullable CountedEpochs shared,
+      boolean bySamples,
+      boolean queued) {
     this.queued = queued;
     this.tokensGiven = areGiven(config);
     this.tokens = config.tokens();

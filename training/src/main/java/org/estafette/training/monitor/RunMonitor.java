@@ -344,7 +344,8 @@ public final class RunMonitor {
         s.updates().wasted(),
         doubts.lasting(),
         work.otherDataSteps(),
-        gaps.lasting(), scripts.saved());
+        gaps.lasting(),
+        scripts.saved());
   }
 
   /** How far the users' scripts have come. */

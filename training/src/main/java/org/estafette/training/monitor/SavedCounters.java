@@ -47,7 +47,8 @@ public record SavedCounters(
   }
 
   /** A copy with what is saved apart. */
-  public SavedCounters with(Map<String, Long> steps, WorkGaps.Lasting lasting, ScriptProgress.@Nullable Saved loop) {
+  public SavedCounters with(
+      Map<String, Long> steps, WorkGaps.Lasting lasting, ScriptProgress.@Nullable Saved loop) {
     return new SavedCounters(
         seconds,
         trainingSeconds,
@@ -58,7 +59,8 @@ public record SavedCounters(
         wasted,
         doubts,
         steps,
-        lasting, loop);
+        lasting,
+        loop);
   }
 
   /** A copy whose clocks have gone on to that second. */
@@ -73,6 +75,7 @@ public record SavedCounters(
         wasted,
         doubts,
         otherDataSteps,
-        gaps, scripts);
+        gaps,
+        scripts);
   }
 }

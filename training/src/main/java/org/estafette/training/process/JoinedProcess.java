@@ -1,10 +1,10 @@
 package org.estafette.training.process;
 
-import java.io.EOFException;
-import java.time.Duration;
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -16,7 +16,13 @@ import java.util.Map;
  * @param scheduleSteps the length of the run's learning-rate schedule; 0 if it follows the tokens
  */
 public record LoopAnswer(
-    String refusal, int width, long start, boolean past, double done, long end, long scheduleSteps) {
+    String refusal,
+    int width,
+    long start,
+    boolean past,
+    double done,
+    long end,
+    long scheduleSteps) {
   /** That of a run that does not follow the loops of scripts. */
   public static final LoopAnswer NONE = new LoopAnswer("", 0, 0, false, 0, -1, 0);
 

@@ -1,12 +1,12 @@
 package org.estafette.training.process;
 
-import java.io.EOFException;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.net.SocketTimeoutException;
@@ -102,7 +102,8 @@ final class ProcessLink implements AutoCloseable {
       }
       return false;
     } catch (ClosedSelectorException e) {
-      throw (IOException) new EOFException("closed its connection").initCause(e); // The process has ended.
+      throw (IOException)
+          new EOFException("closed its connection").initCause(e); // The process has ended.
     } finally {
       if (interrupted) {
         Thread.currentThread().interrupt();

@@ -1,10 +1,5 @@
 package org.estafette.training.process;
 
-import org.estafette.algorithm.train.LearningRate;
-import org.estafette.algorithm.scheduler.Work;
-import org.estafette.algorithm.scheduler.Samples;
-import org.estafette.algorithm.scheduler.Loop;
-import java.util.function.Supplier;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,8 +7,13 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.estafette.algorithm.model.Score;
+import org.estafette.algorithm.scheduler.Loop;
+import org.estafette.algorithm.scheduler.Samples;
+import org.estafette.algorithm.scheduler.Work;
 import org.estafette.algorithm.server.InitialParameters;
+import org.estafette.algorithm.train.LearningRate;
 import org.estafette.algorithm.train.RoundTally;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
@@ -162,7 +162,8 @@ final class ProcessTrainer implements ExternalTrainer {
     shard = order.shard();
     shardStep = order.shardStep();
     // A script trains on each batch once, so rounds that were skipped must not skip any.
-    long from = plan.queued() ? position() : plan.skipsRounds() && reached >= 0 ? reached : shardStep;
+    long from =
+        plan.queued() ? position() : plan.skipsRounds() && reached >= 0 ? reached : shardStep;
     schedule = plan.schedule().apply(scheduleSteps);
     long tokens = 0;
     int taken = 0;
@@ -343,7 +344,8 @@ final class ProcessTrainer implements ExternalTrainer {
   }
 
   private JsonNode step(TrainOrder order, int taken, long at) {
-    Supplier<Map<String, Object>> rate = () -> Map.of("rate", schedule.at(order, taken) / plan.highestRate());
+    Supplier<Map<String, Object>> rate =
+        () -> Map.of("rate", schedule.at(order, taken) / plan.highestRate());
     Map<String, Object> step = place(at);
     step.putAll(rate.get());
     if (plan.queued()) {

@@ -155,7 +155,8 @@ public final class Processes implements AutoCloseable {
         "PYTHONPATH", path == null || path.isEmpty() ? client : client + File.pathSeparator + path);
     own.put("PYTHONUNBUFFERED", "1"); // Keeps a killed process's last lines.
     if (System.getenv("PYTHONHASHSEED") == null) {
-      // Otherwise each process would number the elements of a set, such as its classes, in its own way.
+      // Otherwise each process would number the elements of a set, such as its classes, in its own
+      // way.
       own.put("PYTHONHASHSEED", "0");
     }
     own.putAll(

@@ -78,7 +78,8 @@ public record ScriptLoop(
     Map<String, String> tensors = new TreeMap<>();
     loop.path("tensors").properties().stream()
         .limit(MOST_DIGESTS)
-        .forEach(e -> tensors.put(PlainText.line(e.getKey(), PlainText.REASON), text(e.getValue())));
+        .forEach(
+            e -> tensors.put(PlainText.line(e.getKey(), PlainText.REASON), text(e.getValue())));
     return new ScriptLoop(
         Kind.valueOf(loop.path("kind").asText().toUpperCase(Locale.ROOT)),
         loop.path("number").asInt(),

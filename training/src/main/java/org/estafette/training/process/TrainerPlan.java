@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param layout tensors of the model
  * @param saved maps their names to those in checkpoints; the process may use either
- * @param schedule the learning-rate schedule for so many steps, or for the run's tokens if that is 0
+ * @param schedule the learning-rate schedule for so many steps, or for the run's tokens if that is
+ *     0
  * @param highestRate of the schedule
  * @param shards training shards of the run
  * @param queued whether the steps of an order are those of one queue for all workers

@@ -1,12 +1,12 @@
 package org.estafette.training.process;
 
-import java.util.function.BooleanSupplier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.estafette.platform.Platform;
 import org.estafette.training.invitation.GivenInvitation;
 
@@ -77,7 +77,9 @@ final class TrainingProcess {
     return !process.isAlive() && process.exitValue() > 0 && process.exitValue() < FIRST_SIGNAL;
   }
 
-  /** Waits for its exit, and returns whether that has come in time and with a status other than 0. */
+  /**
+   * Waits for its exit, and returns whether that has come in time and with a status other than 0.
+   */
   boolean failsWithin(long seconds) {
     try {
       return process.waitFor(seconds, TimeUnit.SECONDS) && process.exitValue() != 0;

@@ -1,6 +1,5 @@
 package org.estafette.training.run;
 
-import org.estafette.training.monitor.ScriptProgress;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.type.TypeReference;
@@ -49,6 +48,7 @@ import org.estafette.training.model.ConfiguredModel;
 import org.estafette.training.model.SavedModel;
 import org.estafette.training.model.ScriptFiles;
 import org.estafette.training.monitor.SavedCounters;
+import org.estafette.training.monitor.ScriptProgress;
 import org.estafette.training.monitor.WorkGaps;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.text.Json;
@@ -259,7 +259,8 @@ public final class StateCheckpoints {
                 Json.LINES.convertValue(
                     checkpoint.attributes().getOrDefault(GAPS, WorkGaps.Lasting.NONE),
                     WorkGaps.Lasting.class),
- Json.LINES.convertValue(checkpoint.attributes().get(SCRIPTS), ScriptProgress.Saved.class))
+                Json.LINES.convertValue(
+                    checkpoint.attributes().get(SCRIPTS), ScriptProgress.Saved.class))
         : null;
   }
 
