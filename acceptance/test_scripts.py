@@ -1,4 +1,4 @@
-"""A script gets the run that it asked for: its epochs, its schedule, one model, and its failures."""
+"""A script gets the run that it asked for: its epochs and schedule, one model, and its errors."""
 
 from __future__ import annotations
 
@@ -46,7 +46,8 @@ def test_any_script_trains_its_epochs_whole_across_a_kill_and_a_resume(
         "kill_at": draw.uniform(0.1, 0.9),
         "stop_at": draw.uniform(0.2, 0.7),
     }
-    script = ["--", sys.executable, Path(__file__).with_name("drawn_script.py"), json.dumps(choices)]
+    file = Path(__file__).with_name("drawn_script.py")
+    script = ["--", sys.executable, file, json.dumps(choices)]
     options = ["train", "--plain", "--out", "run"]
     strategy = settings({"strategy": STRATEGIES[seed % 4]})
     estafette.run(*options, "--workers", workers, *strategy, *script, status=130)

@@ -125,7 +125,8 @@ class Batches:
         if self._prefetch is None or self._prefetch.epoch != epoch:
             self.close()
             self._prefetch = _Prefetch(epoch, self._items(epoch).epoch, self._indices)
-        return self._prefetch.load(key, itertools.takewhile(lambda k: k[-1].epoch == epoch, following))
+        in_epoch = itertools.takewhile(lambda later: later[-1].epoch == epoch, following)
+        return self._prefetch.load(key, in_epoch)
 
     def _indices(self, key: Key) -> Any:
         if len(key) == 1 and key[0].end is None:
@@ -203,7 +204,7 @@ class _Prefetch:
 
 
 def _rows(batch: Any) -> Optional[int]:
-    """The length that all tensors of a batch share; None if they have none, or it has other parts."""
+    """The length that all tensors of a batch share; None if there is none, or other parts."""
     if hasattr(batch, "shape"):
         return int(batch.shape[0]) if len(batch.shape) > 0 else None
     if not isinstance(batch, (Mapping, list, tuple)):
@@ -235,8 +236,8 @@ def _joined(batches: list[Any]) -> Any:
         if len({tuple(tensor.shape[1:]) for tensor in tensors}) > 1:
             raise ValueError(
                 "divide=True with batches of the shapes"
-                f" {' and '.join(str(list(tensor.shape)) for tensor in tensors)}, whose parts cannot"
-                " be joined (expected one shape, or a DataLoader over a data set with a length)"
+                f" {' and '.join(str(list(tensor.shape)) for tensor in tensors)}, whose parts"
+                " cannot be joined (expected one shape, or a DataLoader with a sampler)"
             )
         is_array = isinstance(tensors[0], np.ndarray)
         return np.concatenate(tensors) if is_array else sys.modules["torch"].cat(tensors)

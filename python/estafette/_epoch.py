@@ -112,7 +112,8 @@ class SampledEpoch(Epoch):
     def items(self) -> Iterator[Any]:
         """The indices of the samples in each batch."""
         plain = self._unwrapped()
-        return self._seeded(plain.sampler if plain.batch_sampler is None else plain.batch_sampler, 256)
+        sampler = plain.sampler if plain.batch_sampler is None else plain.batch_sampler
+        return self._seeded(sampler, chunk=256)
 
     def load(self, indices: Iterator[Any]) -> Generator[Any, None, None]:
         """The batches with these indices."""

@@ -80,7 +80,7 @@ class Schedules:
                 elif is_scheduler(each) and id(each) not in inner and hasattr(each, "optimizer"):
                     self._clocks.setdefault(each, _Clock(0))
         for scheduler, clock in self._clocks.items():
-            clock.calls = [0, 0]
+            clock.calls[1] = 0  # Those between two loops belong to no step.
             clock.pace = self._pace_by_length(scheduler, clock, 1) or clock.pace
 
     def _activate(self) -> None:
@@ -92,8 +92,8 @@ class Schedules:
 
     def _stepped(self, scheduler: Any, step: Callable[[], Any]) -> Any:
         """The script steps a scheduler."""
-        is_new = getattr(scheduler, "_is_initial", False) or not getattr(scheduler, "_step_count", 1)
-        if self._inside or (is_new and not hasattr(scheduler, "_schedulers")):
+        # A scheduler's constructor takes a first step.
+        if self._inside or getattr(scheduler, "_step_count", None) == 0:
             return step()
         if self._loop is not None:
             self._clocks.setdefault(scheduler, _Clock(self._loop.start))
@@ -156,12 +156,14 @@ class Schedules:
         fits = [abs(length - calls * steps / n) <= slack < length / 2 for n in (1, shards)]
         return length / steps if steps and any(fits) else None
 
-    def _pace(self, scheduler: Any, clock: _Clock, calls: int) -> float:
-        """For a scheduler that the script calls so often in each step."""
+    def _pace(self, scheduler: Any, clock: _Clock, calls: int) -> Optional[float]:
+        """For a scheduler that the script calls so often in each step; None to leave it alone."""
         by_length = self._pace_by_length(scheduler, clock, calls)
         worker, loop, length = self._worker, self._loop, _length_of(scheduler)
         if by_length is not None or loop is None:
             return by_length or calls
+        if loop.plan.kind == "endless":
+            return None  # Only the script knows for how many of its own steps it is made.
         # A length that is no number of epochs is a limit of steps, which counts for each worker.
         is_limit = bool(length and loop.steps_of_epoch and length % loop.steps_of_epoch)
         if clock.is_whole and not is_limit:
@@ -170,9 +172,9 @@ class Schedules:
         if loop.plan.kind in ("whole", "epoch") and not (ends_anyway or clock.is_whole):
             if worker._shards > 1 and not worker._counts_on_equal_shares:
                 self._warn(
-                    f"the script's {type(scheduler).__name__} takes one step for {worker._shards} of"
-                    " the run, so a schedule that is made for all batches will not end (expected"
-                    f" {_ONE_PROCESS})"
+                    f"the script's {type(scheduler).__name__} takes one step for every"
+                    f" {worker._shards} of the run, so a schedule that is made for all batches will"
+                    f" not end (expected {_ONE_PROCESS})"
                 )
         return calls / worker._shards
 
@@ -180,12 +182,13 @@ class Schedules:
         worker = self._worker
         if worker._follows_run or worker._knows_position:
             return
+        is_finite = self._loop is not None and self._loop.plan.kind != "endless"
         if self._restarted and not worker.state:
             self._warn(
                 f"this process goes on after {worker._position:,} steps, but its learning rate"
                 f" seems to begin anew (expected {_BY_RUN})"
             )
-        elif worker._shards > 1 and not worker._counts_on_equal_shares:
+        elif worker._shards > 1 and is_finite and not worker._counts_on_equal_shares:
             self._warn(
                 "the script changes its learning rate by its own count, but takes only one of"
                 f" {worker._shards} steps, so its schedule may not end (expected {_BY_RUN})"
@@ -222,7 +225,8 @@ def _base() -> Any:
 
 def is_scheduler(scheduler: Any) -> bool:
     """One that follows validation losses has no position."""
-    return "torch" in sys.modules and isinstance(scheduler, _base()) and not hasattr(scheduler, "best")
+    is_of_torch = "torch" in sys.modules and isinstance(scheduler, _base())
+    return is_of_torch and not hasattr(scheduler, "best")
 
 
 def _with_subclasses(kind: Any) -> Iterator[Any]:

@@ -19,6 +19,7 @@ from ._worker import Worker
 
 # A worker that takes parts of batches may need so many times the steps of one process.
 _ROOM = 64
+_PERIODIC = {"logging": "should_log", "eval": "should_evaluate", "save": "should_save"}
 
 
 def attach(trainer: Any, options: Options) -> None:
@@ -119,7 +120,8 @@ class _Callback(TrainerCallback):
     def _plan(self, steps: Optional[int] = None) -> Plan:
         args = self._trainer.args
         seed = args.seed if args.data_seed is None else args.data_seed
-        return Plan("whole", None, args.gradient_accumulation_steps, seed, self._options.divide, steps)
+        accumulated = args.gradient_accumulation_steps
+        return Plan("whole", None, accumulated, seed, self._options.divide, steps)
 
     def _loader(self, original: Any) -> Union[Feed, QueueFeed]:
         loader = original()  # First, because it keeps the columns that the unwrapped model takes.
@@ -258,7 +260,7 @@ class _Clock:
         if self._loop.steps_of_epoch:
             state.epoch = self._counted / self._feed.pace / self._loop.steps_of_epoch
         # The count may have jumped over the step at which one of these is due.
-        for name, flag in ("logging", "should_log"), ("eval", "should_evaluate"), ("save", "should_save"):
+        for name, flag in _PERIODIC.items():
             every = getattr(state, f"{name}_steps")
             by_steps = getattr(args, f"{name}_strategy", None) == "steps" and every
             is_delayed = name == "eval" and self._counted < (args.eval_delay or 0)

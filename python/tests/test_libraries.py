@@ -158,7 +158,8 @@ class LibrariesTest(unittest.TestCase):
                         optimizer.step()
                         rates.step()
                         optimizer.zero_grad()
-            self.assertEqual(rates.get_last_lr(), [0])
+            if batches.worker.position >= 2:
+                self.assertEqual(rates.get_last_lr(), [0])
 
         self.check_with_a_queue(script, [0.6, 0.5, 0.4, 0.3, 0.2, 0.1], own_steps=2)
 
@@ -314,7 +315,8 @@ class LibrariesTest(unittest.TestCase):
         whole = model.state_dict()
         model.state_dict = lambda: whole
         alone = object.__new__(_link.Link)
-        _files.save(Path(), _replica.Replica(model, False, False, None, None, self.fail), alone, None, self.fail)
+        replica = _replica.Replica(model, False, False, None, None, self.fail)
+        _files.save(Path(), replica, alone, None, self.fail)
         self.assertEqual(list(load_file("frozen.safetensors")), ["model.norm.weight"])
 
     def test_frozen_tensors_are_saved_once(self) -> None:

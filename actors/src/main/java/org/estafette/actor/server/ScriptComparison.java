@@ -30,11 +30,10 @@ record ScriptComparison(ScriptData own, ScriptData first, boolean queued) {
     }
     int more = names.size() - NAMES_SHOWN;
     return Optional.of(
-        "its "
+        "some tensors that are not exchanged have other values than in the run's first process: "
             + String.join(", ", names.subList(0, Math.min(names.size(), NAMES_SHOWN)))
             + (more > 0 ? " and " + more + " more" : "")
-            + " are not exchanged, and have other values than in the run's first process (expected"
-            + " the same ones: call torch.manual_seed(0) before the model is made, or pass both"
+            + " (expected the same ones: call torch.manual_seed(0) before the model is made, or pass both"
             + " frozen=True and buffers=True to join)");
   }
 

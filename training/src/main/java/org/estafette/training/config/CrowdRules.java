@@ -106,8 +106,7 @@ final class CrowdRules {
                   run ->
                       isScript(run)
                           && byAgreement(run)
-                          && run.isOpen("shards.choice")
-                          && run.isOpen("shards.count"),
+                          && run.isOpen("shards.choice"),
                   "with equal parts of an epoch, the fast workers would wait for the slow ones")
               .detail(),
           choose(

@@ -128,6 +128,10 @@ public record FolderOverview(
           .forEach(changed -> settings.put(changed.key(), changed.value()));
       String defaultTokens = ConfigReader.reference().getString("estafette.tokens");
       budget = WholeNumber.parse(settings.getOrDefault("tokens", defaultTokens));
+      boolean ofScripts = all.stream().anyMatch(each -> each.key().equals("model.process.tensors"));
+      if (ofScripts && summary != null && summary.plannedTokens() != null) {
+        budget = summary.plannedTokens(); // Their epochs may have decided the length.
+      }
     } catch (IOException | ConfigException | NumberFormatException e) {
       problems.add("cannot read " + folder.config() + ": " + e.getMessage());
     }
