@@ -31,6 +31,7 @@ loader: Any = torch.utils.data.DataLoader(samples, batch_size=2, shuffle=True)
 
 
 def ready() -> None:
+    open(f"seen-{index}.txt", "a").close()  # The other worker may take all batches.
     open(f"ready-{index}", "w").close()
 
 

@@ -131,8 +131,10 @@ def test_accelerate_trains_two_epochs_without_a_server(
 ) -> None:
     train(estafette, *ROUNDS, "--set", "strategy=gossip", *fine_tune("accelerate", 2))
     one, other = take_seen(tmp_path)
-    assert sorted(one[:120] + other[:120]) == sorted(one[120:] + other[120:]) == list(SAMPLES)
-    assert one[:120] != one[120:]
+    assert Counter(one + other) == dict.fromkeys(SAMPLES, 2)
+    # The workers share an epoch by their speed, so the first may end anywhere in their lists.
+    (cut, *_) = [n for n in range(241) if sorted(one[:n] + other[: 240 - n]) == list(SAMPLES)]
+    assert one[:cut] + other[: 240 - cut] != one[cut:] + other[240 - cut :]
     assert_saved_the_final_model(tmp_path)
     assert summary(tmp_path)["worker_restarts"] == 0
     trained = transformers.AutoModelForCausalLM.from_pretrained(checkpoint(tmp_path))

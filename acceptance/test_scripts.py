@@ -8,6 +8,7 @@ import sys
 from pathlib import Path
 from typing import Any
 
+import numpy
 import pytest
 import torch
 from safetensors.torch import load_file
@@ -167,3 +168,37 @@ def test_a_slow_worker_takes_few_steps_and_is_advised_to_divide(
     steps = summary(tmp_path)["worker_steps"]
     assert steps["worker-0"] > 2 * steps["worker-1"] and sum(steps.values()) == 240
     assert "divide=True" in screen and not findings(tmp_path)
+
+
+@NIGHTLY
+@pytest.mark.parametrize("ending", ["pass", "worker.shard == 1 and epoch == 1 and worker.stop()"])
+def test_a_worker_that_is_slow_between_its_epochs_ends_with_the_model_of_the_last(
+    estafette: Estafette, tmp_path: Path, ending: str
+) -> None:
+    after = f"""
+for epoch in range(3):
+    time.sleep(2 * (worker.shard == 0))
+    {ending}
+    for batch in worker.share(data):
+        model["w"] += 0.01
+        worker.step()
+numpy.save(f"final-{{worker.shard}}", model["w"])
+"""
+    run_script(estafette, after=after)
+    saved = load_file(tmp_path / "run" / summary(tmp_path)["checkpoint"] / "model.safetensors")
+    for shard in range(2):
+        assert numpy.load(tmp_path / f"final-{shard}.npy") == saved["w"].numpy()
+
+
+@NIGHTLY
+def test_a_look_at_a_batch_does_not_lift_the_default_length(
+    estafette: Estafette, tmp_path: Path
+) -> None:
+    before = """
+next(iter(worker.share(data)))
+for batch in worker.share(data, epochs=None):
+    model["w"] += 0.01
+    worker.step(tokens=10_000)
+"""
+    run_script(estafette, before=before)
+    assert summary(tmp_path)["tokens"] == pytest.approx(2_000_000, rel=0.2)

@@ -138,7 +138,7 @@ class QueueFeed:
     def counted(self, ahead: int = 0) -> int:
         """The steps that the trainer is to have counted, now or so many of the run's later."""
         assert self.loop is not None
-        return int((self._worker._global_step - self.loop.start + ahead) * self.pace + 1e-6)
+        return int((self._worker._global_step - self.loop.origin + ahead) * self.pace + 1e-6)
 
     def __iter__(self) -> Iterator[Any]:
         loop = self.loop

@@ -154,11 +154,13 @@ class _Clock:
         self._last_step = own_steps or math.inf
         self._by_epochs = []
         self._automatic = trainer.lightning_module.automatic_optimization
+        if not self._automatic:
+            worker._schedules.begin(self._loop)  # The module steps them itself, as a plain loop does.
         for config in trainer.lr_scheduler_configs if self._automatic else ():
             if is_scheduler(config.scheduler):
                 by_steps = config.interval == "step"
                 pace = feed.pace / config.frequency if by_steps else 0
-                worker._schedules.follow(config.scheduler, pace, self._loop.start)
+                worker._schedules.follow(config.scheduler, pace, self._loop.origin)
                 self._by_epochs += [] if by_steps else [config]
         self._epoch = self._counted = self._after = 0
         if self._loop.ready():

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any, Iterable, Iterator, Mapping, NamedTuple, 
 
 from ._batches import Batches, Key, Piece
 from ._fingerprint import fingerprint
+from ._refusal import Refusal
 from ._sharding import is_divided
 
 if TYPE_CHECKING:
@@ -55,13 +56,18 @@ class Loop:
         self._pending: collections.deque[Optional[Key]] = collections.deque()
         self._following: Iterator[Key] = iter(())
         self._order: Optional[Order] = None
-        self._is_short = self._is_awake = False
+        self._is_short = self._is_awake = self._is_closed = False
         self._told_parts = 1
         self._latest: list[Any] = []
         self._found_steps: Optional[int] = None
         self._data: Optional[Mapping[str, Any]] = None
-        self.start = worker._next_start
-        """Its first step in the run."""
+        self.start = 0
+        """The number of its first step in the run's queue."""
+        self.origin = worker._trained
+        """The steps that the run has trained before it. Those that were left out do not count."""
+        self._trained: float = 0  # The same count, when the run last answered.
+        self._ended_before, self._steps_before = worker._ended_steps, worker._steps
+        self.is_replaced = False
         self.over = False
         self.epoch = 0
         """That of the present step."""
@@ -87,6 +93,13 @@ class Loop:
         """0 if the loader has no length."""
         return -(-self._batches.expected // self._width)
 
+    def is_epochs(self, steps: float) -> bool:
+        """Whether that is a whole number of epochs, however the steps of each were rounded."""
+        batches, width = self._batches.expected, self._width
+        # Accelerate fills up the last batches of several ranks.
+        least = max(1, (batches - (self._worker._link.ranks > 1)) // width)
+        return not batches or steps // least * self.steps_of_epoch >= steps
+
     @property
     def pending(self) -> int:
         """The batches of the present step that the script has yet to take."""
@@ -100,7 +113,7 @@ class Loop:
             answer = self._tell()
             self.over = worker._queued and self._is_behind(answer)
         self._is_awake = not worker._idle
-        worker._next_start = self.start + self.expected_steps
+        worker._global_step = self.origin
 
     def _tell(self, *, started: bool = False) -> Mapping[str, Any]:
         worker, batches = self._worker, self._batches
@@ -112,7 +125,10 @@ class Loop:
                 self._data = fingerprint(batches) if worker._queued or self._can_probe() else {}
             answer = worker._tell_loop({**self._description(started), **self._data})
             if "width" not in answer:
-                self.start = self.start if answer.get("past", True) else answer["start"]
+                self._trained = answer.get("done", 0) - answer.get("skipped", 0)
+                if worker._queued and not answer.get("past", True):
+                    self.start = answer["start"]
+                    self.origin = self.start - answer.get("skipped", 0)
                 return answer
             self._width = answer["width"]
             batches.forget_ends()
@@ -174,6 +190,13 @@ class Loop:
     def ready(self) -> bool:
         """Waits until the script can take another batch, and returns False if the loop is over."""
         worker = self._worker
+        if self.is_replaced:
+            worker._refuse(
+                Refusal(
+                    "a loop over share goes on after another has begun (expected one at a time; a"
+                    " validation loop goes through its loader directly)"
+                )
+            )
         while not self.over and not self.pending:
             if worker._end is not None:
                 self.close()
@@ -186,6 +209,8 @@ class Loop:
             else:
                 assert worker._order is not None
                 self._take(worker._order)
+        if self.over:
+            self.close()
         return not self.over
 
     def _after_release(self) -> None:
@@ -235,10 +260,12 @@ class Loop:
         self._is_short = count < self.plan.batches_per_step
         self._following = self._guesses(first, order.count, covered)
         self.epoch = keys[0][-1].epoch if keys else self.epoch
-        worker._reach(min(max(order.progress, self.start), self._last_step()))
+        self.reach(self.origin + max(0, order.progress - self.start), ahead=1)
 
-    def _last_step(self) -> float:
-        return math.inf if self.steps is None else self.start + self.steps - 1
+    def reach(self, step: float, ahead: int = 0) -> None:
+        """The run has come to that step, which is at least so many before the loop's end."""
+        last = math.inf if self.steps is None else self.origin + self.steps - ahead
+        self._worker._reach(min(step, last))
 
     def _keys(self, first: int, count: int, steps: int) -> list[Key]:
         """The batches of all ranks for some steps, each of `count` units from `first` on."""
@@ -272,6 +299,7 @@ class Loop:
             yield from keys[self._rank :: self._ranks] or keys[:1]
 
     def take_batch(self) -> Any:
+        self._worker._dealt += 1
         key = self._pending.popleft()
         if key is not None:
             rest = [each for each in self._pending if each is not None]
@@ -281,22 +309,38 @@ class Loop:
     def leave(self) -> None:
         """Takes no more steps, and waits for the run's model."""
         self._worker._wait_for_others()
+        if not self.over and self._worker._queued:
+            self._tell(started=True)
         self.close()
 
     def close(self) -> None:
-        if not self.over and self.steps is not None and self._worker._end is None:
-            self._worker._reach(self.start + self.steps)
-        self.over = True
+        """Brings the script's schedule to where the run has ended the loop."""
+        worker = self._worker
+        if not self._is_closed and worker._end is None:
+            self.reach(self._trained if worker._queued else worker._position * worker._shards)
+            worker._trained = int(worker._global_step)
+            if worker._steps == self._steps_before and worker._ended_steps > self._ended_before + 1:
+                worker._warn(
+                    "a loop over share has ended without a call of step, but its batches count as"
+                    " trained (expected a validation loop to go through its loader directly)"
+                )
+        self._drop()
+
+    def _drop(self) -> None:
+        self.over = self._is_closed = True
         self._pending.clear()
         self._batches.close()
 
+    def is_untouched(self) -> bool:
+        """Whether the script has at most looked at the batches of a step."""
+        worker = self._worker
+        return (worker._steps, worker._ended_steps) == (self._steps_before, self._ended_before)
+
     def forget(self) -> None:
-        """The script has only looked at a batch, so its next loop is this one again."""
-        self.over = True
-        self.close()
+        """The script's next loop is this one again."""
+        self._drop()
         self._worker._loops = self.number
         self._worker._epochs -= self.plan.epochs or 1
-        self._worker._next_start = self.start
 
 
 def _normalizes_batches(model: Any) -> bool:

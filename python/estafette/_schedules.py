@@ -24,11 +24,13 @@ _active: Optional[weakref.ref[Schedules]] = None
 class _Clock:
     """How one scheduler is stepped."""
 
-    def __init__(self, origin: int) -> None:
+    def __init__(self, origin: float) -> None:
         self.origin = origin
         """The step of the run at which the scheduler was made."""
         self.pace: Optional[float] = None
         """Its steps for each of the run's; None while the script steps it."""
+        self.is_driven = False
+        """Whether it goes on even in steps in which the script does not call it."""
         self.is_whole = False
         """Whether it is known to be made for all steps of the run."""
         self.passed = 0
@@ -50,7 +52,8 @@ class Schedules:
         self._loop: Optional[Loop] = None
         self._rates: Optional[list[float]] = None
         self._searched = self._inside = self._by_hand = self._restarted = False
-        self._rates_seen = 0
+        self._rates_seen = self._dealt = 0
+        self._step = 0.0
         self._warned: set[str] = set()
 
     def follow(self, scheduler: Any, pace: Optional[float], origin: int) -> None:
@@ -63,6 +66,7 @@ class Schedules:
         self._activate()
         clock = self._clocks.setdefault(scheduler, _Clock(origin))
         clock.pace, clock.is_whole = pace if clock.pace is None else clock.pace, True
+        clock.is_driven = pace is not None
 
     def begin(self, loop: Loop) -> None:
         """A plain loop begins, whose schedulers the script need not name."""
@@ -81,7 +85,10 @@ class Schedules:
                     self._clocks.setdefault(each, _Clock(0))
         for scheduler, clock in self._clocks.items():
             clock.calls[1] = 0  # Those between two loops belong to no step.
-            clock.pace = self._pace_by_length(scheduler, clock, 1) or clock.pace
+            # Of several for one optimizer, each may be meant for a part of the loop.
+            rivals = [each for each in self._clocks if each.optimizer is scheduler.optimizer]
+            if clock.is_driven or len(rivals) == 1:
+                clock.pace = self._pace_by_length(scheduler, clock, 1) or clock.pace
 
     def _activate(self) -> None:
         global _active
@@ -93,10 +100,11 @@ class Schedules:
     def _stepped(self, scheduler: Any, step: Callable[[], Any]) -> Any:
         """The script steps a scheduler."""
         # A scheduler's constructor takes a first step.
-        if self._inside or getattr(scheduler, "_step_count", None) == 0:
+        is_new = getattr(scheduler, "_is_initial", False) or getattr(scheduler, "last_epoch", 0) < 0
+        if self._inside or is_new:
             return step()
         if self._loop is not None:
-            self._clocks.setdefault(scheduler, _Clock(self._loop.start))
+            self._clocks.setdefault(scheduler, _Clock(self._worker._global_step))
             self._optimizers.add(scheduler.optimizer)
         clock = self._clocks.get(scheduler)
         if clock is not None:
@@ -116,9 +124,13 @@ class Schedules:
     def reach(self, step: float) -> None:
         """Sets the rates for that step of the run."""
         changed = self._rates is not None and self._rates != self._present_rates()
+        has_trained = self._worker._dealt > self._dealt
+        since, self._step, self._dealt = step - self._step, step, self._worker._dealt
         for scheduler, clock in list(self._clocks.items()):
             before, now = clock.calls
-            clock.calls = [now, 0]
+            clock.calls = [now, 0] if has_trained else [before, 0]
+            if has_trained and now == 0 and not clock.is_driven:
+                clock.origin += since  # The script does not use it in this part of the run.
             if clock.pace is None and now > 0:
                 changed = changed and self._rates_seen > 2 and before != now
                 clock.pace = self._pace(scheduler, clock, now) if before == now else None
@@ -148,7 +160,7 @@ class Schedules:
     def _pace_by_length(self, scheduler: Any, clock: _Clock, calls: int) -> Optional[float]:
         """None unless it is about as long as the loop, or as an equal share of it."""
         loop, length = self._loop, _length_of(scheduler)
-        if loop is None or not length or loop.plan.kind != "whole" or clock.origin != loop.start:
+        if loop is None or not length or loop.plan.kind != "whole" or clock.origin != loop.origin:
             return None
         steps, shards = loop.expected_steps, self._worker._shards
         slack = max(loop.plan.epochs or 1, steps / 50) * calls
@@ -165,8 +177,7 @@ class Schedules:
         if loop.plan.kind == "endless":
             return None  # Only the script knows for how many of its own steps it is made.
         # A length that is no number of epochs is a limit of steps, which counts for each worker.
-        is_limit = bool(length and loop.steps_of_epoch and length % loop.steps_of_epoch)
-        if clock.is_whole and not is_limit:
+        if clock.is_whole and (not length or loop.is_epochs(length / calls)):
             return calls
         ends_anyway = length is not None and length * worker._shards <= calls * loop.expected_steps
         if loop.plan.kind in ("whole", "epoch") and not (ends_anyway or clock.is_whole):
@@ -199,7 +210,7 @@ class Schedules:
         worker = self._worker
         if loop is not self._loop or loop.steps is None or loop.plan.divide:
             return False
-        end = loop.start + loop.steps
+        end = loop.origin + loop.steps
         if worker._shards == 1 or worker._position < -(-end // worker._shards):
             return False
         is_unseen = not self._present_rates() and worker._counts_on_equal_shares
@@ -241,6 +252,8 @@ def _reporting(step: Callable[..., Any]) -> Callable[..., Any]:
         schedules = _active() if _active is not None else None
         call = functools.partial(step, scheduler, *arguments, **named)
         is_plain = all(each is None for each in (*arguments, *named.values()))
+        if schedules is not None and not is_scheduler(scheduler):
+            schedules._rates = None  # What follows the validation losses is no schedule by hand.
         if schedules is None or not is_plain or not is_scheduler(scheduler):
             return call()
         return schedules._stepped(scheduler, call)

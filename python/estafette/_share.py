@@ -74,20 +74,16 @@ class Share(Generic[Batch]):
         plan = Plan(self._kind(), self._epochs, self._batches_per_step, self._seed, self._divide)
         loop = worker._begin_loop(self._loader, plan)
         worker._schedules.begin(loop)
-        steps = worker._steps
         try:
             for batch in self._from_queue(loop) if worker._queued else self._from_shard(loop):
-                worker._dealt += 1
                 self._before_batch(batch, loop)
                 yield batch
                 self._after_batch()
         except GeneratorExit:
-            self._leave(loop, steps, sys._getframe(1) if sys._getframe().f_back else None)
+            self._leave(loop, sys._getframe().f_back)
             raise
 
     def _from_queue(self, loop: Loop) -> Iterator[Batch]:
-        if loop.over and loop.steps is not None and self.worker._end is None:
-            self.worker._reach(loop.start + loop.steps)  # Others have trained it.
         while loop.ready():
             yield loop.take_batch()
 
@@ -98,7 +94,8 @@ class Share(Generic[Batch]):
         for batch in self._in_step(batches) if worker._link.ranks > 1 else batches:
             if position != worker._position:
                 position = worker._position
-                worker._reach(position * worker._shards)
+                loop.reach(position * worker._shards, ahead=1)
+            worker._dealt += 1
             yield batch
         # A process that catches up with its predecessor does not wait after epochs long past. An
         # epoch's last step may have had fewer batches, so it can be less far than it seems.
@@ -143,9 +140,11 @@ class Share(Generic[Batch]):
                 " (expected worker.share(loader, batches_per_step=N) if N batches make a step)"
             )
 
-    def _leave(self, loop: Loop, steps_before: int, caller: Optional[FrameType]) -> None:
+    def _leave(self, loop: Loop, caller: Optional[FrameType]) -> None:
         """The script has dropped the iterator. After `break`, it needs the run's model."""
         worker = self.worker
+        if loop.over or loop is not worker._loop:
+            return
         while caller is not None and caller.f_code.co_flags & inspect.CO_GENERATOR:
             if _instruction(caller) in _LEAVING:
                 break
@@ -154,9 +153,9 @@ class Share(Generic[Batch]):
         try:
             if has_left and worker._end is None:
                 self._after_break()
-            if worker._steps == steps_before and worker._queued and not loop.over:
+            if worker._queued and loop.is_untouched():
                 loop.forget()
-            elif has_left and worker._steps > steps_before:
+            elif has_left and not loop.is_untouched():
                 worker.finish()
         except BaseException as error:
             assert caller is not None

@@ -221,7 +221,7 @@ class _Clock:
         self._loop = feed.begin(plan, state.max_steps)
         scheduler = getattr(trainer.lr_scheduler, "scheduler", trainer.lr_scheduler)
         if is_scheduler(scheduler):
-            worker._schedules.follow(scheduler, feed.pace, self._loop.start)
+            worker._schedules.follow(scheduler, feed.pace, self._loop.origin)
         self._counted = feed.counted() if self._loop.ready() else state.max_steps
         # Otherwise the first loss in its log is divided by the steps of its predecessors too.
         state.global_step = trainer._globalstep_last_logged = self._counted

@@ -5,6 +5,7 @@ from __future__ import annotations
 import atexit
 import contextlib
 import json
+import linecache
 import math
 import os
 import reprlib
@@ -123,7 +124,8 @@ class Worker:
         self._told: Optional[str] = None  # The kind of the loop that the worker knows.
         self._about_loop: Mapping[str, Any] = {}
         self._digests: Optional[dict[str, str]] = None
-        self._loops = self._epochs = self._next_start = self._dealt = 0
+        self._loops = self._epochs = self._dealt = self._ended_steps = 0
+        self._trained = 0  # The steps of the run at the end of the latest loop.
         self._open_losses: list[Any] = []  # Those of the run's present step.
         self._open_tokens = 0
         self._schedules = Schedules(self)
@@ -212,7 +214,11 @@ class Worker:
     def should_stop(self) -> bool:
         """Whether the run is over. Without this check or share(), step() ends the script."""
         self._checks_stop = True
-        self._waits_for_stop |= self._loops == 0  # As in `while not worker.should_stop`.
+        if self._loops == 0 and not self._steps:
+            # Only `while not worker.should_stop` shows that the script has no end of its own.
+            caller = sys._getframe(1)
+            line = linecache.getline(caller.f_code.co_filename, caller.f_lineno).strip()
+            self._waits_for_stop |= not line or line.startswith("while ")
         return self._end is not None
 
     def share(
@@ -241,7 +247,7 @@ class Worker:
         """
         self._checks_stop = self._needs_model = self._knows_shard = True
         if scheduler is not None:
-            self._schedules.follow(getattr(scheduler, "scheduler", scheduler), 1, self._next_start)
+            self._schedules.follow(getattr(scheduler, "scheduler", scheduler), 1, self._trained)
         return Share(self, loader, epochs, batches_per_step, seed, divide)
 
     def step(self, loss: Any = None, tokens: int = 1) -> None:
@@ -270,6 +276,7 @@ class Worker:
         loss = losses[0] if len(losses) == 1 else sum(losses) / len(losses) if losses else None
         steps = 1 if self._loop is None or self._loop.over else self._loop.covered
         self._losses += [loss] * steps
+        self._ended_steps += steps
         self._expected = self._position + 1
         self._send({"tokens": self._open_tokens, **({"steps": steps} if steps > 1 else {})})
         self._open_losses, self._open_tokens = [], 0
@@ -282,9 +289,10 @@ class Worker:
         `break`.
         """
         self._checks_stop = self._needs_model = True
-        self._wait_for_others()
-        if self._loop is not None:
-            self._loop.close()
+        if self._loop is None:
+            self._wait_for_others()
+        else:
+            self._loop.leave()
 
     def stop(self) -> None:
         """Ends the whole run as finished, as for early stopping, and loads its final model."""
@@ -305,8 +313,13 @@ class Worker:
             self._late_epochs += 1
             if self._late_epochs > _MAX_LATE_EPOCHS:
                 raise RunOver(self._end)
-        if self._queued and self._loop is not None and not self._loop.over:
-            self._loop.leave()
+        before = self._loop
+        if self._queued and before is not None and not before.over:
+            before.is_replaced = True
+            if before.is_untouched():
+                before.forget()
+            else:
+                before.leave()
         self._loop = loop = Loop(self, loader, plan)
         loop.begin()
         if loop.number == 1 and self._follows_rate and self._about_loop.get("scheduled"):

@@ -146,6 +146,8 @@ class Queue(Run):
     """A run with a queue, in which other workers take at once whatever this one does not get."""
 
     abilities = {"loops": True}
+    alone = False
+    """Whether nobody takes the steps of a loop that this worker leaves."""
 
     def __init__(
         self,
@@ -162,16 +164,20 @@ class Queue(Run):
         self._orders = orders or ((n * UNITS, UNITS) for n in itertools.count() if mine(n))
         self._starts: dict[int, int] = {}
         self._end: int | None = None
-        self._done, self._answer = 0.0, answer
+        self._done, self._skipped, self._answer = 0.0, 0.0, answer
         super().__init__(at=at, steps=steps)
 
     def _ask_through_loops(self, do: str, **fields: Any) -> Any:
         answer = self.ask(do, shard=0, shards=self.shards, at=self.at, units=UNITS, **fields)
         while loop := answer.get("loop"):
             self.loops.append(loop)
-            start = self._starts.setdefault(loop.get("number", -1), self._end or 0)
+            if loop.get("number", -1) not in self._starts:
+                self._skipped += (self._end or 0) - self._done
+                self._done = self._starts[loop.get("number", -1)] = self._end or 0
+            start = self._starts[loop.get("number", -1)]
             self._end = None if loop.get("steps") is None else start + loop["steps"]
             reply = {"start": start, "past": False, "done": self._done, "end": self._end}
+            reply["skipped"] = self._skipped
             reply, self._answer = self._answer or reply, None
             answer = self.ask("loop", **reply)
         return answer
@@ -195,8 +201,9 @@ class Queue(Run):
                     return None
                 if answer.get("stop"):
                     break
-            self._done = self._end or 0
-            while first < self._done * UNITS:
+            has_left = self.alone and self._end is not None and first < self._end * UNITS
+            self._done = first / UNITS if has_left else self._end or 0
+            while first < (self._end or 0) * UNITS:
                 first, count = next(self._orders)
             self.vectors[IN] = FINAL
             self.ask("read", vector=IN)

@@ -116,11 +116,16 @@ def test_the_run_is_told_how_a_loop_ends() -> None:
                 worker.step()
         return run.loops[0]["kind"], run.loops[0].get("steps")
 
+    def until_stopped(worker: Any) -> Iterator[int]:
+        while not worker.should_stop:
+            yield from worker.share(data)
+
     data = list(range(7))
     assert told(lambda worker: worker.share(data)) == ("epoch", 7)
     assert told(lambda worker: worker.share(data, epochs=3)) == ("whole", 21)
     assert told(lambda worker: worker.share(data, epochs=None)) == ("endless", None)
-    assert told(lambda worker: worker.should_stop or worker.share(data)) == ("repeated", 7)
+    assert told(until_stopped) == ("repeated", 7)
+    assert told(lambda worker: worker.should_stop or worker.share(data)) == ("epoch", 7)
     assert told(lambda worker: range(2)) == ("own", None)
 
 
@@ -155,9 +160,20 @@ def test_a_look_at_the_first_batch_costs_no_epoch() -> None:
         _, worker = join()
         batches = worker.share(list(range(5)))
         assert next(iter(batches)) == 0
+        kept = iter(batches)
+        assert next(kept) == 0
         for _ in batches:
             worker.step()
-    assert len(run.tokens) == 5
+    assert (len(run.tokens), {loop["number"] for loop in run.loops}) == (5, {0})
+
+
+def test_a_loop_within_another_is_refused() -> None:
+    with Queue():
+        _, worker = join()
+        with pytest.raises(RuntimeError, match="one at a time"):
+            for _ in worker.share([1, 2, 3]):
+                worker.step()
+                list(worker.share([4]))
 
 
 def test_a_thread_that_reads_ahead_waits_for_the_steps() -> None:
@@ -291,6 +307,47 @@ def test_a_scheduler_that_is_stepped_after_each_epoch_is_left_alone() -> None:
                 worker.step()
             scheduler.step()
     assert (scheduler.get_last_lr(), run.warnings()) == ([0.125], "")
+
+
+def test_steps_that_a_break_leaves_out_are_not_in_the_schedule() -> None:
+    rates = []
+    with Queue() as run:
+        run.alone, run.shards = True, 1
+        model = torch.nn.Linear(1, 1)
+        optimizer = torch.optim.SGD(model.parameters(), 1.0)
+        scheduler = schedulers.LinearLR(optimizer, 1, 0, 8)
+        worker = estafette.join(model)
+        for _ in range(2):
+            for n in worker.share(list(range(50)), scheduler=scheduler):
+                rates.append(scheduler.get_last_lr()[0])
+                worker.step()
+                scheduler.step()
+                if n == 3:
+                    break
+    assert rates == pytest.approx([1 - step / 8 for step in range(8)])
+
+
+@pytest.mark.parametrize("second", ["LinearLR", "CosineAnnealingLR", "CosineAnnealingWarmRestarts"])
+def test_a_lone_worker_has_the_rates_of_one_process(second: str) -> None:
+    def rates(batches: Callable[[], Any], step: Callable[[], None]) -> list[float]:
+        seen = []
+        warm = schedulers.LambdaLR(optimizer, lambda step: (step + 1) / 6)
+        then = getattr(schedulers, second)(optimizer, 1 if second == "LinearLR" else 15)
+        for n, _ in enumerate(batches()):
+            seen.append(optimizer.param_groups[0]["lr"])
+            (warm if n < 5 else then).step()
+            step()
+        return seen
+
+    model = torch.nn.Linear(1, 1)
+    optimizer = torch.optim.SGD(model.parameters(), 1.0)
+    with Queue() as run:
+        run.shards = 1
+        worker = estafette.join(model)
+        ours = rates(lambda: worker.share(list(range(10)), epochs=2), worker.step)
+    optimizer = torch.optim.SGD(model.parameters(), 1.0)
+    assert ours == pytest.approx(rates(lambda: range(20), lambda: None))
+    assert not run.warnings()
 
 
 def by_hand(run: Queue, rate: Callable[[Any, Any, int], float]) -> list[float]:

@@ -192,18 +192,26 @@ public sealed interface ServerMessage {
       Map<Integer, byte[]> values)
       implements ServerMessage, ControlMessage {}
 
+  /** What becomes of a worker's process that has failed. */
+  enum ProcessEnd {
+    REPLACED,
+    GIVEN_UP,
+    REFUSED
+  }
+
   /**
    * A worker leaves.
    *
    * @param failure why it cannot continue; null if it leaves on purpose
-   * @param forGood whether its process is not replaced any more; false from releases that do not
+   * @param process what became of its process, if that has failed; null from releases that do not
    *     say
    */
-  record Deregister(int slot, int incarnation, @Nullable String failure, boolean forGood)
+  record Deregister(
+      int slot, int incarnation, @Nullable String failure, @Nullable ProcessEnd process)
       implements ServerMessage, ControlMessage {
-    /** A worker that may be replaced. */
+    /** A worker whose process, if it has one, has not failed. */
     public Deregister(int slot, int incarnation, @Nullable String failure) {
-      this(slot, incarnation, failure, false);
+      this(slot, incarnation, failure, null);
     }
 
     public Deregister {

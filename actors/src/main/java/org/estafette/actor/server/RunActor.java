@@ -529,7 +529,11 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
 
   private void register(ServerMessage.Register m) {
     if (ending != null) {
-      m.worker().tell(new WorkerMessage.RunOver(ending.reason()));
+      // A script that begins its next epoch just now must stay for the final model.
+      if (dismissed
+          || workers.wantingModel().stream().noneMatch(w -> w.actor().equals(m.worker()))) {
+        m.worker().tell(new WorkerMessage.RunOver(ending.reason()));
+      }
       return;
     }
     if (workers.wasReplaced(m.worker()) || !model.admits(m)) {
@@ -607,10 +611,10 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         workers.present().stream()
             .anyMatch(w -> w.id().equals(id) && (w.guest() || setup.hosts().isChain(w.key())));
     RegisteredWorker worker = workers.findPresent(m.slot(), m.incarnation());
-    if (worker != null && m.failure() != null && runsScripts()) {
-      scripts.failed(worker, m.failure(), m.forGood());
+    if (worker != null && m.failure() != null && m.process() != null && runsScripts()) {
+      scripts.failed(worker, m.failure(), m.process());
     }
-    gone(id, m.incarnation(), MemberMonitor.Cause.reported(m, complete || runsScripts()));
+    gone(id, m.incarnation(), MemberMonitor.Cause.reported(m, complete || m.process() != null));
   }
 
   private void gone(@Nullable RegisteredWorker worker, MemberMonitor.Cause cause) {
@@ -630,7 +634,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       return;
     }
     if (dismissed) {
-      scripts.gone(worker, true);
+      scripts.gone(worker, reported == null || reported.orderly());
       return;
     }
     MemberMonitor.Cause cause = reported == null ? nodes.cause(worker) : reported;

@@ -33,8 +33,8 @@ record ScriptComparison(ScriptData own, ScriptData first, boolean queued) {
         "some tensors that are not exchanged have other values than in the run's first process: "
             + String.join(", ", names.subList(0, Math.min(names.size(), NAMES_SHOWN)))
             + (more > 0 ? " and " + more + " more" : "")
-            + " (expected the same ones: call torch.manual_seed(0) before the model is made, or pass both"
-            + " frozen=True and buffers=True to join)");
+            + " (expected the same ones: call torch.manual_seed(0) before the model is made, or"
+            + " pass both frozen=True and buffers=True to join)");
   }
 
   /** Why both would not divide an epoch in the same way; empty if they would. */

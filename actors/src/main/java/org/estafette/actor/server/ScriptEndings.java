@@ -46,6 +46,10 @@ final class ScriptEndings {
 
   private @Nullable RegisteredWorker stoppedBy;
   private int latestLoop = -1;
+
+  /** The steps in the model with which scripts were released last. */
+  private double releasedAt;
+
   private @Nullable Cancellable patience;
   private boolean patienceOver;
   private int awaitedWorkers;
@@ -99,7 +103,11 @@ final class ScriptEndings {
   }
 
   private void begin(RegisteredWorker worker, ServerMessage.LoopBegun m) {
-    LoopAnswer answer = loops.begin(worker.id(), m.loop());
+    LoopAnswer answer =
+        loops.begin(
+            worker.id(),
+            m.loop(),
+            waiting.isReleased(worker.id()) ? releasedAt : Double.POSITIVE_INFINITY);
     if (m.loop().number() > latestLoop) {
       latestLoop = m.loop().number();
       failures.trainingGoesOn();
@@ -121,11 +129,12 @@ final class ScriptEndings {
   }
 
   /** A worker's process has failed; {@link #gone} follows. */
-  void failed(RegisteredWorker worker, String why, boolean forGood) {
-    if (waiting.isReleased(worker.id()) || finishing.contains(worker)) {
+  void failed(RegisteredWorker worker, String why, ServerMessage.ProcessEnd end) {
+    boolean isAfterLoop = waiting.isReleased(worker.id()) || finishing.contains(worker);
+    if (isAfterLoop && end != ServerMessage.ProcessEnd.REFUSED) {
       failures.failedAfterLoop(worker.key(), worker.id().toString(), why);
     }
-    failed(worker.key(), worker.id().toString(), why, forGood);
+    failed(worker.key(), worker.id().toString(), why, end != ServerMessage.ProcessEnd.REPLACED);
   }
 
   /** The same for a worker that may not have registered. */
@@ -202,6 +211,7 @@ final class ScriptEndings {
       validations.start(state, true); // If the scripts end now, nobody is left to do it.
       return;
     }
+    releasedAt = loops.done();
     handover.send(state, waiting.release(), ModelPurpose.RELEASE);
   }
 

@@ -139,8 +139,8 @@ final class ScriptLength {
           FindingKind.DATA_LEFT_OUT.of(
               String.format(
                   Locale.ROOT,
-                  "%,d steps of the script's epochs were not trained, because all workers had left"
-                      + " the loop before.",
+                  "%,d steps of the script's epochs are not in the model: all workers had left"
+                      + " the loop before, or the steps were lost with a server.",
                   lacking)));
     }
     return findings;

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * Used by the actor's thread.
  */
 final class ScriptLoops {
+  /** A script that reads ahead takes a step or two after each loop. More are a loop of its own. */
+  private static final int STRAY_STEPS = 256;
+
   private final RunMonitor monitor;
   private final ModelSource model;
   private final Consumer<String> warn;
@@ -37,6 +40,10 @@ final class ScriptLoops {
   /** What the script that began it has said; null if that was before a resume. */
   private @Nullable ScriptLoop first;
 
+  /** The worker of that script, and the run's steps at that time. */
+  private @Nullable PeerId firstWorker;
+
+  private double firstAt;
   private Kind kind = Kind.OWN;
   private boolean tokensGiven;
   private boolean warnedOfData;
@@ -62,11 +69,18 @@ final class ScriptLoops {
         .tell(new WorkerMessage.ScriptPlaced(worker.id().slot(), worker.incarnation(), steps));
   }
 
-  /** A worker's script begins a loop, or has found out more about the one that it is in. */
-  LoopAnswer begin(PeerId worker, ScriptLoop loop) {
+  /**
+   * A worker's script begins a loop, or has found out more about the one that it is in.
+   *
+   * @param inItsModel the steps that the script knows of. It must not leave a loop that the others
+   *     have trained meanwhile without fetching their model.
+   */
+  LoopAnswer begin(PeerId worker, ScriptLoop loop, double inItsModel) {
     Saved before = latest;
+    boolean anew = replacesFirst(worker, loop);
+    first = anew ? null : first;
     boolean past = before != null && loop.kind() != Kind.OWN && loop.number() < before.loop();
-    if (before != null && !past) {
+    if (before != null && !past && !anew) {
       Optional<LoopAnswer> objection = compare(worker, loop, before);
       if (objection.isPresent()) {
         return objection.get();
@@ -74,11 +88,19 @@ final class ScriptLoops {
     }
     told.put(worker, loop);
     model.loops().ifPresent(ledger -> ledger.parts(worker, Math.max(1, loop.parts())));
-    Saved now = past && before != null ? before : note(loop);
+    Saved now = past && before != null ? before : note(worker, loop);
     reopen();
     long end = now.steps() < 0 ? -1 : now.start() + now.steps();
     boolean scheduled = unlimited() && end > 0;
-    return new LoopAnswer("", 0, now.start(), past, done(), end, scheduled ? end : 0);
+    return new LoopAnswer(
+        "",
+        0,
+        now.start(),
+        past,
+        Math.min(done(), Math.max(inItsModel, now.start())),
+        now.skipped(),
+        end,
+        scheduled ? end : 0);
   }
 
   private Optional<LoopAnswer> compare(PeerId worker, ScriptLoop loop, Saved before) {
@@ -112,7 +134,24 @@ final class ScriptLoops {
     return loop.number() > before.loop();
   }
 
-  private Saved note(ScriptLoop loop) {
+  private void takeAsFirst(PeerId worker, ScriptLoop loop) {
+    first = loop;
+    firstWorker = worker;
+    firstAt = done();
+    kind = loop.kind();
+  }
+
+  /** Whether the script that began the latest loop had only looked at a batch, and begins anew. */
+  private boolean replacesFirst(PeerId worker, ScriptLoop loop) {
+    return first != null
+        && worker.equals(firstWorker)
+        && loop.kind() != Kind.OWN
+        && loop.number() == first.number()
+        && loop.start() < 0
+        && done() == firstAt;
+  }
+
+  private Saved note(PeerId worker, ScriptLoop loop) {
     Saved before = latest;
     Saved now;
     if (loop.kind() == Kind.OWN) {
@@ -120,15 +159,14 @@ final class ScriptLoops {
       now = before != null ? before : new Saved(-1, 0, -1, 0, false, tokensGiven, loop.data());
     } else if (before == null || isNew(loop, before)) {
       now = next(loop, before);
-      first = loop;
-      kind = loop.kind();
-    } else {
+      takeAsFirst(worker, loop);
+    } else if (first == null) {
       // After a resume, the script may have other epochs than the checkpoint's had.
-      long steps = first == null ? loop.steps() : Math.max(before.steps(), loop.steps());
-      ScriptData data = first == null ? loop.data() : before.data();
-      first = first == null ? loop : first;
-      kind = first.kind();
-      now = saved(before.loop(), before.start(), steps, before.skipped(), first.kind(), data);
+      takeAsFirst(worker, loop);
+      now = saved(before.loop(), before.start(), loop.steps(), before.skipped(), kind, loop.data());
+    } else {
+      long steps = Math.max(before.steps(), loop.steps());
+      now = saved(before.loop(), before.start(), steps, before.skipped(), kind, before.data());
     }
     save(now);
     return now;
@@ -137,7 +175,8 @@ final class ScriptLoops {
   private Saved next(ScriptLoop loop, @Nullable Saved before) {
     long done = (long) Math.ceil(done());
     long end = before == null || before.steps() < 0 ? done : before.start() + before.steps();
-    long start = loop.start() >= 0 ? loop.start() : Math.max(end, done);
+    // After a takeover, the scripts may be in a later loop than the checkpoint.
+    long start = first == null && loop.start() >= 0 ? loop.start() : Math.max(end, done);
     long skipped = (before == null ? 0 : before.skipped()) + Math.max(0, start - done);
     return saved(loop.number(), start, loop.steps(), skipped, loop.kind(), loop.data());
   }
@@ -190,7 +229,12 @@ final class ScriptLoops {
 
   /** Whether the run goes on until its scripts end. */
   boolean unlimited() {
-    return !tokensGiven && latest != null && latest.unlimited();
+    if (tokensGiven || latest == null || !latest.unlimited()) {
+      return false;
+    }
+    boolean isBeyond =
+        latest.steps() >= 0 && done() > latest.start() + latest.steps() + STRAY_STEPS;
+    return !isBeyond || told.values().stream().allMatch(loop -> loop.kind().isFinite());
   }
 
   boolean tokensGiven() {

@@ -360,12 +360,8 @@ final class ServerDriver implements ModelSource {
 
   @Override
   public void budget(long tokens) {
-    long done =
-        (long)
-            (double)
-                loops()
-                    .map(LoopLedger::done)
-                    .orElse((double) setup.log().monitor().now().localSteps());
+    double counted = setup.log().monitor().now().localSteps();
+    long done = loops().map(LoopLedger::done).orElse(counted).longValue();
     server.budget(
         setup.budget().measuresTokens()
             ? Math.max(done + 1, setup.budget().steps(tokens))

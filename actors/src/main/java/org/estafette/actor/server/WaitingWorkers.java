@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.algorithm.PeerId;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The workers whose scripts are out of data. They take no part in rounds, and wait until all others
@@ -61,8 +62,9 @@ final class WaitingWorkers {
     return entry != null && entry.released();
   }
 
-  boolean has(PeerId worker) {
-    return entries.containsKey(worker);
+  @Nullable RegisteredWorker find(PeerId worker) {
+    Entry entry = entries.get(worker);
+    return entry == null ? null : entry.worker();
   }
 
   boolean isEmpty() {

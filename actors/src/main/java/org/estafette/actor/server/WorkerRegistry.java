@@ -156,7 +156,7 @@ final class WorkerRegistry {
 
   /** Whether the worker only waits for the model, or is in the code after its script's loop. */
   boolean isExcused(PeerId id) {
-    return waiting.has(id) && find(id) == null;
+    return waiting.find(id) != null && find(id) == null;
   }
 
   /** The workers whose scripts are out of data. */
@@ -171,10 +171,9 @@ final class WorkerRegistry {
 
   /** That incarnation, whether it trains or waits; null if it is gone. */
   @Nullable RegisteredWorker findPresent(int slot, int incarnation) {
-    return present().stream()
-        .filter(w -> w.id().slot() == slot && w.incarnation() == incarnation)
-        .findFirst()
-        .orElse(null);
+    RegisteredWorker worker =
+        live.containsKey(slot) ? live.get(slot) : waiting.find(new PeerId(slot));
+    return worker != null && worker.incarnation() == incarnation ? worker : null;
   }
 
   /** Those that train, and those whose scripts have nothing to do. */

@@ -18,6 +18,7 @@ import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.actor.protocol.ServerMessage.ProcessEnd;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Event;
@@ -331,15 +332,24 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
     if (process != null && process.orderly()) {
       return leave(WorkerExchange.Departure.TRAINER_ENDED);
     }
-    boolean forGood = process != null && (awaitsScript || process.isLast(failuresBefore));
-    deregister(m.what().lines().findFirst().orElse(""), forGood); // The others see a single line.
+    String line = m.what().lines().findFirst().orElse(""); // The others see a single line.
+    deregister(line, process == null ? null : endOf(process));
     if (m.cause() instanceof ChainLostException) {
       return Behaviors.stopped(); // Its parent forms the chain anew.
     }
     if (awaitsScript && process != null) {
-      throw process.forGood();
+      throw process.withRetries(0);
     }
     throw new IllegalStateException(key + " cannot train: " + m.what(), m.cause());
+  }
+
+  private ProcessEnd endOf(ProcessFailure process) {
+    if (process.isRefusal()) {
+      return ProcessEnd.REFUSED;
+    }
+    return awaitsScript || process.isLast(failuresBefore)
+        ? ProcessEnd.GIVEN_UP
+        : ProcessEnd.REPLACED;
   }
 
   /** Whether a round of that registration was ordered by the present participant. */
@@ -495,19 +505,19 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
   }
 
   private void deregister(@Nullable String failure) {
-    deregister(failure, false);
+    deregister(failure, null);
   }
 
-  private void deregister(@Nullable String failure, boolean forGood) {
+  private void deregister(@Nullable String failure, @Nullable ProcessEnd process) {
     PeerId self = slot.id();
     if (failure == null) {
       errors.delete();
     }
     if (self != null) {
       progress.leaving();
-      server.tell(new ServerMessage.Deregister(self.slot(), slot.incarnation(), failure, forGood));
+      server.tell(new ServerMessage.Deregister(self.slot(), slot.incarnation(), failure, process));
     } else if (failure != null) {
-      progress.failedEarly(failure, forGood);
+      progress.failedEarly(failure, process != null && process != ProcessEnd.REPLACED);
     }
   }
 

@@ -220,7 +220,7 @@ final class ControlMessagesTest {
                 8,
                 new ScriptData(
                     9, 2, 4, List.of("a"), List.of(""), List.of(0.5), Map.of("w", "b")))),
-        new WorkerMessage.LoopNoted(3, new LoopAnswer("", 0, 1, true, 2.5, -1, 4)),
+        new WorkerMessage.LoopNoted(3, new LoopAnswer("", 0, 1, true, 2.5, 1, -1, 4)),
         new WorkerMessage.ScriptPlaced(1, 2, 3),
         new ServerMessage.ModelReceived(1, 2),
         new WorkerMessage.InjectFault(3, 2.5, 7, "{\"kind\": \"lose\"}"),

@@ -39,7 +39,9 @@ final class LoopSamplesTest {
           }
         }
       }
-      assertThat(taken.length()).isEqualTo(taken.cardinality()).isEqualTo((end - start) * Loop.UNITS);
+      assertThat(taken.length())
+          .isEqualTo(taken.cardinality())
+          .isEqualTo((end - start) * Loop.UNITS);
       start = end;
     }
   }

@@ -103,10 +103,7 @@ final class CrowdRules {
           choose(
                   ShardsSection.QUEUE.name(),
                   true,
-                  run ->
-                      isScript(run)
-                          && byAgreement(run)
-                          && run.isOpen("shards.choice"),
+                  run -> isScript(run) && byAgreement(run) && run.isOpen("shards.choice"),
                   "with equal parts of an epoch, the fast workers would wait for the slow ones")
               .detail(),
           choose(

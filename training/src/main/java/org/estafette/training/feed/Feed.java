@@ -178,7 +178,9 @@ public final class Feed {
   }
 
   private static boolean queues(RunPlan plan) {
-    return plan.feed() == FeedKind.PROGRAMS_OWN && plan.config().shards().queue();
+    return plan.feed() == FeedKind.PROGRAMS_OWN
+        && plan.config().shards().queue()
+        && plan.config().server().outer().byAgreement();
   }
 
   /** How the workers divide a shard that is {@link #shared}. */

@@ -1,8 +1,13 @@
 package org.estafette.training.monitor;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.estafette.training.record.PlainText;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a script says about its data and its model, so that workers which differ are noticed. A list
@@ -27,6 +32,9 @@ public record ScriptData(
   /** Machines may decode the same picture a little differently. */
   private static final double TOLERANCE = 0.1;
 
+  /** A guest can send any number of digests, and each checkpoint keeps them. */
+  private static final int MOST = 128;
+
   /** What a script that says nothing has. */
   public static final ScriptData NONE =
       new ScriptData(0, 1, 1, List.of(), List.of(), List.of(), Map.of());
@@ -35,10 +43,21 @@ public record ScriptData(
     batches = Math.max(0, batches);
     accumulated = Math.max(1, accumulated);
     width = Math.max(1, width);
-    order = order == null ? List.of() : order;
-    content = content == null ? List.of() : content;
-    sketch = sketch == null ? List.of() : sketch;
-    tensors = tensors == null ? Map.of() : tensors;
+    order = few(order).map(ScriptData::plain).toList();
+    content = few(content).map(ScriptData::plain).toList();
+    sketch = few(sketch).filter(Double::isFinite).toList();
+    Map<String, String> named = new TreeMap<>();
+    few(tensors == null ? null : tensors.entrySet())
+        .forEach(e -> named.put(plain(e.getKey()), plain(e.getValue())));
+    tensors = named;
+  }
+
+  private static <T> Stream<T> few(@Nullable Collection<T> all) {
+    return all == null ? Stream.empty() : all.stream().limit(MOST);
+  }
+
+  private static String plain(String text) {
+    return PlainText.line(text, PlainText.REASON);
   }
 
   /** The steps of an epoch; 0 if that is not known. */

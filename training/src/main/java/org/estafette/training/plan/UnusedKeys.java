@@ -79,7 +79,10 @@ public final class UnusedKeys {
               "data.path",
               "workers that are not your own program, which reads its own data",
               c -> !c.data().kind().name().equals("process")),
-          new Rule("shards.queue", "a program of your own", c -> c.model().external()),
+          new Rule(
+              "shards.queue",
+              "a program of your own, and outer.weight = by-agreement",
+              c -> c.model().external() && c.server().outer().byAgreement()),
           new Rule("model.fine-tuning", "tuning = on", c -> is(c, "tuning", "on")),
           new Rule(
               "outer.averaging",

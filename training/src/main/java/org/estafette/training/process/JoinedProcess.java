@@ -145,7 +145,7 @@ final class JoinedProcess implements AutoCloseable {
     if (answer.has("refusal")) {
       String why = answer.path("refusal").asText();
       close(END_SECONDS);
-      throw ProcessFailure.lost(process + " cannot take part: " + why, false).forGood();
+      throw ProcessFailure.refused(process + " cannot take part: " + why);
     }
     if (answer.has("error")) {
       throw failed("could not " + lastCommand + ": " + answer.path("error").asText());

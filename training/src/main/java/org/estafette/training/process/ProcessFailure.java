@@ -12,49 +12,59 @@ public final class ProcessFailure extends RuntimeException {
   /** A process is replaced so often unless it has worked in between. */
   private static final int RETRIES = 3;
 
-  private final boolean orderly;
-  private final boolean worked;
+  private enum Kind {
+    LEFT,
+    LOST_AFTER_WORK,
+    LOST,
+    REFUSED
+  }
+
+  private final Kind kind;
   private final int retries;
 
-  private ProcessFailure(String message, boolean orderly, boolean worked, int retries) {
+  private ProcessFailure(String message, Kind kind, int retries) {
     super(message);
+    this.kind = kind;
     this.retries = retries;
-    this.orderly = orderly;
-    this.worked = worked;
   }
 
   /**
    * The process was lost.
    *
-   * @param worked whether it had completed a round
+   * @param worked whether it had done enough to be worth replacing again and again
    */
   static ProcessFailure lost(String message, boolean worked) {
-    return new ProcessFailure(message, false, worked, RETRIES);
+    return new ProcessFailure(message, worked ? Kind.LOST_AFTER_WORK : Kind.LOST, RETRIES);
   }
 
   /** The process has left on purpose, with nothing lost. */
   static ProcessFailure left(String message) {
-    return new ProcessFailure(message, true, true, 0);
+    return new ProcessFailure(message, Kind.LEFT, 0);
   }
 
-  /** The same failure if only so many further processes are worth trying. */
-  ProcessFailure withRetries(int most) {
-    return new ProcessFailure(String.valueOf(getMessage()), orderly, worked, most);
+  /** The process cannot take part in the run, and no other one could. */
+  static ProcessFailure refused(String message) {
+    return new ProcessFailure(message, Kind.REFUSED, 0);
   }
 
-  /** The same failure if no further process is to be tried. */
-  public ProcessFailure forGood() {
-    return withRetries(0);
+  /** The same failure if at most so many further processes are worth trying. */
+  public ProcessFailure withRetries(int most) {
+    return new ProcessFailure(String.valueOf(getMessage()), kind, Math.min(retries, most));
   }
 
   /** Whether the process left on purpose, and so is not restarted. */
   public boolean orderly() {
-    return orderly;
+    return kind == Kind.LEFT;
+  }
+
+  /** Whether the process cannot take part in the run. */
+  public boolean isRefusal() {
+    return kind == Kind.REFUSED;
   }
 
   /** The failures in a row without work in between, if there were so many before this one. */
   public int inARow(int before) {
-    return worked ? 1 : before + 1;
+    return kind == Kind.LOST_AFTER_WORK ? 1 : before + 1;
   }
 
   /** Whether no further process is worth trying, after so many failures before this one. */

@@ -1,7 +1,6 @@
 package org.estafette.training.process;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -9,7 +8,6 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.estafette.algorithm.scheduler.Loop;
 import org.estafette.training.monitor.ScriptData;
-import org.estafette.training.record.PlainText;
 
 /**
  * What a script says about a loop that it begins. A guest can say anything, so each number is
@@ -58,7 +56,6 @@ public record ScriptLoop(
   /** The loop of a script that says nothing. */
   static final ScriptLoop UNTOLD = new ScriptLoop(Kind.OWN, 0, -1, -1, 0, 0, 1, ScriptData.NONE);
 
-  private static final int MOST_DIGESTS = 256;
   private static final long MOST_STEPS = Loop.ENDLESS / 4;
 
   public ScriptLoop {
@@ -76,10 +73,7 @@ public record ScriptLoop(
    */
   static ScriptLoop read(JsonNode loop) {
     Map<String, String> tensors = new TreeMap<>();
-    loop.path("tensors").properties().stream()
-        .limit(MOST_DIGESTS)
-        .forEach(
-            e -> tensors.put(PlainText.line(e.getKey(), PlainText.REASON), text(e.getValue())));
+    loop.path("tensors").properties().forEach(e -> tensors.put(e.getKey(), e.getValue().asText()));
     return new ScriptLoop(
         Kind.valueOf(loop.path("kind").asText().toUpperCase(Locale.ROOT)),
         loop.path("number").asInt(),
@@ -92,20 +86,14 @@ public record ScriptLoop(
             loop.path("batches").asLong(),
             loop.path("accumulated").asInt(),
             loop.path("width").asInt(),
-            list(loop.path("order"), ScriptLoop::text),
-            list(loop.path("content"), ScriptLoop::text),
+            list(loop.path("order"), JsonNode::asText),
+            list(loop.path("content"), JsonNode::asText),
             list(loop.path("sketch"), JsonNode::asDouble),
             tensors));
   }
 
-  private static String text(JsonNode value) {
-    return PlainText.line(value.asText(), PlainText.REASON);
-  }
-
   private static <T> List<T> list(JsonNode array, Function<JsonNode, T> read) {
-    List<T> values = new ArrayList<>();
-    array.valueStream().limit(MOST_DIGESTS).forEach(value -> values.add(read.apply(value)));
-    return values;
+    return array.valueStream().map(read).toList();
   }
 
   /** This loop, once the run has said where it begins. */
