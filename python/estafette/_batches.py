@@ -146,7 +146,9 @@ class _Items:
         self.epoch = epoch
         self.count = 0
         """How many have been read."""
-        self._kept = (lambda: _KEPT_INDICES) if isinstance(epoch, SampledEpoch) else kept
+        self._kept = kept
+        if isinstance(epoch, SampledEpoch):
+            self._kept = lambda: _KEPT_INDICES
         self._list = epoch.loader if isinstance(epoch.loader, Sequence) else None
         self._reader: Optional[Iterator[Any]] = None
         self._latest: collections.deque[Any] = collections.deque()

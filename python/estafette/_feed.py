@@ -152,7 +152,8 @@ class QueueFeed:
 
     def before_training(self) -> Iterator[Any]:
         """For a script that looks at the trainer's loader."""
-        return iter(self._loader)
+        batches: Iterator[Any] = iter(self._loader)
+        return batches
 
 
 class Tally:

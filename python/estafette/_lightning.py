@@ -155,7 +155,8 @@ class _Clock:
         self._by_epochs = []
         self._automatic = trainer.lightning_module.automatic_optimization
         if not self._automatic:
-            worker._schedules.begin(self._loop)  # The module steps them itself, as a plain loop does.
+            # The module steps its schedulers itself, as a plain loop does.
+            worker._schedules.begin(self._loop)
         for config in trainer.lr_scheduler_configs if self._automatic else ():
             if is_scheduler(config.scheduler):
                 by_steps = config.interval == "step"
