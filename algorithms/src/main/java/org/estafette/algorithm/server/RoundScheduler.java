@@ -243,7 +243,7 @@ final class RoundScheduler {
             active.fastestSpeed(),
             sharing.pace(),
             budget.assignedShare(),
-            links.seconds(worker),
+            budget.exchangeCost(links.seconds(worker)),
             () -> active.shareOf(worker),
             step -> plan.rate().at(first, step),
             Math.ceilDiv(Math.max(0, budget.unassigned()), Math.max(1, sharing.takers())));

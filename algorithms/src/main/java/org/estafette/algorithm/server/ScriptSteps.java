@@ -9,6 +9,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The shared steps of users' scripts, which tell only as they go along how many there are. */
 final class ScriptSteps extends SharedSteps {
+  /** A lone script spends so many times less of its time on exchanges. */
+  private static final double RARER_ALONE = 10;
+
+  /** That makes rounds of at most a second, so a worker that returns soon gets its share. */
+  private static final double MOST_COST_ALONE = 0.15;
+
   private final LoopSamples samples = new LoopSamples(queue);
 
   ScriptSteps(ServerPlan plan, KnownWorkers workers) {
@@ -28,6 +34,18 @@ final class ScriptSteps extends SharedSteps {
   @Override
   @Nullable Samples take(KnownWorker worker, Work work, SampleQueue.Choice choice) {
     return samples.take(worker.id().slot(), work, choice);
+  }
+
+  /**
+   * A worker has nobody to merge with while the others are too slow, and a script's exchanges are
+   * costly even on one machine. Others that are merely between two loops are back at once.
+   */
+  @Override
+  double exchangeCost(double seconds) {
+    boolean alone =
+        workers.active.count() == 1
+            && workers.all().stream().anyMatch(w -> w.participation.aside() && w.timings.speedKnown());
+    return alone ? Math.max(seconds, Math.min(RARER_ALONE * seconds, MOST_COST_ALONE)) : seconds;
   }
 
   /** A script's step may do more than train, such as logging its samples or counting them. */

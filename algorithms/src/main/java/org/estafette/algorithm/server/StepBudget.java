@@ -158,6 +158,11 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
     return true;
   }
 
+  /** The seconds that an exchange counts for when the length of a worker's own round is chosen. */
+  double exchangeCost(double seconds) {
+    return seconds;
+  }
+
   /** The steps that are done or held on each shard; only to be read. */
   final long[] shardProgress() {
     return shardProgress;

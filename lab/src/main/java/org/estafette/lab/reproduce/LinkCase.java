@@ -25,7 +25,7 @@ record LinkCase(Crowd crowd, int cost, Coordinator coordinator) {
   enum Coordinator {
     APART("has an unlimited line"),
     ON_LIKE_LINE("has such a line too"),
-    FASTEST("is the fastest machine");
+    FASTEST("is the fastest machine and has an unlimited line");
 
     final String text;
 
