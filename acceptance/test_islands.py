@@ -67,11 +67,15 @@ def test_islands_share_a_run_and_outlast_a_rank(estafette: Estafette) -> None:
     def until_all_push() -> None:
         since = len(run.metrics())
 
-        def points_of_steps() -> set[float]:
-            return {push["tokens"] / push["steps"] for push in run.pushes(since)}
-        train.until(lambda: points_of_steps() == {40, 80, 120}, "pushes of all islands")
+        def points_of_steps() -> list[float]:
+            latest = {push["worker"]: push["tokens"] / push["steps"] for push in run.pushes(since)}
+            return sorted(latest.values())
+
+        # A step has three batches, as in the first island, so one of two ranks repeats a batch.
+        train.until(lambda: points_of_steps() == [120, 120, 160], "pushes of all islands")
 
     until_all_push()
+    train.until(lambda: "do not divide among this island's 2 ranks" in train.screen, "a warning")
     before = ranks_of(two)
     before[1].kill()
     two.until(lambda: not any(rank.is_running() for rank in before), "the end of its ranks")

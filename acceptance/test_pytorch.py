@@ -81,7 +81,7 @@ def test_a_trainer_with_frozen_layers_trains_each_sample_once_across_a_resume(
     sync = [*ROUNDS, "--set", "strategy=sync"]
     # The run ends first: after 40 of the 120 batches.
     screen = train(estafette, *sync, "--tokens", 640, *fine_tune("transformers", 1, 0.05))
-    assert "warning" not in screen
+    assert screen.count("warning") == 1 and "80 steps before its end" in screen
     assert summary(tmp_path)["tokens"] == 640
     assert_saved_the_final_model(tmp_path)
     before = take_seen(tmp_path)

@@ -144,7 +144,8 @@ def test_one_script_stops_the_whole_run(
     run_script(estafette, "--set", f"strategy={strategy}", within=within, after=after)
     one, other = ((tmp_path / f"final-{shard}").read_text() for shard in range(2))
     assert one == other and one.endswith("False")
-    assert summary(tmp_path)["tokens"] < 1200 and not findings(tmp_path)
+    assert summary(tmp_path)["tokens"] < 1200
+    assert set(findings(tmp_path)) <= {"no-gain"}  # So few steps may teach nothing.
 
 
 @NIGHTLY

@@ -255,6 +255,13 @@ class Loop:
                 worker._wait_for_others()
             return
         self.covered = covered if self.steps is None else min(covered, self.steps - first // units)
+        if self._width % self._ranks and len(keys) % self._ranks:
+            worker._warn(
+                f"the run's steps have {self._width} batches, which do not divide among this"
+                f" island's {self._ranks} ranks, so some are trained twice; make ranks times"
+                " batches_per_step the same in all workers, or start a run with"
+                " --set shards.queue=false"
+            )
         # As with DistributedSampler, a rank that runs out before the others repeats a batch.
         self._pending.extend([*own, *[keys[0] if keys else None] * count][:count])
         self._is_short = count < self.plan.batches_per_step

@@ -54,7 +54,6 @@ class Schedules:
         self._searched = self._inside = self._by_hand = self._restarted = False
         self._rates_seen = self._dealt = 0
         self._step = 0.0
-        self._warned: set[str] = set()
 
     def follow(self, scheduler: Any, pace: Optional[float], origin: int) -> None:
         """Takes a scheduler that is made for the whole run. Without a pace, its calls tell that."""
@@ -182,7 +181,7 @@ class Schedules:
         ends_anyway = length is not None and length * worker._shards <= calls * loop.expected_steps
         if loop.plan.kind in ("whole", "epoch") and not (ends_anyway or clock.is_whole):
             if worker._shards > 1 and not worker._counts_on_equal_shares:
-                self._warn(
+                self._worker._warn(
                     f"the script's {type(scheduler).__name__} takes one step for every"
                     f" {worker._shards} of the run, so a schedule that is made for all batches will"
                     f" not end (expected {_ONE_PROCESS})"
@@ -195,12 +194,12 @@ class Schedules:
             return
         is_finite = self._loop is not None and self._loop.plan.kind != "endless"
         if self._restarted and not worker.state:
-            self._warn(
+            self._worker._warn(
                 f"this process goes on after {worker._position:,} steps, but its learning rate"
                 f" seems to begin anew (expected {_BY_RUN})"
             )
         elif worker._shards > 1 and is_finite and not worker._counts_on_equal_shares:
-            self._warn(
+            self._worker._warn(
                 "the script changes its learning rate by its own count, but takes only one of"
                 f" {worker._shards} steps, so its schedule may not end (expected {_BY_RUN})"
             )
@@ -217,16 +216,11 @@ class Schedules:
         if not any(worker._link.of_all((self._by_hand or is_unseen) and not worker._follows_run)):
             return False
         if end - worker._global_step > max(loop.steps / 10, 2 * worker._shards):
-            self._warn(
+            self._worker._warn(
                 "this worker waits after an equal share of the steps, because the script's schedule"
                 f" may count on that (expected {_BY_RUN}; work then follows speed)"
             )
         return True
-
-    def _warn(self, text: str) -> None:
-        if text not in self._warned:
-            self._warned.add(text)
-            self._worker._warn(text)
 
 
 def _base() -> Any:

@@ -137,6 +137,7 @@ class Worker:
         self._overflows = 0
         self._steps = 0
         self._warnings: list[str] = []
+        self._warned: set[str] = set()
         self._evaluator: Optional[Measure] = None
         self._saved_state = "{}"
         self._end: Optional[str] = None
@@ -384,9 +385,11 @@ class Worker:
             _system.leave_signals_to_node()
 
     def _warn(self, text: str) -> None:
-        """The worker shows it with the next round."""
-        print(f"estafette: {text}", file=sys.stderr)
-        self._warnings.append(text)
+        """The worker shows it with the next round, and only once."""
+        if text not in self._warned:
+            self._warned.add(text)
+            print(f"estafette: {text}", file=sys.stderr)
+            self._warnings.append(text)
 
     def _check_seed(self) -> None:
         """Identical losses tell the same, but only of workers that start from the same version."""

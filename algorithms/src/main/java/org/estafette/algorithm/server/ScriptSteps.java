@@ -44,7 +44,8 @@ final class ScriptSteps extends SharedSteps {
   double exchangeCost(double seconds) {
     boolean alone =
         workers.active.count() == 1
-            && workers.all().stream().anyMatch(w -> w.participation.aside() && w.timings.speedKnown());
+            && workers.all().stream()
+                .anyMatch(w -> w.participation.aside() && w.timings.speedKnown());
     return alone ? Math.max(seconds, Math.min(RARER_ALONE * seconds, MOST_COST_ALONE)) : seconds;
   }
 
