@@ -75,7 +75,7 @@ def test_islands_share_a_run_and_outlast_a_rank(estafette: Estafette) -> None:
         train.until(lambda: points_of_steps() == [120, 120, 160], "pushes of all islands")
 
     until_all_push()
-    train.until(lambda: "do not divide among this island's 2 ranks" in train.screen, "a warning")
+    two.until(lambda: "do not divide among this island's 2 ranks" in two.screen, "a warning")
     before = ranks_of(two)
     before[1].kill()
     two.until(lambda: not any(rank.is_running() for rank in before), "the end of its ranks")
