@@ -182,7 +182,7 @@ final class TrainingProgramTest {
             """
             for epoch in range(2):
                 for batch in worker.share(range(101)):
-                    if worker.shard == 1 and worker.position == 60 and not os.path.exists("died"):
+                    if (epoch, batch) == (1, 20) and not os.path.exists("died"):
                         note("died", batch)
                         os._exit(1)
                     note("seen", 101 * epoch + batch)
