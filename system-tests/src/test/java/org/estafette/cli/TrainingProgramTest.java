@@ -180,11 +180,19 @@ final class TrainingProgramTest {
     List<String> program =
         numpyScript(
             """
+            import time
+            replaces = os.path.exists("died-" + index)
             for epoch in range(2):
                 for batch in worker.share(range(101)):
                     if (epoch, batch) == (1, 20) and not os.path.exists("died"):
                         note("died", batch)
+                        note("died-" + index, batch)
                         os._exit(1)
+                    if replaces:
+                        note("back", batch)
+                    # Otherwise the data might end before the replacement has started.
+                    while (epoch, batch) == (1, 60) and not os.path.exists("back"):
+                        time.sleep(0.01)
                     note("seen", 101 * epoch + batch)
                     model["slope"] += 0.01
                     worker.step()
