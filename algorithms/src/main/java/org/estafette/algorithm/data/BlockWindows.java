@@ -7,7 +7,8 @@ import org.estafette.algorithm.random.Permutations;
 
 /**
  * Numbers the training windows of one source of {@link CorpusBlocks}. Consecutive numbers stay in a
- * block, whose windows are shuffled. The blocks have a random order too, after the first.
+ * block, whose windows are shuffled. The blocks have a random order too, after the first, but those
+ * that continue each other stay together.
  *
  * <p>A block whose size is only estimated gets fewer numbers than it probably has windows. Those
  * that are left over come first in the next pass.
@@ -37,9 +38,14 @@ final class BlockWindows {
     this.key = CounterRandom.key(seed, source);
     CorpusBlocks.Source known = corpus.sources().get(source);
     long[] tokens = known.tokens();
+    int[] chains =
+        IntStream.rangeClosed(0, tokens.length)
+            .filter(block -> block == tokens.length || !corpus.continues(source, block))
+            .toArray();
     this.order =
-        IntStream.range(0, tokens.length)
-            .map(i -> i == 0 ? 0 : 1 + (int) Permutations.at(key, tokens.length - 1, i - 1))
+        IntStream.range(0, chains.length - 1)
+            .map(i -> i == 0 ? 0 : 1 + (int) Permutations.at(key, chains.length - 2, i - 1))
+            .flatMap(chain -> IntStream.range(chains[chain], chains[chain + 1]))
             .filter(block -> tokens[block] > 1)
             .toArray();
     this.starts = new long[order.length + 1];
@@ -72,8 +78,8 @@ final class BlockWindows {
     int block = order[place];
     long tokens = corpus.tokens(source, block);
     corpus.expect(source, order[(place + 1) % order.length]);
-    if (windows(tokens) < numbers) {
-      corpus.fellShort(source);
+    if (within >= windows(tokens)) {
+      corpus.fellShort(source, length);
     }
     if (tokens < 2) {
       block = order[0];

@@ -21,7 +21,10 @@ public interface CorpusBlocks {
   /** In the order of the run's paths. */
   List<Source> sources();
 
-  /** The true number of a block's training tokens. It waits until the block is there. */
+  /**
+   * The true number of a block's training tokens. It waits until the block is there. A damaged
+   * block may have fewer than were counted.
+   */
   long tokens(int source, int block);
 
   /**
@@ -35,6 +38,19 @@ public interface CorpusBlocks {
   /** The block will not be needed again soon. */
   void finished(int source, int block);
 
-  /** A block has far fewer tokens than its estimate, so some are used twice. */
-  void fellShort(int source);
+  /**
+   * Whether a block goes on in the files where the one before it ends, as in compressed files. Such
+   * a chain of blocks is best read in order and from its first block, since a reader that begins
+   * elsewhere has to pass over all before. Block 1 never continues block 0.
+   */
+  default boolean continues(int source, int block) {
+    return false;
+  }
+
+  /**
+   * Is called for each window that repeats text because its block has fewer tokens than expected.
+   *
+   * @param tokens those of the window
+   */
+  void fellShort(int source, int tokens);
 }

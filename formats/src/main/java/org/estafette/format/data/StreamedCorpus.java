@@ -271,7 +271,7 @@ public final class StreamedCorpus implements CorpusBlocks {
   }
 
   @Override
-  public void fellShort(int source) {
+  public void fellShort(int source, int tokens) {
     if (!toldOfRepeats.getAndSet(true)) {
       notices.accept(
           Notice.caution(
