@@ -13,22 +13,29 @@ import org.estafette.format.data.UnreadableDataException;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
 import org.estafette.platform.Platform;
+import org.estafette.training.checkpoint.CheckpointStore;
+import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.config.ConfigWriter;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.StreamSection;
 import org.estafette.training.feature.privacy.PrivateResume;
 import org.estafette.training.feature.privacy.PrivateRun;
 import org.estafette.training.feature.regions.RegionPlacement;
 import org.estafette.training.feed.ConfigSource;
 import org.estafette.training.feed.DataUse;
 import org.estafette.training.feed.ResumedEpochs;
+import org.estafette.training.feed.ResumedStream;
+import org.estafette.training.feed.SavedPlace;
 import org.estafette.training.feed.TableSettings;
 import org.estafette.training.files.DataCheck;
 import org.estafette.training.files.DataManifest;
 import org.estafette.training.memory.Placement;
 import org.estafette.training.record.RunFolder;
+import org.estafette.training.run.CheckpointPlace;
 import org.estafette.training.run.FittedInputs;
 import org.estafette.training.run.RunInputs;
 import org.estafette.training.run.RunParts;
+import org.estafette.training.run.StateCheckpoints;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -56,13 +63,15 @@ public record OpenedRun(
    * @param text of its config.conf
    * @param metricsBytes size of its metrics file
    * @param data its manifest; null if it had none
+   * @param stream opens its text where it was; null unless that is streamed
    */
   record Previous(
       Supplier<RunConfig> config,
       String text,
       long metricsBytes,
       @Nullable DataManifest data,
-      DataCheck.Occasion occasion) {}
+      DataCheck.Occasion occasion,
+      @Nullable ResumedStream stream) {}
 
   /** A new run. */
   public static OpenedRun fresh(RunConfig config, @Nullable Path out, ConfigSource source) {
@@ -83,9 +92,16 @@ public record OpenedRun(
       TableSettings.checkResume(before.get(), config);
     }
     boolean hasEpochs = !config.epochs().off() || config.data().size() > 0;
+    RunConfig now = hasEpochs ? ResumedEpochs.asBegun(before.get(), config) : config;
+    boolean streamed = StreamSection.of(now).enabled();
+    StoredCheckpoint newest =
+        streamed || ResumedSchedule.applies(now)
+            ? new CheckpointStore(folder.checkpoints(), 1).latest().checkpoint()
+            : null;
     return new OpenedRun(
-        ResumedSchedule.of(
-            folder, before, hasEpochs ? ResumedEpochs.asBegun(before.get(), config) : config),
+        newest != null && ResumedSchedule.applies(now)
+            ? ResumedSchedule.of(newest, before, now)
+            : now,
         folder,
         null,
         new Previous(
@@ -93,9 +109,19 @@ public record OpenedRun(
             Files.readString(folder.config()),
             metricsBytes(folder),
             DataManifest.read(folder).orElse(null),
-            occasion),
+            occasion,
+            newest != null && streamed ? stream(before.get(), newest) : null),
         ConfigSource.SAME,
         null);
+  }
+
+  /** Null if the run has not streamed its text so far. */
+  private static @Nullable ResumedStream stream(RunConfig before, StoredCheckpoint checkpoint)
+      throws IOException {
+    SavedPlace place = CheckpointPlace.inData(checkpoint).orElse(null);
+    return place != null || StreamSection.of(before).enabled()
+        ? new ResumedStream(before, StateCheckpoints.withoutModel(checkpoint), place)
+        : null;
   }
 
   /** A copy with another configuration and folder; the folder is null if not yet created. */
@@ -109,13 +135,17 @@ public record OpenedRun(
    */
   public RunInputs openInputs(ReadProgress progress, Consumer<Notice> notices)
       throws UnreadableDataException {
-    DataUse use =
-        previous == null
-            ? new DataUse.New(source)
-            : config.epochs().off()
-                ? DataUse.RECORDED
-                : new DataUse.Resumed(previous.config().get());
-    return RunInputs.open(config, use, progress, notices);
+    return RunInputs.open(config, dataUse(), progress, notices);
+  }
+
+  private DataUse dataUse() {
+    if (previous == null) {
+      return new DataUse.New(source);
+    }
+    if (previous.stream() != null) {
+      return previous.stream();
+    }
+    return config.epochs().off() ? DataUse.RECORDED : new DataUse.Resumed(previous.config().get());
   }
 
   /** The same on the best device into which the run fits. */
@@ -166,7 +196,7 @@ public record OpenedRun(
    * @throws org.estafette.actor.config.ConfigException if the run cannot go on with that data
    */
   public OpenedRun checked(RunParts parts, Consumer<Notice> notices) throws IOException {
-    if (previous != null && parts.feed().streams()) {
+    if (previous != null && previous.stream() == null && parts.feed().streams()) {
       ResumedEpochs.cautionOfPasses(previous.config().get(), parts.config()).ifPresent(notices);
     }
     DataManifest manifest =

@@ -1,57 +1,77 @@
 package org.estafette.actor.session;
 
-import java.io.IOException;
+import com.typesafe.config.Config;
 import java.util.function.Supplier;
 import org.estafette.algorithm.schedule.WarmupStableDecay;
-import org.estafette.training.checkpoint.CheckpointStore;
 import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.Settings;
-import org.estafette.training.method.ConfiguredMethods;
-import org.estafette.training.record.RunFolder;
+import org.estafette.training.config.StreamSection;
+import org.estafette.training.model.BaseSettings;
+import org.estafette.training.run.CheckpointPlace;
+import org.estafette.training.run.CheckpointPlace.Rate;
 
-/** Keeps the learning rate from jumping when a run with a stable phase gets another length. */
+/** Has a run go on at the learning rate of its checkpoint, whatever has changed since. */
 final class ResumedSchedule {
-  /** Any number will do, since the schedule's options are shares of the run. */
-  private static final long STEPS = 1_000_000;
+  private static final String FROM = "schedule.from";
+  private static final String FIRST = "schedule.first";
 
-  private static final String REASON =
-      "the rate goes on from where the run was when its length changed";
+  /** A smaller jump, as a share of the peak, is left alone. */
+  private static final double TOLERANCE = 1e-3;
+
+  private static final String REASON = "the rate goes on from that of the checkpoint";
 
   private ResumedSchedule() {}
 
-  /** The configuration with a schedule that begins at the run's newest checkpoint, if need be. */
-  static RunConfig of(RunFolder folder, Supplier<RunConfig> begun, RunConfig now)
-      throws IOException {
-    if (!now.schedule().kind().name().equals(WarmupStableDecay.Provider.KIND)
-        || now.typed("schedule.from")
-        || now.typed("schedule.first")) {
-      return now;
-    }
+  /** Other runs with a cosine jump to their new schedule, as they do in PyTorch. */
+  static boolean applies(RunConfig now) {
+    String kind = now.schedule().kind().name();
+    boolean pretraining =
+        StreamSection.of(now).enabled() || !BaseSettings.architecture(now).isEmpty();
+    return (kind.equals(WarmupStableDecay.Provider.KIND) || (kind.equals("cosine") && pretraining))
+        && !now.typed(FROM)
+        && !now.typed(FIRST)
+        && now.inner().rate() > 0;
+  }
+
+  /** The configuration with a schedule that begins at the checkpoint, if need be. */
+  static RunConfig of(StoredCheckpoint checkpoint, Supplier<RunConfig> begun, RunConfig now) {
     RunConfig before = begun.get();
     long size = before.data().size();
     double tokens =
         !now.epochs().off() && !now.epochs().equals(before.epochs())
             ? now.epochs().of(size) * size
             : now.tokens();
+    double done = checkpoint.attributes().get("tokens") instanceof Number n ? n.doubleValue() : 0;
+    if (done == 0 || done >= tokens) {
+      return now;
+    }
+    Rate had = CheckpointPlace.rate(checkpoint).orElseGet(() -> probableRate(before, done));
+    Rate planned = CheckpointPlace.rateOf(now, done / tokens);
+    // A user who gives another peak and nothing else wants the rate to follow at once.
     if (before.tokens() == tokens
-        && before.schedule().kind().name().equals(now.schedule().kind().name())) {
+        && Math.abs(had.now() / had.peak() - planned.now() / planned.peak()) < TOLERANCE) {
       return now;
     }
-    StoredCheckpoint newest = new CheckpointStore(folder.checkpoints(), 1).latest().checkpoint();
-    double done =
-        newest != null && newest.attributes().get("tokens") instanceof Number n
-            ? n.doubleValue()
-            : 0;
-    if (done == 0 || done >= tokens || now.inner().rate() == 0) {
-      return now;
-    }
-    double rate =
-        ConfiguredMethods.rate(before, STEPS)
-            .at(ConfiguredMethods.scheduleSteps(before, STEPS) * done / before.tokens());
     return now.with(
         Settings.NONE
-            .withDerived("schedule.from", done / tokens, REASON)
-            .withDerived("schedule.first", Math.min(1, rate / now.inner().rate()), REASON));
+            .withDerived(FROM, done / tokens, REASON)
+            .withDerived(FIRST, Math.min(1, had.now() / planned.peak()), REASON));
+  }
+
+  /**
+   * For a checkpoint without its rate. If the run has got another length since, the place and the
+   * rate at which that happened tell the former length.
+   */
+  private static Rate probableRate(RunConfig before, double done) {
+    Config keys = before.source().getConfig("estafette");
+    double changedAt = keys.getDouble(FROM) * before.tokens();
+    if (done >= changedAt) {
+      return CheckpointPlace.rateOf(before, done / before.tokens());
+    }
+    double tokens = changedAt / (1 - keys.getDouble("schedule.cooldown") * keys.getDouble(FIRST));
+    return CheckpointPlace.rateOf(
+        before.with(Settings.NONE.withDerived(FROM, 0, REASON).withDerived(FIRST, 0, REASON)),
+        done / tokens);
   }
 }

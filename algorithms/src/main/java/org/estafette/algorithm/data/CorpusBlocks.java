@@ -21,6 +21,12 @@ public interface CorpusBlocks {
   /** In the order of the run's paths. */
   List<Source> sources();
 
+  /** The training tokens of each block as they were estimated before it was counted. */
+  long[] estimates(int source);
+
+  /** A word that is the same for two sources with the same blocks, wherever their files lie. */
+  String identity(int source);
+
   /**
    * The true number of a block's training tokens. It waits until the block is there. A damaged
    * block may have fewer than were counted.

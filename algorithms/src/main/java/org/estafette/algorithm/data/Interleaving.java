@@ -40,6 +40,21 @@ final class Interleaving {
     return before(sequence, rest);
   }
 
+  /** The fewest elements among which so many come from the sequence; at most 2^60. */
+  long elementsWith(long count, int sequence) {
+    long low = 0;
+    long high = 1L << 60;
+    while (low < high) {
+      long middle = (low + high) / 2;
+      if (countBefore(middle, sequence) < count) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+
   /** Of the first elements that the sequences from i on give, those of sequence i. */
   private long before(int i, long elements) {
     // The product may exceed 64 bits. A double comes close, and the remainder's low bits are exact.

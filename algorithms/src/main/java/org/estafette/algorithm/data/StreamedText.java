@@ -1,27 +1,43 @@
 package org.estafette.algorithm.data;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.estafette.algorithm.data.StreamPosition.Numbering;
+import org.estafette.algorithm.data.StreamPosition.Span;
+import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 
 /**
  * Text that is read block by block while it is trained on. Its one shard interleaves the windows of
  * its sources. Each validation batch comes from one source, so that each has a loss of its own.
  *
- * <p>Filling a batch may have to wait for a block.
+ * <p>From a {@link StreamPosition} on, samples stand for the windows that it has left. Filling a
+ * batch may have to wait for a block.
  */
 public final class StreamedText implements CountedEpochs, TracedData, Dataset {
   /** Weights count to this precision. */
   private static final double WEIGHT_UNITS = 1 << 20;
+
+  /**
+   * The passes over a source in which no window is repeated while another is unused. Each costs all
+   * workers their stretches, and further passes teach little anyway (arXiv 2305.16264).
+   */
+  private static final int STRICT_PASSES = 4;
 
   private final CorpusBlocks corpus;
   private final Tokenizer tokenizer;
   private final TracedData trace;
   private final int length;
   private final BlockWindows[] windows;
+  private final StreamPosition start;
+  private final UnusedWindows[] unused;
+  private final boolean weighted;
   private final long[] shares;
   private final Interleaving training;
 
@@ -33,6 +49,7 @@ public final class StreamedText implements CountedEpochs, TracedData, Dataset {
   /**
    * @param weights of the sources; empty to go through all of them once in a pass
    * @param length the tokens of a sequence
+   * @param start for these sources, in their order
    * @throws IllegalArgumentException if there is too little text
    */
   public StreamedText(
@@ -41,16 +58,33 @@ public final class StreamedText implements CountedEpochs, TracedData, Dataset {
       TracedData trace,
       List<Double> weights,
       int length,
-      long seed) {
+      long seed,
+      StreamPosition start) {
     this.corpus = corpus;
     this.tokenizer = tokenizer;
     this.trace = trace;
     this.length = length;
     int count = corpus.sources().size();
-    this.windows =
-        IntStream.range(0, count)
-            .mapToObj(i -> new BlockWindows(corpus, i, length, seed))
-            .toArray(BlockWindows[]::new);
+    this.start = start;
+    this.weighted = !weights.isEmpty();
+    this.windows = new BlockWindows[count];
+    this.unused = new UnusedWindows[count];
+    for (int i = 0; i < count; i++) {
+      long key = CounterRandom.key(seed, i);
+      StreamPosition.Source was = startOf(i, key);
+      windows[i] = new BlockWindows(corpus, i, length, was.key(), was.numbering());
+      List<Span> used =
+          was.length() == length
+              ? was.used()
+              : windows[i].blocksOf(
+                  new BlockWindows(corpus, i, was.length(), was.key(), was.numbering()),
+                  was.used());
+      // Another seed cannot shuffle a source anew, but it has the run go on with other text.
+      long begin = key == was.key() ? 0 : Math.floorMod(key, windows[i].count());
+      unused[i] =
+          new UnusedWindows(
+              windows[i].count(), new UnusedWindows.Progress(was.passes(), used), begin);
+    }
     double sum = weights.stream().mapToDouble(weight -> weight).sum();
     this.shares =
         IntStream.range(0, count)
@@ -66,6 +100,140 @@ public final class StreamedText implements CountedEpochs, TracedData, Dataset {
         corpus.sources().stream().mapToLong(CorpusBlocks.Source::heldOut).max().orElse(0));
     this.validation =
         new Interleaving(Arrays.stream(validated).mapToLong(i -> shares[i]).toArray());
+  }
+
+  private StreamPosition.Source startOf(int source, long key) {
+    boolean counted = corpus.sources().get(source).counted();
+    if (source >= start.sources().size()) {
+      Numbering numbering = counted ? Numbering.COUNTED : Numbering.ESTIMATED;
+      return new StreamPosition.Source("", key, length, numbering, 0, List.of());
+    }
+    return counted ? start.sources().get(source).counted() : start.sources().get(source);
+  }
+
+  /** The position that it was made with. */
+  public StreamPosition start() {
+    return start;
+  }
+
+  /** The position once these samples have been trained on. */
+  public StreamPosition positionAfter(List<Span> samples) {
+    List<StreamPosition.Source> all = new ArrayList<>();
+    for (int i = 0; i < windows.length; i++) {
+      int source = i;
+      UnusedWindows.Progress progress =
+          unused[i].after(
+              samples.stream()
+                  .map(span ->
+                      new Span(takenBefore(span.from(), source), takenBefore(span.to(), source)))
+                  .toList());
+      all.add(
+          new StreamPosition.Source(
+              corpus.identity(i),
+              windows[i].key(),
+              length,
+              windows[i].numbering(),
+              progress.passes(),
+              progress.used()));
+    }
+    start.sources().stream().skip(windows.length).forEach(all::add);
+    return new StreamPosition(0, all);
+  }
+
+  private long takenBefore(long sample, int source) {
+    return training.countBefore(Math.max(0, sample - start.sample()), source);
+  }
+
+  /**
+   * A position that a checkpoint has saved, for this text's sources. They are recognised by their
+   * content. One that would otherwise repeat text too early is to be counted.
+   *
+   * @param sample with which the run goes on
+   * @param end the samples of the whole run
+   */
+  public StreamPosition goingOnFrom(StreamPosition saved, long sample, long end) {
+    List<StreamPosition.Source> others = new ArrayList<>(saved.sources());
+    List<StreamPosition.Source> all = new ArrayList<>();
+    for (int i = 0; i < windows.length; i++) {
+      String identity = corpus.identity(i);
+      StreamPosition.Source was =
+          others.stream().filter(s -> s.identity().equals(identity)).findFirst().orElse(null);
+      others.remove(was);
+      if (was == null) {
+        was =
+            new StreamPosition.Source(
+                identity, windows[i].key(), length, windows[i].numbering(), 0, List.of());
+      }
+      double used =
+          (double) was.used().stream().mapToLong(Span::count).sum() * was.length() / length;
+      boolean runsOut =
+          training.countBefore(Math.max(0, end - sample), i) > windows[i].count() - used;
+      all.add(runsOut || corpus.sources().get(i).counted() ? was.counted() : was);
+    }
+    all.addAll(others);
+    return new StreamPosition(sample, all);
+  }
+
+  /** Whether a run of so many samples would repeat text of a source, and leave other text out. */
+  public boolean needsCount(long end) {
+    return IntStream.range(0, windows.length)
+        .anyMatch(
+            i -> !corpus.sources().get(i).counted() && takenBefore(end, i) > unused[i].rest());
+  }
+
+  /** Equal for two texts if each sample stands for the same window in both. */
+  public String numbering() {
+    StringBuilder all = new StringBuilder(start.encode());
+    for (int i = 0; i < windows.length; i++) {
+      all.append(
+          String.format(
+              Locale.ROOT,
+              " %s %d %d %d %d",
+              corpus.identity(i),
+              length,
+              windows[i].count(),
+              shares[i],
+              CounterRandom.key(windows[i].key(), unused[i].number(0))));
+    }
+    return all.toString();
+  }
+
+  /**
+   * The steps at which a source has been gone through, in ascending order. If each is reached only
+   * once all before it are taken, a source repeats only when it has run out. After the last, that
+   * holds for the steps of {@link #stepsOfLongestPass}.
+   */
+  public List<Long> endsOfPasses(int batchSize) {
+    if (start.sample() == 0 && (!weighted || windows.length == 1)) {
+      return List.of();
+    }
+    TreeSet<Long> ends = new TreeSet<>();
+    for (int i = 0; i < windows.length; i++) {
+      for (int pass = 0; pass < STRICT_PASSES; pass++) {
+        ends.add(endOfPass(i, pass, batchSize));
+      }
+    }
+    ends.add(start.sample() / batchSize);
+    return List.copyOf(ends.headSet(endOfPass(longest(), STRICT_PASSES - 1, batchSize), true));
+  }
+
+  private long endOfPass(int source, int pass, int batchSize) {
+    long taken = unused[source].rest() + pass * windows[source].count();
+    return Math.ceilDiv(start.sample() + training.elementsWith(taken, source), batchSize);
+  }
+
+  /** The steps in which the source that lasts longest is gone through. */
+  public long stepsOfLongestPass(int batchSize) {
+    return weighted
+        ? Math.ceilDiv(training.elementsWith(windows[longest()].count(), longest()), batchSize)
+        : stepsOfEpochs(0, 1, batchSize);
+  }
+
+  private int longest() {
+    return IntStream.range(0, windows.length)
+        .boxed()
+        .max(Comparator.comparingDouble(i -> (double) windows[i].count() / shares[i]))
+        .orElseThrow();
   }
 
   /** Where its tokens come from. */
@@ -111,9 +279,10 @@ public final class StreamedText implements CountedEpochs, TracedData, Dataset {
   public void fill(Batch batch, int shard, long step) {
     Batch.Tokens into = WindowDataset.tokensOf(batch, length);
     for (int row = 0; row < into.size(); row++) {
-      long sample = step * into.size() + row;
+      // Samples before the start are taken again only if a checkpoint has been lost.
+      long sample = Math.abs(step * into.size() + row - start.sample());
       int source = training.sequenceOf(sample);
-      windows[source].copy(training.countBefore(sample, source), into, row);
+      windows[source].copy(unused[source].number(training.countBefore(sample, source)), into, row);
     }
   }
 

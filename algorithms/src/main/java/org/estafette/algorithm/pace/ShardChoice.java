@@ -1,6 +1,7 @@
 package org.estafette.algorithm.pace;
 
 import java.util.Arrays;
+import java.util.List;
 import org.apiguardian.api.API;
 
 /** Which shard a worker trains on next. */
@@ -40,8 +41,15 @@ public interface ShardChoice {
    * only a part of the data.
    *
    * @param passSteps the whole steps of a pass over the data
+   * @param ends further steps that are handed out only once all earlier ones have been, in
+   *     ascending order; passes are counted from the latest of them
    */
-  record InStretches(long passSteps) implements ShardChoice {
+  record InStretches(long passSteps, List<Long> ends) implements ShardChoice {
+    /** With passes alone. */
+    public InStretches(long passSteps) {
+      this(passSteps, List.of());
+    }
+
     @Override
     public int choose(int slot, long[] sizes, long[] progress, double uniform) {
       return 0;

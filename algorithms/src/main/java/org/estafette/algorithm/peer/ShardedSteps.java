@@ -45,7 +45,7 @@ final class ShardedSteps {
     this.shards = List.of(new SampleQueue(batch));
     this.batch = batch;
     this.budget = budget;
-    this.stretches = new Stretches(shards.getFirst(), batch, choice.passSteps());
+    this.stretches = new Stretches(shards.getFirst(), batch, choice);
     this.ofScripts = null;
   }
 

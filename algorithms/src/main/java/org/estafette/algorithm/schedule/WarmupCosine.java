@@ -45,6 +45,15 @@ public record WarmupCosine(double total, double warmup, double peak, double floo
   public static final class Provider implements LearningRateProvider {
     static final Option<Double> WARMUP =
         Option.number("warmup", 0.03, Range.below(0, 1), "Share of the run in which it rises.");
+    static final Option<Double> FROM =
+        Option.number(
+            "from",
+            0,
+            Range.below(0, 1),
+            "Share of the run from which it goes on. A resume sets it if the rate would jump.");
+    static final Option<Double> FIRST =
+        Option.number(
+            "first", 0, Range.within(0, 1), "Rate at that place, as a share of the peak.");
     private static final Option<Double> FLOOR =
         Option.number(
             "floor",
@@ -54,16 +63,19 @@ public record WarmupCosine(double total, double warmup, double peak, double floo
 
     @Override
     public MethodInfo methodInfo() {
-      return MethodInfo.of("cosine", "Linear warm-up, then a cosine.", WARMUP, FLOOR);
+      return MethodInfo.of("cosine", "Linear warm-up, then a cosine.", WARMUP, FLOOR, FROM, FIRST);
     }
 
     @Override
     public LearningRate create(double peak, double steps, OptionValues options) {
       double warmup = options.get(WARMUP);
       double floor = options.get(FLOOR);
-      return warmup == 0 && floor == 1
-          ? LearningRate.constant(peak)
-          : new WarmupCosine(steps, warmup * steps, peak, floor * peak);
+      if (warmup == 0 && floor == 1) {
+        return LearningRate.constant(peak);
+      }
+      WarmupCosine whole = new WarmupCosine(steps, warmup * steps, peak, floor * peak);
+      double from = options.get(FROM);
+      return from == 0 ? whole : new ResumedCosine(whole, from * steps, options.get(FIRST) * peak);
     }
   }
 }

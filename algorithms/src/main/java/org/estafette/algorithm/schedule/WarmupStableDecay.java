@@ -39,15 +39,6 @@ public record WarmupStableDecay(
     private static final Option<Double> COOLDOWN =
         Option.number(
             "cooldown", 0.2, Range.within(0, 1), "Share of the run in which it falls to 0.");
-    private static final Option<Double> FROM =
-        Option.number(
-            "from",
-            0,
-            Range.below(0, 1),
-            "Share of the run at which it begins. A resume with another length sets it.");
-    private static final Option<Double> FIRST =
-        Option.number(
-            "first", 0, Range.within(0, 1), "Rate at that place, as a share of the peak.");
 
     @Override
     public MethodInfo methodInfo() {
@@ -56,8 +47,8 @@ public record WarmupStableDecay(
           "Linear warm-up, a stable rate, then a linear cooldown.",
           WarmupCosine.Provider.WARMUP,
           COOLDOWN,
-          FROM,
-          FIRST);
+          WarmupCosine.Provider.FROM,
+          WarmupCosine.Provider.FIRST);
     }
 
     @Override
@@ -67,8 +58,8 @@ public record WarmupStableDecay(
           steps * options.get(WarmupCosine.Provider.WARMUP),
           steps * options.get(COOLDOWN),
           peak,
-          steps * options.get(FROM),
-          peak * options.get(FIRST));
+          steps * options.get(WarmupCosine.Provider.FROM),
+          peak * options.get(WarmupCosine.Provider.FIRST));
     }
   }
 }

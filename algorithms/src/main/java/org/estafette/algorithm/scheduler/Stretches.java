@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.scheduler.SampleQueue.Range;
 import org.jspecify.annotations.Nullable;
 
@@ -32,15 +34,21 @@ public final class Stretches {
   /** The samples that the passes cover. */
   private final Range all;
 
+  /**
+   * The samples at which a pass begins early, and those at which the first begins and the last
+   * ends.
+   */
+  private final TreeSet<Long> ends = new TreeSet<>();
+
   /** By machine, the sample after its latest round. */
   private final Map<Integer, Long> places = new TreeMap<>();
 
   /**
    * @param batch the samples of a whole step
-   * @param passSteps the whole steps of a pass over the data
    */
-  public Stretches(SampleQueue queue, int batch, long passSteps) {
-    this(queue, batch, passSteps, new Range(0, Long.MAX_VALUE));
+  public Stretches(SampleQueue queue, int batch, ShardChoice.InStretches passes) {
+    this(queue, batch, passes.passSteps(), new Range(0, Long.MAX_VALUE));
+    passes.ends().forEach(step -> ends.add(step * batch));
   }
 
   /** For the epochs of a script's loop. */
@@ -51,6 +59,8 @@ public final class Stretches {
 
   private Stretches(SampleQueue queue, int batch, long passSteps, Range all) {
     this.all = all;
+    this.ends.add(all.from());
+    this.ends.add(all.to());
     this.queue = queue;
     this.batch = batch;
     this.pass = Math.clamp(passSteps, 1, MOST_STEPS) * batch;
@@ -78,13 +88,20 @@ public final class Stretches {
 
   /** What is left of the present pass; the next one if that is nothing. */
   private List<Range> open(int unit) {
-    long end = all.from() + Math.ceilDiv(queue.fresh() - all.from(), pass) * pass;
+    long end = endOfPass(queue.fresh());
     List<Range> open = new ArrayList<>(queue.returned());
     open.add(new Range(queue.fresh(), end));
     open.replaceAll(
         range -> new Range(range.from(), Math.min(range.to(), all.to())).inUnitsOf(unit));
     open.removeIf(range -> range.count() == 0);
-    return open.isEmpty() ? List.of(new Range(end, Math.min(end + pass, all.to()))) : open;
+    return open.isEmpty() ? List.of(new Range(end, endOfPass(end + 1))) : open;
+  }
+
+  /** The first end of a pass from that sample on. */
+  private long endOfPass(long sample) {
+    long begin = Objects.requireNonNullElse(ends.floor(sample), all.from());
+    long end = begin + Math.ceilDiv(sample - begin, pass) * pass;
+    return Math.min(end, Objects.requireNonNullElse(ends.ceiling(sample), all.to()));
   }
 
   /** Null if the machine has come to the end of its stretch. */

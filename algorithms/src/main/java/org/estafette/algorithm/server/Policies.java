@@ -81,8 +81,8 @@ record Policies<S extends StepSharing>(
     if (plan.shards().equals(ScriptQueue.CHOICE)) {
       return new ScriptSteps(plan, workers);
     }
-    if (plan.shards() instanceof ShardChoice.InStretches(long passSteps)) {
-      return new StretchedSteps(plan, workers, passSteps);
+    if (plan.shards() instanceof ShardChoice.InStretches passes) {
+      return new StretchedSteps(plan, workers, passes);
     }
     return plan.shards() instanceof ShardChoice.Shared
         ? new SharedSteps(plan, workers)

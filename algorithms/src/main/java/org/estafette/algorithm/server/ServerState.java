@@ -330,6 +330,32 @@ public record ServerState(
     return copy(finished, progress, workers.stream().map(WorkerRecord::gone).toList(), vectors);
   }
 
+  /**
+   * This state for data whose samples have been numbered anew, and of which that many first ones
+   * count as done. Rounds in progress are dropped.
+   */
+  @API(status = API.Status.INTERNAL)
+  public ServerState renumbered(long done) {
+    return new ServerState(
+        schema,
+        epoch,
+        version,
+        counter,
+        localSteps,
+        tokens,
+        sent,
+        finished,
+        shardProgress,
+        workers.stream().map(WorkerRecord::gone).toList(),
+        held,
+        windowEnds,
+        vectors,
+        guard,
+        List.of(),
+        model,
+        done);
+  }
+
   private ServerState copy(
       boolean ended,
       long[] progress,

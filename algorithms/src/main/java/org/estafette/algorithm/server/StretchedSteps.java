@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.estafette.algorithm.data.StepNumbers;
+import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.scheduler.Samples;
 import org.estafette.algorithm.scheduler.Stretches;
 import org.estafette.algorithm.scheduler.Work;
@@ -15,9 +16,9 @@ import org.estafette.algorithm.scheduler.Work;
 final class StretchedSteps extends SharedSteps {
   private final Stretches stretches;
 
-  StretchedSteps(ServerPlan plan, KnownWorkers workers, long passSteps) {
+  StretchedSteps(ServerPlan plan, KnownWorkers workers, ShardChoice.InStretches passes) {
     super(plan, workers);
-    this.stretches = new Stretches(queue, batch, passSteps);
+    this.stretches = new Stretches(queue, batch, passes);
   }
 
   /** A worker that cannot divide a batch takes a whole one for the last samples. */

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import org.estafette.algorithm.pace.ShardChoice;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,7 +20,8 @@ final class StretchesTest {
   private static final int BLOCK = 40 * BATCH;
 
   private final SampleQueue queue = new SampleQueue(BATCH);
-  private final Stretches stretches = new Stretches(queue, BATCH, PASS);
+  private final Stretches stretches =
+      new Stretches(queue, BATCH, new ShardChoice.InStretches(PASS));
   private final int[] uses = new int[2 * PASS * BATCH];
 
   private Samples take(int machine, int steps, int ofStep) {

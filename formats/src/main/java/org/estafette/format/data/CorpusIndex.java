@@ -21,7 +21,12 @@ import org.jspecify.annotations.Nullable;
  * @param version changes whenever a block may have other tokens
  */
 record CorpusIndex(
-    List<CorpusBlocks.Source> sources, List<Copy> copies, String digest, String version) {
+    List<CorpusBlocks.Source> sources,
+    List<Copy> copies,
+    String digest,
+    String version,
+    List<long[]> estimates,
+    List<String> identities) {
   /** The name under which a coordinator serves it, which is like that of a file. */
   static final String NAME = KnownDigests.ofLines(List.of("the index of a corpus"));
 
@@ -69,7 +74,9 @@ record CorpusIndex(
             .toList(),
         copies.stream().map(copy -> new Copy("", copy.listing())).toList(),
         "",
-        KnownDigests.ofLines(List.of(version)));
+        KnownDigests.ofLines(List.of(version)),
+        estimates,
+        identities);
   }
 
   byte[] json() throws IOException {

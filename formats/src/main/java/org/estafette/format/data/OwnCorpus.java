@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.estafette.algorithm.data.CorpusBlocks;
@@ -137,8 +138,10 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
    *
    * @param counts whether to read all others too, without keeping them
    */
-  CorpusIndex index(BlockCache cache, boolean counts) throws IOException {
+  CorpusIndex index(BlockCache cache, IntPredicate toCount) throws IOException {
     List<CorpusBlocks.Source> described = new ArrayList<>();
+    List<long[]> estimates = new ArrayList<>();
+    List<String> identities = new ArrayList<>();
     List<String> content = new ArrayList<>();
     for (int i = 0; i < sources.size(); i++) {
       BlockFile first = cache.get(new BlockCache.Id(i, 0));
@@ -155,18 +158,25 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
               + " "
               + Arrays.hashCode(heldOut));
       BlockPlan plan = sources.get(i).plan();
+      identities.add(
+          KnownDigests.ofLines(
+                  List.of(
+                      listings.get(i).digest(),
+                      plan.blocks() + " " + first.training() + " " + Arrays.hashCode(some)))
+              .substring(0, 12));
       boolean known = plan.blocks() == 1 || plan.tokens(0).isPresent();
       double perByte =
           (double) (first.training() + (sources.get(i).holdsOut() ? first.heldOut() : 0))
               / plan.bytes(0);
-      long[] tokens =
-          counts && !known
-              ? counted(i)
-              : IntStream.range(0, plan.blocks())
-                  .mapToLong(
-                      block -> plan.tokens(block).orElse(Math.round(perByte * plan.bytes(block))))
-                  .toArray();
-      tokens[0] = first.training();
+      boolean counts = toCount.test(i);
+      long[] estimated =
+          IntStream.range(0, plan.blocks())
+              .mapToLong(
+                  block -> plan.tokens(block).orElse(Math.round(perByte * plan.bytes(block))))
+              .toArray();
+      long[] tokens = counts && !known ? counted(i) : estimated;
+      tokens[0] = estimated[0] = first.training();
+      estimates.add(estimated);
       described.add(
           new CorpusBlocks.Source(
               name(i),
@@ -185,7 +195,8 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
                     DataSetName.of(listing.location()) == null ? "" : listing.location(),
                     listing.digest()))
             .toList();
-    return new CorpusIndex(described, copies, digest, KnownDigests.ofLines(keys));
+    return new CorpusIndex(
+        described, copies, digest, KnownDigests.ofLines(keys), estimates, identities);
   }
 
   /** A name on the Hub without its commit, or the last part of a path. It is unique. */

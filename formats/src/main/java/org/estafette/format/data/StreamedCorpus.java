@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import org.estafette.algorithm.data.CorpusBlocks;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.DatasetRequest;
+import org.estafette.algorithm.data.StreamPosition;
 import org.estafette.algorithm.data.StreamedText;
 import org.estafette.algorithm.data.TracedData;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
@@ -70,8 +71,10 @@ public final class StreamedCorpus implements CorpusBlocks {
       listing.notices().forEach(TextProvider.notices(request));
     }
     BlockCache cache = cache(own, request, tokenizer);
+    boolean all = request.get(TextProvider.STREAM).equals("counted");
+    StreamPosition position = StreamPosition.parse(request.get(TextProvider.POSITION));
     return text(
-        own.index(cache, request.get(TextProvider.STREAM).equals("counted")),
+        own.index(cache, source -> all || position.needsCount(source)),
         cache,
         own,
         request,
@@ -177,7 +180,8 @@ public final class StreamedCorpus implements CorpusBlocks {
         trace,
         weights,
         request.sequenceLength(),
-        request.seed());
+        request.seed(),
+        StreamPosition.parse(request.get(TextProvider.POSITION)));
   }
 
   /**
@@ -203,6 +207,16 @@ public final class StreamedCorpus implements CorpusBlocks {
   @Override
   public List<Source> sources() {
     return index.sources();
+  }
+
+  @Override
+  public long[] estimates(int source) {
+    return index.estimates().get(source);
+  }
+
+  @Override
+  public String identity(int source) {
+    return index.identities().get(source);
   }
 
   @Override

@@ -116,6 +116,12 @@ public final class TextProvider implements DatasetProvider {
           "weights",
           Range.above(0),
           "The shares of the tokens that the paths give, in their order. Default: by their sizes.");
+  static final Option<String> POSITION =
+      Option.text(
+          "position",
+          "",
+          "What a streamed run had used of each source when its mixture last changed; the run sets"
+              + " it.");
   static final Option<Integer> RULES =
       Option.integer(
           "rules",
@@ -140,6 +146,7 @@ public final class TextProvider implements DatasetProvider {
         CACHE,
         STREAM,
         WEIGHTS,
+        POSITION,
         RULES,
         ChatData.FIELDS,
         ChatData.TEMPLATE,

@@ -43,6 +43,9 @@ public final class ConfigWriter {
   /** No release before 0.8.0 knows this one, which only the runs of scripts set. */
   private static final List<String> SCRIPTS = List.of(ROOT + "shards.queue");
 
+  /** The same for the one that only a streamed run with a changed mixture sets. */
+  private static final List<String> POSITION = List.of(ROOT + StreamSection.POSITION);
+
   private ConfigWriter() {}
 
   /**
@@ -57,7 +60,7 @@ public final class ConfigWriter {
         all = all.withValue(ROOT + setting.key(), withReason(setting));
       }
     }
-    for (List<String> keys : List.of(RECENT, LINES, PRETRAINING, JOBS, SCRIPTS)) {
+    for (List<String> keys : List.of(RECENT, LINES, PRETRAINING, JOBS, SCRIPTS, POSITION)) {
       all = withoutUnused(keys, all);
     }
     // An earlier standby must refuse epochs and fine-tunes, whose parts of batches it would

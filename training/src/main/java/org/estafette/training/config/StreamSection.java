@@ -13,6 +13,7 @@ import org.estafette.format.data.DataFiles;
 public record StreamSection(String mode, List<Double> weights) {
   public static final String MODE = "data.stream";
   public static final String WEIGHTS = "data.weights";
+  public static final String POSITION = "data.position";
 
   /** Other data than text is never streamed. */
   public static StreamSection of(RunConfig config) {
@@ -24,7 +25,10 @@ public record StreamSection(String mode, List<Double> weights) {
 
   /** Settings with which other data than the run's is read whole. */
   public static Settings off(String reason) {
-    return Settings.NONE.withDerived(MODE, "off", reason).withDerived(WEIGHTS, List.of(), reason);
+    return Settings.NONE
+        .withDerived(MODE, "off", reason)
+        .withDerived(WEIGHTS, List.of(), reason)
+        .withDerived(POSITION, "", reason);
   }
 
   /** Whether the text is streamed. A new run has settled this before it reads any. */

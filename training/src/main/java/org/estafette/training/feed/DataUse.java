@@ -7,7 +7,14 @@ import org.estafette.training.config.Settings;
 import org.estafette.training.config.StreamSection;
 
 /** What the data is opened for. That decides which settings follow from it. */
-public sealed interface DataUse {
+public sealed interface DataUse
+    permits DataUse.New,
+        DataUse.Recorded,
+        DataUse.Joined,
+        DataUse.Resumed,
+        ResumedStream,
+        DataUse.Own,
+        DataUse.Measured {
   /** A run that is begun. */
   DataUse NEW = new New(ConfigSource.SAME);
 
@@ -99,6 +106,9 @@ public sealed interface DataUse {
                       .withDerived("epochs", "off", why)
                       .withDerived("data.order", "shuffled", why)
                       .withDerived("shards.count", shards, why));
+      if (StreamSection.of(config).enabled()) {
+        measuring = measuring.withDerived(StreamSection.POSITION, "", why);
+      }
       return new SettledData(measuring, datasets.open(measuring, null, validationOnly));
     }
   }

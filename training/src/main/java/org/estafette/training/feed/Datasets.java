@@ -43,6 +43,11 @@ public record Datasets(Facts facts, ReadProgress progress, Consumer<Notice> noti
     return new Datasets(Facts.NONE, progress, notices).open(config, null, false);
   }
 
+  /** The same for data of which the user need not hear. */
+  Datasets quiet() {
+    return new Datasets(facts, progress, _ -> {});
+  }
+
   /** The plan of a configuration whose epochs may still give way. */
   RunPlan plan(RunConfig config) {
     return Planner.plan(config, facts.with(Circumstance.OPEN_LENGTH, true));

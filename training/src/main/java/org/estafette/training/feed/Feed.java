@@ -188,8 +188,9 @@ public final class Feed {
     if (queued) {
       return ScriptQueue.CHOICE;
     }
+    int batch = config.model().stepBatch();
     return dataset instanceof StreamedText text
-        ? new ShardChoice.InStretches(text.stepsOfEpochs(0, 1, config.model().stepBatch()))
+        ? new ShardChoice.InStretches(text.stepsOfLongestPass(batch), text.endsOfPasses(batch))
         : new ShardChoice.Shared();
   }
 
@@ -255,6 +256,10 @@ public final class Feed {
   /** The tokens of one of those. */
   public int tokensOf(int example) {
     return ((ExampleDataset) dataset).examples().training().get(example).length();
+  }
+
+  RunConfig config() {
+    return config;
   }
 
   /** The data, which all workers of the node share. */

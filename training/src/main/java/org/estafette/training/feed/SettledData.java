@@ -3,11 +3,13 @@ package org.estafette.training.feed;
 import com.typesafe.config.Config;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.data.Examples;
+import org.estafette.algorithm.data.StreamPosition;
 import org.estafette.algorithm.data.StreamedText;
 import org.estafette.format.data.StreamedCorpus;
 import org.estafette.format.data.UnreadableDataException;
@@ -63,9 +65,6 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
       }
       opener.notices().accept(Notice.caution(difference));
     }
-    if (dataset instanceof StreamedText text && needsCount(config, text)) {
-      opener.notices().accept(Notice.caution(repeatsEarly(config, text)));
-    }
     return new SettledData(config, dataset);
   }
 
@@ -120,7 +119,8 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
     }
     Dataset dataset = opener.open(config, null, false);
     long size = Feed.size(config, dataset);
-    Optional<String> change = ResumedEpochs.changeOfSteps(before, config);
+    Optional<String> change =
+        ResumedEpochs.changeOfSteps(before, config).filter(_ -> !(dataset instanceof StreamedText));
     if (change.isPresent() && (asked || dataset instanceof ExampleDataset)) {
       throw new ConfigException(
           "--resume with "
@@ -156,12 +156,15 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
     RunConfig first = overridden ? byTokens(given) : given;
     RunPlan plan = Planner.plan(first, opener.facts().with(Circumstance.OPEN_LENGTH, false));
     Settings columns = TableSettings.of(first, opener.notices());
+    if (first.data().isText() && !first.hasDefault(StreamSection.POSITION)) {
+      // Its file is a copy of another run's.
+      columns = columns.withDerived(StreamSection.POSITION, "", "a new run has used nothing");
+    }
     first = first.with(columns);
     Dataset read = opener.open(first, null, false);
-    if (needsCount(first, read)) {
-      columns =
-          columns.withDerived(
-              StreamSection.MODE, "counted", "a whole pass needs the size of every block");
+    Settings counting = read instanceof StreamedText text ? counting(first, text) : Settings.NONE;
+    if (counting.all().findAny().isPresent()) {
+      columns = counting.over(columns);
       first = first.with(columns);
       StreamedCorpus.close(read);
       read = opener.open(first, null, false);
@@ -172,23 +175,24 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
     return opener.byEpochs(config) ? data.counted(first.epochs().off(), opener) : data;
   }
 
-  /** By estimates, a pass over a streamed text leaves a margin out, which a longer run must not. */
-  private static boolean needsCount(RunConfig config, Dataset read) {
-    return read instanceof StreamedText text
-        && !text.isCounted()
-        && (!config.epochs().off()
-            || (StreamSection.of(config).weights().isEmpty()
-                && config.tokens() > text.passTokens()));
-  }
-
-  /** Counting now would number the text anew, and the run would forget what it has used. */
-  private static String repeatsEarly(RunConfig config, StreamedText text) {
-    return String.format(
-        Locale.ROOT,
-        "the run is to take %,d tokens, but after %,d it repeats some while others are unused,"
-            + " because its text was not counted; start such a run with --set data.stream=counted",
-        config.tokens(),
-        text.passTokens());
+  /**
+   * By estimates, a pass over a source leaves a margin out, which a longer run must not. These
+   * settings have such sources counted.
+   */
+  private static Settings counting(RunConfig config, StreamedText text) {
+    long end = Math.ceilDiv(config.tokens(), config.model().context());
+    if (text.isCounted() || (config.epochs().off() && !text.needsCount(end))) {
+      return Settings.NONE;
+    }
+    String why = "a whole pass needs the size of every block";
+    StreamPosition some = text.goingOnFrom(StreamPosition.START, 0, end);
+    boolean all =
+        !config.epochs().off()
+            || StreamSection.of(config).weights().isEmpty()
+            || IntStream.range(0, some.sources().size()).allMatch(some::needsCount);
+    return all
+        ? Settings.NONE.withDerived(StreamSection.MODE, "counted", why)
+        : Settings.NONE.withDerived(StreamSection.POSITION, some.encode(), why);
   }
 
   private static boolean allowsEpochs(RunPlan plan) {

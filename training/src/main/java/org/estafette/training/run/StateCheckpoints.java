@@ -78,6 +78,7 @@ public final class StateCheckpoints {
   private final @Nullable ConfiguredPaths paths;
   private final String run;
   private final PrivacyBudget privacy;
+  private final CheckpointPlace place;
   private final ScriptFiles scriptFiles;
   private final Optional<SavedOptimizer> inner;
   private volatile WriteGuard extraGuard = WriteGuard.NONE;
@@ -118,6 +119,7 @@ public final class StateCheckpoints {
     this.paths = parts.paths().orElse(null);
     this.run = run;
     this.privacy = parts.privacy();
+    this.place = new CheckpointPlace(parts.config(), parts.feed());
     this.scriptFiles = ScriptFiles.beside(folder);
     this.inner =
         parts
@@ -449,6 +451,7 @@ public final class StateCheckpoints {
     b.attribute("vectors", new ArrayList<>(state.vectors().keySet()));
     b.attribute(DIGESTS, VectorDigests.of(state.vectors()));
     b.attribute(GENERATION, state.generation());
+    place.addTo(b, state);
     return b;
   }
 
@@ -499,6 +502,17 @@ public final class StateCheckpoints {
     if (inner.isPresent()) {
       inner.get().read(checkpoint, s.localSteps());
     }
+    return place.renumbered(checkpoint, state(s, vectors, modules));
+  }
+
+  /** The state in a checkpoint as it was saved, without its model. */
+  public static ServerState withoutModel(StoredCheckpoint checkpoint) throws IOException {
+    return state(
+        JSON.readValue(checkpoint.file(STATE), Scalars.class), new LinkedHashMap<>(), null);
+  }
+
+  private static ServerState state(
+      Scalars s, SequencedMap<String, FlatVector> vectors, @Nullable ModelState modules) {
     return new ServerState(
         s.schema(),
         s.generation(),
