@@ -1,18 +1,20 @@
 package org.estafette.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.within;
 
 import com.typesafe.config.Config;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.session.CheckpointLocator;
+import org.estafette.algorithm.data.StreamPosition;
 import org.estafette.format.hub.LocalHub;
 import org.estafette.format.model.TinyFolders;
 import org.estafette.training.config.ConfigReader;
+import org.estafette.training.run.CheckpointPlace;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -90,27 +92,48 @@ final class PretrainingTest {
         .contains("\"servers\":2", "\"steps_open\":0", "\"violations\":[]");
   }
 
-  @Test
-  void aRunThatIsExtendedBeyondItsEstimatedPassShouldSaySo() throws IOException {
-    Files.writeString(dir.resolve("a.txt"), "The robot liked to count.\n".repeat(40_000));
-    run(START + " --tokens 200");
-    String resume = "train --resume --out #/run --dry-run --tokens ";
-    assertThat(run(resume + "400")).doesNotContain("data.stream=counted");
-    assertThat(run(resume + "1M")).contains("data.stream=counted");
+  private Config settings(String run) {
+    return ConfigReader.recorded(dir.resolve(run + "/config.conf")).source().getConfig("estafette");
+  }
+
+  /** The windows of each source that a run's newest checkpoint has had. */
+  private List<Long> used(String run) throws IOException {
+    String position =
+        CheckpointPlace.inData(CheckpointLocator.open(dir.resolve(run))).orElseThrow().position();
+    return StreamPosition.parse(position).sources().stream()
+        .map(source -> source.used().stream().mapToLong(span -> span.to() - span.from()).sum())
+        .toList();
   }
 
   @Test
-  void aCopyOfARunShouldGoOnFromACheckpointWithoutAJumpInTheRate() throws IOException {
-    run(START.replace("simulate", "train") + " --tokens 2000 --workers 1 --set management.port=0");
+  void aRunThatIsExtendedBeyondItsEstimatedPassShouldCountItsText() throws IOException {
+    Files.writeString(dir.resolve("a.txt"), "The robot liked to count.\n".repeat(40_000));
+    run(START + " --tokens 200");
+    String resume = "train --resume --out #/run --dry-run --tokens ";
+    assertThat(run(resume + "400")).containsPattern("about [0-9,]+ training tokens");
+    assertThat(run(resume + "1M")).doesNotContainPattern("about [0-9,]+ training tokens");
+  }
+
+  @Test
+  void aCheckpointShouldKnowItsRateAndItsPositionInEachSource() throws IOException {
+    run(START.replace("simulate", "train") + " --tokens 1280 --workers 1 --set management.port=0");
     Path checkpoint = CheckpointLocator.open(dir.resolve("run")).folder();
-    run("train --resume " + checkpoint + " --out #/longer --tokens 4000 --plain");
-    Config schedule =
-        ConfigReader.recorded(dir.resolve("longer/config.conf"))
-            .source()
-            .getConfig("estafette.schedule");
-    assertThat(schedule.getDouble("from")).isCloseTo(0.5, within(0.03));
-    assertThat(schedule.getDouble("first")).isLessThan(0.1);
-    assertThat(CheckpointLocator.open(dir.resolve("run")).folder()).isEqualTo(checkpoint);
+    String mixed =
+        run(
+            "train --resume #/run --tokens 2560 --data #/b.txt --data #/a.txt --batch 2 --plain"
+                + " --set data.weights=[3,1] --set checkpoint.keep=9");
+    assertThat(mixed).contains("b.txt is new, a.txt goes on where it was");
+    assertThat(used("run")).containsExactly(60L, 100L);
+    assertThat(settings("run").getDouble("schedule.from")).isEqualTo(0.5);
+    assertThat(settings("run").getDouble("schedule.first")).isZero();
+
+    // The run's file now has a schedule that is past this checkpoint's, and at its peak there.
+    Path file = dir.resolve("run/config.conf");
+    Files.writeString(
+        file, Files.readString(file) + "estafette.schedule { from = 0.6, first = 1 }");
+    run("train --resume " + checkpoint + " --out #/copy --plain --set data.weights=[1,3]");
+    assertThat(used("copy")).containsExactly(20L, 140L);
+    assertThat(settings("copy").getDouble("schedule.first")).isZero();
   }
 
   @Test

@@ -1,12 +1,14 @@
 package org.estafette.actor.control;
 
 import java.io.IOException;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.algorithm.schedule.WarmupStableDecay;
 import org.estafette.training.config.ChangeableKeys;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.ConfigWriter;
@@ -22,9 +24,11 @@ import org.estafette.training.record.Metric;
 public final class LiveConfig {
   private final Origin origin;
   private final EventLog log;
+  private final RunConfig ofWorkers;
   private RunConfig config;
 
   public LiveConfig(RunConfig config, Origin origin, EventLog log) {
+    this.ofWorkers = config;
     this.config = config;
     this.origin = origin;
     this.log = log;
@@ -96,8 +100,25 @@ public final class LiveConfig {
         keys.keySet().stream()
             .map(key -> key + " " + value(previous, key) + " -> " + value(changed, key))
             .collect(Collectors.joining(", "));
+    what += keys.containsKey("tokens") ? scheduleNote(changed) : "";
     log.event(Metric.RunKind.CHANGED, what + ", by " + m.by());
     return new Reply.Done(what);
+  }
+
+  /** The workers' schedule still ends where it did, and a cooldown ends at a rate of 0. */
+  private String scheduleNote(RunConfig changed) {
+    if (changed.tokens() == ofWorkers.tokens()
+        || !ofWorkers.schedule().kind().name().equals(WarmupStableDecay.Provider.KIND)) {
+      return "";
+    }
+    return String.format(
+        Locale.ROOT,
+        " (but the learning rate still reaches 0 after %,d tokens, %s; stop the run and resume it"
+            + " to move the cooldown)",
+        ofWorkers.tokens(),
+        changed.tokens() > ofWorkers.tokens()
+            ? "and nothing is learned from then on"
+            : "so the run ends before it has cooled down");
   }
 
   private static String value(RunConfig config, String key) {

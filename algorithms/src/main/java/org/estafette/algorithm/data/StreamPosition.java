@@ -43,11 +43,16 @@ public record StreamPosition(long sample, List<Source> sources) {
    */
   public record Source(
       String identity, long key, int length, Numbering numbering, long passes, List<Span> used) {
+    private boolean hasBegun() {
+      return passes > 0 || !used.isEmpty();
+    }
+
     /** An untouched source is numbered as if it had been counted from the beginning. */
     Source counted() {
-      boolean untouched = passes == 0 && used.isEmpty();
       Numbering next =
-          numbering == Numbering.COUNTED || untouched ? Numbering.COUNTED : Numbering.COUNTED_LATER;
+          numbering == Numbering.COUNTED || !hasBegun()
+              ? Numbering.COUNTED
+              : Numbering.COUNTED_LATER;
       return new Source(identity, key, length, next, passes, used);
     }
 
@@ -81,6 +86,11 @@ public record StreamPosition(long sample, List<Source> sources) {
           atLeast(0, fields[4]),
           used);
     }
+  }
+
+  /** Whether any of that source has been used. */
+  public boolean hasBegun(int source) {
+    return source < sources.size() && sources.get(source).hasBegun();
   }
 
   /** Whether it needs the true size of every block of that source. */

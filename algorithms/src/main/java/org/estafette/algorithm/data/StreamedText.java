@@ -80,10 +80,10 @@ public final class StreamedText implements CountedEpochs, TracedData, Dataset {
                   new BlockWindows(corpus, i, was.length(), was.key(), was.numbering()),
                   was.used());
       // Another seed cannot shuffle a source anew, but it has the run go on with other text.
-      long begin = key == was.key() ? 0 : Math.floorMod(key, windows[i].count());
+      long turn = key == was.key() ? 0 : key;
       unused[i] =
           new UnusedWindows(
-              windows[i].count(), new UnusedWindows.Progress(was.passes(), used), begin);
+              windows[i].count(), new UnusedWindows.Progress(was.passes(), used), turn);
     }
     double sum = weights.stream().mapToDouble(weight -> weight).sum();
     this.shares =

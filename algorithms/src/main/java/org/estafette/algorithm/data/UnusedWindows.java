@@ -27,18 +27,21 @@ final class UnusedWindows {
 
   /**
    * @param count the windows of a pass
-   * @param begin the rest of the pass is taken from this number on, and then from 0
+   * @param turn so many windows of the rest of the pass move from its front to its end
    */
-  UnusedWindows(long count, Progress progress, long begin) {
+  UnusedWindows(long count, Progress progress, long turn) {
     this.count = count;
     this.before = folded(count, progress.passes(), within(progress.used(), count));
+    List<Span> used = new ArrayList<>(before.used());
+    long passedOver = Math.floorMod(turn, count - used.stream().mapToLong(Span::count).sum());
+    used.add(new Span(count, count));
     List<Span> earlier = new ArrayList<>();
     long from = 0;
-    List<Span> used = new ArrayList<>(before.used());
-    used.add(new Span(count, count));
     for (Span span : used) {
-      earlier.add(new Span(from, Math.min(span.from(), begin)));
-      left.add(new Span(Math.max(from, begin), span.from()));
+      long cut = Math.min(from + passedOver, span.from());
+      earlier.add(new Span(from, cut));
+      left.add(new Span(cut, span.from()));
+      passedOver -= cut - from;
       from = span.to();
     }
     left.addAll(earlier);

@@ -11,7 +11,9 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.estafette.algorithm.data.StreamedText;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.training.files.DataManifest.Head;
 
@@ -21,10 +23,14 @@ import org.estafette.training.files.DataManifest.Head;
  * @param what a clause for the user, which names the files
  * @param pieces those that only one side has; empty if the same files give other tokens
  * @param training whether the training data differs
- * @param heldOut whether the held-out data differs, or comes from a file that does
+ * @param effect a sentence on what that means for the validation
  */
-record DataChange(String what, List<DataPiece> pieces, boolean training, boolean heldOut) {
+record DataChange(String what, List<DataPiece> pieces, boolean training, String effect) {
   private static final int NAMED = 5;
+  private static final String INCOMPARABLE =
+      "Validation losses from before and after cannot be compared.";
+  private static final String MAY_BE_TRAINED_ON =
+      "The held-out data is affected too, so the model may have been trained on it.";
 
   /** Empty if both describe the same data, whatever its files are called. */
   static Optional<DataChange> between(DataManifest before, DataManifest now) {
@@ -60,7 +66,33 @@ record DataChange(String what, List<DataPiece> pieces, boolean training, boolean
                 + " now give other tokens or another split, as after a change of the tokenizer,"
                 + " the template, the seed or the held-out share"
             : files(gone, added, before, now);
-    return Optional.of(new DataChange(what, pieces, training, heldOut));
+    String effect =
+        !training ? INCOMPARABLE : heldOut ? MAY_BE_TRAINED_ON : "The held-out data is the same.";
+    return Optional.of(new DataChange(what, pieces, training, effect));
+  }
+
+  /**
+   * For a streamed text that has other paths now; empty unless those that it has kept go on where
+   * they were.
+   */
+  static Optional<DataChange> ofSources(List<String> had, List<String> has, StreamedText text) {
+    if (had.equals(has)
+        || IntStream.range(0, has.size())
+            .anyMatch(i -> had.contains(has.get(i)) && !text.start().hasBegun(i))) {
+      return Optional.empty();
+    }
+    String what =
+        Stream.concat(
+                IntStream.range(0, has.size())
+                    .mapToObj(i ->
+                        text.corpus().sources().get(i).name()
+                            + (text.start().hasBegun(i) ? " goes on where it was" : " is new")),
+                had.stream()
+                    .filter(path -> !has.contains(path))
+                    .map(path -> path + " is no longer read"))
+            .map(VisibleText::of)
+            .collect(Collectors.joining(", "));
+    return Optional.of(new DataChange(what, List.of(), true, INCOMPARABLE));
   }
 
   /** For a run of an earlier release, which has recorded only the number of its tokens. */
@@ -69,7 +101,7 @@ record DataChange(String what, List<DataPiece> pieces, boolean training, boolean
         String.format(Locale.ROOT, "the training data has %,d tokens instead of %,d", now, before),
         List.of(),
         true,
-        true);
+        MAY_BE_TRAINED_ON);
   }
 
   private static Predicate<DataPiece> mayBeHeldOut(DataManifest before, DataManifest now) {
@@ -145,10 +177,6 @@ record DataChange(String what, List<DataPiece> pieces, boolean training, boolean
         training ? "training" : "held-out",
         tokens,
         what,
-        !training
-            ? "Validation losses from before and after cannot be compared."
-            : heldOut
-                ? "The held-out data is affected too, so the model may have been trained on it."
-                : "The held-out data is the same.");
+        effect);
   }
 }

@@ -9,6 +9,7 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.algorithm.data.StreamedText;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Topic;
 import org.estafette.training.checkpoint.StoredCheckpoint;
@@ -64,6 +65,10 @@ public final class DataCheck {
     DataChange change =
         (recorded == null ? bySize(before, config, now) : DataChange.between(recorded, now))
             .orElse(null);
+    if (change != null && parts.dataset() instanceof StreamedText text) {
+      change =
+          DataChange.ofSources(before.data().paths(), config.data().paths(), text).orElse(change);
+    }
     if (change != null) {
       boolean byEpochs = !config.epochs().off();
       if (!isOnlyOutput(change, reading)) {
