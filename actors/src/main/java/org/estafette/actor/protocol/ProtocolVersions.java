@@ -41,6 +41,9 @@ public record ProtocolVersions(String release, int newest, int oldest, int wire)
   // The first version whose scripts take their batches from one queue.
   private static final int SCRIPT_QUEUE = 6;
 
+  // The first version whose nodes go on from a position in a streamed text.
+  private static final int STREAM_POSITION = 6;
+
   // The first version whose nodes know the all-reduce.
   private static final int ALL_REDUCE = 5;
 
@@ -88,6 +91,11 @@ public record ProtocolVersions(String release, int newest, int oldest, int wire)
   /** These versions for scripts with a queue, whose batches an older node would repeat. */
   ProtocolVersions withScriptQueue() {
     return new ProtocolVersions(release, newest, Math.max(oldest, SCRIPT_QUEUE), wire);
+  }
+
+  /** These versions for a run with {@code data.position}, whose text an older node would repeat. */
+  ProtocolVersions withStreamPosition() {
+    return new ProtocolVersions(release, newest, Math.max(oldest, STREAM_POSITION), wire);
   }
 
   /** Why this release cannot join a cluster of the other one; empty if it can. */

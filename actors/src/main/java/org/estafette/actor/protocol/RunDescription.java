@@ -1,5 +1,7 @@
 package org.estafette.actor.protocol;
 
+import org.estafette.algorithm.data.StreamPosition;
+import org.estafette.algorithm.data.StreamedText;
 import akka.actor.typed.ActorSystem;
 import akka.cluster.typed.Cluster;
 import org.estafette.channel.Endpoint;
@@ -93,6 +95,9 @@ public record RunDescription(
     }
     if (parts.feed().queued()) {
       all = all.withScriptQueue();
+    }
+    if (parts.dataset() instanceof StreamedText text && !text.start().equals(StreamPosition.START)) {
+      all = all.withStreamPosition();
     }
     ProtocolVersions any = config.rewards().enabled() ? all.withRewards() : all;
     ProtocolVersions own =
