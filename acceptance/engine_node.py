@@ -69,8 +69,9 @@ class Node:
 
     def __init__(
         self, folder: Path, lora: bool = True, precision: str = "float32", base: str = "bfloat16",
-        device: str = "cpu", tokens: int = 512,
+        device: str = "cpu", tokens: int = 512, **recipe: Any,
     ) -> None:
+        self._further = recipe
         self.server = Server(self)
         self.config = json.loads((folder / "config.json").read_text())
         self.tensors = load_file(folder / "model.safetensors")
@@ -100,7 +101,7 @@ class Node:
         adapters = [dict(matrix=m, A=m + ":A", B=m + ":B", scale=SCALE) for m in self.matrices]
         self.recipe = dict(
             config=self.config, length=self.length, vector=vector, adapters=adapters,
-            frozen=list(self.tensors) if adapters or frozen else [])
+            frozen=list(self.tensors) if adapters or frozen else [], **self._further)
         built = self.ask("build", **self.recipe)
         self.stored: dict[str, Any] = {}
         self.unused = built["unused"]

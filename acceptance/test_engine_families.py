@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from pathlib import Path
 from typing import Any
 
@@ -13,7 +14,8 @@ from transformers.models.auto.modeling_auto import MODEL_FOR_CAUSAL_LM_MAPPING_N
 import tiny_models
 from engine_node import Node
 from estafette_engine.decoding import GroupBatch
-from test_engine_steps import CHATS, PACKS, error, log_probability, merged
+from test_engine_experts import COEFFICIENT, outputs
+from test_engine_steps import CHATS, PACKS, error, gradient_of, log_probability, merged
 
 pytestmark = pytest.mark.nightly
 
@@ -92,3 +94,24 @@ def test_it_computes_the_loss_of_separate_examples(tmp_path: Path, family: str) 
             logits = model(input_ids=torch.tensor([prompt + answer[:-1]])).logits[0, -1]
         assert logs[-1] == pytest.approx(logits.log_softmax(0)[answer[-1]].item(), abs=5e-3)
     print(family, node.server.sampler.slow_paths)
+
+
+@pytest.mark.parametrize("family", MODEL_FOR_CAUSAL_LM_MAPPING_NAMES)
+def test_it_has_the_gradient_of_transformers_with_the_loss_of_the_routers(
+    tmp_path: Path, family: str
+) -> None:
+    folder = tmp_path / "model"
+    tiny(family).to(torch.bfloat16).save_pretrained(folder)
+    config = json.loads((folder / "config.json").read_text())
+    if "output_router_logits" in config:
+        config |= dict.fromkeys(["router_aux_loss_coef", "aux_loss_coef"], COEFFICIENT)
+        (folder / "config.json").write_text(json.dumps(config | {"output_router_logits": True}))
+    node = Node(folder, lora=False, tokens=32)
+    model = merged(node, node.values, tmp_path / "merged")
+    model.config.use_cache = False  # That of RWKV has no gradient.
+    counted = sum(len(tokens) - prompt for tokens, prompt in CHATS)
+    loss = -sum(log_probability(model, chat) for chat in CHATS) / counted
+    if "output_router_logits" in config:
+        balancing = getattr(outputs(model, CHATS), "aux_loss", None)
+        loss = loss if balancing is None else loss + COEFFICIENT * balancing
+    assert error(node.on("gradient", PACKS)["vector"], gradient_of(loss, model, node)) < 1e-3

@@ -26,6 +26,7 @@ from estafette_engine.decoding import MaskedBatch
 from estafette_engine.frozen import Stored
 from estafette_engine.model import LanguageModel
 from estafette_engine.optimizer import FIRST_SCALE
+from estafette_engine.replica import Replica
 from estafette_engine.skeleton import Unsupported
 
 Models = Callable[[str], Path]
@@ -296,10 +297,11 @@ def test_steps_that_overflow_in_float16_are_repeated_in_float32(models: Models) 
 def test_steps_that_an_option_spoils_are_repeated_without_it(
     models: Models, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    def spoiling(self: Any, gradient: torch.Tensor) -> None:
-        collect(self, gradient)
-        if self.device.options:
-            gradient[0] = torch.nan
+    def spoiling(self: Any, model: Any, loss: Any, units: Any, gradient: Any) -> torch.Tensor:
+        means = evaluate(self, model, loss, units, gradient)
+        if model.device.options:
+            gradient.vector[0] = torch.nan
+        return means
 
     faulty, sound = Node(models("qwen3")), Node(models("qwen3"))
     faulty.ask("fall_back", device="cpu", precision="float32", options=["fused attention"])
@@ -307,8 +309,8 @@ def test_steps_that_an_option_spoils_are_repeated_without_it(
     for node in faulty, sound:
         node.ask("optimize", **ADAMW)
         node.on("step", PACKS, rate=1e-2)
-    collect = type(faulty.server.weights).collect
-    monkeypatch.setattr(type(faulty.server.weights), "collect", spoiling)
+    evaluate = Replica._evaluate
+    monkeypatch.setattr(Replica, "_evaluate", spoiling)
     for node in faulty, sound:
         node.on("step", EQUALLY_LONG, rate=1e-2)
     assert faulty.on("gradient", PACKS)["overflow"] and faulty.ask("end")["overflow"]

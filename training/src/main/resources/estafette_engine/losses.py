@@ -10,6 +10,7 @@ from . import passes
 from .link import Link, Message
 from .model import LanguageModel
 from .passes import Example, Pass, Unit
+from .routers import Load
 
 # The answers whose log-probability under the reference model is remembered.
 MOST_ANSWERS = 1 << 17
@@ -35,6 +36,16 @@ class Loss(ABC):
     @abstractmethod
     def sums(self, model: LanguageModel, step: Pass) -> Tensor:
         """The sum of the pass's terms, and the number of those that the model has right."""
+
+    def with_balancing(
+        self, model: LanguageModel, step: Pass, load: Load | None
+    ) -> tuple[Tensor, Tensor | float]:
+        """The `sums`, and the pass's part of the loss that balances the experts."""
+        if load is None:
+            return self.sums(model, step), 0.0
+        with model.routing(step) as routed:
+            sums = self.sums(model, step)
+        return sums, load.loss(routed)
 
     def for_validation(self) -> "Loss":
         return self

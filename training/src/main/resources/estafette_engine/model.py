@@ -21,6 +21,7 @@ from .head import Head
 from .norms import ShortNorms
 from .kernels import LONGEST_UNFUSED_PACK
 from .passes import Example, Pass, Unit
+from .routers import Routed
 from .skeleton import Unsupported
 from .weights import Weights
 
@@ -112,6 +113,21 @@ class LanguageModel:
                 logits = self._model(**arguments).logits.flatten(0, -2).float()
             logits = logits if temperature == 1 else logits / temperature
             return -nn.functional.cross_entropy(logits, targets, reduction="none")
+
+    @contextlib.contextmanager
+    def routing(self, step: Pass) -> Iterator[Routed]:
+        """The pass is computed within it. Afterwards, the list has what the routers made of it."""
+        routed: Routed = []
+        _ = self._head  # Finding it takes calls that are not those of the pass.
+        with self.weights.skeleton.routers.watched() as calls:
+            yield routed
+        routed += zip(calls, map(self.device.upload, step.readers()), strict=True)
+
+    def route(self, step: Pass) -> Routed:
+        """Computes only what the routers make of a pass, without a gradient."""
+        with self.routing(step) as routed, torch.no_grad(), self.device.autocast():
+            self._hidden(step)
+        return routed
 
     def mask(self, hidden: Tensor) -> Tensor:
         """What attention adds to its scores in order not to see these."""

@@ -66,6 +66,16 @@ class Pass:
     places: list[Ints] = field(default_factory=list)
     """For each example of a pack, the indices of its tokens."""
 
+    def readers(self) -> list[Floats]:
+        """For each call of the model, how many examples have each token. None has padding."""
+        if self.places:
+            counts = np.bincount(np.concatenate(self.places), minlength=self.inputs.size)
+            return [counts.astype(np.float32)]
+        lengths = np.array([len(example) for example in self.examples])
+        own = (np.arange(self.prefix, self.inputs.shape[1]) < lengths[:, None]).astype(np.float32)
+        shared = [np.full(self.prefix, len(lengths), np.float32)] if self.prefix else []
+        return [*shared, own.ravel()]
+
 
 def read_ints(link: Link, *shape: int) -> Ints:
     values = np.empty(shape, np.int32)

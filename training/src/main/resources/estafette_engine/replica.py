@@ -2,7 +2,7 @@
 
 import gc
 import math
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
 import torch
@@ -15,6 +15,7 @@ from .losses import Loss
 from .model import LanguageModel
 from .optimizer import FIRST_SCALE, Optimizer, norm
 from .passes import Pass, Unit
+from .routers import Load
 
 # Below this factor on the loss, float16 would round most of a gradient to zero.
 LEAST_SCALE = 2.0**-4
@@ -120,17 +121,37 @@ class Replica:
         total = self.values.new_zeros(2)
         vector = None if gradient is None else gradient.vector.zero_()
         model.weights.bind(self.values, vector)  # Dividing may try the model.
-        for step in loss.divide(model, batch):
+        balances = gradient is not None and model.weights.skeleton.routers.coefficient != 0
+        for step, load in (self._balanced if balances else _plain)(model, loss, batch):
             self._pass = step
             loss.prepare(model, step)
-            model.weights.bind(self.values, vector)
+            if not model.weights.is_bound(self.values, vector):
+                model.weights.bind(self.values, vector)
             with torch.set_grad_enabled(gradient is not None):
-                means = loss.sums(model, step) / terms
+                sums, balancing = loss.with_balancing(model, step, load)
+                means = sums / terms
                 if gradient is not None:
-                    torch.autograd.backward(gradient.scaled(means[0]))
-                    model.weights.collect(gradient.vector)
+                    torch.autograd.backward(gradient.scaled(means[0] + balancing))
             total += means.detach()
         return total
+
+    def _balanced(
+        self, model: LanguageModel, loss: Loss, batch: list[Unit]
+    ) -> Iterator[tuple[Pass, Load | None]]:
+        """The loss of a micro-batch must not depend on the passes into which a device divides it.
+
+        So all of them but the first take a forward pass more, which counts their choices.
+        """
+        routers = model.weights.skeleton.routers
+        parts = min(routers.micro_batches, len(batch))
+        for i in range(parts):
+            units = batch[i * len(batch) // parts : (i + 1) * len(batch) // parts]
+            steps = list(loss.divide(model, units))
+            load = Load(routers, sum(len(each) for unit in units for each in unit), 1 / parts)
+            for step in steps[1:]:
+                self._pass = step
+                load.count(model.route(step))
+            yield from ((step, load) for step in steps)
 
     def end_round(self, model: LanguageModel, loss: Loss) -> tuple[list[float], float]:
         """Waits for the steps, and returns their losses and the norm of the last gradient.
@@ -158,3 +179,9 @@ class Replica:
         """Goes on in another precision."""
         if self.optimizer is not None:
             self.optimizer.use(device)
+
+
+def _plain(
+    model: LanguageModel, loss: Loss, batch: list[Unit]
+) -> Iterator[tuple[Pass, Load | None]]:
+    return ((step, None) for step in loss.divide(model, batch))

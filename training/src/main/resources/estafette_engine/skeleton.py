@@ -1,6 +1,8 @@
 """A model of transformers without weights, and the places in it where stored tensors belong."""
 
 import copy
+import functools
+import inspect
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -15,6 +17,10 @@ from .devices import Device
 from .frozen import looks_up_rows
 from .kernels import Kernels
 from .link import Message
+from .routers import Routers
+
+# The rows of the matrices of `grouped_mm` must take a multiple of so many bytes.
+GROUPED_ALIGNMENT = 16
 
 
 class Unsupported(Exception):
@@ -36,6 +42,10 @@ class Group:
         if self.converter is None:
             return {self.key: tensors[0]}
         converter: Any = copy.deepcopy(self.converter)
+        for operation in converter.operations:
+            # Its decorator would turn gradients off.
+            plain = inspect.unwrap(type(operation).convert)
+            operation.convert = functools.partial(plain, operation)
         for name, pattern, tensor in zip(self.names, self.patterns, tensors):
             converter.add_tensor(self.key, name, pattern, tensor)
         converted = converter.convert(self.key, model=self.model, config=self.model.config)
@@ -52,6 +62,7 @@ class Skeleton:
     def __init__(self, recipe: Message, device: Device) -> None:
         self.model = _build(recipe["config"], device.dtype if recipe["frozen"] else torch.float32)
         self.kernels = Kernels(self.model, device)
+        self.routers = Routers(self.model, recipe)
         self.expected: dict[str, Tensor] = self.model.state_dict(keep_vars=True)
         # Found now, because adapters move the modules that they wrap.
         self.places: dict[str, tuple[nn.Module, str]] = {}
@@ -99,6 +110,13 @@ class Skeleton:
         """Whether the model only takes rows of this tensor: it is tied to no output layer."""
         owners = sum(tensor is self.expected[key] for tensor in self.expected.values())
         return owners == 1 and looks_up_rows(self.places[key][0])
+
+    def type_of_products(self, key: str, dtype: torch.dtype) -> torch.dtype:
+        """In which a trained tensor must come. `grouped_mm` ignores autocast, unlike the others."""
+        shape = self.expected[key].shape
+        is_grouped = len(shape) == 3 and hasattr(self.places[key][0], "is_transposed")
+        fits = all(size * dtype.itemsize % GROUPED_ALIGNMENT == 0 for size in shape[1:])
+        return dtype if is_grouped and fits else torch.float32
 
     def check(self, key: str, shape: torch.Size) -> None:
         if shape != self.expected[key].shape:

@@ -23,6 +23,7 @@ from .link import Message
 from .losses import CrossEntropy
 from .model import LanguageModel
 from .passes import Example, Pass
+from .routers import Load
 from .skeleton import Group, Skeleton, Unsupported
 from .weights import Weights
 
@@ -60,7 +61,9 @@ class _FakeModel(LanguageModel):
 def trace(request: Message, device: Device) -> Message:
     """The node's `MemoryTrace`, for a recipe with its `stored` tensors and its largest pass."""
     skeleton = Skeleton(request, device)
+    routers = skeleton.routers
     found: Message = {"slow_paths": skeleton.kernels.slow_paths}
+    found |= {"router_note": routers.note, "router_caution": routers.caution}
     with FakeMode() as mode, _attention_of(device), _norms_of(device):
         # Until loading has shown which of them are used.
         found["weights"] = sum(Stored.empty(**each).nbytes for each in request["stored"].values())
@@ -97,10 +100,12 @@ def _compute(weights: Weights, request: Message, mode: FakeMode) -> Message:
     values, gradient = torch.empty(2, weights.length)
 
     def step() -> None:
+        routers = weights.skeleton.routers
+        weights.bind(values, gradient)
         for each in _largest_passes(model, rows, length, request["packs"]):
-            weights.bind(values, gradient)
-            torch.autograd.backward(CrossEntropy().sums(model, each)[0])
-            weights.collect(gradient)
+            load = Load(routers, each.inputs.size, 1) if routers.coefficient else None
+            sums, balancing = CrossEntropy().with_balancing(model, each, load)
+            torch.autograd.backward(sums[0] + balancing)
 
     found = {"activations": mode.growth(step)}
     if request["answers"]:

@@ -6,8 +6,10 @@ from dataclasses import dataclass
 import torch
 from peft import LoraConfig, inject_adapter_in_model
 from torch import Tensor, nn
+from torch.nn.utils import parametrize
 
 from . import frozen, linear
+from .converted import Converted
 from .devices import Device, Overflow
 from .frozen import Stored
 from .link import Message
@@ -39,6 +41,15 @@ def specs_of(recipe: Message) -> dict[str, Spec]:
     return {t["name"]: Spec(t["shape"], t["offset"]) for t in recipe["vector"]}
 
 
+class _Cast(nn.Module):
+    def __init__(self, dtype: torch.dtype) -> None:
+        super().__init__()
+        self._dtype = dtype
+
+    def forward(self, values: Tensor) -> Tensor:
+        return values.to(self._dtype)
+
+
 class Weights:
     """The frozen tensors arrive group by group, and `complete` must follow the last."""
 
@@ -54,7 +65,7 @@ class Weights:
         self.trained: list[Spec] = []
         """The parts of the vector that get a gradient."""
         self._views: list[tuple[Tensor, Spec]] = []
-        self._gathered: list[tuple[Tensor, Tensor]] = []
+        self._copies: list[Converted] = []
         self._filled: dict[str, Tensor | Stored] = {}
         self._bound: tuple[Tensor, Tensor | None] | None = None
         self._has_adapters = bool(adapters)
@@ -109,16 +120,27 @@ class Weights:
         self.trained.append(spec)
 
     def _train(self, group: Group, specs: list[Spec]) -> None:
+        is_parameter = isinstance(self.skeleton.expected[group.key], nn.Parameter)
         if group.converter is None:
-            self._views.append((self._variable(group.key, torch.Size(specs[0].shape)), specs[0]))
+            stored = [self._variable(group.key, torch.Size(specs[0].shape))]
+            dtype = self.skeleton.type_of_products(group.key, self.device.dtype)
+            if dtype != torch.float32:
+                module, name = self.skeleton.places[group.key]
+                parametrize.register_parametrization(module, name, _Cast(dtype), unsafe=True)
         else:
-            # Converting the indices of the stored weights tells where each of them goes.
-            indices = [torch.arange(s.offset, s.end).view(s.shape) for s in specs]
-            for key, index in group.convert(indices).items():
-                variable = self._variable(key, index.shape)
-                self._gathered.append((variable, index.to(self.device.place)))
-        if isinstance(self.skeleton.expected[group.key], nn.Parameter):
+            stored = [self._placeholder().requires_grad_(is_parameter) for _ in specs]
+            shapes = group.convert([torch.empty(spec.shape, device="meta") for spec in specs])
+            copies = {key: self._copy(key, tensor.shape) for key, tensor in shapes.items()}
+            self._copies.append(Converted(group, stored, copies))
+        self._views += zip(stored, specs)
+        if is_parameter:
             self.trained += specs
+
+    def _copy(self, key: str, shape: torch.Size) -> Tensor:
+        variable = self._variable(key, shape)
+        dtype = self.skeleton.type_of_products(key, self.device.dtype)
+        variable.data = variable.new_empty((), dtype=dtype).expand(shape)
+        return variable
 
     def _variable(self, key: str, shape: torch.Size) -> Tensor:
         self.skeleton.check(key, shape)
@@ -170,15 +192,20 @@ class Weights:
 
     def bind(self, values: Tensor, gradient: Tensor | None = None) -> None:
         """Has the model compute with these values, and add its gradient to that vector."""
-        if self._bound is None or self._bound[0] is not values or self._bound[1] is not gradient:
+        for copies in self._copies:
+            copies.release()
+        if not self.is_bound(values, gradient):
             for variable, spec in self._views:
                 variable.data = spec.view(values)
                 if variable.requires_grad:
                     variable.grad = None if gradient is None else spec.view(gradient)
             self._bound = values, gradient
-        for variable, index in self._gathered:
-            variable.data = values[index]
-            variable.grad = None
+        for copies in self._copies:
+            copies.refresh()
+
+    def is_bound(self, values: Tensor, gradient: Tensor | None) -> bool:
+        """If so, another `bind` is needed only after the values have changed."""
+        return self._bound is not None and self._bound[0] is values and self._bound[1] is gradient
 
     def bind_for_sampling(self, values: Tensor, spare: Tensor | None = None) -> None:
         """Casts the values once, and not for each token. A whole model needs a `spare` vector."""
@@ -194,7 +221,7 @@ class Weights:
     @property
     def stay_in_place(self) -> bool:
         """Whether all that is trained is found again at the same `address`."""
-        return not self._gathered
+        return not self._copies
 
     @property
     def address(self) -> int:
@@ -206,16 +233,11 @@ class Weights:
             if self._bound is None or self._bound[0].isfinite().all():
                 raise Overflow
 
-    def collect(self, gradient: Tensor) -> None:
-        """After a backward pass, adds the gradients of the parameters that are no views."""
-        for variable, index in self._gathered:
-            if variable.grad is not None:
-                gradient.index_add_(0, index.flatten(), variable.grad.flatten())
-                variable.grad = None
-
     def unbind(self) -> None:
         """Lets go of the vectors, so that they can be freed."""
-        for variable in [v for v, _ in self._views] + [v for v, _ in self._gathered]:
+        for copies in self._copies:
+            copies.release()
+        for variable, _ in self._views:
             variable.grad = None
             variable.data = variable.new_empty(0)
         self._bound = None

@@ -14,6 +14,8 @@ import java.util.List;
  *     for
  * @param cachePerText what such a text keeps whatever its length, as recurrent layers do
  * @param slowPaths a sentence for users about each fused kernel that the model lacks
+ * @param routerNote how a mixture of experts is balanced; empty for another model
+ * @param routerCaution takes the place of that note if the routers may collapse
  * @param failure why the model needs real values for a pass; empty if it does not
  */
 record MemoryTrace(
@@ -24,6 +26,8 @@ record MemoryTrace(
     long cachePerToken,
     long cachePerText,
     List<String> slowPaths,
+    String routerNote,
+    String routerCaution,
     String failure) {
   static MemoryTrace of(JsonNode answer) {
     return new MemoryTrace(
@@ -34,6 +38,8 @@ record MemoryTrace(
         answer.path("cache_per_token").asLong(),
         answer.path("cache_per_text").asLong(),
         TorchProcess.texts(answer.path("slow_paths")),
+        answer.path("router_note").asText(),
+        answer.path("router_caution").asText(),
         answer.path("failure").asText());
   }
 }

@@ -9,21 +9,35 @@ import org.estafette.algorithm.model.lora.LowRank;
 import org.estafette.algorithm.model.lora.TokenRows;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.model.BaseSettings;
 
 /**
  * What the engine builds a model from.
  *
  * @param config the content of config.json
  * @param vector the tensors that the node sends as parameters; none if all are frozen
+ * @param microBatches of a step; a mixture of experts balances the load within each
+ * @param fromScratch whether the run began with random weights, whose routers need that balancing
  */
 record Recipe(
-    Map<String, Object> config, Layout vector, List<LowRank> adapters, List<TokenRows> rows) {
+    Map<String, Object> config,
+    Layout vector,
+    List<LowRank> adapters,
+    List<TokenRows> rows,
+    int microBatches,
+    boolean fromScratch) {
   Recipe(Map<String, Object> config, Layout vector, List<LowRank> adapters) {
-    this(config, vector, adapters, List.of());
+    this(config, vector, adapters, List.of(), 1, false);
   }
 
   static Recipe of(Map<String, Object> config, LoraLayout adapters) {
-    return new Recipe(config, adapters.adapters(), adapters.lowRank(), adapters.rows());
+    return new Recipe(config, adapters.adapters(), adapters.lowRank(), adapters.rows(), 1, false);
+  }
+
+  Recipe trainedBy(RunConfig run) {
+    return new Recipe(
+        config, vector, adapters, rows, run.model().accumulate(), !BaseSettings.isPretrained(run));
   }
 
   /**
@@ -36,6 +50,8 @@ record Recipe(
     return Map.of(
         "op", "build",
         "config", config,
+        "micro_batches", microBatches,
+        "from_scratch", fromScratch,
         "length", vector.length(),
         "vector",
             tensors.stream()

@@ -69,13 +69,13 @@ public final class TorchEngine implements Engine {
         spec.adapters()
             .map(adapters ->
                 new TorchSession.Task(
-                    Recipe.of(spec.transformersConfig(), adapters),
+                    Recipe.of(spec.transformersConfig(), adapters).trainedBy(config),
                     smaller -> smaller.map(model::openedBase).orElseGet(model::openedBase),
                     mayRound ? smallerFormats(setup.size()) : List.of(),
                     objective))
             .orElseGet(() ->
                 new TorchSession.Task(
-                    new Recipe(spec.transformersConfig(), spec.base(), List.of()),
+                    new Recipe(spec.transformersConfig(), spec.base(), List.of()).trainedBy(config),
                     _ -> null,
                     List.of(),
                     objective));

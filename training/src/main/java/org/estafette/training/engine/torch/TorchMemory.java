@@ -116,6 +116,12 @@ final class TorchMemory {
   List<Notice> notices() {
     List<Notice> notices = new ArrayList<>();
     trace.slowPaths().forEach(path -> notices.add(Notice.note(path).about(Topic.SLOW_PATH)));
+    if (!trace.routerNote().isEmpty()) {
+      notices.add(Notice.note(trace.routerNote()));
+    }
+    if (!trace.routerCaution().isEmpty()) {
+      notices.add(Notice.caution(trace.routerCaution()));
+    }
     if (!trace.failure().isEmpty()) {
       notices.add(
           Notice.caution(
