@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import com.typesafe.config.Config;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,8 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Every configuration in conf/ holds only keys that there are, with values in their ranges. */
 final class ShippedConfigurationsTest {
@@ -67,6 +70,35 @@ final class ShippedConfigurationsTest {
       assertThat(workers.stepSeconds() / workers.speeds().get(i))
           .isCloseTo(published[i], within(1e-9));
     }
+  }
+
+  /** The values are those of arXiv 2401.09135. */
+  @ParameterizedTest
+  @CsvSource({"20m, 128, 6, 4, 256", "60m, 512, 3, 16, 896", "150m, 512, 12, 16, 896"})
+  void shouldGiveTheRunsOnC4ThePapersSettings(
+      String size, int batch, int layers, int heads, int width) {
+    RunConfig run = ConfigReader.read(CONF.resolve("c4-" + size + ".conf"), Map.of());
+    Config keys = run.source().getConfig("estafette");
+    int steps = 64_000;
+
+    assertThat(run.model().stepBatch()).isEqualTo(batch);
+    assertThat(run.model().context()).isEqualTo(256);
+    assertThat(run.tokens()).isEqualTo(4L * steps * batch * 256);
+    assertThat(Stream.of("layers", "heads", "width").map(key -> keys.getInt("model.gpt." + key)))
+        .containsExactly(layers, heads, width);
+
+    assertThat(run.inner().optimizer().name()).isEqualTo("adamw");
+    assertThat(run.inner().reset()).isFalse();
+    assertThat(keys.getDouble("inner.weight-decay")).isEqualTo(0.1);
+    assertThat(run.schedule().kind().name()).isEqualTo("cosine");
+    assertThat(keys.getDouble("schedule.warmup") * steps).isCloseTo(1000, within(25.0));
+    assertThat(keys.getDouble("schedule.floor") * run.inner().rate())
+        .isCloseTo(1e-6, within(1e-12));
+
+    assertThat(run.localSteps().count()).isEqualTo(50);
+    assertThat(run.localSteps().schedule().name()).isEqualTo("dylu");
+    assertThat(run.server().outer().rule().name()).isEqualTo("delayed-nesterov");
+    assertThat(run.server().grace().window().open()).isTrue();
   }
 
   @Test
