@@ -11,12 +11,15 @@ from typing import Any
 import pytest
 import torch
 import transformers
+from torch.nn.attention import SDPBackend, sdpa_kernel
 from torch.utils._python_dispatch import TorchDispatchMode
 
 import tiny_models
 from engine_node import ADAMW, Chat, Group, Node, batch
 from estafette_engine import devices, head
-from test_engine_steps import CHATS, PACKS, PAIRS, as_gpu, chat, error, gradient_of, merged
+from test_engine_steps import (
+    CHATS, PACKS, PAIRS, as_gpu, chat, error, gradient_of, log_probability, merged,
+)
 from test_engine_trace import allocated_in_a_step
 
 #: So large that a fault in the balancing loss is far beyond rounding.
@@ -118,12 +121,42 @@ def test_accumulation_takes_the_mean_over_micro_batches(
     assert calls.count(False) == calls_without_gradient
 
 
+@pytest.mark.parametrize("family", ["qwen3_5_moe", "qwen3_vl_moe"])
+def test_a_multimodal_model_has_these_settings_with_those_of_its_text(
+    tmp_path: Path, family: str
+) -> None:
+    usual = tiny_models.MODELS["qwen3_5"][1]
+    experts = dict(num_experts=4, num_experts_per_tok=2, moe_intermediate_size=32, **ASKED)
+    text = usual["text_config"] | experts | dict(shared_expert_intermediate_size=32)
+    if family == "qwen3_vl_moe":
+        del text["layer_types"]
+        text["rope_parameters"] = dict(rope_theta=1e4, mrope_section=[8, 4, 4])
+    config = transformers.AutoConfig.for_model(family, **usual | dict(text_config=text))
+    torch.manual_seed(0)
+    saved = transformers.AutoModelForImageTextToText.from_config(config, dtype=torch.bfloat16)
+    saved.save_pretrained(tmp_path / "model")
+    node = Node(tmp_path / "model", lora=False, tokens=48)
+    model = merged(node, node.values, tmp_path / "merged")
+    counted = sum(len(tokens) - prompt for tokens, prompt in CHATS)
+    loss = -sum(log_probability(model, example) for example in CHATS) / counted
+    expected = gradient_of(loss + COEFFICIENT * outputs(model, CHATS).aux_loss, model, node)
+    assert error(node.on("gradient", PACKS)["vector"], expected) < 1e-4
+
+
 def test_padding_does_not_count_in_a_model_that_computes_its_own_logits(
     models: Models, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(head.Head, "find", lambda *_: None)
     monkeypatch.setattr(devices.Device, "padded", staticmethod(devices.few_lengths))
     node = Node(models("mixtral", **ASKED), lora=False)
+    model = merged(node, node.values, tmp_path)
+    expected = gradient_of(outputs(model, CHATS).loss, model, node)
+    assert_same(node, node.on("gradient", PACKS)["vector"], expected)
+
+
+def test_trials_of_the_model_do_not_count(models: Models, tmp_path: Path) -> None:
+    with sdpa_kernel(SDPBackend.MATH):  # Attention by rows is then first tried within a pass.
+        node = Node(models("mixtral", **ASKED), lora=False)
     model = merged(node, node.values, tmp_path)
     expected = gradient_of(outputs(model, CHATS).loss, model, node)
     assert_same(node, node.on("gradient", PACKS)["vector"], expected)

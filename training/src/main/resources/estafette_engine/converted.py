@@ -23,7 +23,8 @@ class Converted:
         pass_on = functools.partial(Converted._pass_on, weakref.proxy(self))
         for key, copy in copies.items():
             if copy.requires_grad:
-                copy.register_post_accumulate_grad_hook(functools.partial(pass_on, key))
+                hook = functools.partial(pass_on, key)
+                copy.register_post_accumulate_grad_hook(hook)  # type: ignore[no-untyped-call]
 
     def refresh(self) -> None:
         """Copies the values that the stored tensors have now."""

@@ -118,7 +118,8 @@ class LanguageModel:
     def routing(self, step: Pass) -> Iterator[Routed]:
         """The pass is computed within it. Afterwards, the list has what the routers made of it."""
         routed: Routed = []
-        _ = self._head  # Finding it takes calls that are not those of the pass.
+        # Finding these out takes calls that are not those of the pass.
+        _ = self._head, step.positions is not None and self.attends_by_rows
         with self.weights.skeleton.routers.watched() as calls:
             yield routed
         routed += zip(calls, map(self.device.upload, step.readers()), strict=True)

@@ -67,7 +67,7 @@ class Pass:
     """For each example of a pack, the indices of its tokens."""
 
     def readers(self) -> list[Floats]:
-        """For each call of the model, how many examples have each token. None has padding."""
+        """For each call of the model, how many examples have each token; 0 for padding."""
         if self.places:
             counts = np.bincount(np.concatenate(self.places), minlength=self.inputs.size)
             return [counts.astype(np.float32)]

@@ -140,7 +140,7 @@ class Replica:
     ) -> Iterator[tuple[Pass, Load | None]]:
         """The loss of a micro-batch must not depend on the passes into which a device divides it.
 
-        So all of them but the first take a forward pass more, which counts their choices.
+        So all of them but the first take an extra forward pass, which counts their choices.
         """
         routers = model.weights.skeleton.routers
         parts = min(routers.micro_batches, len(batch))

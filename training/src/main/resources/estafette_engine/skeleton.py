@@ -112,7 +112,7 @@ class Skeleton:
         return owners == 1 and looks_up_rows(self.places[key][0])
 
     def type_of_products(self, key: str, dtype: torch.dtype) -> torch.dtype:
-        """In which a trained tensor must come. `grouped_mm` ignores autocast, unlike the others."""
+        """The type in which to give the model a trained tensor: `grouped_mm` ignores autocast."""
         shape = self.expected[key].shape
         is_grouped = len(shape) == 3 and hasattr(self.places[key][0], "is_transposed")
         fits = all(size * dtype.itemsize % GROUPED_ALIGNMENT == 0 for size in shape[1:])
