@@ -3,6 +3,7 @@ package org.estafette.format.data;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
@@ -17,11 +18,16 @@ import org.jspecify.annotations.Nullable;
  * it needs only its own blocks.
  *
  * @param copies by source
+ * @param chains by source, see {@link BlockPlan#chains}
  * @param digest stays the same if the files are only moved
  * @param version changes whenever a block may have other tokens
  */
 record CorpusIndex(
-    List<CorpusBlocks.Source> sources, List<Copy> copies, String digest, String version) {
+    List<CorpusBlocks.Source> sources,
+    List<Copy> copies,
+    List<int[]> chains,
+    String digest,
+    String version) {
   /** The name under which a coordinator serves it, which is like that of a file. */
   static final String NAME = KnownDigests.ofLines(List.of("the index of a corpus"));
 
@@ -59,6 +65,15 @@ record CorpusIndex(
         : null;
   }
 
+  /** See {@link CorpusBlocks#continues}. */
+  boolean continues(int source, int block) {
+    // With the first block on its own, the seed decides which chain a run begins with.
+    return block > 1
+        && source < chains.size()
+        && chains.get(source).length > 0
+        && Arrays.binarySearch(chains.get(source), block) < 0;
+  }
+
   /** Without the names of the sources, for a run that keeps its data to itself. */
   CorpusIndex withoutNames() {
     return new CorpusIndex(
@@ -68,6 +83,7 @@ record CorpusIndex(
                     "the data", s.tokens(), s.counted(), s.heldOut(), s.heldOutBytes()))
             .toList(),
         copies.stream().map(copy -> new Copy("", copy.listing())).toList(),
+        chains,
         "",
         KnownDigests.ofLines(List.of(version)));
   }
@@ -82,11 +98,15 @@ record CorpusIndex(
   static CorpusIndex read(InputStream in) throws IOException {
     byte[] json = in.readNBytes(MAX_BYTES);
     try {
+      if (!(JSON.readTree(json) instanceof ObjectNode tree)) {
+        throw new IOException("the index of the corpus has not arrived");
+      }
+      tree.putIfAbsent("chains", JSON.createArrayNode()); // Coordinators of 0.7.0 have none.
       CorpusIndex index =
           JSON.readerFor(CorpusIndex.class)
               .with(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
               .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-              .readValue(json);
+              .readValue(tree);
       if (!index.sources.isEmpty()
           && index.sources.size() == index.copies.size()
           && index.sources.stream()

@@ -364,6 +364,16 @@ final class CorpusStream implements AutoCloseable {
             + " (expected text, JSON, CSV, Parquet or Arrow)");
   }
 
+  /** Whether the last read has skipped a file that is not text. */
+  boolean skippedBinary() {
+    return binaryFiles > 0;
+  }
+
+  /** The records that the last read has skipped. */
+  long recordsWithoutText() {
+    return recordsWithoutText;
+  }
+
   /** Notices for the user about the last read, one sentence each. */
   List<Notice> notices() {
     List<Notice> all = new ArrayList<>(notices);

@@ -116,8 +116,15 @@ enum DataFile {
     byte[] head = in.readNBytes(ZSTD.length);
     in.reset();
     if (zstd && isZstd(head)) {
-      return new BufferedInputStream(
-          new ZstdInputStreamNoFinalizer(in).setLongMax(ZSTD_WINDOW_BITS), 1 << 16);
+      return new BufferedInputStream(unpacking(in, head), 1 << 16);
+    }
+    return isGzip(head) ? unpacking(in, head) : in;
+  }
+
+  /** Unpacks gzip or zstd if the four bytes with which a stream begins say so. */
+  static InputStream unpacking(InputStream in, byte[] head) throws IOException {
+    if (isZstd(head)) {
+      return new ZstdInputStreamNoFinalizer(in).setLongMax(ZSTD_WINDOW_BITS);
     }
     return isGzip(head) ? new GZIPInputStream(in, 1 << 16) : in;
   }
@@ -139,7 +146,7 @@ enum DataFile {
     }
   }
 
-  private static boolean isGzip(byte[] head) {
+  static boolean isGzip(byte[] head) {
     return head.length >= 2 && Arrays.equals(head, 0, 2, new byte[] {0x1F, (byte) 0x8B}, 0, 2);
   }
 }

@@ -19,9 +19,11 @@ public final class DataFiles {
   public static final long JDK_DEFAULT_BYTES = 1 << 25;
 
   /**
-   * The {@code data.rules} of streamed text. They read as 6 do, but earlier releases refuse them.
+   * The {@code data.rules} of streamed text. 7 read as 6 do, but earlier releases refuse them. 8
+   * cut compressed files into pieces, leave out broken lines one by one, and estimate sizes for
+   * each kind of file.
    */
-  public static final int STREAMED_RULES = 7;
+  public static final int STREAMED_RULES = 8;
 
   /** Stands between several paths in the text of one option, as no path can contain it. */
   private static final String BETWEEN_PATHS = "\0";

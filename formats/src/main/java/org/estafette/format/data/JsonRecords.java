@@ -26,7 +26,7 @@ final class JsonRecords implements Records {
    * Strings may have any length; Jackson's limits on names and nesting still apply. Python writes
    * NaN for a missing number.
    */
-  private static final JsonFactory JSON =
+  static final JsonFactory JSON =
       JsonFactory.builder()
           .streamReadConstraints(
               StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build())

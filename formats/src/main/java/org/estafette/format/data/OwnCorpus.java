@@ -1,5 +1,6 @@
 package org.estafette.format.data;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -20,6 +22,7 @@ import java.util.stream.Stream;
 import org.estafette.algorithm.data.CorpusBlocks;
 import org.estafette.algorithm.data.CorpusPiece;
 import org.estafette.algorithm.data.DatasetRequest;
+import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.data.TokenArray;
 import org.estafette.algorithm.data.TokenType;
 import org.estafette.algorithm.data.TracedData;
@@ -37,14 +40,28 @@ import org.jspecify.annotations.Nullable;
  */
 final class OwnCorpus implements BlockCache.Origin, TracedData {
   /** Begins the key of every block. Change it when the same files give other blocks. */
-  private static final String FORM = "blocks 1";
+  private static final String FORM = "blocks 2";
+
+  /** The same before data.rules 8. */
+  private static final String FORMER_FORM = "blocks 1";
+
+  private static final String NOTED = "with notes";
+
+  /** Counting remembers so much damage. The rest is found when its blocks are read. */
+  private static final int MOST_REMEMBERED = 100_000;
+
+  private static final ObjectMapper JSON = new ObjectMapper();
 
   private final DatasetRequest request;
   private final Tokenizer tokenizer;
   private final List<CorpusListing> listings = new ArrayList<>();
   private final List<SourceBlocks> sources = new ArrayList<>();
   private final List<String> keys = new ArrayList<>();
+  private final List<CorpusFaults.Found> damage = new ArrayList<>();
   private String digest = "";
+
+  /** Only the first blocks are shown, since the others are made while the run trains. */
+  private volatile ReadProgress progress = ReadProgress.NONE;
 
   /** Lists the files, and reads none whole. */
   OwnCorpus(DatasetRequest request, Tokenizer tokenizer) throws IOException {
@@ -57,6 +74,7 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
             : CorpusListing.of(
                 request, tokenizer, request.get(TextProvider.VALIDATION), SplitUse.MEASURING, hub);
     String settings = settings(request, tokenizer) + (heldOut == null ? "" : heldOut.version());
+    String form = TextPieces.hasLineRules(request) ? FORM : FORMER_FORM;
     for (String given : DataFiles.paths(request.text("path", ""))) {
       CorpusListing listing = CorpusListing.of(request, tokenizer, given, use(request), hub);
       // Validation data that the user has named goes with the first source.
@@ -65,7 +83,7 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
       sources.add(blocks(request, tokenizer, listing, validation));
       keys.add(
           KnownDigests.ofLines(
-              List.of(FORM, settings, listing.version(), String.valueOf(validation == null))));
+              List.of(form, settings, listing.version(), String.valueOf(validation == null))));
       listings.add(listing);
     }
   }
@@ -88,7 +106,7 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
         validation,
         share,
         tokenizer.vocabulary(),
-        TextProvider.notices(request));
+        TextPieces.hasLineRules(request));
   }
 
   private static String settings(DatasetRequest request, Tokenizer tokenizer) {
@@ -106,6 +124,15 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
     return listings;
   }
 
+  BlockPlan plan(int source) {
+    return sources.get(source).plan();
+  }
+
+  /** What {@link #index} has found. */
+  List<CorpusFaults.Found> damage() {
+    return damage;
+  }
+
   /** Whether each source has so many blocks that a machine needs only a small part at once. */
   boolean hasManyBlocks() {
     return sources.stream().mapToInt(source -> source.plan().blocks()).sum() >= 8;
@@ -113,7 +140,8 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
 
   @Override
   public String key(BlockCache.Id id) {
-    return keys.get(id.source()) + " " + id.block();
+    // The blocks that 0.7.0 has cached do not say what they have lost.
+    return keys.get(id.source()) + " " + id.block() + " " + NOTED;
   }
 
   @Override
@@ -123,12 +151,17 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
 
   @Override
   public void write(BlockCache.Id id, Path file, BooleanSupplier urgent) throws IOException {
-    write(sources.get(id.source()), id.block(), file);
+    write(sources.get(id.source()), id.block(), file, progress);
   }
 
   static void write(SourceBlocks source, int block, Path file) throws IOException {
+    write(source, block, file, ReadProgress.NONE);
+  }
+
+  private static void write(SourceBlocks source, int block, Path file, ReadProgress progress)
+      throws IOException {
     try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {
-      source.write(block, out);
+      source.write(block, out, progress);
     }
   }
 
@@ -141,7 +174,7 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
     List<CorpusBlocks.Source> described = new ArrayList<>();
     List<String> content = new ArrayList<>();
     for (int i = 0; i < sources.size(); i++) {
-      BlockFile first = cache.get(new BlockCache.Id(i, 0));
+      BlockFile first = first(cache, i);
       int[] heldOut = new int[(int) first.heldOut()];
       int[] some = new int[(int) Math.min(first.training(), 1 << 16)];
       first.read(first.training(), heldOut.length, heldOut, 0);
@@ -156,17 +189,9 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
               + Arrays.hashCode(heldOut));
       BlockPlan plan = sources.get(i).plan();
       boolean known = plan.blocks() == 1 || plan.tokens(0).isPresent();
-      double perByte =
-          (double) (first.training() + (sources.get(i).holdsOut() ? first.heldOut() : 0))
-              / plan.bytes(0);
-      long[] tokens =
-          counts && !known
-              ? counted(i)
-              : IntStream.range(0, plan.blocks())
-                  .mapToLong(
-                      block -> plan.tokens(block).orElse(Math.round(perByte * plan.bytes(block))))
-                  .toArray();
+      long[] tokens = counts && !known ? counted(i) : estimated(i, first);
       tokens[0] = first.training();
+      Arrays.fill(tokens, 1, 1 + first.notes().absorbed(), 0);
       described.add(
           new CorpusBlocks.Source(
               name(i),
@@ -185,7 +210,42 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
                     DataSetName.of(listing.location()) == null ? "" : listing.location(),
                     listing.digest()))
             .toList();
-    return new CorpusIndex(described, copies, digest, KnownDigests.ofLines(keys));
+    List<int[]> chains = sources.stream().map(source -> source.plan().chains()).toList();
+    String version = KnownDigests.ofLines(List.of(KnownDigests.ofLines(keys), NOTED));
+    return new CorpusIndex(described, copies, chains, digest, version);
+  }
+
+  private BlockFile first(BlockCache cache, int source) throws IOException {
+    progress = request.progress();
+    try {
+      BlockFile first = cache.get(new BlockCache.Id(source, 0));
+      found(source, first.notes().damage());
+      return first;
+    } finally {
+      progress = ReadProgress.NONE;
+      request.progress().on(1, 1, 0);
+    }
+  }
+
+  private void found(int source, List<Damage> all) {
+    all.forEach(one -> damage.add(new CorpusFaults.Found(source, one)));
+  }
+
+  private long[] estimated(int source, BlockFile first) {
+    BlockPlan plan = plan(source);
+    Map<String, Double> byKind = first.notes().tokensPerByte();
+    // Before data.rules 8, the first block's mean stands for all kinds of files.
+    double perByte =
+        (double) (first.training() + (sources.get(source).holdsOut() ? first.heldOut() : 0))
+            / plan.bytes(0);
+    return IntStream.range(0, plan.blocks())
+        .mapToLong(block ->
+            plan.tokens(block)
+                .orElseGet(() ->
+                    byKind.isEmpty()
+                        ? Math.round(perByte * plan.bytes(block))
+                        : plan.estimate(block, byKind)))
+        .toArray();
   }
 
   /** A name on the Hub without its commit, or the last part of a path. It is unique. */
@@ -202,36 +262,50 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
         + (Collections.frequency(all, all.get(source)) > 1 ? " (" + (source + 1) + ")" : "");
   }
 
-  /** The tokens of each block. The cache remembers them. */
+  /** The tokens of each block. The cache remembers them, and the damage that counting has met. */
   private long[] counted(int source) throws IOException {
     SourceBlocks blocks = sources.get(source);
     int count = blocks.plan().blocks();
     String file = "blocks.bin";
+    String notes = "damage.json";
     return TextProvider.tokenCache(request)
         .get(
             TokenCache.key(List.of(keys.get(source).getBytes(StandardCharsets.UTF_8))),
             "the sizes of the blocks of " + name(source),
             into -> {
               ByteBuffer counts = ByteBuffer.allocate(count * Long.BYTES).putLong(0);
+              List<Damage> met = new ArrayList<>();
               long read = blocks.plan().bytes(0);
               for (int block = 1; block < count; block++) {
                 request.progress().on(read, listings.get(source).bytes() + 1, 0);
-                counts.putLong(count(blocks, block));
+                SourceBlocks.Written written = count(blocks, block);
+                counts.putLong(written.tokens());
+                met.addAll(met.size() < MOST_REMEMBERED ? written.damage() : List.of());
                 read += blocks.plan().bytes(block);
               }
               request.progress().on(read, read, 0);
               Files.write(into.resolve(file), counts.array());
+              JSON.writeValue(into.resolve(notes).toFile(), met);
             },
             entry -> entry.resolve(file).toFile().length() == (long) count * Long.BYTES,
             (entry, _) -> {
               long[] tokens = new long[count];
               ByteBuffer.wrap(Files.readAllBytes(entry.resolve(file))).asLongBuffer().get(tokens);
+              if (Files.exists(entry.resolve(notes))) {
+                found(
+                    source, List.of(JSON.readValue(entry.resolve(notes).toFile(), Damage[].class)));
+              } else {
+                // 0.7.0 has counted. Nobody will read its empty blocks, and learn why they are.
+                for (int block = 1; block < count; block++) {
+                  found(source, tokens[block] > 1 ? List.of() : count(blocks, block).damage());
+                }
+              }
               return tokens;
             });
   }
 
   /** Waits through an outage, since hours of counting may lie behind. */
-  private long count(SourceBlocks blocks, int block) throws IOException {
+  private SourceBlocks.Written count(SourceBlocks blocks, int block) throws IOException {
     Retries retries =
         new Retries((failure, failures, _) -> {
           RangeFile.Outage outage = RangeFile.Outage.behind(failure);
@@ -248,7 +322,8 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
           }
           return Duration.ofSeconds(Math.min(failures, 15));
         });
-    return retries.get(() -> blocks.write(block, OutputStream.nullOutputStream()));
+    return retries.get(
+        () -> blocks.write(block, OutputStream.nullOutputStream(), ReadProgress.NONE));
   }
 
   /** None, since hashing them would take a pass over the corpus. */

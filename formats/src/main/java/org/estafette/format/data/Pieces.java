@@ -15,7 +15,30 @@ interface Pieces {
     void add(int[] tokens) throws IOException;
   }
 
+  /** A sink throws this to end the reading of a piece early. */
+  final class Enough extends IOException {
+    private static final long serialVersionUID = 1;
+  }
+
   List<RangeFile> files();
+
+  /** Files of one kind have about as many tokens in a byte. */
+  default String kind(int file) {
+    RangeFile known = files().get(file);
+    String name = known.name();
+    return known.format() + (DataFile.isPacked(name) ? name.substring(name.lastIndexOf('.')) : "");
+  }
+
+  /** Whether a piece of this file costs all before it, unless those have just been read. */
+  default boolean isChained(int file) {
+    return false;
+  }
+
+  /** These pieces will be read next, and are {@link #release released} once all have been. */
+  default void prepare(List<BlockPlan.Piece> next) throws IOException {}
+
+  /** See {@link #prepare}. */
+  default void release(BlockPlan.Piece piece) {}
 
   /** The pieces of a file, which are about equally large. */
   int count(int file);
@@ -24,11 +47,24 @@ interface Pieces {
   OptionalLong tokens(int file, int piece);
 
   /**
-   * Passes on the tokens of a piece.
+   * Passes on the tokens of a piece, without those that damage has cost.
    *
    * @throws IOException with a {@link RangeFile.Outage} behind it if a later attempt may succeed
    */
-  void read(int file, int piece, Sink into) throws IOException;
+  void read(int file, int piece, Sink into, PieceDamage damage) throws IOException;
+
+  /**
+   * The same, for a reader that cannot do without the piece.
+   *
+   * @throws UnreadableDataException if most of it is lost
+   */
+  default void read(int file, int piece, Sink into) throws IOException {
+    PieceDamage damage = new PieceDamage(0, 0, files().get(file).name());
+    read(file, piece, into, damage);
+    if (damage.share() > 0.5) {
+      throw damage.failure();
+    }
+  }
 
   /** Whether the files hold chats, and not the text that was asked for. */
   boolean holdChats() throws IOException;
@@ -37,5 +73,10 @@ interface Pieces {
   static long bytesFor(List<RangeFile> files) {
     long all = files.stream().mapToLong(RangeFile::size).sum();
     return Math.max(Math.clamp(all >> 12, 1 << 16, 1 << 19), all >> 21);
+  }
+
+  /** The same in a compressed file. zstd unpacks in steps that would make smaller ones uneven. */
+  static long packedBytesFor(List<RangeFile> files) {
+    return Math.max(bytesFor(files), 1 << 18);
   }
 }

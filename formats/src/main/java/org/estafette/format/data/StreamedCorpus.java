@@ -9,9 +9,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.data.CorpusBlocks;
 import org.estafette.algorithm.data.Dataset;
@@ -21,9 +21,7 @@ import org.estafette.algorithm.data.TracedData;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.cache.UserCache;
-import org.estafette.format.chat.VisibleText;
 import org.estafette.format.hub.Hub;
-import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,13 +41,30 @@ public final class StreamedCorpus implements CorpusBlocks {
 
   private final CorpusIndex index;
   private final BlockCache cache;
-  private final Consumer<Notice> notices;
-  private final AtomicBoolean toldOfRepeats = new AtomicBoolean();
+  private final CorpusFaults faults;
 
-  private StreamedCorpus(CorpusIndex index, BlockCache cache, Consumer<Notice> notices) {
+  /** Null on a node. */
+  private final @Nullable OwnCorpus own;
+
+  /** Null on a coordinator. */
+  private final @Nullable FaultReports reports;
+
+  /** The damaged blocks that have been counted. */
+  private final Set<BlockCache.Id> damaged = ConcurrentHashMap.newKeySet();
+
+  private StreamedCorpus(
+      CorpusIndex index,
+      BlockCache cache,
+      DatasetRequest request,
+      @Nullable OwnCorpus own,
+      @Nullable FaultReports reports) {
     this.index = index;
     this.cache = cache;
-    this.notices = notices;
+    this.own = own;
+    this.reports = reports;
+    this.faults =
+        new CorpusFaults(
+            index, own == null ? List.of() : own.damage(), TextProvider.notices(request));
   }
 
   /** Opens the corpus of a request whose files this machine can read. */
@@ -70,12 +85,8 @@ public final class StreamedCorpus implements CorpusBlocks {
       listing.notices().forEach(TextProvider.notices(request));
     }
     BlockCache cache = cache(own, request, tokenizer);
-    return text(
-        own.index(cache, request.get(TextProvider.STREAM).equals("counted")),
-        cache,
-        own,
-        request,
-        tokenizer);
+    CorpusIndex index = own.index(cache, request.get(TextProvider.STREAM).equals("counted"));
+    return text(new StreamedCorpus(index, cache, request, own, null), own, request, tokenizer);
   }
 
   /**
@@ -93,7 +104,10 @@ public final class StreamedCorpus implements CorpusBlocks {
           "this node lacks the run's data, and the coordinator keeps it to itself"
               + " (files.serve-data); bring a copy, or data of this node's own, with --data PATH");
     }
-    return text(index, cache(joined, request, tokenizer), joined, request, tokenizer);
+    BlockCache cache = cache(joined, request, tokenizer);
+    FaultReports reports = new FaultReports(coordinator);
+    return text(
+        new StreamedCorpus(index, cache, request, null, reports), joined, request, tokenizer);
   }
 
   private static CorpusIndex index(Coordinator coordinator) throws IOException {
@@ -157,11 +171,8 @@ public final class StreamedCorpus implements CorpusBlocks {
   }
 
   private static StreamedText text(
-      CorpusIndex index,
-      BlockCache cache,
-      TracedData trace,
-      DatasetRequest request,
-      Tokenizer tokenizer) {
+      StreamedCorpus corpus, TracedData trace, DatasetRequest request, Tokenizer tokenizer) {
+    CorpusIndex index = corpus.index;
     List<Double> weights = request.get(TextProvider.WEIGHTS);
     if (!weights.isEmpty() && weights.size() != index.sources().size()) {
       throw new IllegalArgumentException(
@@ -172,12 +183,7 @@ public final class StreamedCorpus implements CorpusBlocks {
               + ", one for each --data)");
     }
     return new StreamedText(
-        new StreamedCorpus(index, cache, TextProvider.notices(request)),
-        tokenizer,
-        trace,
-        weights,
-        request.sequenceLength(),
-        request.seed());
+        corpus, tokenizer, trace, weights, request.sequenceLength(), request.seed());
   }
 
   /**
@@ -205,12 +211,34 @@ public final class StreamedCorpus implements CorpusBlocks {
     return index.sources();
   }
 
+  /** What the run has left out and repeated, on this machine and on its nodes. */
+  public CorpusFaults faults() {
+    return faults;
+  }
+
+  /** Counts what a node reports by asking for this name; false if it is no such report. */
+  public boolean receive(String name) {
+    return own != null && FaultReports.receive(name, own, faults);
+  }
+
+  @Override
+  public boolean continues(int source, int block) {
+    return index.continues(source, block);
+  }
+
   @Override
   public long tokens(int source, int block) {
     try {
-      long tokens = cache.get(new BlockCache.Id(source, block)).training();
+      BlockCache.Id id = new BlockCache.Id(source, block);
+      BlockFile file = cache.get(id);
+      long tokens = file.training();
+      List<Damage> damage = file.notes().damage();
+      if (!damage.isEmpty() && damaged.add(id)) {
+        count(id, damage);
+      }
       Source known = sources().get(source);
-      if ((known.counted() || block == 0) && tokens != known.tokens()[block]) {
+      boolean explained = !damage.isEmpty() && block > 0 && tokens < known.tokens()[block];
+      if ((known.counted() || block == 0) && tokens != known.tokens()[block] && !explained) {
         throw new UnreadableDataException(
             known.name(),
             String.format(
@@ -223,6 +251,14 @@ public final class StreamedCorpus implements CorpusBlocks {
       return tokens;
     } catch (IOException e) {
       throw failure(e);
+    }
+  }
+
+  private void count(BlockCache.Id id, List<Damage> damage) {
+    faults.add(damage.stream().map(one -> new CorpusFaults.Found(id.source(), one)).toList());
+    // The coordinator has read the first block itself.
+    if (reports != null && id.block() > 0) {
+      damage.forEach(one -> reports.damage(id.source(), one));
     }
   }
 
@@ -256,6 +292,9 @@ public final class StreamedCorpus implements CorpusBlocks {
   /** Ends the work on blocks that were expected, if the data is a streamed text. */
   public static void close(Dataset data) {
     if (data instanceof StreamedText text && text.corpus() instanceof StreamedCorpus corpus) {
+      if (corpus.reports != null) {
+        corpus.reports.close();
+      }
       try {
         corpus.cache.close();
       } catch (IOException e) {
@@ -272,13 +311,9 @@ public final class StreamedCorpus implements CorpusBlocks {
 
   @Override
   public void fellShort(int source, int tokens) {
-    if (!toldOfRepeats.getAndSet(true)) {
-      notices.accept(
-          Notice.caution(
-              "some blocks of "
-                  + VisibleText.of(sources().get(source).name())
-                  + " have far fewer tokens than their sizes suggest, so a few of their tokens are"
-                  + " used twice; --set data.stream=counted prevents that in a new run"));
+    faults.repeat(source, tokens);
+    if (reports != null) {
+      reports.repeat(source, tokens);
     }
   }
 }

@@ -4,15 +4,26 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.estafette.platform.Platform;
 
 /** Ranges of the token files on a disk. */
 final class TokenPieces implements Pieces {
   private final List<Path> paths;
   private final List<RangeFile> files = new ArrayList<>();
-  private final List<TokenFile> opened = new ArrayList<>();
+  private final Map<Integer, TokenFile> opened = new HashMap<>();
+
+  /** The files that are cut off or have no tokens at all. */
+  private final SortedMap<Integer, UnreadableDataException> refused = new TreeMap<>();
+
+  private final int vocabulary;
   private final long pieceBytes;
 
   /**
@@ -20,6 +31,7 @@ final class TokenPieces implements Pieces {
    */
   TokenPieces(Path root, List<Path> paths, int vocabulary) throws IOException {
     this.paths = paths;
+    this.vocabulary = vocabulary;
     for (Path path : paths) {
       String name =
           path.equals(root)
@@ -28,7 +40,18 @@ final class TokenPieces implements Pieces {
       files.add(
           RangeFile.onDisk(
               path, name, Files.size(path), path.toFile().lastModified(), DataFile.TEXT));
-      opened.add(TokenFile.open(path, vocabulary));
+      try {
+        opened.put(files.size() - 1, TokenFile.open(path, vocabulary));
+      } catch (UnreadableDataException e) {
+        // A file that cannot be opened now may be sound, and must not change the blocks.
+        if (e.getCause() != null) {
+          throw e;
+        }
+        refused.put(files.size() - 1, e);
+      }
+    }
+    if (refused.size() > opened.size()) {
+      throw Objects.requireNonNull(refused.firstEntry()).getValue();
     }
     this.pieceBytes = Pieces.bytesFor(files);
   }
@@ -44,7 +67,8 @@ final class TokenPieces implements Pieces {
   }
 
   private long start(int file, int piece) {
-    return opened.get(file).count() * piece / count(file);
+    TokenFile known = opened.get(file);
+    return known == null ? 0 : known.count() * piece / count(file);
   }
 
   @Override
@@ -53,15 +77,68 @@ final class TokenPieces implements Pieces {
   }
 
   @Override
-  public void read(int file, int piece, Sink into) throws IOException {
+  public void read(int file, int piece, Sink into, PieceDamage damage) throws IOException {
+    TokenFile known = opened.get(file);
+    if (known == null) {
+      long size = files.get(file).size();
+      long from = size * piece / count(file);
+      long bytes = size * (piece + 1) / count(file) - from;
+      damage.add(Damage.Unit.PIECE, from, bytes, 1, Objects.requireNonNull(refused.get(file)));
+      return;
+    }
     var _ = files.get(file).read(0, 1); // A mapping would not say that its file is gone.
     int[] tokens = new int[(int) tokens(file, piece).orElseThrow()];
     try {
-      opened.get(file).tokens().copy(start(file, piece), tokens.length, tokens, 0);
+      known.tokens().copy(start(file, piece), tokens.length, tokens, 0);
     } catch (InternalError e) {
       throw new RangeFile.Outage(paths.get(file) + " cannot be read", e);
     }
-    into.add(tokens);
+    try {
+      into.add(sound(tokens, known, start(file, piece), damage));
+    } catch (Enough e) {
+      // The sink has all that it wants.
+    }
+  }
+
+  /** Garbage is often within the vocabulary, so all between two foreign tokens goes with them. */
+  private int[] sound(int[] tokens, TokenFile file, long start, PieceDamage damage) {
+    int from = -1;
+    int to = 0;
+    for (int i = 0; i < tokens.length; i++) {
+      if (tokens[i] < 0 || tokens[i] >= vocabulary) {
+        from = from < 0 ? i : from;
+        to = i + 1;
+      }
+    }
+    if (from < 0) {
+      return tokens;
+    }
+    int lost = to - from;
+    long at = file.header() + (start + from) * file.type().width();
+    String found = "it has the token " + file.get(start + from) + " at index " + (start + from);
+    String reason = found + ", expected 0 to " + (vocabulary - 1);
+    long bytes = (long) lost * file.type().width();
+    damage.add(
+        Damage.Kind.TOKENS,
+        Damage.Unit.BYTE,
+        at,
+        lost,
+        bytes,
+        (double) lost / tokens.length,
+        reason);
+    damage.refuseWith(
+        new UnreadableDataException(
+            file.path().toString(),
+            at,
+            found
+                + " (expected 0 to "
+                + (vocabulary - 1)
+                + "), and more such tokens all over: give the tokenizer that produced the data"
+                + " with --tokenizer",
+            null));
+    int[] rest = Arrays.copyOf(tokens, tokens.length - lost);
+    System.arraycopy(tokens, to, rest, from, tokens.length - to);
+    return rest;
   }
 
   @Override

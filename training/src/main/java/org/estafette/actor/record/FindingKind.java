@@ -20,7 +20,8 @@ public enum FindingKind {
   DATA_CHANGED,
   DATA_DIFFERS,
   WORKER_FAILED,
-  SCRIPT_FAILED;
+  SCRIPT_FAILED,
+  DATA_REPEATED;
 
   /** A finding of this kind. */
   public Verdict.Finding of(String text) {

@@ -226,6 +226,9 @@ public final class ServedFiles implements FileSource, AutoCloseable {
     if (sha256.equals(ServedMemory.NAME)) {
       return memory.open();
     }
+    if (blocks != null && blocks.corpus().receive(sha256)) {
+      return InputStream.nullInputStream();
+    }
     InputStream block =
         blocks == null ? null : blocks.corpus().serve(sha256, from, blocks.withData());
     if (block != null) {

@@ -7,6 +7,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.estafette.actor.record.FindingKind;
 import org.estafette.actor.record.Verdict;
+import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.StreamedText;
+import org.estafette.format.data.CorpusFaults;
+import org.estafette.format.data.StreamedCorpus;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.text.Json;
 import org.jspecify.annotations.Nullable;
@@ -20,9 +24,11 @@ import org.slf4j.LoggerFactory;
 public final class LastingFindings {
   private static final Logger LOG = LoggerFactory.getLogger(LastingFindings.class);
   private static final String FILE = "findings.json";
+  private static final String FAULTS = "data-faults.json";
 
   private volatile List<Verdict.Finding> all = List.of();
   private @Nullable Path file;
+  private volatile @Nullable CorpusFaults faults;
 
   LastingFindings() {}
 
@@ -36,6 +42,40 @@ public final class LastingFindings {
     } catch (IOException e) {
       LOG.warn("{} cannot be read, so the verdict may lack its findings: {}", file, e.toString());
     }
+  }
+
+  /**
+   * From now on, has the findings about the faults of a streamed text, with those of the run's
+   * earlier starts. Comes after {@link #keepIn}.
+   */
+  public synchronized void follow(Dataset data) {
+    if (!(data instanceof StreamedText text && text.corpus() instanceof StreamedCorpus corpus)) {
+      return;
+    }
+    Path saved = file == null ? null : file.resolveSibling(FAULTS);
+    try {
+      if (saved != null && Files.exists(saved)) {
+        corpus.faults().restore(Files.readString(saved));
+      }
+    } catch (IOException e) {
+      LOG.warn("{} cannot be read, so the verdict may lack its findings: {}", saved, e.toString());
+    }
+    faults = corpus.faults();
+    corpus.faults().watch(this::takeFaults);
+    takeFaults();
+  }
+
+  private synchronized void takeFaults() {
+    CorpusFaults.State state = faults == null ? null : faults.changes().orElse(null);
+    if (state != null) {
+      save(file == null ? null : file.resolveSibling(FAULTS), state.json());
+      replaceText(FindingKind.DATA_REPEATED, state.repeated());
+      replaceText(FindingKind.DATA_LEFT_OUT, state.leftOut());
+    }
+  }
+
+  private void replaceText(FindingKind kind, String text) {
+    replace(kind, text.isEmpty() ? null : kind.of(text));
   }
 
   /** Adds a finding, unless the same one is there. */
@@ -60,6 +100,9 @@ public final class LastingFindings {
 
   /** All of them. */
   public List<Verdict.Finding> all() {
+    if (faults != null) {
+      takeFaults();
+    }
     return all;
   }
 
@@ -68,9 +111,13 @@ public final class LastingFindings {
       return;
     }
     all = findings;
+    save(file, Json.line(findings));
+  }
+
+  private static void save(@Nullable Path file, String json) {
     try {
       if (file != null) {
-        RunFolder.replace(file, Json.line(findings) + "\n");
+        RunFolder.replace(file, json + "\n");
       }
     } catch (IOException e) {
       LOG.warn("{} is not written, training continues: {}", file, e.toString());
