@@ -19,9 +19,14 @@ public final class DataFiles {
   public static final long JDK_DEFAULT_BYTES = 1 << 25;
 
   /**
-   * The {@code data.rules} of streamed text. 7 read as 6 do, but earlier releases refuse them. 8
-   * cut compressed files into pieces, leave out broken lines one by one, and estimate sizes for
-   * each kind of file.
+   * The first {@code data.rules} of streamed text. They read as 6 do, but earlier releases refuse
+   * them.
+   */
+  public static final int FIRST_STREAMED_RULES = 7;
+
+  /**
+   * Those of new runs. They cut compressed files and tables into pieces, leave out broken lines one
+   * by one, and estimate sizes for each kind of file.
    */
   public static final int STREAMED_RULES = 8;
 

@@ -50,6 +50,9 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
   /** Counting remembers so much damage. The rest is found when its blocks are read. */
   private static final int MOST_REMEMBERED = 100_000;
 
+  /** So many empty blocks of a source are looked into before the first step. */
+  private static final int MOST_EXPLAINED = 64;
+
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final DatasetRequest request;
@@ -192,6 +195,7 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
       long[] tokens = counts && !known ? counted(i) : estimated(i, first);
       tokens[0] = first.training();
       Arrays.fill(tokens, 1, 1 + first.notes().absorbed(), 0);
+      explainEmpty(cache, i, tokens, 1 + first.notes().absorbed());
       described.add(
           new CorpusBlocks.Source(
               name(i),
@@ -224,6 +228,17 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
     } finally {
       progress = ReadProgress.NONE;
       request.progress().on(1, 1, 0);
+    }
+  }
+
+  /** No worker reads a block without tokens, and would learn what it has lost. */
+  private void explainEmpty(BlockCache cache, int source, long[] tokens, int from)
+      throws IOException {
+    IntStream empty = IntStream.range(from, tokens.length).filter(block -> tokens[block] < 2);
+    for (int block : empty.limit(MOST_EXPLAINED).toArray()) {
+      BlockCache.Id id = new BlockCache.Id(source, block);
+      found(source, cache.get(id).notes().damage());
+      cache.close(id);
     }
   }
 
@@ -291,14 +306,9 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
             (entry, _) -> {
               long[] tokens = new long[count];
               ByteBuffer.wrap(Files.readAllBytes(entry.resolve(file))).asLongBuffer().get(tokens);
-              if (Files.exists(entry.resolve(notes))) {
+              if (Files.exists(entry.resolve(notes))) { // 0.7.0 has left none.
                 found(
                     source, List.of(JSON.readValue(entry.resolve(notes).toFile(), Damage[].class)));
-              } else {
-                // 0.7.0 has counted. Nobody will read its empty blocks, and learn why they are.
-                for (int block = 1; block < count; block++) {
-                  found(source, tokens[block] > 1 ? List.of() : count(blocks, block).damage());
-                }
               }
               return tokens;
             });

@@ -19,7 +19,7 @@ interface RecordEnds {
     }
     boolean spread =
         format == DataFile.JSON_RECORDS
-            && head.matches("(?s)(\u00EF\u00BB\u00BF)?\\s*(\\[\\s*\\{|\\{\\s*\\n).*");
+            && head.matches("(?s)(\u00EF\u00BB\u00BF)?\\s*(\\[\\s*\\{|\\{\\s*\\n\\s*\").*");
     return spread ? new JsonObjects() : LINES;
   }
 

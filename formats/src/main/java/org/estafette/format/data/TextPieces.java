@@ -26,6 +26,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.ThreadFactory;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.data.DatasetRequest;
@@ -227,7 +228,9 @@ final class TextPieces implements Pieces {
               }
               return true;
             }));
-    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+    // Unpacking may compute for many seconds, which would hold up other virtual threads.
+    ThreadFactory factory = Thread.ofPlatform().name("estafette-unpack-", 0).daemon().factory();
+    try (ExecutorService threads = Executors.newThreadPerTaskExecutor(factory)) {
       for (Future<Boolean> lane : threads.invokeAll(lanes)) {
         lane.get();
       }

@@ -132,6 +132,17 @@ final class DamagedCorpusTest {
   }
 
   @Test
+  void aFileThatNoWorkerWillReadShouldBeNamedToo() throws IOException {
+    data.writeAll(".jsonl", 4, 300);
+    for (int file = 0; file < 3; file++) {
+      Files.write(data.set.resolve("train-" + file + ".parquet"), new byte[300_000]);
+    }
+    StreamedText text = data.open(data.set);
+    pass(text);
+    assertThat(faults(text).leftOut()).contains("3 files: up to 900,000 unreadable bytes");
+  }
+
+  @Test
   void aFirstBlockThatIsLostShouldTakeInTheNext() throws IOException {
     data.writeAll(".jsonl.gz", 6, 500);
     int first = numbers(data.open(data.set, "validation", 0.01), 0).getFirst() / 500;
