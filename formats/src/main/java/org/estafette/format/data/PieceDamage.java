@@ -48,7 +48,8 @@ final class PieceDamage {
   private static String reason(UnreadableDataException failure) {
     String message = String.valueOf(failure.getMessage());
     int afterFile = message.indexOf(failure.file()) + failure.file().length();
-    return message.substring(message.indexOf(": ", afterFile) + 2);
+    // The advice is for a file of the wrong kind.
+    return message.substring(message.indexOf(": ", afterFile) + 2).replaceFirst("(?s); to .*", "");
   }
 
   /** Gives {@link #failure} words of its own, such as what to do about files of the wrong kind. */
