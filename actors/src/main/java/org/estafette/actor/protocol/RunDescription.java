@@ -1,9 +1,9 @@
 package org.estafette.actor.protocol;
 
-import org.estafette.algorithm.data.StreamPosition;
-import org.estafette.algorithm.data.StreamedText;
 import akka.actor.typed.ActorSystem;
 import akka.cluster.typed.Cluster;
+import org.estafette.algorithm.data.StreamPosition;
+import org.estafette.algorithm.data.StreamedText;
 import org.estafette.channel.Endpoint;
 import org.estafette.training.config.ConfigWriter;
 import org.estafette.training.config.RunConfig;
@@ -96,7 +96,8 @@ public record RunDescription(
     if (parts.feed().queued()) {
       all = all.withScriptQueue();
     }
-    if (parts.dataset() instanceof StreamedText text && !text.start().equals(StreamPosition.START)) {
+    if (parts.dataset() instanceof StreamedText text
+        && !text.start().equals(StreamPosition.START)) {
       all = all.withStreamPosition();
     }
     ProtocolVersions any = config.rewards().enabled() ? all.withRewards() : all;

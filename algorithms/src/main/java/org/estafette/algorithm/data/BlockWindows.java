@@ -110,6 +110,16 @@ final class BlockWindows {
     return found >= 0 ? found : -found - 2;
   }
 
+  /** The first numbers of the chains of blocks; none if no block continues another. */
+  long[] entries() {
+    long[] entries =
+        IntStream.range(0, order.length)
+            .filter(place -> !corpus.continues(source, order[place]))
+            .mapToLong(place -> starts[place])
+            .toArray();
+    return entries.length == order.length ? new long[0] : entries;
+  }
+
   /** All numbers of the blocks of which some were used, in a numbering with another length. */
   List<Span> blocksOf(BlockWindows other, List<Span> used) {
     BitSet blocks = new BitSet();

@@ -218,8 +218,34 @@ public final class StreamedText implements CountedEpochs, TracedData, Dataset {
   }
 
   private long endOfPass(int source, int pass, int batchSize) {
-    long taken = unused[source].rest() + pass * windows[source].count();
+    return stepAfter(unused[source].rest() + pass * windows[source].count(), source, batchSize);
+  }
+
+  /** The first step before which so many windows of the source have been taken. */
+  private long stepAfter(long taken, int source, int batchSize) {
     return Math.ceilDiv(start.sample() + training.elementsWith(taken, source), batchSize);
+  }
+
+  /**
+   * The steps at which a chain of blocks begins, in the present pass of the source whose chains
+   * last longest. A worker that begins elsewhere has to pass over the beginning of a chain.
+   */
+  public List<Long> entries(int batchSize) {
+    int source =
+        IntStream.range(0, windows.length)
+            .boxed()
+            .max(Comparator.comparingDouble(this::lengthOfChains))
+            .orElseThrow();
+    return Arrays.stream(windows[source].entries())
+        .flatMap(number -> unused[source].takenBefore(number).stream())
+        .mapToObj(taken -> stepAfter(taken, source, batchSize))
+        .sorted()
+        .toList();
+  }
+
+  private double lengthOfChains(int source) {
+    int chains = windows[source].entries().length;
+    return chains == 0 ? 0 : (double) windows[source].count() / shares[source] / chains;
   }
 
   /** The steps in which the source that lasts longest is gone through. */

@@ -5,7 +5,9 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.estafette.algorithm.data.StreamPosition.Span;
 
 /**
@@ -71,6 +73,14 @@ final class UnusedWindows {
     int found = Arrays.binarySearch(starts, taken);
     int span = found >= 0 ? found : -found - 2;
     return before.passes() * count + left.get(span).from() + taken - starts[span];
+  }
+
+  /** How many windows are taken before the one with that number; empty if the pass has had it. */
+  OptionalLong takenBefore(long number) {
+    return IntStream.range(0, left.size())
+        .filter(i -> left.get(i).from() <= number && number < left.get(i).to())
+        .mapToLong(i -> starts[i] + number - left.get(i).from())
+        .findFirst();
   }
 
   /** The progress once these parts of the line have been taken. */

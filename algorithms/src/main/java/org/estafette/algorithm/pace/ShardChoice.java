@@ -43,11 +43,13 @@ public interface ShardChoice {
    * @param passSteps the whole steps of a pass over the data
    * @param ends further steps that are handed out only once all earlier ones have been, in
    *     ascending order; passes are counted from the latest of them
+   * @param entries the steps at which a worker can begin to read without passing over other data,
+   *     in ascending order; empty if it can do so anywhere
    */
-  record InStretches(long passSteps, List<Long> ends) implements ShardChoice {
+  record InStretches(long passSteps, List<Long> ends, List<Long> entries) implements ShardChoice {
     /** With passes alone. */
     public InStretches(long passSteps) {
-      this(passSteps, List.of());
+      this(passSteps, List.of(), List.of());
     }
 
     @Override

@@ -2,6 +2,7 @@ package org.estafette.algorithm.scheduler;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,6 +41,9 @@ public final class Stretches {
    */
   private final TreeSet<Long> ends = new TreeSet<>();
 
+  /** The samples at which a stretch best begins. */
+  private final TreeSet<Long> entries = new TreeSet<>();
+
   /** By machine, the sample after its latest round. */
   private final Map<Integer, Long> places = new TreeMap<>();
 
@@ -49,6 +53,7 @@ public final class Stretches {
   public Stretches(SampleQueue queue, int batch, ShardChoice.InStretches passes) {
     this(queue, batch, passes.passSteps(), new Range(0, Long.MAX_VALUE));
     passes.ends().forEach(step -> ends.add(step * batch));
+    passes.entries().forEach(step -> entries.add(step * batch));
   }
 
   /** For the epochs of a script's loop. */
@@ -127,7 +132,14 @@ public final class Stretches {
     if (share(best) == best.count() || share(best) < wanted) {
       return best;
     }
-    return new Range(Math.max(best.from(), (best.to() - share(best)) / batch * batch), best.to());
+    Range inner = new Range(best.from() + wanted, best.to() - wanted);
+    long middle = (best.to() - share(best)) / batch * batch;
+    long begin =
+        Stream.of(entries.floor(middle), entries.ceiling(middle))
+            .filter(entry -> entry != null && inner.contains(entry))
+            .min(Comparator.comparingLong(entry -> Math.abs(entry - middle)))
+            .orElse(middle);
+    return new Range(Math.max(best.from(), begin), best.to());
   }
 
   /** How much of a range a further machine would get. */

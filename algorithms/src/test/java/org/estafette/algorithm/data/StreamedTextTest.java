@@ -78,6 +78,12 @@ final class StreamedTextTest {
       }
     }
 
+    /** Only the largest source has chains, of six blocks. */
+    @Override
+    public boolean continues(int source, int block) {
+      return sizes.get(source) == 50 && block > 1 && block % 6 != 1;
+    }
+
     @Override
     public void expect(int source, int block) {}
 
@@ -119,7 +125,8 @@ final class StreamedTextTest {
         new Stretches(
             queue,
             1,
-            new ShardChoice.InStretches(text.stepsOfLongestPass(1), text.endsOfPasses(1)));
+            new ShardChoice.InStretches(
+                text.stepsOfLongestPass(1), text.endsOfPasses(1), text.entries(1)));
     Random random = new Random(done);
     Batch.Tokens batch = Batch.Tokens.of(1, length);
     List<Span> trained = new ArrayList<>();
@@ -176,6 +183,16 @@ final class StreamedTextTest {
             .goingOnFrom(StreamPosition.START, 0, 600);
     assertThat(position.needsCount(0)).isTrue();
     assertThat(position.needsCount(1)).isFalse();
+  }
+
+  @Test
+  void aFurtherWorkerShouldBeginWhereAChainOfBlocksDoes() {
+    train(List.of(9, 50), List.of(1.0, 9.0), LENGTH, 1, 4, 90);
+    List<Integer> blocks =
+        firstTokens.stream().filter(token -> token >> 16 == 50).map(t -> t >> 8 & 255).toList();
+    assertThat(blocks.stream().distinct())
+        .hasSizeGreaterThan(3)
+        .allMatch(block -> block == 0 || block % 6 == 1 || blocks.contains(block - 1));
   }
 
   @Test

@@ -190,7 +190,8 @@ public final class Feed {
     }
     int batch = config.model().stepBatch();
     return dataset instanceof StreamedText text
-        ? new ShardChoice.InStretches(text.stepsOfLongestPass(batch), text.endsOfPasses(batch))
+        ? new ShardChoice.InStretches(
+            text.stepsOfLongestPass(batch), text.endsOfPasses(batch), text.entries(batch))
         : new ShardChoice.Shared();
   }
 
