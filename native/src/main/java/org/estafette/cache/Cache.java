@@ -3,29 +3,35 @@ package org.estafette.cache;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.ref.Cleaner;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.platform.Flock;
+import org.estafette.platform.Platform;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The entries of all kinds in one folder, which any number of processes may share. Whoever adds one
  * keeps them within a bound, by removing those that were used longest ago. What is in use stays,
  * even beyond the bound. Only files to fetch are refused there, since another machine chooses them.
+ * With many entries, processes notice each other's late, and may together exceed it by a few
+ * percent.
  *
  * <p>In a shared cache, what another host has left unfinished is counted and cleaned only after a
  * day. Outside Linux, the cache knows only which fetched files a process of an earlier release
@@ -36,7 +42,13 @@ public final class Cache {
   @FunctionalInterface
   public interface Disk {
     /** Asks the file system. */
-    Disk REAL = folder -> Files.getFileStore(folder).getUsableSpace();
+    Disk REAL =
+        folder -> {
+          FileStore store = Files.getFileStore(folder);
+          long usable = store.getUsableSpace();
+          // A full disk must not pass for one that does not know.
+          return usable == 0 && store.getTotalSpace() > 0 ? 1 : usable;
+        };
 
     long free(Path folder) throws IOException;
 
@@ -52,7 +64,10 @@ public final class Cache {
    * @param bytes its size when it is complete; 0 if that is unknown
    * @param about what it is, in a user's words; empty if its name tells
    */
-  public record Claim(CacheEntry entry, long bytes, String about) {}
+  public record Claim(CacheEntry entry, long bytes, String about) {
+    /** What a block of a streamed corpus is about. */
+    public static final String BLOCK = "a block of a corpus";
+  }
 
   /**
    * An entry as it was found.
@@ -70,6 +85,9 @@ public final class Cache {
   /** Others usually hold the lock for much less. */
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
+  /** Tokens leave a quarter of their room to the files of runs, and at most this. */
+  private static final long SPARE_BYTES = 1_000_000_000;
+
   private static final Set<Path> KEPT_ENGINES = ConcurrentHashMap.newKeySet();
 
   private final Path folder;
@@ -77,6 +95,7 @@ public final class Cache {
   private final Disk disk;
   private final boolean dry;
   private final Inventory inventory;
+  private final Census census;
 
   /**
    * @param bound in bytes; empty for that of the last run
@@ -94,6 +113,7 @@ public final class Cache {
     this.bound = bound;
     this.disk = disk;
     this.inventory = new Inventory(folder);
+    this.census = Census.of(folder);
   }
 
   /** It need not exist yet. */
@@ -175,11 +195,19 @@ public final class Cache {
     List<Runnable> uses = new ArrayList<>();
     Runnable release = () -> uses.forEach(Runnable::run);
     try (Flock _ = lock(notices)) {
-      evict(toRemove(claims), fetches(claims), notices);
-      for (Claim claim : claims) {
-        uses.add(claim.entry().notes().use(claim.bytes(), claim.about()));
-        if (claim.entry().kind() == CacheKind.TOKENS) {
-          inventory.addTokenFolder(claim.entry().path().resolveSibling(""));
+      synchronized (census) {
+        Eviction eviction = toRemove(claims);
+        if (eviction != null) {
+          eviction.remove(fetches(claims), notices);
+        }
+        for (Claim claim : claims) {
+          CacheEntry entry = claim.entry();
+          uses.add(entry.notes().use(claim.bytes(), claim.about()));
+          if (entry.kind() == CacheKind.TOKENS
+              && inventory.addTokenFolder(entry.path().resolveSibling(""))) {
+            census.outdate();
+          }
+          census.claimed(asListed(entry));
         }
       }
       if (!dry && bound.isPresent() && !bound.equals(CacheFiles.readNumber(boundNote()))) {
@@ -202,140 +230,207 @@ public final class Cache {
   /** Refuses what {@link #reserve} would refuse, but removes nothing. */
   public void checkRoom(List<Claim> claims, Consumer<Notice> notices) throws IOException {
     try (Flock _ = lock(notices)) {
-      toRemove(claims);
+      synchronized (census) {
+        var _ = toRemove(claims);
+      }
     }
   }
 
   /** Goes back within the bound, after something was added whose size was not known before. */
   public void trim(Consumer<Notice> notices) throws IOException {
+    trim(null, notices);
+  }
+
+  /**
+   * The same, and it leaves some of the disk to the files of runs, which cannot be made again.
+   *
+   * @param tokens the folder to which tokens were added; null to go by the bound alone
+   */
+  public void trim(@Nullable Path tokens, Consumer<Notice> notices) throws IOException {
     try (Flock _ = lock(notices)) {
-      List<Listed> all = inventory.entries(false);
-      long total = all.stream().mapToLong(Listed::bytes).sum();
-      evict(oldest(all, total - bound().orElse(Long.MAX_VALUE), 0, _ -> false), false, notices);
-      inventory.pruneTokenFolders();
+      synchronized (census) {
+        census.update(false, this::trimQuietly);
+        Path place = tokens == null ? folder : tokens.toRealPath();
+        long free = tokens == null ? 0 : disk.free(place);
+        long spare = Math.min(SPARE_BYTES, (free + census.bytesIn(place)) / 4);
+        Eviction eviction = new Eviction(census, disk, place, Set.of());
+        if (!dry) {
+          eviction.choose(
+              census.bytes() - bound().orElse(Long.MAX_VALUE), free > 0 ? spare - free : 0);
+        }
+        eviction.remove(false, notices);
+        if (tokens == null) {
+          inventory.pruneTokenFolders();
+        }
+      }
     }
+  }
+
+  /** Makes up for what was left undone while the entries were measured. */
+  private void trimQuietly() {
+    try {
+      if (Files.isDirectory(folder)) {
+        trim(_ -> {});
+      }
+    } catch (IOException e) {
+      // The next entry that is added tries again, and tells the user.
+    }
+  }
+
+  /**
+   * Removes unused entries until a folder's disk has room for files that are no part of the cache.
+   *
+   * @param place need not exist yet
+   * @param needed the bytes that are about to be written
+   * @param spare more bytes that are to stay free, for which it gives up half of its room at most
+   */
+  public void leaveRoom(Path place, long needed, long spare) {
+    Path existing = place.toAbsolutePath();
+    while (!Files.exists(existing) && existing.getParent() != null) {
+      existing = existing.getParent();
+    }
+    try {
+      long left = free(existing) - needed;
+      if (left < spare) {
+        var _ = giveWay(existing, own -> Math.clamp((left + own) / 2, 0, spare) - left);
+      }
+    } catch (IOException e) {
+      // The files may fit anyway, and their writer tells the user if they do not.
+    }
+  }
+
+  /**
+   * Removes that many bytes of unused entries from a folder's disk, whatever is said to be free
+   * there, as under a quota. It returns whether there were any.
+   */
+  public boolean giveWay(Path place, long bytes) {
+    try {
+      return giveWay(place, _ -> bytes);
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /**
+   * @param toRemove the bytes to remove, for those of all entries
+   */
+  private boolean giveWay(Path place, LongUnaryOperator toRemove) throws IOException {
+    if (dry || !Files.isDirectory(folder)) {
+      return false;
+    }
+    try (Flock _ = lock(_ -> {})) {
+      synchronized (census) {
+        census.outdate();
+        census.update(false, this::trimQuietly);
+        census.complete();
+        Eviction eviction = new Eviction(census, disk, place, Set.of());
+        eviction.choose(0, toRemove.applyAsLong(census.bytes()));
+        return eviction.remove(false, _ -> {}) > 0;
+      }
+    }
+  }
+
+  /** The bytes that can still be written in a folder; the largest number if that is unknown. */
+  public long free(Path place) throws IOException {
+    long free = disk.free(place);
+    return free > 0 ? free : Long.MAX_VALUE;
   }
 
   private static boolean fetches(List<Claim> claims) {
     return claims.stream().anyMatch(claim -> claim.entry().kind() == CacheKind.FETCHED);
   }
 
-  private List<Listed> toRemove(List<Claim> claims) throws IOException {
+  /** The inventory knows a folder of tokens by its real path. */
+  private static CacheEntry asListed(CacheEntry entry) throws IOException {
+    Path tokens = entry.path().resolveSibling("");
+    return entry.kind() == CacheKind.TOKENS && Files.isDirectory(tokens)
+        ? new CacheEntry(entry.kind(), tokens.toRealPath().resolve(entry.name()))
+        : entry;
+  }
+
+  /** Null if nothing is going to be written. */
+  private @Nullable Eviction toRemove(List<Claim> claims) throws IOException {
     Map<CacheEntry, Long> wanted = new LinkedHashMap<>();
-    claims.forEach(claim -> wanted.put(claim.entry(), claim.bytes()));
+    for (Claim claim : claims) {
+      wanted.put(asListed(claim.entry()), claim.bytes());
+    }
+    if (wanted.entrySet().stream().allMatch(own -> own.getValue() <= own.getKey().writtenBytes())) {
+      return null;
+    }
+    Path place = Files.createDirectories(claims.getFirst().entry().path().resolveSibling(""));
+    if (claims.getFirst().entry().kind() == CacheKind.TOKENS) {
+      try {
+        return toRemove(wanted, place, false);
+      } catch (NoRoomException.BeyondDisk e) {
+        // Other processes may have added something that can go.
+      }
+    }
+    census.outdate();
+    return toRemove(wanted, place, fetches(claims));
+  }
+
+  private Eviction toRemove(Map<CacheEntry, Long> wanted, Path place, boolean fetching)
+      throws IOException {
+    census.update(fetching, this::trimQuietly);
+    Eviction eviction = new Eviction(census, disk, place, wanted.keySet());
     long needed = 0;
     long toWrite = 0;
     for (Map.Entry<CacheEntry, Long> own : wanted.entrySet()) {
       needed += own.getValue();
-      toWrite += Math.max(0, own.getValue() - own.getKey().writtenBytes());
+      toWrite += Math.max(0, own.getValue() - written(own.getKey()));
     }
-    if (toWrite == 0) {
-      return List.of();
-    }
-    Path place = Files.createDirectories(claims.getFirst().entry().path().resolveSibling(""));
-    Predicate<Listed> isOnDisk = onDiskOf(place);
     long toWriteOnDisk = toWrite;
-    long total = 0;
     long fetchedByOthers = 0;
-    long idleOnDisk = 0;
-    List<Listed> others = new ArrayList<>();
-    for (Listed other : inventory.entries(fetches(claims))) {
+    for (Measured other : census.growing()) {
       CacheEntry entry = other.entry();
-      total += other.bytes();
-      if (wanted.containsKey(entry)) {
-        continue;
-      }
-      others.add(other);
-      if (other.inUse()) {
-        long coming = Math.max(0, entry.notes().plannedBytes() - entry.writtenBytes());
+      if (!wanted.containsKey(entry)) {
+        long coming = Math.max(0, entry.notes().plannedBytes() - written(entry));
         toWrite += coming;
-        toWriteOnDisk += isOnDisk.test(other) ? coming : 0;
+        toWriteOnDisk += coming > 0 && eviction.isOnDisk(entry) ? coming : 0;
         fetchedByOthers += entry.kind() == CacheKind.FETCHED ? other.bytes() + coming : 0;
-      } else if (canMakeRoom(other) && isOnDisk.test(other)) {
-        idleOnDisk += other.bytes();
       }
     }
     long limit = bound().orElse(Long.MAX_VALUE);
-    if (fetches(claims) && needed + fetchedByOthers > limit) {
+    if (fetching && needed + fetchedByOthers > limit) {
       throw new NoRoomException.BeyondBound(needed, fetchedByOthers);
     }
-    long free = disk.free(place);
-    if (free > 0 && toWriteOnDisk > free + idleOnDisk) {
-      throw new NoRoomException.BeyondDisk(toWriteOnDisk, free + idleOnDisk);
+    long free = free(place);
+    if (!dry) {
+      eviction.choose(census.bytes() + toWrite - limit, toWriteOnDisk - free);
     }
-    return oldest(others, total + toWrite - limit, free > 0 ? toWriteOnDisk - free : 0, isOnDisk);
+    if (toWriteOnDisk - free > eviction.freedOnDisk()) {
+      throw new NoRoomException.BeyondDisk(toWriteOnDisk, free + eviction.freedOnDisk());
+    }
+    return eviction;
   }
 
-  private boolean canMakeRoom(Listed listed) {
-    return !dry && !listed.inUse() && listed.entry().kind() != CacheKind.CHECKS;
-  }
-
-  /** Tokens lie beside the runs, and a folder of the cache may be a link or a mount point. */
-  private Predicate<Listed> onDiskOf(Path place) {
-    Map<Path, Boolean> known = new HashMap<>();
-    return listed ->
-        known.computeIfAbsent(
-            listed.entry().path().resolveSibling(""), other -> shareDisk(place, other));
-  }
-
-  private boolean shareDisk(Path one, Path other) {
-    try {
-      return one.equals(other) || disk.store(one).equals(disk.store(other));
-    } catch (IOException e) {
-      return false; // Nothing is removed on a guess.
-    }
-  }
-
-  /** The first entries that together free enough of the bound and of the disk. */
-  private List<Listed> oldest(
-      List<Listed> all, long ofBound, long ofDisk, Predicate<Listed> isOnDisk) {
-    List<Listed> chosen = new ArrayList<>();
-    long freed = 0;
-    long freedOnDisk = 0;
-    for (Listed old : all) {
-      if (canMakeRoom(old) && (freed < ofBound || (freedOnDisk < ofDisk && isOnDisk.test(old)))) {
-        chosen.add(old);
-        freed += old.bytes();
-        freedOnDisk += isOnDisk.test(old) ? old.bytes() : 0;
-      }
-    }
-    return chosen;
-  }
-
-  /**
-   * @param fetching whether fetched files that stay are an error, since they would pile up
-   */
-  private static void evict(List<Listed> chosen, boolean fetching, Consumer<Notice> notices)
-      throws IOException {
-    long freed = 0;
-    for (Listed old : chosen) {
-      try {
-        old.entry().delete();
-        freed += old.bytes();
-      } catch (IOException e) {
-        if (fetching && old.entry().kind() == CacheKind.FETCHED) {
-          throw e;
-        }
-        notices.accept(
-            Notice.caution(
-                "cannot remove " + old.entry().path() + " (" + UserCache.reason(e) + ")"));
-      }
-    }
-    if (freed > 0) {
-      notices.accept(
-          Notice.of(
-              Label.CACHE,
-              "removed "
-                  + Sizes.bytes(freed)
-                  + " that no run uses, to make room; see `estafette cache`"));
-    }
+  /** With the parts that are known. */
+  private long written(CacheEntry entry) {
+    Measured known = census.get(entry);
+    return known == null || entry.kind() == CacheKind.FETCHED
+        ? entry.writtenBytes()
+        : known.bytes();
   }
 
   /** The entries, with those first that were used longest ago. It writes nothing. */
   public List<Listed> list() {
-    List<Listed> all = new ArrayList<>(inventory.entries(false));
-    all.addAll(inventory.engines());
-    all.sort(Comparator.comparing(Listed::lastUsed));
+    return List.copyOf(listed().values());
+  }
+
+  private Map<Measured, Listed> listed() {
+    Set<String> mapped = Platform.current().files().mappedByJava();
+    Map<Measured, Listed> all = new TreeMap<>(Measured.OLDEST_FIRST);
+    Stream.concat(inventory.entries(false).stream(), inventory.engines().stream())
+        .flatMap(Inventory.Found::measure)
+        .forEach(m ->
+            all.put(
+                m,
+                new Listed(
+                    m.entry(),
+                    m.entry().about(),
+                    m.bytes(),
+                    Instant.ofEpochMilli(m.lastUsed()),
+                    m.isInUse(() -> mapped))));
     return all;
   }
 
@@ -364,20 +459,24 @@ public final class Cache {
       return results; // The lock would make a folder that is not there.
     }
     try (Flock _ = lock(notices)) {
-      for (Listed listed : list()) {
-        if (chosen.test(listed.entry())) {
-          results.add(new Cleaned(listed, listed.inUse() ? "" : remove(listed.entry())));
-        }
+      listed()
+          .forEach((measured, listed) -> {
+            if (chosen.test(listed.entry())) {
+              results.add(new Cleaned(listed, listed.inUse() ? "" : remove(measured)));
+            }
+          });
+      synchronized (census) {
+        census.outdate();
       }
       inventory.pruneTokenFolders();
     }
     return results;
   }
 
-  private static String remove(CacheEntry entry) {
+  private static String remove(Measured entry) {
     try {
       entry.delete();
-      return entry.exists() ? "a program has it open" : "";
+      return entry.again().exists() ? "a program has it open" : "";
     } catch (IOException e) {
       return UserCache.reason(e);
     }

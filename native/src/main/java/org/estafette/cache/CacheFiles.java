@@ -41,6 +41,9 @@ public final class CacheFiles {
   /** No entry takes longer to write. */
   private static final Duration ABANDONED = Duration.ofDays(1);
 
+  /** A folder with fewer names is quick to list. */
+  private static final int SMALL_FOLDER = 64;
+
   /** Writes a file or fills a folder. */
   @FunctionalInterface
   public interface Writer {
@@ -69,9 +72,10 @@ public final class CacheFiles {
     }
     try (CacheLock lock = CacheLock.take(entry, waiting)) {
       // NFS remembers that the entry was missing until its folder is opened again.
-      var _ = list(entry.resolveSibling(""));
+      List<Path> some = first(SMALL_FOLDER, entry.resolveSibling(""));
       if (!check.isComplete(entry)) {
-        if (lock.isExclusive()) {
+        // A process that dies leaves its lock file too, unless its release had none.
+        if (lock.isExclusive() && (lock.fileExisted() || some.size() < SMALL_FOLDER)) {
           for (Path leftByTheDead : parts(entry)) {
             Platform.current().files().deleteTreeUnlessInUse(leftByTheDead);
           }
@@ -133,16 +137,17 @@ public final class CacheFiles {
     }
   }
 
-  /**
-   * What is being written for an entry under its lock, or was left by a process that died. What
-   * another host may still be writing is not listed.
-   */
-  static List<Path> parts(Path entry) {
+  /** What is being written for an entry under its lock, or was left by a process that died. */
+  private static List<Path> parts(Path entry) {
     String begin = name(entry) + PART;
-    return list(entry.resolveSibling("")).stream()
-        .filter(p -> name(p).startsWith(begin))
-        .filter(p -> name(p).startsWith(begin + HOST) || !isRecentOfAHost(p))
+    return unsorted(entry.resolveSibling("")).stream()
+        .filter(p -> name(p).startsWith(begin) && isPartOfOurs(p))
         .toList();
+  }
+
+  /** False for what another host may still be writing. */
+  static boolean isPartOfOurs(Path part) {
+    return name(part).contains(PART + HOST) || !isRecentOfAHost(part);
   }
 
   private static boolean isRecentOfAHost(Path part) {
@@ -173,20 +178,24 @@ public final class CacheFiles {
   }
 
   static void deleteIfEmpty(Path folder) throws IOException {
-    if (isFolder(folder) && list(folder).isEmpty()) {
+    if (isFolder(folder) && first(1, folder).isEmpty()) {
       Platform.current().files().deleteUnlessInUse(folder);
     }
   }
 
   /** Nothing for a link, or for what is no readable folder. */
   static List<Path> children(Path folder) {
-    return isFolder(folder) ? list(folder) : List.of();
+    return isFolder(folder) ? unsorted(folder).stream().sorted().toList() : List.of();
   }
 
-  /** The same, but it follows a link. */
-  static List<Path> list(Path folder) {
+  /** The same in any order, and it follows a link. */
+  static List<Path> unsorted(Path folder) {
+    return first(Long.MAX_VALUE, folder);
+  }
+
+  private static List<Path> first(long count, Path folder) {
     try (Stream<Path> all = Files.list(folder)) {
-      return all.sorted().toList();
+      return all.limit(count).toList();
     } catch (IOException | UncheckedIOException e) {
       return List.of();
     }

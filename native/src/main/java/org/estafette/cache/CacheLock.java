@@ -19,20 +19,51 @@ import org.jspecify.annotations.Nullable;
  * releases and Python take: Java's for {@link #take}, and a {@link Flock} for {@link #await}.
  */
 public final class CacheLock implements AutoCloseable {
-  private static final ConcurrentHashMap<Path, ReentrantLock> THREADS = new ConcurrentHashMap<>();
+  /** Has only the entries that a thread is at, since a run makes any number of them. */
+  private static final ConcurrentHashMap<Path, Threads> THREADS = new ConcurrentHashMap<>();
 
   private static final Duration POLL = Duration.ofMillis(50);
 
+  /** The lock among the threads of this process. */
+  private static final class Threads {
+    final ReentrantLock lock = new ReentrantLock();
+    private final Path real;
+    private int users;
+
+    private Threads(Path real) {
+      this.real = real;
+    }
+
+    /** The caller has to {@link #leave}. */
+    static Threads join(Path entry) throws IOException {
+      Path folder = entry.toAbsolutePath().resolveSibling("").toRealPath();
+      return THREADS.compute(
+          folder.resolve(entry.getFileName()),
+          (real, known) -> {
+            Threads threads = known == null ? new Threads(real) : known;
+            threads.users++;
+            return threads;
+          });
+    }
+
+    void leave() {
+      THREADS.computeIfPresent(real, (_, _) -> --users == 0 ? null : this);
+    }
+  }
+
   private final Path entry;
-  private final ReentrantLock threads;
+  private final Threads threads;
   private final FileChannel channel;
   private final boolean exclusive;
+  private final boolean fileExisted;
 
-  private CacheLock(Path entry, ReentrantLock threads, FileChannel channel, boolean exclusive) {
+  private CacheLock(
+      Path entry, Threads threads, FileChannel channel, boolean exclusive, boolean fileExisted) {
     this.entry = entry;
     this.threads = threads;
     this.channel = channel;
     this.exclusive = exclusive;
+    this.fileExisted = fileExisted;
   }
 
   /**
@@ -42,38 +73,43 @@ public final class CacheLock implements AutoCloseable {
    * @param waiting called before waiting for another process
    */
   public static CacheLock take(Path entry, Runnable waiting) throws IOException {
-    ReentrantLock threads = threads(entry);
-    threads.lock();
+    Threads threads = Threads.join(entry);
+    threads.lock.lock();
     try {
+      boolean existed = Files.exists(file(entry));
       FileChannel channel =
           FileChannel.open(file(entry), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-      return new CacheLock(entry, threads, channel, lock(channel, waiting));
+      return new CacheLock(entry, threads, channel, lock(channel, waiting), existed);
     } catch (IOException | RuntimeException e) {
-      threads.unlock();
+      threads.lock.unlock();
+      threads.leave();
       throw e;
     }
-  }
-
-  private static ReentrantLock threads(Path entry) throws IOException {
-    Path real = entry.toAbsolutePath().resolveSibling("").toRealPath().resolve(entry.getFileName());
-    return THREADS.computeIfAbsent(real, _ -> new ReentrantLock());
   }
 
   /** Whether somebody has {@linkplain #take taken} the lock of an entry. */
   static boolean isTaken(Path entry) {
     try {
-      ReentrantLock threads = threads(entry);
-      // Closing the file would end the lock that this process has on it.
-      if (threads.isHeldByCurrentThread() || !threads.tryLock()) {
-        return true;
-      }
-      try (FileChannel channel = FileChannel.open(file(entry), StandardOpenOption.READ)) {
-        return channel.tryLock(0, Long.MAX_VALUE, true) == null;
+      Threads threads = Threads.join(entry);
+      try {
+        return isTaken(entry, threads.lock);
       } finally {
-        threads.unlock();
+        threads.leave();
       }
     } catch (IOException noLock) {
       return false;
+    }
+  }
+
+  private static boolean isTaken(Path entry, ReentrantLock threads) throws IOException {
+    // Closing the file would end the lock that this process has on it.
+    if (threads.isHeldByCurrentThread() || !threads.tryLock()) {
+      return true;
+    }
+    try (FileChannel channel = FileChannel.open(file(entry), StandardOpenOption.READ)) {
+      return channel.tryLock(0, Long.MAX_VALUE, true) == null;
+    } finally {
+      threads.unlock();
     }
   }
 
@@ -88,22 +124,25 @@ public final class CacheLock implements AutoCloseable {
       waiting.run();
     }
     while (lock == null) {
-      lock = tryFor(file, POLL);
+      lock = tryFor(file, Duration.ofMinutes(1));
     }
     return lock;
   }
 
   /** The same, but it gives up after a while, and then returns null. */
   static @Nullable Flock tryFor(Path file, Duration patience) throws IOException {
-    for (long polls = patience.dividedBy(POLL); ; polls--) {
+    for (long waited = 0; ; ) {
       // Its holder may delete it, so it is made anew each time.
       Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND).close();
       Flock lock = Platform.current().files().tryLock(file);
-      if (lock != null || polls == 0) {
+      if (lock != null || waited >= patience.toMillis()) {
         return lock;
       }
+      // Most locks are held for a millisecond, and a long pause would slow down every block.
+      long pause = Math.clamp(waited / 4, 1, POLL.toMillis());
+      waited += pause;
       try {
-        Thread.sleep(POLL);
+        Thread.sleep(pause);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new InterruptedIOException("interrupted");
@@ -132,6 +171,11 @@ public final class CacheLock implements AutoCloseable {
     return exclusive;
   }
 
+  /** Whether somebody else has begun to make the entry before. */
+  boolean fileExisted() {
+    return fileExisted;
+  }
+
   @Override
   public void close() throws IOException {
     try (channel) {
@@ -141,7 +185,8 @@ public final class CacheLock implements AutoCloseable {
         Files.deleteIfExists(file(entry));
       }
     } finally {
-      threads.unlock();
+      threads.lock.unlock();
+      threads.leave();
     }
   }
 }

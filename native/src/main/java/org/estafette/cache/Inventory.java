@@ -4,13 +4,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.estafette.cache.Cache.Listed;
 import org.estafette.platform.Platform;
 
 /** Knows where a cache has which kind of entry, and finds them. */
@@ -24,12 +24,26 @@ record Inventory(Path folder) {
   private static final String TOKEN_FOLDERS = "token-folders";
 
   /**
-   * The entries within the bound, with those first that were used longest ago.
+   * An entry of which a folder has the name, a part or the notes.
+   *
+   * @param named whether there is something with its very name
+   */
+  record Found(CacheEntry entry, boolean named, List<Path> parts) {
+    /** Nothing if it is not ours after all. */
+    Stream<Measured> measure() {
+      return CacheFiles.isLink(entry.path())
+          ? Stream.empty()
+          : Stream.of(Measured.of(entry, parts)).filter(Measured::exists);
+    }
+  }
+
+  /**
+   * The entries within the bound. It only reads the names in a few folders.
    *
    * @param fetching whether a node makes room, which it does also if its folder is a link
    */
-  List<Listed> entries(boolean fetching) {
-    List<CacheEntry> found = new ArrayList<>();
+  List<Found> entries(boolean fetching) {
+    List<Found> found = new ArrayList<>();
     Path fetched = folder.resolve(FETCHED);
     if (fetching || !CacheFiles.isLink(fetched)) {
       found.addAll(in(fetched, CacheKind.FETCHED));
@@ -42,35 +56,23 @@ record Inventory(Path folder) {
         found.addAll(in(folder.resolve(CUDA), CacheKind.LIBRARY, CacheKind.KERNELS));
       }
       found.addAll(in(folder, CacheKind.LIBRARY, CacheKind.CLASSES));
-      // Of the libraries, CUDA's and no others lie in its folder.
-      found.removeIf(entry ->
-          entry.kind() == CacheKind.LIBRARY
-              && entry.name().startsWith(CUDA) != entry.path().startsWith(folder.resolve(CUDA)));
+      found.removeIf(each -> isMisplacedLibrary(each.entry()));
     }
     found.addAll(in(folder, CacheKind.CHECKS));
     tokenNotes().flatMap(this::tokenFolder).forEach(f -> found.addAll(in(f, CacheKind.TOKENS)));
-    return listed(found);
+    return found;
+  }
+
+  /** Of the libraries, CUDA's and no others lie in its folder. */
+  private boolean isMisplacedLibrary(CacheEntry entry) {
+    return entry.kind() == CacheKind.LIBRARY
+        && entry.name().startsWith(CUDA) != entry.path().startsWith(folder.resolve(CUDA));
   }
 
   /** Those outside of the bound. Measuring them takes a while. */
-  List<Listed> engines() {
+  List<Found> engines() {
     Path engines = folder.resolve(ENGINES);
-    List<CacheEntry> found = CacheFiles.isLink(engines) ? List.of() : in(engines, CacheKind.ENGINE);
-    return found.isEmpty() ? List.of() : listed(found);
-  }
-
-  private static List<Listed> listed(List<CacheEntry> found) {
-    Set<String> mapped = Platform.current().files().mappedByJava();
-    return found.stream()
-        .map(entry ->
-            new Listed(
-                entry,
-                entry.about(),
-                entry.bytes(),
-                Instant.ofEpochMilli(entry.lastUsed()),
-                entry.isInUse(mapped)))
-        .sorted(Comparator.comparing(Listed::lastUsed))
-        .toList();
+    return CacheFiles.isLink(engines) ? List.of() : in(engines, CacheKind.ENGINE);
   }
 
   /** In any other folder, what is named like a library or a class archive is the user's own. */
@@ -83,18 +85,37 @@ record Inventory(Path folder) {
   }
 
   /** Also finds an entry of which there are only parts or notes. */
-  private static List<CacheEntry> in(Path place, CacheKind... kinds) {
-    return Stream.concat(
-            CacheFiles.list(place).stream(),
-            CacheFiles.children(place.resolve(EntryNotes.FOLDER)).stream())
-        .map(path -> CacheFiles.name(path).replaceFirst("\\.part-.*", ""))
-        .distinct()
-        .flatMap(name ->
-            Stream.of(kinds)
-                .filter(kind -> kind.isEntry(name))
-                .map(kind -> new CacheEntry(kind, place.resolve(name))))
-        .filter(entry -> !CacheFiles.isLink(entry.path()) && entry.exists())
-        .toList();
+  private static List<Found> in(Path place, CacheKind... kinds) {
+    Set<String> named = new HashSet<>();
+    Map<String, List<Path>> parts = new HashMap<>();
+    for (Path child : CacheFiles.unsorted(place)) {
+      String name = CacheFiles.name(child);
+      int end = name.indexOf(CacheFiles.PART);
+      if (end < 0) {
+        named.add(name);
+      } else if (CacheFiles.isPartOfOurs(child)) {
+        parts.computeIfAbsent(name.substring(0, end), _ -> new ArrayList<>()).add(child);
+      }
+    }
+    Set<String> names = new HashSet<>(named);
+    names.addAll(parts.keySet());
+    Path notes = place.resolve(EntryNotes.FOLDER);
+    if (!CacheFiles.isLink(notes)) {
+      CacheFiles.unsorted(notes).forEach(child -> names.add(CacheFiles.name(child)));
+    }
+    List<Found> found = new ArrayList<>();
+    for (String name : names) {
+      for (CacheKind kind : kinds) {
+        if (kind.isEntry(name)) {
+          found.add(
+              new Found(
+                  new CacheEntry(kind, place.resolve(name)),
+                  named.contains(name),
+                  kind.isMadeOnce() ? parts.getOrDefault(name, List.of()) : List.of()));
+        }
+      }
+    }
+    return found;
   }
 
   /** The folders for entries that are links, so that their entries are left out. */
@@ -105,13 +126,15 @@ record Inventory(Path folder) {
         .toList();
   }
 
-  /** Makes the tokens in a folder entries of this cache. */
-  void addTokenFolder(Path tokens) throws IOException {
+  /** Makes the tokens in a folder entries of this cache, and says whether they were none so far. */
+  boolean addTokenFolder(Path tokens) throws IOException {
     String path = tokens.toRealPath().toString();
     Path note = folder.resolve(TOKEN_FOLDERS).resolve(UserCache.key(List.of(path)));
-    if (!CacheFiles.read(note).equals(path)) {
-      CacheFiles.write(note, part -> Files.writeString(part, path));
+    if (CacheFiles.read(note).equals(path)) {
+      return false;
     }
+    CacheFiles.write(note, part -> Files.writeString(part, path));
+    return true;
   }
 
   /** Forgets those that are gone. The caller holds the cache's lock. */

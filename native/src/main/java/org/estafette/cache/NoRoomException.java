@@ -14,6 +14,12 @@ public abstract sealed class NoRoomException extends IOException {
     this.needed = needed;
   }
 
+  /** Java has only the system's words for it: those of Linux, macOS or an English Windows. */
+  public static boolean isFullDisk(String message) {
+    return message.matches(
+        "(?s).*(No space left on device|Dis[kc] quota exceeded|not enough space on the disk).*");
+  }
+
   /** Files to fetch exceed the bound. */
   public static final class BeyondBound extends NoRoomException {
     private static final long serialVersionUID = 1;

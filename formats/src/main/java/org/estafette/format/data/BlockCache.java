@@ -54,6 +54,9 @@ final class BlockCache {
 
   private static final int MAKERS = 4;
 
+  /** Blocks that were expected here and read elsewhere are forgotten beyond this number. */
+  private static final int REMEMBERED = 1024;
+
   /** A block of a source. */
   record Id(int source, int block) {}
 
@@ -135,6 +138,9 @@ final class BlockCache {
   }
 
   private Future<?> make(Id id) {
+    if (making.size() > REMEMBERED && !making.containsKey(id)) {
+      making.values().removeIf(Future::isDone);
+    }
     return making.computeIfAbsent(
         id,
         _ ->
@@ -152,9 +158,10 @@ final class BlockCache {
                             this::isComplete,
                             part ->
                                 origin.write(id, part.resolve(FILE), () -> awaited.contains(id))));
-                UserCache.get().trim(_ -> {});
+                UserCache.get().trim(folder, _ -> {});
                 return true;
               } finally {
+                awaited.remove(id);
                 release.run();
               }
             }));
@@ -169,7 +176,7 @@ final class BlockCache {
     Files.createDirectories(folder);
     CacheEntry entry = new CacheEntry(CacheKind.TOKENS, entry(id));
     return UserCache.get()
-        .reserve(List.of(new Cache.Claim(entry, origin.bytes(id), "a block of a corpus")), _ -> {});
+        .reserve(List.of(new Cache.Claim(entry, origin.bytes(id), Cache.Claim.BLOCK)), _ -> {});
   }
 
   /**
