@@ -89,6 +89,7 @@ public final class ChildJvm {
                 || f.equals("-Xms48m")
                 || f.startsWith("-Xlog:cds")
                 || f.startsWith("-Djava.io.tmpdir=")
+                || f.startsWith("-Destafette.command=")
                 || f.matches("-Dstd(out|err)\\.encoding=UTF-8"))
         .toList();
   }

@@ -7,10 +7,11 @@ import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import org.estafette.actor.cluster.Shortage;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.PortInUseException;
+import org.estafette.cache.NoRoomException;
+import org.estafette.cache.UserCache;
 import org.estafette.channel.ChannelException;
 import org.estafette.cli.client.RefusedException;
 import org.estafette.cli.client.UnreachableException;
@@ -89,7 +90,8 @@ final class FailureHandler implements CommandLine.IExecutionExceptionHandler {
   }
 
   private static boolean diskFull(Throwable t) {
-    return Shortage.isFullDisk(String.valueOf(t.getMessage()));
+    return t instanceof NoRoomException.BeyondDisk
+        || NoRoomException.isFullDisk(String.valueOf(t.getMessage()));
   }
 
   private static String message(Throwable t, ExitStatus status, CommandLine command) {
@@ -110,7 +112,11 @@ final class FailureHandler implements CommandLine.IExecutionExceptionHandler {
         || command instanceof ServerCommand
         || command instanceof SimulateCommand
         || command instanceof SweepCommand) {
-      return "free up space for the run's folder, then continue with --resume";
+      return "free up space for the run's folder, then continue with --resume. If the cache "
+          + UserCache.folder()
+          + " shares its disk, `estafette cache` shows what that takes, and "
+          + UserCache.VARIABLE
+          + " moves it";
     }
     return command instanceof NodeCommand
         ? "free up space on this machine, then start the node again"

@@ -186,6 +186,7 @@ final class LauncherProcess {
       options.add("--verbose");
     }
     options.add("--resume-with=" + SummaryPrinter.resumeArguments(folder, repeated));
+    options.add("--repeated=" + SummaryPrinter.forShell(repeated));
     return options;
   }
 

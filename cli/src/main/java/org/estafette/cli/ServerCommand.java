@@ -52,6 +52,10 @@ final class ServerCommand implements Callable<Integer> {
   @Option(names = "--resume-with")
   @Nullable String resumeWith;
 
+  /** Those of them that a rollback needs too. */
+  @Option(names = "--repeated")
+  @Nullable String repeated;
+
   @Option(names = "--plain")
   boolean plain;
 
@@ -72,7 +76,18 @@ final class ServerCommand implements Callable<Integer> {
             .withOption("--engine", "engine", engine);
     ServerProcess process =
         new ServerProcess(
-            run, id, join, 0, driver, List.of(role), own, resumeWith, plain, json, verbose);
+            run,
+            id,
+            join,
+            0,
+            driver,
+            List.of(role),
+            own,
+            resumeWith,
+            repeated,
+            plain,
+            json,
+            verbose);
     try {
       return process.run(InterruptHandler::onTermination, node -> {});
     } catch (ServerProcess.OutdatedException e) {

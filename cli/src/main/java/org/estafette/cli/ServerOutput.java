@@ -8,6 +8,7 @@ import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.record.FindingKind;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.server.RunResult;
+import org.estafette.actor.session.Rollback;
 import org.estafette.cli.client.ManagementFile;
 import org.estafette.cli.progress.Detail;
 import org.estafette.platform.Platform;
@@ -27,14 +28,25 @@ import org.jspecify.annotations.Nullable;
 final class ServerOutput {
   private final RunFolder folder;
   private final RunConfig config;
+  private final String repeated;
   private final PrintStream out;
   private final Detail detail;
   private final boolean json;
   private @Nullable ManagementFile published;
 
-  ServerOutput(RunFolder folder, RunConfig config, PrintStream out, Detail detail, boolean json) {
+  /**
+   * @param repeated as for {@link SummaryPrinter#rollback}
+   */
+  ServerOutput(
+      RunFolder folder,
+      RunConfig config,
+      String repeated,
+      PrintStream out,
+      Detail detail,
+      boolean json) {
     this.folder = folder;
     this.config = config;
+    this.repeated = repeated;
     this.out = out;
     this.detail = detail;
     this.json = json;
@@ -96,13 +108,19 @@ final class ServerOutput {
    * Prints the summary and returns the exit status.
    *
    * @param resumeWith the arguments that resume the run
+   * @param back takes their place if the run has diverged
    * @throws RunFailedException if the run has neither finished nor been stopped
    */
-  int end(RunResult ended, Summary summary, String resumeWith) throws IOException {
+  int end(RunResult ended, Summary summary, String resumeWith, @Nullable Rollback back)
+      throws IOException {
     SummaryPrinter.print(out, detail, folder, config, summary, ended.checkpoint());
     // Steps of examples may fall a few tokens short of the budget; only privacy ends a run early.
     boolean complete = ended.finished() && !Privacy.of(config).contains(Privacy.NOISE);
-    if (ended.checkpoint() != null && !complete && summary.tokens() < plannedTokens(summary)) {
+    if (back != null) {
+      SummaryPrinter.rollback(back, repeated).forEach(out::println);
+    } else if (ended.checkpoint() != null
+        && !complete
+        && summary.tokens() < plannedTokens(summary)) {
       SummaryPrinter.resumption(out, resumeWith);
     }
     if (json) {

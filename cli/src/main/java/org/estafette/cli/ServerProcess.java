@@ -47,6 +47,7 @@ import org.jspecify.annotations.Nullable;
  * @param roles of this node in the cluster, besides that of a server
  * @param overrides settings for this node only
  * @param resumeWith the arguments that resume the run; null if no launcher has told them
+ * @param repeated those of them that a rollback needs too; likewise
  */
 record ServerProcess(
     Path run,
@@ -57,6 +58,7 @@ record ServerProcess(
     List<String> roles,
     Settings overrides,
     @Nullable String resumeWith,
+    @Nullable String repeated,
     boolean plain,
     boolean json,
     boolean verbose) {
@@ -91,9 +93,11 @@ record ServerProcess(
       parts.threads().divide(0);
 
       StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, parts);
+      String again =
+          repeated != null ? repeated : SummaryPrinter.forShell(asRecorded(folder, config));
       Takeover takeover =
-          new Takeover(folder, parts, hocon, checkpoints, plain, Detail.of(verbose), out);
-      ServerOutput output = new ServerOutput(folder, config, out, Detail.of(verbose), json);
+          new Takeover(folder, parts, hocon, checkpoints, again, plain, Detail.of(verbose), out);
+      ServerOutput output = new ServerOutput(folder, config, again, out, Detail.of(verbose), json);
       RunResult ended;
       Summary summary;
       try (takeover;
@@ -115,18 +119,23 @@ record ServerProcess(
         summary = takeover.record().finish(ended.checkpoint(), ended.end());
       }
       return output.end(
-          ended, summary, resumeWith != null ? resumeWith : asRecorded(folder, config));
+          ended,
+          summary,
+          resumeWith != null
+              ? resumeWith
+              : SummaryPrinter.resumeArguments(folder, asRecorded(folder, config)),
+          takeover.record().rollback());
     }
   }
 
   /** The folder does not keep the command of a user's program, which may hold secrets. */
-  private static String asRecorded(RunFolder folder, RunConfig config) throws IOException {
+  private static List<String> asRecorded(RunFolder folder, RunConfig config) throws IOException {
     Launch launch = Launch.of(folder);
     List<String> words = new ArrayList<>(launch.options());
     if (EngineKind.of(config) == EngineKind.SCRIPT && !launch.nodesOnly()) {
       words.addAll(List.of("--", "PROGRAM"));
     }
-    return SummaryPrinter.resumeArguments(folder, words);
+    return words;
   }
 
   /** Waits until this process has the server (true) or the run has ended elsewhere (false). */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.estafette.actor.checkpoint.CheckpointException;
@@ -136,6 +137,7 @@ final class SimulateCommand implements Callable<Integer> {
                 checkpoints,
                 history == null ? HistoryListener.NONE : history)) {
       RunMonitor monitor = record.monitor();
+      record.onDivergence(back -> SummaryPrinter.rollback(back, "").forEach(display::message));
       if (options.resume) {
         if (config.withoutServer()) {
           throw new ConfigException(
@@ -207,6 +209,8 @@ final class SimulateCommand implements Callable<Integer> {
       RunEnd end = end(run, interrupted.get(), monitor);
       Summary summary = record.finish(checkpoint, end);
       SummaryPrinter.print(out, Detail.VERBOSE, folder, config, summary, checkpoint);
+      Optional.ofNullable(record.rollback())
+          .ifPresent(back -> SummaryPrinter.rollback(back, "").forEach(out::println));
       if (options.json) {
         System.out.println(summary.toJson());
       }

@@ -112,6 +112,7 @@ final class StandbyLoop {
               List.of("standby"),
               overrides,
               null,
+              null,
               true,
               false,
               false);

@@ -18,6 +18,7 @@ import org.estafette.actor.record.Summary;
 import org.estafette.actor.record.Verdict;
 import org.estafette.actor.record.WorkerDoubt;
 import org.estafette.actor.record.WorkerLosses;
+import org.estafette.actor.session.Rollback;
 import org.estafette.cli.progress.Detail;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.model.ModelFolder;
@@ -193,10 +194,29 @@ final class SummaryPrinter {
    * @param repeated as {@link TrainCommand#repeated}
    */
   static String resumeArguments(RunFolder folder, List<String> repeated) {
-    return Stream.concat(
-            Stream.of("train", "--resume", "--out", folder.path().toString()), repeated.stream())
-        .map(SummaryPrinter::quoted)
-        .collect(Collectors.joining(" "));
+    return forShell(
+        Stream.concat(
+                Stream.of("train", "--resume", "--out", folder.path().toString()),
+                repeated.stream())
+            .toList());
+  }
+
+  /** Joins words, and quotes those that need it. */
+  static String forShell(List<String> words) {
+    return words.stream().map(SummaryPrinter::quoted).collect(Collectors.joining(" "));
+  }
+
+  /**
+   * The lines with the command that goes back to a run's last healthy checkpoint.
+   *
+   * @param repeated {@link TrainCommand#repeated}, for a shell
+   */
+  static List<String> rollback(Rollback back, String repeated) {
+    return List.of(
+        ("  go back   " + command() + " " + forShell(back.arguments()) + " " + repeated)
+            .stripTrailing(),
+        "            This continues a copy of the run from its last healthy checkpoint. "
+            + back.settings());
   }
 
   private static void shares(PrintStream out, Summary s) {

@@ -31,6 +31,7 @@ final class Takeover implements StandbyRole.Successor, AutoCloseable {
   private final RunParts parts;
   private final String hocon;
   private final StateCheckpoints checkpoints;
+  private final String repeated;
   private final boolean plain;
   private final Detail detail;
   private final PrintStream out;
@@ -41,12 +42,14 @@ final class Takeover implements StandbyRole.Successor, AutoCloseable {
 
   /**
    * @param hocon the configuration as this process has read it
+   * @param repeated as for {@link SummaryPrinter#rollback}
    */
   Takeover(
       RunFolder folder,
       RunParts parts,
       String hocon,
       StateCheckpoints checkpoints,
+      String repeated,
       boolean plain,
       Detail detail,
       PrintStream out) {
@@ -54,6 +57,7 @@ final class Takeover implements StandbyRole.Successor, AutoCloseable {
     this.parts = parts;
     this.hocon = hocon;
     this.checkpoints = checkpoints;
+    this.repeated = repeated;
     this.plain = plain;
     this.detail = detail;
     this.out = out;
@@ -112,6 +116,7 @@ final class Takeover implements StandbyRole.Successor, AutoCloseable {
             resumed,
             metric -> ProgressPrinter.show(shown, metric),
             shown::show);
+    run.onDivergence(back -> SummaryPrinter.rollback(back, repeated).forEach(shown::message));
     record = run;
     if (generation > 1) {
       shown.message(

@@ -15,6 +15,7 @@ import org.estafette.actor.cluster.Coordinator;
 import org.estafette.actor.cluster.RouteRequest;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.protocol.RunEnd;
+import org.estafette.actor.record.Summary;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.session.GatewayPlan;
 import org.estafette.actor.session.InvitedRun;
@@ -620,7 +621,9 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       Coordinator.Plan plan = run.plan(elsewhere ? 0 : workers, elsewhere ? workers : 0);
       RunResult ended;
       String resumeWith = tenure.resumeArguments(folder, repeated(config));
-      ServerOutput output = new ServerOutput(folder, config, out, detail, options.json);
+      String repeated = SummaryPrinter.forShell(repeated(config));
+      run.onDivergence(back -> SummaryPrinter.rollback(back, repeated).forEach(display::message));
+      ServerOutput output = new ServerOutput(folder, config, repeated, out, detail, options.json);
       try (Coordinator coordinator = Coordinator.start(plan);
           WorkerChildren children =
               new WorkerChildren(
@@ -675,7 +678,8 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
         output.withdraw();
       }
       display.close();
-      return output.end(ended, tenure.finish(run, ended), resumeWith);
+      Summary summary = tenure.finish(run, ended);
+      return output.end(ended, summary, resumeWith, run.rollback());
     }
   }
 }

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.estafette.actor.cluster.Shortage;
 import org.estafette.actor.record.Summary;
+import org.estafette.cache.NoRoomException;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
@@ -128,7 +128,7 @@ final class TrialRunner {
   /** Where the trial's values may be the cause, a dry run without them decides. */
   private boolean isObstacle(Exit exit) throws IOException, InterruptedException {
     int status = exit.status();
-    if (status == ExitStatus.PORT.code() || Shortage.isFullDisk(exit.cause())) {
+    if (status == ExitStatus.PORT.code() || NoRoomException.isFullDisk(exit.cause())) {
       return true;
     }
     boolean files = status == ExitStatus.DATA.code() || status == ExitStatus.CHECKPOINT.code();

@@ -251,12 +251,11 @@ public final class Cache {
       synchronized (census) {
         census.update(false, this::trimQuietly);
         Path place = tokens == null ? folder : tokens.toRealPath();
-        long free = tokens == null ? 0 : disk.free(place);
-        long spare = Math.min(SPARE_BYTES, (free + census.bytesIn(place)) / 4);
+        long free = tokens == null ? Long.MAX_VALUE : free(place);
+        long spare = Math.min(SPARE_BYTES, free / 4 + census.bytesIn(place) / 4);
         Eviction eviction = new Eviction(census, disk, place, Set.of());
         if (!dry) {
-          eviction.choose(
-              census.bytes() - bound().orElse(Long.MAX_VALUE), free > 0 ? spare - free : 0);
+          eviction.choose(census.bytes() - bound().orElse(Long.MAX_VALUE), spare - free);
         }
         eviction.remove(false, notices);
         if (tokens == null) {
@@ -318,7 +317,11 @@ public final class Cache {
     if (dry || !Files.isDirectory(folder)) {
       return false;
     }
-    try (Flock _ = lock(_ -> {})) {
+    // A process that was stopped with the lock must not hold up a checkpoint for ever.
+    try (Flock lock = CacheLock.tryFor(lockFile(), PATIENCE.multipliedBy(30))) {
+      if (lock == null) {
+        return false;
+      }
       synchronized (census) {
         census.outdate();
         census.update(false, this::trimQuietly);
@@ -331,9 +334,13 @@ public final class Cache {
   }
 
   /** The bytes that can still be written in a folder; the largest number if that is unknown. */
-  public long free(Path place) throws IOException {
-    long free = disk.free(place);
-    return free > 0 ? free : Long.MAX_VALUE;
+  public long free(Path place) {
+    try {
+      long free = disk.free(place);
+      return free > 0 ? free : Long.MAX_VALUE;
+    } catch (IOException e) {
+      return Long.MAX_VALUE;
+    }
   }
 
   private static boolean fetches(List<Claim> claims) {

@@ -17,16 +17,10 @@ public enum Shortage {
       }
       if (t instanceof NoRoomException.BeyondDisk
           || (t instanceof NoRoomException.BeyondBound cache && cache.busy > 0)
-          || isFullDisk(String.valueOf(t.getMessage()))) {
+          || NoRoomException.isFullDisk(String.valueOf(t.getMessage()))) {
         return Optional.of(DISK);
       }
     }
     return Optional.empty();
-  }
-
-  /** Java has only the system's words for it: those of Linux, macOS or an English Windows. */
-  public static boolean isFullDisk(String message) {
-    return message.matches(
-        "(?s).*(No space left on device|Dis[kc] quota exceeded|not enough space on the disk).*");
   }
 }

@@ -793,6 +793,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       validations.startInterval();
     }
     setup.checkpoints().keep(config.now().output().checkpoint().keep());
+    setup.checkpoints().store().keepOlder(config.now().output().checkpoint().older());
     long tokens = config.now().tokens();
     if (changed.tokens()) {
       loops.limit();

@@ -5,8 +5,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.estafette.actor.cluster.Coordinator;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.protocol.RunEnd;
@@ -26,6 +29,8 @@ import org.estafette.training.feature.privacy.PrivateRun;
 import org.estafette.training.files.DataManifest;
 import org.estafette.training.memory.MemoryEstimate;
 import org.estafette.training.method.ConfiguredMethods;
+import org.estafette.training.monitor.LossWatch;
+import org.estafette.training.monitor.ModelHealth;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.MetricsLog;
@@ -42,6 +47,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Records a run in its folder: metrics while it runs, summary and report at the end. */
 public final class RecordedRun implements AutoCloseable {
+  /** More than most summaries and reports take. */
+  private static final long REPORT_BYTES = 1_000_000;
+
   private final RunFolder folder;
   private final RunParts parts;
   private final StateCheckpoints checkpoints;
@@ -50,6 +58,8 @@ public final class RecordedRun implements AutoCloseable {
   private final TensorBoard board;
   private final RunMonitor monitor;
   private final boolean fenced;
+  private final HealthyCheckpoint healthy;
+  private @Nullable Rollback rollback;
 
   private RecordedRun(
       RunFolder folder,
@@ -90,7 +100,13 @@ public final class RecordedRun implements AutoCloseable {
       monitor.findings().dataChanged(DataManifest.changes(folder));
       monitor.untrainedReport().compareWithGuessing(loss -> Guessing.judge(parts, loss));
       parts.rewards().ifPresent(this::report);
-      checkpoints.spare(monitor.doubts()::goodVersions);
+      this.healthy =
+          new HealthyCheckpoint(
+              folder, parts.config(), checkpoints.store(), monitor.lossWatch().health());
+      checkpoints.store().describe(() -> healthy.attributes(!checkpoints.ofPrivateRun()));
+      checkpoints.spare(() ->
+          Stream.concat(monitor.doubts().goodVersions().stream(), healthy.spared().stream())
+              .toList());
       if (parts.budget().estimated()) {
         monitor.work().budgetIsEstimated();
       }
@@ -112,6 +128,16 @@ public final class RecordedRun implements AutoCloseable {
       if (resumed != null) {
         monitor.restoreLoss(MetricsLog.lastLoss(folder.metrics()));
         monitor.lossWatch().resumeAfter(formerVerdict(folder));
+      }
+      // A simulation finds its checkpoint itself.
+      StoredCheckpoint from =
+          resumed != null
+              ? resumed.from()
+              : fenced ? null : checkpoints.store().peekUpTo(Long.MAX_VALUE);
+      if (from != null) {
+        boolean harmed =
+            monitor.lossWatch().formerVerdict().filter(RunJudge::findsHarm).isPresent();
+        healthy.resume(from, monitor.now().trainLoss(), harmed, notices);
       }
     } catch (IOException | RuntimeException e) {
       metrics.close();
@@ -152,7 +178,62 @@ public final class RecordedRun implements AutoCloseable {
   /** The store for the checkpoints of a run. */
   public static StateCheckpoints checkpoints(RunFolder folder, RunParts parts) throws IOException {
     int keep = parts.config().output().checkpoint().keep();
-    return parts.checkpoints(folder.checkpoints(), keep, folder.name());
+    StateCheckpoints checkpoints = parts.checkpoints(folder.checkpoints(), keep, folder.name());
+    checkpoints.store().keepOlder(parts.config().output().checkpoint().older());
+    return checkpoints;
+  }
+
+  /** Tells of the way back as soon as the run diverges, since it may be killed then. */
+  public void onDivergence(Consumer<Rollback> listener) {
+    LossWatch watch = monitor.lossWatch();
+    AtomicBoolean told = new AtomicBoolean();
+    monitor.follow(_ -> {
+      boolean diverging = watch.isDiverging();
+      if (!told.getAndSet(diverging) && diverging) {
+        try {
+          Optional.ofNullable(healthy.rollback()).ifPresent(listener);
+        } catch (IOException e) {
+          // The end of the run tries again, and reports the failure.
+        }
+      }
+    });
+  }
+
+  /** The way back for a run that has {@linkplain #finish finished} diverged; otherwise null. */
+  public @Nullable Rollback rollback() {
+    return rollback;
+  }
+
+  private boolean ownsCheckpoints() throws IOException {
+    return !fenced || checkpoints.isNewestServer();
+  }
+
+  private void makeRoom() {
+    try {
+      if (ownsCheckpoints()) {
+        checkpoints.store().deleteUnspared();
+        checkpoints.store().makeRoom(REPORT_BYTES);
+      }
+    } catch (IOException e) {
+      // The summary may fit anyway, and it tells of checkpoints that could not be written.
+    }
+  }
+
+  /** Adds the last healthy checkpoint to the verdict of a run that has diverged. */
+  private Verdict withRollback(Verdict verdict, @Nullable Path last) throws IOException {
+    ModelHealth health = monitor.lossWatch().health();
+    if (monitor.lossWatch().isDiverging()
+        || health.isFailing()
+        || !monitor.divergenceReason().isEmpty()
+        || (health.hasRisen() && RunJudge.findsHarm(verdict))) {
+      rollback = healthy.rollback();
+    } else if (health.isSteady()) {
+      healthy.endedWell();
+    }
+    return rollback == null
+        ? verdict
+        : RunJudge.naming(
+            verdict, relative(folder, rollback.checkpoint()), rollback.checkpoint().equals(last));
   }
 
   /** The monitor whose metrics are recorded. */
@@ -264,9 +345,11 @@ public final class RecordedRun implements AutoCloseable {
             doubts,
             monitor.work().workerSteps(),
             monitor.work().otherDataSteps(),
-            RunJudge.judge(parts, monitor, why.whyStopped(), checkpoint != null),
+            withRollback(
+                RunJudge.judge(parts, monitor, why.whyStopped(), checkpoint != null), checkpoint),
             monitor.work().workerBatches(),
             monitor.sourceLosses());
+    makeRoom();
     folder.writeSummary(summary);
     Report.write(folder);
     return summary;
@@ -278,7 +361,7 @@ public final class RecordedRun implements AutoCloseable {
    */
   public List<String> failed(@Nullable Throwable cause) {
     try {
-      if (!Rewards.isFatal(cause) || (fenced && !checkpoints.isNewestServer())) {
+      if (!Rewards.isFatal(cause) || !ownsCheckpoints()) {
         return List.of();
       }
       StoredCheckpoint newest = checkpoints.latest().checkpoint();

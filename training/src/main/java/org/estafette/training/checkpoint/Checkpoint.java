@@ -117,6 +117,13 @@ public final class Checkpoint {
     return attributes;
   }
 
+  /** About the size of its files. It leaves out modules, and what a script does not train. */
+  long leastBytes() {
+    long values = vectors.stream().mapToLong(v -> v.vector().length()).sum();
+    return Float.BYTES * (values + (model == null ? 0 : model.vector().length()))
+        + files.values().stream().mapToLong(file -> file.length).sum();
+  }
+
   /** Collects the contents. */
   public static final class Builder {
     private final String run;

@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -20,6 +22,10 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.estafette.actor.checkpoint.CheckpointException;
+import org.estafette.cache.Cache;
+import org.estafette.cache.CacheFiles;
+import org.estafette.cache.NoRoomException;
+import org.estafette.cache.UserCache;
 import org.estafette.format.safetensors.SafetensorsWriter;
 import org.estafette.memory.TensorSpec;
 import org.estafette.training.checkpoint.Checkpoint.NamedVector;
@@ -39,6 +45,9 @@ import org.slf4j.LoggerFactory;
  * checkpoints are reported but never loaded or deleted; the newest intact one is never deleted
  * either. A checkpoint that contains NaN or infinity is refused before anything is written.
  *
+ * <p>It keeps the newest checkpoints, some older ones, and those that it is told to spare. On a
+ * full disk the machine's cache gives way to a new checkpoint first, then the older ones do.
+ *
  * <p>Only one process should write to a store at a time, which {@link ServerGenerations} ensures.
  * If two do, each checkpoint comes entirely from one of them. Thread-safe.
  *
@@ -53,13 +62,25 @@ public final class CheckpointStore {
   private static final String DELETING = ".deleting-";
   private static final AtomicLong WRITTEN = new AtomicLong();
 
+  /** The room to ask of the cache for the other files of a run, such as its metrics and report. */
+  public static final long LEAST_SPARE_BYTES = 16_000_000;
+
+  private static final long MOST_SPARE_BYTES = 1_000_000_000;
+
   private final Path folder;
+  private final Supplier<Cache> cache;
   private volatile int keep;
+  private volatile int keepOlder;
+  private volatile Supplier<Map<String, Object>> described = Map::of;
+  private volatile CheckpointStore givingWay = this;
   private volatile WriteGuard guard = WriteGuard.NONE;
   private volatile BooleanSupplier full = () -> false;
   private volatile Supplier<List<Long>> spared = List::of;
   private final DurableFiles disk;
   private final Set<Path> verified = new HashSet<>();
+
+  /** Whether a checkpoint is there only because it was spared. */
+  private boolean sparing;
 
   /**
    * Opens a store and creates its folder if necessary.
@@ -73,10 +94,16 @@ public final class CheckpointStore {
   }
 
   CheckpointStore(Path folder, int keep, @Nullable CrashPoints points) throws IOException {
+    this(folder, keep, points, UserCache::get);
+  }
+
+  CheckpointStore(Path folder, int keep, @Nullable CrashPoints points, Supplier<Cache> cache)
+      throws IOException {
     checkKeep(keep);
     Files.createDirectories(folder);
     this.folder = folder;
     this.keep = keep;
+    this.cache = cache;
     this.disk = new DurableFiles(points == null ? this::beforeChange : points);
   }
 
@@ -117,6 +144,21 @@ public final class CheckpointStore {
     keep = newKeep;
   }
 
+  /** Also keeps up to that many older ones, thinned out by age, from the next write on. */
+  public void keepOlder(int count) {
+    keepOlder = count;
+  }
+
+  /** Has the older checkpoints of another store give way to those of this one. */
+  public void takeRoomFrom(CheckpointStore other) {
+    givingWay = other;
+  }
+
+  /** Adds attributes to each checkpoint, as they are when it is written. */
+  public void describe(Supplier<Map<String, Object>> attributes) {
+    described = attributes;
+  }
+
   /** Also keeps the newest checkpoint up to each of these versions, from the next write on. */
   public void spare(Supplier<List<Long>> versions) {
     spared = versions;
@@ -130,6 +172,28 @@ public final class CheckpointStore {
       }
     }
     return null;
+  }
+
+  /**
+   * As {@link #upTo}, but it checks only the manifest, and does not wait for a write. So it is
+   * quick, however large the model is.
+   */
+  public @Nullable StoredCheckpoint peekUpTo(long version) throws IOException {
+    for (Path location : list()) {
+      try {
+        if (version(location) <= version) {
+          return new StoredCheckpoint(location, Verifier.readManifest(location));
+        }
+      } catch (IOException corruptOrDeleted) {
+        // The one before it takes its place.
+      }
+    }
+    return null;
+  }
+
+  /** The version of the oldest checkpoint above that one. */
+  public synchronized OptionalLong versionAfter(long version) {
+    return verified.stream().mapToLong(CheckpointStore::version).filter(v -> v > version).min();
   }
 
   /**
@@ -213,7 +277,7 @@ public final class CheckpointStore {
   }
 
   /**
-   * Writes a checkpoint, verifies it, and deletes all but the newest {@code keep}.
+   * Writes a checkpoint, verifies it, and deletes those that are no longer kept.
    *
    * @return its folder
    * @throws CheckpointException if a tensor contains NaN or infinity, or an intact checkpoint of
@@ -221,9 +285,17 @@ public final class CheckpointStore {
    * @throws IOException if writing fails; existing checkpoints are unchanged
    */
   public synchronized Path write(Checkpoint checkpoint) throws IOException {
-    Path target = publish(checkpoint, false);
+    deleteUnspared();
+    Path target = publishWithRoom(checkpoint, false);
     deleteOld(target, keep);
     return target;
+  }
+
+  /** Deletes the checkpoints that the last write has spared, and that are no longer needed. */
+  public synchronized void deleteUnspared() throws IOException {
+    if (sparing) {
+      deleteSurplus(null, keep);
+    }
   }
 
   /**
@@ -231,13 +303,79 @@ public final class CheckpointStore {
    * of the same version, which a resumed run may have reached before, is replaced.
    */
   public synchronized StoredCheckpoint replaceAll(Checkpoint checkpoint) throws IOException {
-    Path target = publish(checkpoint, true);
+    Path target = publishWithRoom(checkpoint, true);
     deleteOld(target, 0);
     return new StoredCheckpoint(target, Verifier.readManifest(target));
   }
 
-  private Path publish(Checkpoint checkpoint, boolean replacing) throws IOException {
+  private Path publishWithRoom(Checkpoint checkpoint, boolean replacing) throws IOException {
     requireFinite(checkpoint);
+    long bytes = Math.max(checkpoint.leastBytes(), newestBytes());
+    givingWay.makeRoom(bytes);
+    while (true) {
+      try {
+        return publish(checkpoint, replacing);
+      } catch (IOException e) {
+        // The size was an estimate, others write too, and a quota does not show in what is free.
+        if (!NoRoomException.isFullDisk(String.valueOf(e.getMessage()))
+            || full.getAsBoolean()
+            || !(cache.get().giveWay(folder, bytes)
+                || givingWay.deleteOne(givingWay == this && !replacing))) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /**
+   * Has the cache, and then the older checkpoints, give way to that many bytes of the run's files.
+   * Older checkpoints stay only while half of their size is free too, because the run also needs
+   * room for its metrics and its data.
+   */
+  public synchronized void makeRoom(long bytes) throws IOException {
+    if (cache.get().free(folder) < bytes) {
+      deleteLeftovers();
+    }
+    long each = newestBytes();
+    cache.get().leaveRoom(folder, bytes, Math.max(LEAST_SPARE_BYTES, spareBytes(each)));
+    boolean deleted = true;
+    while (deleted && cache.get().free(folder) - bytes < spareBytes(each)) {
+      deleted = deleteOne(false);
+    }
+  }
+
+  private long newestBytes() throws IOException {
+    return list().stream().findFirst().map(CacheFiles::bytesBelow).orElse(0L);
+  }
+
+  private long spareBytes(long each) throws IOException {
+    return Math.clamp((list().size() - keep) * each / 2, 0, MOST_SPARE_BYTES);
+  }
+
+  /**
+   * Deletes the older checkpoint that is least missed, and says whether there was one.
+   *
+   * @param replaced whether that may be the one which the next checkpoint would replace anyway
+   */
+  private synchronized boolean deleteOne(boolean replaced) throws IOException {
+    List<Path> intact = intact();
+    int count = keep;
+    List<Path> older = older(intact, null, count);
+    if (older.isEmpty() && replaced && keep > 1) {
+      count--;
+      older = older(intact, null, count);
+    }
+    if (older.isEmpty()) {
+      return false;
+    }
+    Path chosen = leastMissed(older, intact, count);
+    tryToDelete(chosen, () -> delete(chosen));
+    LoggerFactory.getLogger(CheckpointStore.class)
+        .info("{} is deleted, because the disk is short of room", chosen);
+    return !Files.exists(chosen, LinkOption.NOFOLLOW_LINKS);
+  }
+
+  private Path publish(Checkpoint checkpoint, boolean replacing) throws IOException {
     Path target = folder.resolve(folderName(checkpoint.version()));
     boolean taken = Files.exists(target, LinkOption.NOFOLLOW_LINKS);
     boolean intact = taken && verify(target).ok();
@@ -253,8 +391,9 @@ public final class CheckpointStore {
     try {
       disk.makeFolder(temporary);
       List<FileEntry> files = writeFiles(temporary, checkpoint);
-      byte[] manifest =
-          Manifest.encode(checkpoint.run(), checkpoint.version(), files, checkpoint.attributes());
+      Map<String, Object> attributes = new LinkedHashMap<>(checkpoint.attributes());
+      attributes.putAll(described.get());
+      byte[] manifest = Manifest.encode(checkpoint.run(), checkpoint.version(), files, attributes);
       disk.write(temporary.resolve(Manifest.NAME), manifest);
       disk.forceFolder(temporary);
       if (intact) {
@@ -375,35 +514,62 @@ public final class CheckpointStore {
     }
   }
 
-  /**
-   * Keeps the newest {@code count} intact checkpoints. The others are renamed first, so that no
-   * incomplete one is ever visible.
-   */
   private void deleteOld(Path justWritten, int count) throws IOException {
+    deleteLeftovers();
+    deleteSurplus(justWritten, count);
+  }
+
+  private void deleteLeftovers() throws IOException {
     try (DirectoryStream<Path> leftovers =
         Files.newDirectoryStream(folder, "{.writing-version-,.deleting-}*")) {
       for (Path leftover : leftovers) {
         tryToDelete(leftover, () -> deleteLeftover(leftover));
       }
     }
-    Set<@Nullable Path> needed = new HashSet<>();
-    for (long version : spared.get()) {
-      needed.add(upTo(version));
+  }
+
+  /** Keeps the newest {@code count} intact checkpoints, the spared ones, and some older ones. */
+  private void deleteSurplus(@Nullable Path justWritten, int count) throws IOException {
+    List<Path> intact = intact();
+    List<Path> older = older(intact, justWritten, count);
+    int spare = intact.size() - count - older.size();
+    sparing = spare > 0;
+    // A spared checkpoint takes the place of an older one.
+    while (older.size() > Math.max(0, keepOlder - Math.max(0, spare))) {
+      Path chosen = leastMissed(older, intact, count);
+      older.remove(chosen);
+      tryToDelete(chosen, () -> delete(chosen));
     }
-    int kept = 0;
+  }
+
+  /** Newest first. */
+  private List<Path> intact() throws IOException {
+    List<Path> intact = new ArrayList<>();
     for (Path location : list()) {
-      if (!verified.contains(location)) {
-        if (!verify(location).ok()) {
-          continue;
-        }
+      if (verified.contains(location) || verify(location).ok()) {
         verified.add(location);
+        intact.add(location);
       }
-      if (kept < count || location.equals(justWritten) || needed.contains(location)) {
-        kept++;
-        continue;
-      }
-      tryToDelete(location, () -> delete(location));
     }
+    return intact;
+  }
+
+  /** Those that are neither among the newest {@code count} nor spared. */
+  private List<Path> older(List<Path> intact, @Nullable Path justWritten, int count) {
+    List<Path> older = new ArrayList<>(intact.stream().skip(count).toList());
+    older.remove(justWritten);
+    for (long version : spared.get()) {
+      intact.stream().filter(each -> version(each) <= version).findFirst().ifPresent(older::remove);
+    }
+    return older;
+  }
+
+  private static Path leastMissed(List<Path> older, List<Path> intact, int count) {
+    return older.get(
+        Thinning.leastMissed(
+            older.stream().map(CheckpointStore::version).toList(),
+            version(intact.get(Math.max(0, count - 1))),
+            version(intact.getFirst())));
   }
 
   private void deleteLeftover(Path leftover) throws IOException {
@@ -417,6 +583,7 @@ public final class CheckpointStore {
     disk.deleteFolder(trash);
   }
 
+  /** It is renamed first, so that no incomplete one is ever visible. */
   private void delete(Path checkpoint) throws IOException {
     Path trash = folder.resolve(DELETING + checkpoint.getFileName());
     disk.deleteFolder(trash);

@@ -12,6 +12,7 @@ public final class ChangeableKeys {
           List.of(
               "checkpoint.every",
               "checkpoint.keep",
+              "checkpoint.older",
               "evaluation.batches",
               "evaluation.every",
               "evaluation.sample",

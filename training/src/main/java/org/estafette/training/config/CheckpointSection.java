@@ -1,11 +1,21 @@
 package org.estafette.training.config;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
 
-/** {@code estafette.checkpoint}. */
-public record CheckpointSection(Duration every, int keep) {
+/**
+ * {@code estafette.checkpoint}.
+ *
+ * @param keep how many of the newest are kept
+ * @param older how many older ones are kept at most
+ */
+public record CheckpointSection(Duration every, int keep, int older) {
+  private static final int USUAL_KEEP = 3;
+  private static final int USUAL_OLDER = 6;
+
   private static final Option<Duration> EVERY =
       Option.duration(
           "checkpoint.every",
@@ -13,11 +23,32 @@ public record CheckpointSection(Duration every, int keep) {
           Range.above(0),
           "Time between checkpoints; a run also ends with one.");
   private static final Option<Integer> KEEP =
-      Option.integer("checkpoint.keep", 3, Range.atLeast(1), "How many are kept.");
+      Option.integer(
+          "checkpoint.keep", USUAL_KEEP, Range.atLeast(1), "How many of the newest are kept.");
+  private static final Option<Optional<Integer>> OLDER =
+      Option.integer(
+              "checkpoint.older",
+              0,
+              Range.atLeast(0),
+              "How many older ones are kept, thinned out by age. \"auto\": "
+                  + USUAL_OLDER
+                  + ", or none if you set checkpoint.keep.")
+          .or("auto");
 
-  static final Keys KEYS = new Keys().add(EVERY, KEEP);
+  static final Keys KEYS = new Keys().add(EVERY, KEEP, OLDER);
+
+  /** Any other number than the usual one shows by itself that it was set. */
+  static final List<Rule> RULES =
+      List.of(
+          Rule.choose(
+              OLDER.name(),
+              0,
+              run -> run.source(KEEP.name()).isUser() && run.hasDefault(KEEP.name()),
+              "checkpoint.keep is set, and bounds the disk"));
 
   static CheckpointSection read(SectionReader v) {
-    return new CheckpointSection(v.get(EVERY), v.get(KEEP));
+    int keep = v.get(KEEP);
+    return new CheckpointSection(
+        v.get(EVERY), keep, v.get(OLDER).orElse(keep == USUAL_KEEP ? USUAL_OLDER : 0));
   }
 }

@@ -31,6 +31,7 @@ final class Resolver {
               Rule.when(run -> run.isNew() && Tuning.isOn(run), TuningRules.ALL),
               Rule.when(run -> run.isNew() && !Tuning.isOn(run), TuningRules.WITHOUT_TUNING),
               BatchRules.ALL,
+              CheckpointSection.RULES,
               Tuning.STATE)
           .flatMap(List::stream)
           .toList();

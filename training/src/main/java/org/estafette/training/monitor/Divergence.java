@@ -9,7 +9,7 @@ import java.util.Optional;
 public final class Divergence {
   private static final String ADVICE =
       " (NaN, infinite or far too large updates): lower the learning rate (--lr), leave gradient"
-          + " clipping on, and start again or resume the run";
+          + " clipping on, and start again or go back to a healthy checkpoint";
 
   private Divergence() {}
 

@@ -16,7 +16,12 @@ final class LossAverage {
 
   /** The average after a round of that many tokens; {@code average} is NaN before the first. */
   static double afterRound(double average, double loss, long tokens, long budgetTokens) {
-    return blend(average, loss, Math.max(LEAST_WEIGHT, weight(tokens, budgetTokens)));
+    return blend(average, loss, ofRound(tokens, budgetTokens));
+  }
+
+  /** The weight of a round of that many tokens. */
+  static double ofRound(long tokens, long budgetTokens) {
+    return Math.max(LEAST_WEIGHT, weight(tokens, budgetTokens));
   }
 
   /**

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /** Notices when a run's model diverges. Fed by one thread, read by any. */
 public final class LossWatch {
   /**
-   * Single rounds are noisy, so the training loss must exceed the first by this factor and margin.
+   * Single rounds are noisy, so the training loss must exceed an earlier one by this factor and
+   * margin.
    */
   private static final double FACTOR = 1.5;
 
@@ -18,7 +19,12 @@ public final class LossWatch {
   /** And for so many rounds in a row. */
   private static final int ROUNDS = 5;
 
+  private final ModelHealth health = new ModelHealth();
+
+  // Both count from this start, since a resume may have brought other data.
   private double first = Double.NaN;
+  private double lowest = Double.POSITIVE_INFINITY;
+
   private int highRounds;
   private boolean warned;
   private volatile String training = "";
@@ -29,23 +35,63 @@ public final class LossWatch {
 
   LossWatch() {}
 
-  /** The moving average of the training loss has changed. */
+  /** Which of the run's models are healthy. */
+  public ModelHealth health() {
+    return health;
+  }
+
+  /** The moving average of the training loss has changed, and {@link #health} knows of it. */
   void trained(double loss) {
     first = Double.isNaN(first) ? loss : first;
-    Trend known = trend;
-    double usual =
-        known == null || known.before() == null ? first : Math.max(first, known.before());
-    highRounds = loss > usual + (FACTOR - 1) * Math.abs(usual) + MARGIN ? highRounds + 1 : 0;
+    lowest = Math.min(lowest, loss);
+    double from = risenFrom(loss);
+    highRounds = Double.isNaN(from) ? 0 : highRounds + 1;
     training =
         highRounds < ROUNDS
             ? ""
-            : String.format(Locale.ROOT, "training loss has risen from %.3f to %.3f", first, loss);
+            : String.format(Locale.ROOT, "training loss has risen from %.3f to %.3f", from, loss);
+    if (highRounds >= ROUNDS) {
+      health.alarmed();
+    }
+  }
+
+  /** An earlier loss that this one is far above; NaN if there is none. */
+  private double risenFrom(double loss) {
+    Trend known = trend;
+    double usual =
+        known == null || known.before() == null ? first : Math.max(first, known.before());
+    if (loss > farAbove(usual)) {
+      return first;
+    }
+    ModelHealth.Saved run = health.now();
+    if (run == null || loss <= farAbove(run.lowest())) {
+      return Double.NaN;
+    }
+    // Harder data raises the loss too, so something else has to speak against the model.
+    boolean diverging =
+        run.diverging()
+            || loss > farAbove(farAbove(Math.max(run.first(), run.lowest())))
+            || (known == null ? loss > farAbove(lowest) : isAboveBest(known, 0.1));
+    return diverging ? run.lowest() : Double.NaN;
+  }
+
+  private static double farAbove(double loss) {
+    return loss + (FACTOR - 1) * Math.abs(loss) + MARGIN;
+  }
+
+  /** False if that is not known. */
+  private static boolean isAboveBest(Trend trend, double share) {
+    return trend.after() != null
+        && trend.best() != null
+        && !(trend.after() <= trend.best().loss() + share * Math.abs(trend.best().loss()));
   }
 
   void validated(@Nullable Trend newest, long tokens) {
     if (newest != null) {
       validatedTokens = tokens;
       trend = newest;
+      health.validated(
+          newest.after() != null && newest.best() != null && !isAboveBest(newest, 0.02));
     }
     lastFailed = false;
     warned &= warning().isPresent();
@@ -81,9 +127,29 @@ public final class LossWatch {
     return validatedTokens;
   }
 
-  /** Says if the training loss is far above its first value. */
+  /** Says if the training loss is far above an earlier value. */
   public Optional<String> trainingAlarm() {
     return Optional.of(training).filter(text -> !text.isEmpty());
+  }
+
+  /**
+   * Whether the run is diverging now. A model that overfits raises an alarm too, but its training
+   * loss does not rise.
+   */
+  public boolean isDiverging() {
+    Trend known = trend;
+    Double after = known == null ? null : known.after();
+    if (after != null && !Double.isFinite(after)) {
+      return true;
+    }
+    if (known != null
+        && after != null
+        && known.before() != null
+        && after > farAbove(farAbove(known.before()))) {
+      return true; // The last update may have ruined the model, with no training loss to show it.
+    }
+    boolean recovering = known != null && known.best() != null && !isAboveBest(known, 0.1);
+    return health.hasRisen() && ((health.wasAlarmed() && !recovering) || warning().isPresent());
   }
 
   /** What to tell the user of a run that goes on. */

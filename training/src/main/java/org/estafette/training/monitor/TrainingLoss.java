@@ -44,19 +44,39 @@ public final class TrainingLoss {
           loss = a.report().meanLoss();
         }
       }
-      case Decision.Applied a -> record(a.header().sender(), a.header().round(), a.report());
-      case Decision.Mixed m -> record(m.worker(), m.round(), m.report());
+      case Decision.Applied a ->
+          record(
+              a.header().sender(),
+              a.header().round(),
+              a.report(),
+              Math.min(work.version(), a.version() - 1) - a.staleness());
+      // Each worker has a model of its own, and all must have had their turn.
+      case Decision.Mixed m ->
+          record(m.worker(), m.round(), m.report(), work.version() - 2L * workers());
+      case Decision.Refused r when r.reason().badTraining() ->
+          lossWatch.health().failed(r.header().sender(), workers());
       default -> {}
     }
   }
 
-  private void record(PeerId worker, long round, RoundReport report) {
+  private int workers() {
+    synchronized (losses) {
+      return losses.size();
+    }
+  }
+
+  /**
+   * @param trainedOn a version of the model that the round began with, or an earlier one
+   */
+  private void record(PeerId worker, long round, RoundReport report, long trainedOn) {
     long budgetTokens = work.budgetTokens();
     double last = openRounds.finalLoss(worker, round, report, budgetTokens);
     if (!Double.isFinite(last)) {
       return; // The round diverged. It is counted, but would make the moving average NaN for ever.
     }
     loss = LossAverage.afterRound(loss, last, report.tokens(), budgetTokens);
+    double weight = LossAverage.ofRound(report.tokens(), budgetTokens);
+    lossWatch.health().trained(loss, last, weight, trainedOn, work.version());
     lossWatch.trained(loss);
     synchronized (losses) {
       losses.merge(

@@ -39,6 +39,7 @@ import org.estafette.training.run.RunParts;
  */
 public final class RunJudge {
   private static final int NAMED_HOSTS = 8;
+  private static final String RESUME = " Resume it to train to the end.";
   private static final Set<String> HARM =
       Set.of(
           FindingKind.WORSE_THAN_START.key(),
@@ -92,16 +93,40 @@ public final class RunJudge {
         judge.findings);
   }
 
+  /** Whether a verdict finds the last model worse than an earlier one. */
+  public static boolean findsHarm(Verdict verdict) {
+    return verdict.findings().stream().anyMatch(finding -> HARM.contains(finding.kind()));
+  }
+
+  /**
+   * The verdict on a run that has diverged, with its last healthy checkpoint.
+   *
+   * @param isLast whether that is also its last one
+   */
+  public static Verdict naming(Verdict verdict, String healthy, boolean isLast) {
+    String sentence = " Its last healthy checkpoint is " + healthy + ".";
+    List<Verdict.Finding> all = new ArrayList<>(verdict.findings());
+    all.replaceAll(each -> new Verdict.Finding(each.kind(), each.text().replace(RESUME, "")));
+    if (all.stream().noneMatch(finding -> finding.text().endsWith(sentence))) {
+      Verdict.Finding known = all.stream().filter(FindingKind.DIVERGED::is).findAny().orElse(null);
+      all.remove(known);
+      all.add(
+          FindingKind.DIVERGED.of(
+              (known == null ? "The run has diverged." : known.text()) + sentence));
+    }
+    boolean wrong =
+        verdict.recommended() == Verdict.Recommended.LAST
+            && !isLast
+            && all.stream().anyMatch(FindingKind.NOT_VALIDATED::is);
+    return new Verdict(wrong ? Verdict.Recommended.NONE : verdict.recommended(), all);
+  }
+
   private void add(FindingKind kind, String format, Object... values) {
     findings.add(kind.of(String.format(Locale.ROOT, format, values)));
   }
 
   private void stopped(String why) {
-    add(
-        FindingKind.STOPPED,
-        "The run was stopped %s: %s. Resume it to train to the end.",
-        after(end.tokens()),
-        why);
+    add(FindingKind.STOPPED, "The run was stopped %s: %s.%s", after(end.tokens()), why, RESUME);
   }
 
   /** A run with rewards only estimates its tokens, and shows none to the user. */

@@ -14,9 +14,11 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.estafette.actor.checkpoint.CheckpointException;
+import org.estafette.cache.Cache;
 import org.estafette.format.model.Transformers;
 import org.estafette.format.safetensors.SafetensorsFile;
 import org.estafette.format.safetensors.StoredTensor;
@@ -260,7 +262,8 @@ class CheckpointStoreTest {
               if (step == CrashPoints.Step.WRITE && left[0]-- == 0) {
                 throw new IOException("No space left on device");
               }
-            });
+            },
+            () -> new Cache(folder.resolve("cache"), OptionalLong.empty(), Cache.Disk.REAL));
     assertThatThrownBy(() -> full.write(checkpoint(2)))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("No space left");
