@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.cache.UserCache;
 import org.estafette.format.data.UnreadableDataException;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
@@ -218,6 +219,9 @@ public record OpenedRun(
    */
   public RunFolder begin() throws IOException {
     RunFolder folder = existing;
+    Path place =
+        folder != null ? folder.path() : out != null ? out : Path.of(config.output().runFolder());
+    UserCache.get().leaveRoom(place, 0, CheckpointStore.LEAST_SPARE_BYTES);
     if (folder == null) {
       folder =
           out != null

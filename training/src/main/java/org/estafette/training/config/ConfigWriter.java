@@ -46,6 +46,9 @@ public final class ConfigWriter {
   /** The same for the one that only a streamed run with a changed mixture sets. */
   private static final List<String> POSITION = List.of(ROOT + StreamSection.POSITION);
 
+  /** No release before 0.8.0 knows this one, which most runs leave at its default. */
+  private static final List<String> CHECKPOINTS = List.of(ROOT + "checkpoint.older");
+
   private ConfigWriter() {}
 
   /**
@@ -60,7 +63,7 @@ public final class ConfigWriter {
         all = all.withValue(ROOT + setting.key(), withReason(setting));
       }
     }
-    for (List<String> keys : List.of(RECENT, LINES, PRETRAINING, JOBS, SCRIPTS, POSITION)) {
+    for (List<String> keys : List.of(RECENT, CHECKPOINTS, LINES, PRETRAINING, JOBS, SCRIPTS, POSITION)) {
       all = withoutUnused(keys, all);
     }
     // An earlier standby must refuse epochs and fine-tunes, whose parts of batches it would

@@ -146,6 +146,11 @@ public final class StateCheckpoints {
     store.diskFull(full);
   }
 
+  /** The store that it writes to. */
+  public CheckpointStore store() {
+    return store;
+  }
+
   /** Changes how many checkpoints are kept, from the next write on. */
   public void keep(int checkpoints) {
     store.keep(checkpoints);
@@ -241,6 +246,7 @@ public final class StateCheckpoints {
     b.attribute("tokens", tokens).attribute("vectors", List.of(ServerState.PARAMETERS));
     CheckpointStore best = new CheckpointStore(folder().resolveSibling(RunFolder.BEST), 1);
     best.guard(guard);
+    best.takeRoomFrom(store);
     return best.replaceAll(b.build());
   }
 
