@@ -181,6 +181,7 @@ class Run:
 
     def _repr_html_(self) -> str:
         page = _display.Page()
-        for row in self.metrics:
-            page.row(row)
+        for line in lines_of_metrics(self.folder):
+            if b'"progress"' in line:  # Only these have the curves.
+                page.row(json.loads(line))
         return page.html(self._final_summary())

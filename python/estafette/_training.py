@@ -33,6 +33,19 @@ def lines_of_metrics(folder: Path | None, offset: int = 0) -> Iterator[bytes]:
                 yield line
 
 
+def end_of_metrics(folder: Path) -> int:
+    """Where its last whole line ends. A long run's file is too large to read it all."""
+    file = folder / "metrics.jsonl"
+    size = file.stat().st_size if file.exists() else 0
+    length = 1 << 16
+    while True:
+        start = max(0, size - length)
+        whole = sum(map(len, lines_of_metrics(folder, start)))
+        if whole or start == 0:
+            return start + whole
+        length *= 16
+
+
 class Training:
     _active: ClassVar[list[Training]] = []
 
@@ -52,7 +65,7 @@ class Training:
         self._offset = 0
         self._stopped = False
         # A resumed run has earlier rows, and only the command knows which run that is.
-        self._earlier = {run.resolve(): sum(map(len, lines_of_metrics(run))) for run in resumable}
+        self._earlier = {run.resolve(): end_of_metrics(run) for run in resumable}
         self._display = _display.for_this_python()
         self._unread: collections.deque[str] = collections.deque()
         self._latest: collections.deque[str] = collections.deque(maxlen=200)
@@ -94,10 +107,10 @@ class Training:
             while self._unread:
                 self._show(self._unread.popleft())
             earlier = self._earlier.get(self.folder.resolve(), 0) if self.folder else 0
+            self._offset = max(self._offset, earlier)
             for line in lines_of_metrics(self.folder, self._offset):
                 self._offset += len(line)
-                if self._offset > earlier:
-                    self._report(json.loads(line))
+                self._report(json.loads(line))
             succeeded = closed and self.process.returncode in (0, INTERRUPTED)
             self._display.refresh(summary_in(self.folder) if succeeded else None, closed)
             if closed:

@@ -8,14 +8,19 @@ import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.platform.Platform;
 import org.estafette.training.checkpoint.CheckpointStore;
+import org.estafette.training.checkpoint.StoredCheckpoint;
+import org.estafette.training.record.MetricsEnd;
 import org.estafette.training.record.RunFolder;
+import org.estafette.training.text.Json;
 import org.jspecify.annotations.Nullable;
 
 /** Copies a run as it was at one of its checkpoints, so that the copy can go on in another way. */
 final class RunBranch {
-  /** What a resume needs beside the checkpoint. It takes back the metrics that came later. */
+  /** What a resume needs beside the checkpoint and the metrics. */
   private static final List<String> KEPT =
-      List.of("config.conf", "data-manifest.jsonl", "metrics.jsonl", "privacy.jsonl");
+      List.of("config.conf", "data-manifest.jsonl", "privacy.jsonl");
+
+  private static final String COUNTERS = "run.json";
 
   private RunBranch() {}
 
@@ -40,7 +45,8 @@ final class RunBranch {
               + " continues a copy of the run from that checkpoint (expected --out with a new or an"
               + " empty folder for the copy)");
     }
-    Path source = CheckpointStore.open(checkpoint).folder().toRealPath();
+    StoredCheckpoint stored = CheckpointStore.open(checkpoint);
+    Path source = stored.folder().toRealPath();
     Path target =
         Files.createDirectories(
             RunFolder.createAt(out).checkpoints().resolve(source.getFileName()));
@@ -57,5 +63,20 @@ final class RunBranch {
         Files.copy(file, out.resolve(name));
       }
     }
+    copyMetrics(stored, new RunFolder(runOf(checkpoint)).metrics(), new RunFolder(out).metrics());
+  }
+
+  private static void copyMetrics(StoredCheckpoint from, Path log, Path copy) throws IOException {
+    if (!Files.exists(log)) {
+      return;
+    }
+    // The later rounds of a private run have spent budget too, and only this may tell how much.
+    boolean spent = MetricsEnd.lastPoint(log, _ -> true).map(p -> p.epsilon() != null).orElse(false);
+    if (spent || !from.files().contains(COUNTERS)) {
+      Files.copy(log, copy);
+      return;
+    }
+    double saved = Json.LINES.readTree(from.file(COUNTERS)).path("seconds").asDouble();
+    MetricsEnd.copyUpTo(log, MetricsEnd.afterValidation(log, from.version(), saved), copy);
   }
 }

@@ -7,7 +7,9 @@ import ch.qos.logback.core.FileAppender;
 import ch.qos.logback.core.joran.spi.JoranException;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import java.net.URL;
+import java.nio.file.Path;
 import java.util.List;
+import org.estafette.training.process.LogWatch;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +23,8 @@ public final class LoggingDefaults extends ContextAwareBase implements Configura
 
   /** The system's null device. */
   private static final String NOWHERE = String.valueOf(ProcessBuilder.Redirect.DISCARD.file());
+
+  private static @Nullable LogWatch watch;
 
   @Override
   public ExecutionStatus configure(LoggerContext context) {
@@ -37,6 +41,7 @@ public final class LoggingDefaults extends ContextAwareBase implements Configura
     reader.setContext(context);
     try {
       reader.doConfigure(own);
+      watch(System.getProperty("estafette.log", NOWHERE));
       return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     } catch (JoranException e) {
       addError("cannot read " + own, e);
@@ -54,7 +59,15 @@ public final class LoggingDefaults extends ContextAwareBase implements Configura
       appender.stop();
       appender.setFile(file);
       appender.start();
+      watch(file);
     }
+  }
+
+  private static synchronized void watch(String file) {
+    if (watch != null) {
+      watch.close();
+    }
+    watch = file.equals(NOWHERE) ? null : LogWatch.of(Path.of(file));
   }
 
   /** Closes a file if the log goes there, and discards further lines. */

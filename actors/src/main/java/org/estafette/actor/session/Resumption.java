@@ -2,6 +2,7 @@ package org.estafette.actor.session;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.estafette.actor.checkpoint.CheckpointException;
@@ -16,7 +17,8 @@ import org.estafette.training.feed.StepBudget;
 import org.estafette.training.monitor.RunStatus;
 import org.estafette.training.monitor.SavedCounters;
 import org.estafette.training.record.Metric;
-import org.estafette.training.record.MetricsLog;
+import org.estafette.training.record.MetricsDigest;
+import org.estafette.training.record.MetricsEnd;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.run.StateCheckpoints;
 import org.jspecify.annotations.Nullable;
@@ -74,7 +76,7 @@ public record Resumption(
             from,
             state,
             counters != null && state.finished()
-                ? afterValidation(folder, state, counters)
+                ? counters.at(MetricsEnd.afterValidation(folder.metrics(), state.version(), counters.seconds()))
                 : counters));
   }
 
@@ -82,23 +84,6 @@ public record Resumption(
   private static boolean hasSummary(RunFolder folder, ServerState state) throws IOException {
     return Files.exists(folder.summary())
         && Summary.read(folder.summary()).modelVersion() >= state.version();
-  }
-
-  /** The final model is validated after it is saved, and that point is to stay on the curve. */
-  private static SavedCounters afterValidation(
-      RunFolder folder, ServerState state, SavedCounters saved) throws IOException {
-    double[] seconds = {saved.seconds()};
-    if (Files.exists(folder.metrics())) {
-      MetricsLog.read(
-          folder.metrics(),
-          metric -> {
-            if (metric instanceof Metric.ProgressPoint point
-                && point.version() == state.version()) {
-              seconds[0] = Math.max(saved.seconds(), point.seconds());
-            }
-          });
-    }
-    return saved.at(seconds[0]);
   }
 
   /**
@@ -124,18 +109,23 @@ public record Resumption(
     return newest;
   }
 
-  /** The run's name and origin, with what was recorded up to the checkpoint. */
-  Origin origin(RunFolder folder) {
-    double seconds = counters == null ? 0 : counters.seconds();
+  /** The run's time at the checkpoint. Without counters, its clock begins anew. */
+  double seconds() {
+    return counters == null ? 0 : counters.seconds();
+  }
+
+  /** What was recorded up to the checkpoint. */
+  List<Metric> past(RunFolder folder) throws IOException {
+    return counters == null ? List.of() : MetricsDigest.upTo(folder.metrics(), seconds());
+  }
+
+  /** The run's name and origin. */
+  Origin origin(RunFolder folder, List<Metric> past) {
     return new Origin(
         folder.name(),
         SoftwareVersions.own(),
-        to -> {
-          if (counters != null) {
-            MetricsReplay.read(folder.metrics(), seconds, to);
-          }
-        },
-        new RunStatus.CheckpointStatus(from.folder().toString(), from.version(), seconds),
+        past::forEach,
+        new RunStatus.CheckpointStatus(from.folder().toString(), from.version(), seconds()),
         folder::writeConfig);
   }
 }

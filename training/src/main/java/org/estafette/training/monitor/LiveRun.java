@@ -159,8 +159,11 @@ public final class LiveRun implements RunView, Consumer<Metric> {
         curve.add(p);
       }
       case Metric.PushRecord p -> {
-        pushes.add(p);
-        recent.add(p);
+        // Only a replayed log has sums, and clients expect single rounds.
+        if (p.sum() == null) {
+          pushes.add(p);
+          recent.add(p);
+        }
         // A refused push may name any slot, so it does not create a worker.
         if (p.outcome() != Metric.PushStatus.REFUSED || statistics.containsKey(p.worker())) {
           statistics(p.worker()).add(p);

@@ -30,17 +30,22 @@ final class PushCounts {
   }
 
   void applied(long staleness, boolean together) {
-    if (together) {
-      merged++;
-    } else {
-      accepted++;
-    }
-    stalenessSum += staleness;
-    stalenessMax = Math.max(stalenessMax, staleness);
+    applied(1, staleness, staleness, together);
   }
 
-  void refused(String reason) {
-    refused.merge(reason, 1L, Long::sum);
+  /** Counts several pushes, with the sum and the highest of their staleness. */
+  void applied(long pushes, long sum, long max, boolean together) {
+    if (together) {
+      merged += pushes;
+    } else {
+      accepted += pushes;
+    }
+    stalenessSum += (double) sum;
+    stalenessMax = Math.max(stalenessMax, max);
+  }
+
+  void refused(String reason, long pushes) {
+    refused.merge(reason, pushes, Long::sum);
   }
 
   void wasted(int steps, long tokens) {

@@ -17,7 +17,7 @@ final class RecentPushes {
   private final RingBuffer<String> reasons = new RingBuffer<>(WINDOW);
 
   void add(Metric.PushRecord push) {
-    reasons.add(push.outcome() == Metric.PushStatus.REFUSED ? WorkerStatistics.reason(push) : "");
+    reasons.add(push.outcome() == Metric.PushStatus.REFUSED ? push.refusal() : "");
   }
 
   void clear() {

@@ -69,6 +69,7 @@ public final class RunMonitor {
   private @Nullable DoubleSupplier privacy;
   private @Nullable RewardTracker rewards;
   private Optional<ShareTracker> shares = Optional.empty();
+  private Supplier<List<Metric.PushRecord>> unwritten = List::of;
   private double startsAt;
   private double trainedBefore;
   private double beganAt = Double.NaN;
@@ -345,7 +346,13 @@ public final class RunMonitor {
         doubts.lasting(),
         work.otherDataSteps(),
         gaps.lasting(),
-        scripts.saved());
+        scripts.saved(),
+        unwritten.get());
+  }
+
+  /** Includes in the counters the sums of pushes that the log has no line for yet. */
+  public void saveUnwritten(Supplier<List<Metric.PushRecord>> sums) {
+    unwritten = sums;
   }
 
   /** How far the users' scripts have come. */
@@ -447,7 +454,7 @@ public final class RunMonitor {
     switch (decision) {
       case Decision.Applied a -> applied(at, a);
       case Decision.Refused r -> {
-        counts.refused(r.reason().key());
+        counts.refused(r.reason().key(), 1);
         diverged.refused(at, r);
         metrics.write(DecisionMetrics.of(at, r));
       }

@@ -9,6 +9,7 @@ import org.estafette.actor.record.Exchanges;
 import org.estafette.actor.record.Pushes;
 import org.estafette.actor.record.Staleness;
 import org.estafette.actor.record.WorkerDoubt;
+import org.estafette.training.record.Metric;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  *     releases refuse counters with a field that they do not know.
  * @param gaps saved apart too
  * @param scripts saved apart too; null unless users' scripts train
+ * @param unwritten saved apart too; the sums of pushes that the metrics had no line for yet
  */
 public record SavedCounters(
     double seconds,
@@ -40,10 +42,12 @@ public record SavedCounters(
     @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable List<WorkerDoubt> doubts,
     @JsonIgnore Map<String, Long> otherDataSteps,
     @JsonIgnore WorkGaps.Lasting gaps,
-    @JsonIgnore ScriptProgress.@Nullable Saved scripts) {
+    @JsonIgnore ScriptProgress.@Nullable Saved scripts,
+    @JsonIgnore List<Metric.PushRecord> unwritten) {
   public SavedCounters {
     otherDataSteps = otherDataSteps == null ? Map.of() : otherDataSteps;
     gaps = gaps == null ? WorkGaps.Lasting.NONE : gaps;
+    unwritten = unwritten == null ? List.of() : unwritten;
   }
 
   /** A copy with what is saved apart. */
@@ -60,7 +64,13 @@ public record SavedCounters(
         doubts,
         steps,
         lasting,
-        loop);
+        loop,
+        unwritten);
+  }
+
+  /** A copy with these sums of pushes. */
+  public SavedCounters withUnwritten(List<Metric.PushRecord> sums) {
+    return new SavedCounters(seconds, trainingSeconds, pushes, staleness, restarts, exchanges, wasted, doubts, otherDataSteps, gaps, scripts, sums);
   }
 
   /** A copy whose clocks have gone on to that second. */
@@ -76,6 +86,7 @@ public record SavedCounters(
         doubts,
         otherDataSteps,
         gaps,
-        scripts);
+        scripts,
+        unwritten);
   }
 }

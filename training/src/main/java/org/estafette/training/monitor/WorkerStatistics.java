@@ -58,29 +58,22 @@ final class WorkerStatistics {
   void add(Metric.PushRecord push) {
     lastPushAt = push.seconds();
     if (push.outcome() == Metric.PushStatus.REFUSED) {
-      counts.refused(reason(push));
+      counts.refused(push.refusal(), push.count());
       return;
     }
-    rounds++;
+    rounds += push.count();
     localSteps += push.steps();
     batches += push.batches();
     tokens += push.tokens();
     weightedSteps += push.weight() * push.steps();
     loss = Double.isNaN(push.loss()) ? null : (Double) push.loss();
-    longestRound = Math.max(push.roundSeconds(), longestRound / 2);
+    longestRound = Math.max(push.roundSeconds() / (double) push.count(), longestRound / 2);
     // The last part of an epoch may be empty, and then takes no time.
     if (push.roundSeconds() > 0 && (push.batchShare() == null || push.tokens() > 0)) {
       stepsPerSecond = push.batches() / push.roundSeconds();
     }
-    counts.applied(push.staleness(), push.outcome() == Metric.PushStatus.MERGED);
+    counts.applied(push.count(), push.stalenessSum(), push.staleness(), push.outcome() == Metric.PushStatus.MERGED);
     completeRestart(push.seconds());
-  }
-
-  /** The reason in a refusal's text, "reason: detail". */
-  static String reason(Metric.PushRecord push) {
-    String text = push.reason() == null ? "refused" : push.reason();
-    int colon = text.indexOf(':');
-    return colon < 0 ? text : text.substring(0, colon);
   }
 
   /** The first push after a restart has been applied, so the time lost to the restart is known. */

@@ -31,8 +31,10 @@ public record OutputTail(String reason, boolean hung, List<String> lines) {
   public static List<String> read(Path output, long startOffset) {
     String text;
     try (RandomAccessFile file = new RandomAccessFile(output.toFile(), "r")) {
-      long from = Math.max(startOffset, file.length() - BYTES);
-      byte[] end = new byte[(int) (file.length() - from)];
+      long length = file.length();
+      // The file may have been shortened since.
+      long from = Math.max(startOffset > length ? 0 : startOffset, length - BYTES);
+      byte[] end = new byte[(int) (length - from)];
       file.seek(from);
       file.readFully(end);
       text = new String(end, StandardCharsets.UTF_8);

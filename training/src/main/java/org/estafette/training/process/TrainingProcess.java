@@ -55,6 +55,7 @@ final class TrainingProcess {
     try {
       Process process = platform.processes().start(builder);
       process.getOutputStream().close(); // It reads nothing from a terminal.
+      var _ = process.onExit().thenRun(LogWatch.of(output)::close);
       return new TrainingProcess(platform, name, output, outputOffset, process);
     } catch (IOException e) {
       throw ProcessFailure.lost(

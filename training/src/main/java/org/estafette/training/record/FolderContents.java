@@ -13,13 +13,20 @@ import org.jspecify.annotations.Nullable;
  * @param name the run's name
  * @param config the effective configuration as HOCON; empty if there is none
  * @param summary null if the run has not ended properly
- * @param metrics in the order in which they were written
+ * @param metrics in the order in which they were written; see {@link MetricsDigest}
+ * @param omittedEvents how many older events they lack
  */
 public record FolderContents(
-    String name, String config, @Nullable Summary summary, List<Metric> metrics) {
+    String name, String config, @Nullable Summary summary, List<Metric> metrics, long omittedEvents) {
   /** Copies the list. */
   public FolderContents {
     metrics = List.copyOf(metrics);
+  }
+
+  /** With all events. */
+  public FolderContents(
+      String name, String config, @Nullable Summary summary, List<Metric> metrics) {
+    this(name, config, summary, metrics, 0);
   }
 
   /**
@@ -28,11 +35,20 @@ public record FolderContents(
    * @throws IOException if one of its files cannot be read
    */
   public static FolderContents load(RunFolder folder) throws IOException {
+    MetricsDigest digest = MetricsDigest.of(folder.metrics());
     return new FolderContents(
         folder.name(),
         Files.exists(folder.config()) ? Files.readString(folder.config()) : "",
-        Files.exists(folder.summary()) ? Summary.read(folder.summary()) : null,
-        Files.exists(folder.metrics()) ? MetricsLog.read(folder.metrics()) : List.of());
+        hasSummary(folder, digest) ? Summary.read(folder.summary()) : null,
+        digest.lines(),
+        digest.omittedEvents());
+  }
+
+  /** A resumed run has the summary of its earlier end, which the resume may even have undone. */
+  private static boolean hasSummary(RunFolder folder, MetricsDigest digest) throws IOException {
+    return Files.exists(folder.summary())
+        && !(digest.endsWithinAStart()
+            && folder.metrics().toFile().lastModified() > folder.summary().toFile().lastModified());
   }
 
   /** The progress points. */

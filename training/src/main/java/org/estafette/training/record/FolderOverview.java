@@ -112,7 +112,7 @@ public record FolderOverview(
       problems.add(String.valueOf(e.getMessage()));
     }
     try {
-      last = summary == null ? MetricsLog.last(folder.metrics()) : last;
+      last = summary == null ? MetricsEnd.lastValidated(folder.metrics()) : last;
     } catch (IOException e) {
       problems.add("cannot read " + folder.metrics() + ": " + e);
     }

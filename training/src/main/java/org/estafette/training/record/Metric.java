@@ -205,6 +205,9 @@ public sealed interface Metric {
 
   /**
    * One round of a worker: pushed to the server or, without a server, averaged with its neighbours.
+   * In a long log, one line may stand for several rounds with the same outcome. It then has a
+   * {@code sum}, and their total time, steps, tokens and answers, their mean loss and weight, and
+   * their highest round and staleness.
    *
    * @param seconds when it was applied or refused
    * @param worker that trained it
@@ -220,6 +223,7 @@ public sealed interface Metric {
    * @param mix the composition of the average in a run without a server; null with a server
    * @param batchShare the share of a whole batch that each step had; null for a whole one
    * @param answers of an applied round; null without rewards, or if an earlier release wrote it
+   * @param sum null for a single round
    */
   record PushRecord(
       double seconds,
@@ -235,7 +239,8 @@ public sealed interface Metric {
       @Nullable String reason,
       @Nullable Mix mix,
       @Nullable Double batchShare,
-      @Nullable Long answers)
+      @Nullable Long answers,
+      @Nullable Sum sum)
       implements Metric {
     /** For steps on whole batches. */
     public PushRecord(
@@ -264,6 +269,7 @@ public sealed interface Metric {
           outcome,
           reason,
           mix,
+          null,
           null,
           null);
     }
@@ -312,7 +318,8 @@ public sealed interface Metric {
           reason,
           mix,
           batchShare,
-          answers);
+          answers,
+          sum);
     }
 
     /** A copy whose steps had that share of a batch each, and so many answers together. */
@@ -331,14 +338,47 @@ public sealed interface Metric {
           reason,
           mix,
           share == 1 ? null : (Double) share,
-          ofRound);
+          ofRound,
+          sum);
     }
 
     /** The samples of its steps, counted in whole batches. */
     public double batches() {
       return batchShare == null ? steps : steps * batchShare;
     }
+
+    /** The rounds that the line stands for. */
+    public long count() {
+      return sum == null ? 1 : sum.pushes();
+    }
+
+    /** The staleness of these rounds together. */
+    public long stalenessSum() {
+      return sum == null ? staleness : sum.staleness();
+    }
+
+    /** How many of these rounds had each staleness. */
+    Map<Long, Long> byStaleness() {
+      return sum == null ? Map.of(staleness, 1L) : sum.byStaleness();
+    }
+
+    /** The reason in a refusal's text, "reason: detail". */
+    public String refusal() {
+      String text = reason == null ? "refused" : reason;
+      int colon = text.indexOf(':');
+      return colon < 0 ? text : text.substring(0, colon);
+    }
   }
+
+  /**
+   * What a line of several rounds adds.
+   *
+   * @param pushes their number
+   * @param staleness of all of them together
+   * @param byStaleness how many had each staleness; of very many values, those close together are
+   *     counted under one
+   */
+  record Sum(long pushes, long staleness, Map<Long, Long> byStaleness) {}
 
   /**
    * The composition of a worker's average.

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -24,12 +23,6 @@ import org.estafette.training.text.Json;
  * protects the lines against a power failure. Thread-safe.
  */
 public final class MetricsLog implements AutoCloseable {
-  /** How the lines of progress points begin. */
-  private static final String PROGRESS = "{\"type\":\"progress\"";
-
-  /** Size of a log's tail that nearly always contains a validation. */
-  private static final long TAIL = 1 << 20;
-
   private final Path file;
   private final FileChannel channel;
 
@@ -56,17 +49,18 @@ public final class MetricsLog implements AutoCloseable {
   }
 
   /**
-   * Adds a line.
+   * Adds a line, and returns its bytes.
    *
    * @throws UncheckedIOException if it cannot be written, for example because the disk is full
    */
-  public synchronized void append(Metric metric) {
+  public synchronized int append(Metric metric) {
     try {
       ByteBuffer line =
           ByteBuffer.wrap((Json.LINES.writeValueAsString(metric) + '\n').getBytes(UTF_8));
       while (line.hasRemaining()) {
         channel.write(line);
       }
+      return line.capacity();
     } catch (IOException e) {
       throw new UncheckedIOException(
           new IOException("cannot write metrics to " + file + ": " + e.getMessage(), e));
@@ -122,74 +116,6 @@ public final class MetricsLog implements AutoCloseable {
         }
         line = next;
       }
-    }
-  }
-
-  /**
-   * Reads only the progress points, which is much faster: a long run has a hundred push lines for
-   * each. Unreadable lines are skipped.
-   *
-   * @return in order, without those superseded after a resume
-   * @throws IOException if the file cannot be read
-   */
-  static List<Metric.ProgressPoint> progress(Path file) throws IOException {
-    return progress(file, 0);
-  }
-
-  /** Reads from a byte offset, which may be in the middle of a line. */
-  private static List<Metric.ProgressPoint> progress(Path file, long from) throws IOException {
-    List<Metric.ProgressPoint> points = new ArrayList<>();
-    try (InputStream in = Files.newInputStream(file);
-        BufferedReader reader = new BufferedReader(new InputStreamReader(in, UTF_8))) {
-      in.skipNBytes(from);
-      for (String line = reader.readLine(); line != null; line = reader.readLine()) {
-        if (line.startsWith(PROGRESS)) {
-          try {
-            points.add(Json.LINES.readValue(line, Metric.ProgressPoint.class));
-          } catch (JsonProcessingException e) {
-            // A crash may have cut it short.
-          }
-        }
-      }
-    }
-    return valid(points);
-  }
-
-  /**
-   * The last progress point, with the newest validation, as a list of one. Reads only the end of a
-   * long log.
-   *
-   * @return empty if there is none
-   * @throws IOException if the file cannot be read
-   */
-  static List<Metric> last(Path file) throws IOException {
-    if (!Files.exists(file)) {
-      return List.of();
-    }
-    for (long length = TAIL; ; length *= 16) {
-      Metric.ProgressPoint last = null;
-      Metric.ProgressPoint validated = null;
-      long begin = Math.max(0, Files.size(file) - length);
-      for (Metric.ProgressPoint point : progress(file, begin)) {
-        last = point;
-        validated = point.hasValidation() ? point : validated;
-      }
-      if (last != null && validated != null) {
-        return List.of(last.validatedAs(validated));
-      }
-      if (begin == 0) {
-        return last == null ? List.of() : List.of(last);
-      }
-    }
-  }
-
-  /** The training loss of the last progress point; NaN if none can be read. */
-  public static double lastLoss(Path file) {
-    try {
-      List<Metric> last = last(file);
-      return last.isEmpty() ? Double.NaN : ((Metric.ProgressPoint) last.getFirst()).trainLoss();
-    } catch (IOException e) {
-      return Double.NaN; // It is only shown, and must not prevent a failover.
     }
   }
 

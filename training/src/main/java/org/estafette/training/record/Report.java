@@ -354,10 +354,14 @@ public final class Report {
 
   private static String timelineText(FolderContents run) {
     String text = "One lane per worker, one bar per round; each bar ends with a push.";
-    long pushes = run.pushes().count();
-    if (pushes > ReportData.MAX_BARS) {
-      text +=
-          String.format(Locale.ROOT, " The last %,d of %,d pushes.", ReportData.MAX_BARS, pushes);
+    long pushes = run.pushes().mapToLong(Metric.PushRecord::count).sum();
+    List<Metric.PushRecord> newest = ReportData.newestPushes(run);
+    long shown = newest.stream().mapToLong(Metric.PushRecord::count).sum();
+    if (pushes > shown) {
+      text += String.format(Locale.ROOT, " The last %,d of %,d pushes.", shown, pushes);
+    }
+    if (shown > newest.size()) {
+      text += " In a run this long, a bar may stand for several rounds.";
     }
     int workers = ReportData.workers(run).size();
     if (workers > ReportData.MAX_LANES) {
@@ -390,11 +394,11 @@ public final class Report {
     int omitted = Math.max(0, events.size() - MAX_EVENTS);
     page.raw(
         "<section class='card tall'><h2>Events</h2><p>What happened to workers and to the run.");
-    if (omitted > 0) {
+    if (omitted + run.omittedEvents() > 0) {
       // The last events are the most useful ones: why a run ended, or which worker is missing.
       page.text(
           String.format(
-              Locale.ROOT, " The last %,d; %,d earlier ones are omitted.", MAX_EVENTS, omitted));
+              Locale.ROOT, " The last %,d; %,d earlier ones are omitted.", MAX_EVENTS, omitted + run.omittedEvents()));
     }
     page.raw("</p>");
     if (events.isEmpty()) {
@@ -457,7 +461,7 @@ public final class Report {
     for (FolderContents run : runs) {
       int times = seen.merge(run.name(), 1, Integer::sum);
       String name = times == 1 ? run.name() : run.name() + " (" + times + ")";
-      named.add(new FolderContents(name, run.config(), run.summary(), run.metrics()));
+      named.add(new FolderContents(name, run.config(), run.summary(), run.metrics(), run.omittedEvents()));
     }
     return named;
   }

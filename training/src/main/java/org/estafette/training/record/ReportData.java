@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +43,7 @@ record ReportData(
   private static final int MAX_POINTS = 1500;
 
   /** Maximum number of bars in the timeline. */
-  static final int MAX_BARS = 20_000;
+  static final int MAX_BARS = KeptLines.PUSHES;
 
   /** Maximum number of lanes in the timeline. */
   static final int MAX_LANES = 64;
@@ -219,12 +218,16 @@ record ReportData(
     return e == null || e.consensus() == null ? null : number(e.consensus());
   }
 
+  /** The lines that the timeline has room for. */
+  static List<Metric.PushRecord> newestPushes(FolderContents run) {
+    List<Metric.PushRecord> all = run.pushes().toList();
+    return all.subList(Math.max(0, all.size() - MAX_BARS), all.size());
+  }
+
   private static List<List<@Nullable Object>> bars(FolderContents run, Map<String, Integer> lanes) {
-    List<Metric.PushRecord> shown =
-        run.pushes().filter(push -> lanes.containsKey(push.worker())).toList();
     List<List<@Nullable Object>> bars = new ArrayList<>();
     for (Metric.PushRecord push :
-        shown.subList(Math.max(0, shown.size() - MAX_BARS), shown.size())) {
+        newestPushes(run).stream().filter(push -> lanes.containsKey(push.worker())).toList()) {
       List<@Nullable Object> bar = new ArrayList<>();
       bar.add(lanes.get(push.worker()));
       bar.add(number(push.seconds() - push.roundSeconds()));
@@ -272,26 +275,20 @@ record ReportData(
   }
 
   private static List<Bin> staleness(FolderContents run) {
-    long[] values =
-        run.pushes()
-            .filter(push -> push.outcome() != Metric.PushStatus.REFUSED)
-            .mapToLong(Metric.PushRecord::staleness)
-            .toArray();
-    if (values.length == 0) {
+    TreeMap<Long, Long> values = new TreeMap<>();
+    run.pushes()
+        .filter(push -> push.outcome() != Metric.PushStatus.REFUSED)
+        .forEach(push -> push.byStaleness().forEach((v, n) -> values.merge(v, n, Long::sum)));
+    if (values.isEmpty()) {
       return List.of();
     }
-    Arrays.sort(values);
-    long max = values[values.length - 1];
+    long max = values.lastKey();
     // A push that comes very late would press all others into one bin, so it gets the last one.
-    long usual = values[(int) (USUAL * (values.length - 1))];
-    long limit = Math.min(max, 2 * usual + 8);
-    long shown = Arrays.stream(values).filter(value -> value <= limit).max().orElse(0);
+    long shown = Objects.requireNonNullElse(values.floorKey(2 * usual(values) + 8), 0L);
     long width = shown / MAX_BINS + 1;
     int regular = (int) (shown / width) + 1;
     long[] counts = new long[regular + 1];
-    for (long value : values) {
-      counts[(int) Math.min(regular, Math.max(0, value) / width)]++;
-    }
+    values.forEach((value, n) -> counts[(int) Math.min(regular, Math.max(0, value) / width)] += n);
     List<Bin> bins = new ArrayList<>();
     for (int i = 0; i < regular; i++) {
       bins.add(new Bin(i * width, (i + 1) * width - 1, counts[i], false));
@@ -300,6 +297,19 @@ record ReportData(
       bins.add(new Bin(regular * width, max, counts[regular], true));
     }
     return bins;
+  }
+
+  /** The staleness that the {@link #USUAL} share of the pushes does not exceed. */
+  private static long usual(TreeMap<Long, Long> counts) {
+    long all = counts.values().stream().mapToLong(n -> n).sum();
+    long below = (long) (USUAL * (double) (all - 1));
+    for (Map.Entry<Long, Long> each : counts.entrySet()) {
+      below -= each.getValue();
+      if (below < 0) {
+        return each.getKey();
+      }
+    }
+    return counts.lastKey();
   }
 
   private static @Nullable Double mean(

@@ -25,7 +25,7 @@ final class ReportFaults {
     page.raw("<section class='card wide'><h2>Faults</h2><p>Injected on purpose.");
     int omitted = Math.max(0, faults.size() - MAX_ROWS);
     if (omitted > 0) {
-      page.text(" The last " + MAX_ROWS + "; " + omitted + " earlier ones are omitted.");
+      page.text(" The last " + MAX_ROWS + "; earlier ones are omitted.");
     }
     page.raw("</p>");
     page.table(

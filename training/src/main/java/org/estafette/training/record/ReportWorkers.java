@@ -142,12 +142,12 @@ final class ReportWorkers {
 
   private void add(Metric.PushRecord push, long answersPerStep) {
     switch (push.outcome()) {
-      case ACCEPTED -> accepted++;
-      case MERGED -> merged++;
-      case REFUSED -> refused++;
+      case ACCEPTED -> accepted += push.count();
+      case MERGED -> merged += push.count();
+      case REFUSED -> refused += push.count();
     }
     if (push.outcome() != Metric.PushStatus.REFUSED) {
-      stalenessSum += push.staleness();
+      stalenessSum += push.stalenessSum();
       stalenessMax = Math.max(stalenessMax, push.staleness());
     }
     steps += push.steps();

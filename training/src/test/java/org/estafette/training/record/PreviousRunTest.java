@@ -75,9 +75,9 @@ final class PreviousRunTest {
       }
     }
     assertThat(Files.size(file)).isGreaterThan(3 << 20);
-    Metric.ProgressPoint last = (Metric.ProgressPoint) MetricsLog.last(file).getFirst();
+    Metric.ProgressPoint last = (Metric.ProgressPoint) MetricsEnd.lastValidated(file).getFirst();
     assertThat(last.tokens()).isEqualTo(20_000);
     assertThat(last.validationLoss()).isEqualTo(7.5);
-    assertThat(MetricsLog.last(runs.resolve("none"))).isEmpty();
+    assertThat(MetricsEnd.lastValidated(runs.resolve("none"))).isEmpty();
   }
 }

@@ -8,7 +8,9 @@ import java.util.Map;
  * Encodes the part of TensorBoard's protocol buffer {@code Event} that scalars and texts need:
  *
  * <pre>
- * Event   { double wall_time = 1; int64 step = 2; string file_version = 3; Summary summary = 5 }
+ * Event   { double wall_time = 1; int64 step = 2; string file_version = 3; Summary summary = 5;
+ *           SessionLog session_log = 7 }
+ * SessionLog { SessionStatus status = 1 }
  * Summary { repeated Value value = 1 }
  * Value   { string tag = 1; float simple_value = 2; TensorProto tensor = 8;
  *           SummaryMetadata metadata = 9 }
@@ -30,6 +32,9 @@ final class EventMessage {
   /** DATA_CLASS_TENSOR. */
   private static final int TENSOR = 2;
 
+  /** SessionStatus.START. */
+  private static final int START = 1;
+
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
   private EventMessage() {}
@@ -37,6 +42,12 @@ final class EventMessage {
   /** The first event of a file. */
   static byte[] version(double wallTime) {
     return new EventMessage().fixed64(1, wallTime).bytes(3, utf8("brain.Event:2")).bytes();
+  }
+
+  /** Tells that a run starts at this step, which undoes earlier events from that step on. */
+  static byte[] start(double wallTime, long step) {
+    byte[] session = new EventMessage().varint(1, START).bytes();
+    return new EventMessage().fixed64(1, wallTime).varint(2, step).bytes(7, session).bytes();
   }
 
   /**

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -31,12 +32,14 @@ public final class TensorBoard implements AutoCloseable {
   private final @Nullable FileChannel file;
   private final DoubleSupplier clock;
   private final Consumer<String> onFailure;
+  private final boolean isFirstFile;
   private double beganAt = Double.NaN;
   private boolean failed;
 
   private TensorBoard(
-      @Nullable FileChannel file, DoubleSupplier clock, Consumer<String> onFailure) {
+      @Nullable FileChannel file, boolean isFirstFile, DoubleSupplier clock, Consumer<String> onFailure) {
     this.file = file;
+    this.isFirstFile = isFirstFile;
     this.clock = clock;
     this.onFailure = onFailure;
   }
@@ -53,9 +56,11 @@ public final class TensorBoard implements AutoCloseable {
       boolean enabled, RunFolder folder, DoubleSupplier clock, Consumer<String> onFailure)
       throws IOException {
     if (!enabled) {
-      return new TensorBoard(null, clock, onFailure);
+      return new TensorBoard(null, false, clock, onFailure);
     }
-    Path directory = Files.createDirectories(folder.path().resolve("tensorboard"));
+    Path directory = folder.path().resolve("tensorboard");
+    boolean first = !Files.exists(directory);
+    Files.createDirectories(directory);
     double now = clock.getAsDouble();
     // TensorBoard orders the files by name.
     String name = String.format(Locale.ROOT, "events.out.tfevents.%010d.estafette", (long) now);
@@ -65,9 +70,28 @@ public final class TensorBoard implements AutoCloseable {
     }
     FileChannel file =
         FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-    TensorBoard board = new TensorBoard(file, clock, onFailure);
+    TensorBoard board = new TensorBoard(file, first, clock, onFailure);
     board.write(EventMessage.version(now));
     return board;
+  }
+
+  /**
+   * The run goes on from a checkpoint. TensorBoard is told to drop what came after it; a folder
+   * without files, such as that of a copy, gets what came before.
+   *
+   * @param past the run's lines up to the checkpoint
+   */
+  public void goOnFrom(double seconds, long tokens, List<Metric> past) {
+    double now = clock.getAsDouble();
+    if (isFirstFile) {
+      beganAt = now - seconds;
+      past.forEach(this::append);
+      beganAt = Double.NaN;
+    } else {
+      // TensorBoard takes the first start that it sees for the run's beginning, and drops nothing.
+      write(EventMessage.start(now, tokens + 1));
+      write(EventMessage.start(now, tokens + 1));
+    }
   }
 
   /** Passes metrics to another consumer first, then writes those that TensorBoard shows. */
