@@ -71,7 +71,8 @@ final class RunBranch {
       return;
     }
     // The later rounds of a private run have spent budget too, and only this may tell how much.
-    boolean spent = MetricsEnd.lastPoint(log, _ -> true).map(p -> p.epsilon() != null).orElse(false);
+    boolean spent =
+        MetricsEnd.lastPoint(log, _ -> true).map(p -> p.epsilon() != null).orElse(false);
     if (spent || !from.files().contains(COUNTERS)) {
       Files.copy(log, copy);
       return;

@@ -13,6 +13,7 @@ import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.monitor.SavedCounters;
 import org.estafette.training.record.Metric;
+import org.estafette.training.record.MetricsEnd;
 import org.estafette.training.record.MetricsRecorder;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.record.tensorboard.TensorBoard;
@@ -25,25 +26,34 @@ import org.jspecify.annotations.Nullable;
  * @param past the run's lines up to the checkpoint
  */
 record ResumedRecords(RunFolder folder, Resumption from, List<Metric> past) {
-  void restore(RunMonitor monitor, MetricsRecorder metrics, TensorBoard board) {
+  void restore(RunMonitor monitor, MetricsRecorder metrics, TensorBoard board) throws IOException {
     SavedCounters counters = from.counters();
     if (counters != null) {
       monitor.restoreCounters(counters);
+      metrics.goOnFrom(counters.seconds(), version(), past, counters.unwritten());
+    } else {
+      // The checkpoint does not tell its time, but a point of its model may.
+      double seconds = MetricsEnd.afterValidation(folder.metrics(), version(), 0);
+      metrics.goOnFrom(seconds, version(), past, List.of());
     }
-    metrics.goOnFrom(
-        from.seconds(), version(), past, counters == null ? List.of() : counters.unwritten());
     board.goOnFrom(from.seconds(), from.state().tokens(), past);
-    for (Metric line : past.reversed()) {
-      if (line instanceof Metric.ProgressPoint last) {
-        monitor.restoreLoss(last.trainLoss());
-        break;
-      }
-    }
+    monitor.restoreLoss(lastLoss());
     monitor.lossWatch().resumeAfter(formerVerdict());
   }
 
   private long version() {
     return from.state().version();
+  }
+
+  private double lastLoss() throws IOException {
+    for (Metric line : past.reversed()) {
+      if (line instanceof Metric.ProgressPoint last) {
+        return last.trainLoss();
+      }
+    }
+    return MetricsEnd.lastPoint(folder.metrics(), point -> point.version() <= version())
+        .map(Metric.ProgressPoint::trainLoss)
+        .orElse(Double.NaN);
   }
 
   private @Nullable Verdict formerVerdict() {

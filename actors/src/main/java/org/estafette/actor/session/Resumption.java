@@ -76,7 +76,9 @@ public record Resumption(
             from,
             state,
             counters != null && state.finished()
-                ? counters.at(MetricsEnd.afterValidation(folder.metrics(), state.version(), counters.seconds()))
+                ? counters.at(
+                    MetricsEnd.afterValidation(
+                        folder.metrics(), state.version(), counters.seconds()))
                 : counters));
   }
 

@@ -70,7 +70,19 @@ public record SavedCounters(
 
   /** A copy with these sums of pushes. */
   public SavedCounters withUnwritten(List<Metric.PushRecord> sums) {
-    return new SavedCounters(seconds, trainingSeconds, pushes, staleness, restarts, exchanges, wasted, doubts, otherDataSteps, gaps, scripts, sums);
+    return new SavedCounters(
+        seconds,
+        trainingSeconds,
+        pushes,
+        staleness,
+        restarts,
+        exchanges,
+        wasted,
+        doubts,
+        otherDataSteps,
+        gaps,
+        scripts,
+        sums);
   }
 
   /** A copy whose clocks have gone on to that second. */

@@ -72,7 +72,11 @@ final class WorkerStatistics {
     if (push.roundSeconds() > 0 && (push.batchShare() == null || push.tokens() > 0)) {
       stepsPerSecond = push.batches() / push.roundSeconds();
     }
-    counts.applied(push.count(), push.stalenessSum(), push.staleness(), push.outcome() == Metric.PushStatus.MERGED);
+    counts.applied(
+        push.count(),
+        push.stalenessSum(),
+        push.staleness(),
+        push.outcome() == Metric.PushStatus.MERGED);
     completeRestart(push.seconds());
   }
 

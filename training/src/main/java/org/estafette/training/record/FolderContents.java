@@ -17,7 +17,11 @@ import org.jspecify.annotations.Nullable;
  * @param omittedEvents how many older events they lack
  */
 public record FolderContents(
-    String name, String config, @Nullable Summary summary, List<Metric> metrics, long omittedEvents) {
+    String name,
+    String config,
+    @Nullable Summary summary,
+    List<Metric> metrics,
+    long omittedEvents) {
   /** Copies the list. */
   public FolderContents {
     metrics = List.copyOf(metrics);
@@ -47,7 +51,7 @@ public record FolderContents(
   /** A resumed run has the summary of its earlier end, which the resume may even have undone. */
   private static boolean hasSummary(RunFolder folder, MetricsDigest digest) throws IOException {
     return Files.exists(folder.summary())
-        && !(digest.endsWithinAStart()
+        && !(digest.resumedSinceItStopped()
             && folder.metrics().toFile().lastModified() > folder.summary().toFile().lastModified());
   }
 

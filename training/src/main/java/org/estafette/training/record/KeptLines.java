@@ -147,7 +147,10 @@ final class KeptLines {
     sums.clear();
     boolean thinned = best != null && !validations.contains(best);
     return Stream.of(
-            lines, points, validations, thinned ? List.of(Objects.requireNonNull(best)) : List.<Line>of())
+            lines,
+            points,
+            validations,
+            thinned ? List.of(Objects.requireNonNull(best)) : List.<Line>of())
         .flatMap(List::stream)
         .sorted(Comparator.comparingLong(Line::age).reversed())
         .map(Line::metric)

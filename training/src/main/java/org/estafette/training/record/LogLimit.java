@@ -28,7 +28,8 @@ public final class LogLimit {
   public static synchronized void apply(Path fileOrFolder) throws IOException {
     List<Path> logs = logs(fileOrFolder);
     long total = logs.stream().mapToLong(log -> log.toFile().length()).sum();
-    long limit = total > FOLDER_BYTES ? Math.min(FILE_BYTES, FOLDER_BYTES / logs.size()) : FILE_BYTES;
+    long limit =
+        total > FOLDER_BYTES ? Math.min(FILE_BYTES, FOLDER_BYTES / logs.size()) : FILE_BYTES;
     for (Path log : logs) {
       if (log.toFile().length() > limit) {
         shorten(log, (int) limit);

@@ -48,13 +48,13 @@ public record MetricsDigest(List<Metric> lines, long omittedEvents) {
         .toList();
   }
 
-  /** Whether the run was started again after it had last stopped. */
-  boolean endsWithinAStart() {
+  /** Whether the run was resumed after it had last stopped. */
+  boolean resumedSinceItStopped() {
     for (Metric line : lines.reversed()) {
       if (line instanceof Metric.RunEvent e && e.kind() == Metric.RunKind.STOPPING) {
         return false;
       }
-      if (OwnLines.isStart(line)) {
+      if (OwnLines.isResume(line)) {
         return true;
       }
     }

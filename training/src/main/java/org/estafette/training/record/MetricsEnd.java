@@ -66,7 +66,9 @@ public final class MetricsEnd {
     return last == null
         ? List.of()
         : List.of(
-            lastPoint(log, Metric.ProgressPoint::hasValidation).map(last::validatedAs).orElse(last));
+            lastPoint(log, Metric.ProgressPoint::hasValidation)
+                .map(last::validatedAs)
+                .orElse(last));
   }
 
   /**

@@ -119,20 +119,6 @@ public final class MetricsLog implements AutoCloseable {
     }
   }
 
-  /** Drops superseded points: a resumed run repeats the steps after its checkpoint. */
-  static List<Metric.ProgressPoint> valid(Iterable<Metric.ProgressPoint> all) {
-    List<Metric.ProgressPoint> points = new ArrayList<>();
-    for (Metric.ProgressPoint point : all) {
-      while (!points.isEmpty()
-          && (points.getLast().tokens() > point.tokens()
-              || points.getLast().seconds() > point.seconds())) {
-        points.removeLast();
-      }
-      points.add(point);
-    }
-    return points;
-  }
-
   private static long endOfLastLine(FileChannel channel) throws IOException {
     ByteBuffer block = ByteBuffer.allocate(4096);
     long end = channel.size();

@@ -8,6 +8,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -122,7 +123,7 @@ public final class MetricsRecorder implements Consumer<Metric>, AutoCloseable {
   }
 
   private void write(Metric event, EventKind kind) {
-    Allowance allowance = allowances.get(kind);
+    Allowance allowance = Objects.requireNonNull(allowances.get(kind));
     if (allowance.left(event.seconds()) <= (leftOut.containsKey(kind) ? BURST_BYTES : 0)) {
       leftOut.merge(kind, 1L, Long::sum);
       return;

@@ -16,6 +16,8 @@ final class OwnLines {
       Pattern.compile(
           "(?:the run|server of epoch \\d+) (?:begins|goes on from version (\\d{1,18}))");
 
+  private static final String RESUME = "the run goes on from version ";
+
   private double until;
   private long version = Long.MAX_VALUE;
   private long tokens = Long.MAX_VALUE;
@@ -30,10 +32,15 @@ final class OwnLines {
 
   /** The line that undoes those before it with a later time. */
   static Metric.RunEvent start(double seconds, long version) {
-    return new Metric.RunEvent(
-        seconds, Metric.RunKind.NOTE, "the run goes on from version " + version);
+    return new Metric.RunEvent(seconds, Metric.RunKind.NOTE, RESUME + version);
   }
 
+  /** Whether {@link #start} has made the line. */
+  static boolean isResume(Metric metric) {
+    return metric instanceof Metric.RunEvent e && e.text().startsWith(RESUME);
+  }
+
+  /** Whether the line is that, or a server's first. */
   static boolean isStart(Metric metric) {
     return metric instanceof Metric.RunEvent e && START.matcher(e.text()).lookingAt();
   }

@@ -47,7 +47,8 @@ public record PreviousRun(String name, List<Metric.ProgressPoint> progress) {
       ConfigObject data = data(run);
       for (Candidate candidate : endedBefore(began, own, parent)) {
         if (data.equals(data(candidate.folder()))) {
-          List<Metric.ProgressPoint> progress = MetricsDigest.of(candidate.folder().metrics()).progress();
+          List<Metric.ProgressPoint> progress =
+              MetricsDigest.of(candidate.folder().metrics()).progress();
           if (progress.size() > 1) {
             return new PreviousRun(candidate.folder().name(), progress);
           }

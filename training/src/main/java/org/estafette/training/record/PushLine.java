@@ -27,6 +27,7 @@ final class PushLine {
   private static final byte[] ANSWERS = ascii(",\"answers\":");
   private static final byte[] SUM = ascii(",\"sum\":{\"pushes\":");
   private static final byte[] BY_STALENESS = ascii(",\"by_staleness\":{");
+  private static final byte[] END_OF_SUM = ascii("}}");
   private static final byte[] NULL = ascii("null");
 
   /** How far the decimal numbers may be off, with a wide margin. */
@@ -122,7 +123,7 @@ final class PushLine {
       counts[distinct] = integer();
       skip(',');
     }
-    usual &= skip('}') && skip('}');
+    after(END_OF_SUM);
   }
 
   /** Whether it is clearly later than that. */

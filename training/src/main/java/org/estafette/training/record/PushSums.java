@@ -22,7 +22,12 @@ final class PushSums {
   }
 
   /** The sum to which such a push belongs. */
-  PushSum of(String worker, Metric.PushStatus outcome, @Nullable String reason, boolean answers, int steps) {
+  PushSum of(
+      String worker,
+      Metric.PushStatus outcome,
+      @Nullable String reason,
+      boolean answers,
+      int steps) {
     List<PushSum> own = byWorker.getOrDefault(worker, List.of());
     for (int i = 0; i < own.size(); i++) {
       if (own.get(i).takes(outcome, reason, answers, steps)) {

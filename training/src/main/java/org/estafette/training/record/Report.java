@@ -398,7 +398,10 @@ public final class Report {
       // The last events are the most useful ones: why a run ended, or which worker is missing.
       page.text(
           String.format(
-              Locale.ROOT, " The last %,d; %,d earlier ones are omitted.", MAX_EVENTS, omitted + run.omittedEvents()));
+              Locale.ROOT,
+              " The last %,d; %,d earlier ones are omitted.",
+              MAX_EVENTS,
+              omitted + run.omittedEvents()));
     }
     page.raw("</p>");
     if (events.isEmpty()) {
@@ -461,7 +464,9 @@ public final class Report {
     for (FolderContents run : runs) {
       int times = seen.merge(run.name(), 1, Integer::sum);
       String name = times == 1 ? run.name() : run.name() + " (" + times + ")";
-      named.add(new FolderContents(name, run.config(), run.summary(), run.metrics(), run.omittedEvents()));
+      named.add(
+          new FolderContents(
+              name, run.config(), run.summary(), run.metrics(), run.omittedEvents()));
     }
     return named;
   }

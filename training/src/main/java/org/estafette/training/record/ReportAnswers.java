@@ -11,7 +11,7 @@ final class ReportAnswers {
 
   static void write(Html page, FolderContents run) {
     List<RewardProgress> all =
-        MetricsLog.valid(run.progress()::iterator).stream()
+        run.progress()
             .flatMap(point -> Stream.ofNullable(point.rewards()))
             .filter(rewards -> !rewards.samples().isEmpty())
             .toList();

@@ -145,7 +145,7 @@ record ReportData(
   }
 
   private static Curves curves(FolderContents run) {
-    return curves(run.name(), MetricsLog.valid(run.progress()::iterator));
+    return curves(run.name(), run.progress().toList());
   }
 
   private static Curves curves(String name, List<Metric.ProgressPoint> points) {

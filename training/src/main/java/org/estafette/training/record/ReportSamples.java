@@ -12,7 +12,7 @@ final class ReportSamples {
 
   static void write(Html page, FolderContents run) {
     List<Metric.ProgressPoint> all = new ArrayList<>();
-    for (Metric.ProgressPoint point : MetricsLog.valid(run.progress()::iterator)) {
+    for (Metric.ProgressPoint point : run.progress().toList()) {
       if (point.sample() != null && (point.question() != null || !point.sample().isBlank())) {
         all.add(point);
       }

@@ -45,7 +45,11 @@ record SavedDigest(long bytes, long checksum, double until, MetricsDigest digest
       RunFolder.replace(beside(log), file -> Json.LINES.writeValue(file.toFile(), saved));
     } catch (IOException e) {
       LoggerFactory.getLogger(SavedDigest.class)
-          .warn("{} is not saved, so all of {} will be read again: {}", beside(log), log, e.toString());
+          .warn(
+              "{} is not saved, so all of {} will be read again: {}",
+              beside(log),
+              log,
+              e.toString());
     }
   }
 

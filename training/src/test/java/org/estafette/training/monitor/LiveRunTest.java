@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
@@ -430,6 +431,22 @@ final class LiveRunTest {
     assertThat(live.workers().getFirst().live()).isFalse();
     assertThat(live.history(10).pushes()).hasSize(1);
     assertThat(live.status().warnings()).isEmpty();
+  }
+
+  @Test
+  void shouldCountEachRoundOfAReplayedSum() {
+    Metric.Sum sum = new Metric.Sum(4, 6, Map.of(1L, 3L, 3L, 1L));
+    Metric.PushStatus accepted = Metric.PushStatus.ACCEPTED;
+    live.replay(to ->
+        to.accept(
+            new Metric.PushRecord(
+                2, "worker-0", 4, 2, 40, 400, 1, 3, 1, accepted, null, null, null, null, sum)));
+    WorkerStatus worker = live.workers().getFirst();
+    assertThat(worker.work().rounds()).isEqualTo(4);
+    assertThat(worker.work().localSteps()).isEqualTo(40);
+    assertThat(worker.outcomes().accepted()).isEqualTo(4);
+    assertThat(worker.outcomes().staleness()).isEqualTo(new Staleness(1.5, 3));
+    assertThat(live.history(10).pushes()).isEmpty();
   }
 
   @Test

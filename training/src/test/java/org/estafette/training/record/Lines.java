@@ -20,11 +20,29 @@ final class Lines {
   static Metric.PushRecord push(double seconds, int worker, long n) {
     return n % 7 == 0
         ? new Metric.PushRecord(
-            seconds, "worker-" + worker, n, 0, 0, 0, Double.NaN, 0, 0, Metric.PushStatus.REFUSED,
+            seconds,
+            "worker-" + worker,
+            n,
+            0,
+            0,
+            0,
+            Double.NaN,
+            0,
+            0,
+            Metric.PushStatus.REFUSED,
             "stale: by " + n)
         : new Metric.PushRecord(
-            seconds, "worker-" + worker, n, 0.25, 1 + (int) (n % 3), 512 + n % 11, 2.5, n % 4, 0.5,
-            n % 5 == 0 ? Metric.PushStatus.MERGED : Metric.PushStatus.ACCEPTED, null);
+            seconds,
+            "worker-" + worker,
+            n,
+            0.25,
+            1 + (int) (n % 3),
+            512 + n % 11,
+            2.5,
+            n % 4,
+            0.5,
+            n % 5 == 0 ? Metric.PushStatus.MERGED : Metric.PushStatus.ACCEPTED,
+            null);
   }
 
   /** Its version is its tokens. */

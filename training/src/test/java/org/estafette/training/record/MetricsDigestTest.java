@@ -144,7 +144,8 @@ class MetricsDigestTest {
         assertThat(got.roundSeconds()).isCloseTo(x, within(x * 1e-14));
         assertThat(got)
             .usingRecursiveComparison()
-            .withEqualsForType((a, b) -> a.floatValue() == b.floatValue() || a.equals(b), Double.class)
+            .withEqualsForType(
+                (a, b) -> a.floatValue() == b.floatValue() || a.equals(b), Double.class)
             .isEqualTo(parsed.all().getFirst().line(0));
         for (int length = line.length - 1; length > 0; length--) {
           line[length - 1] = '\n';

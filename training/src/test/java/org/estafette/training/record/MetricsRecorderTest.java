@@ -55,7 +55,16 @@ class MetricsRecorderTest {
         for (int i = 0; i < 20; i++) {
           recorder.accept(
               new Metric.PushRecord(
-                  second, text + pushes++ % 1000, 1, 1, 1, 1, 2, i, 1, Metric.PushStatus.ACCEPTED,
+                  second,
+                  text + pushes++ % 1000,
+                  1,
+                  1,
+                  1,
+                  1,
+                  2,
+                  i,
+                  1,
+                  Metric.PushStatus.ACCEPTED,
                   null));
         }
         recorder.accept(new Metric.WorkerEvent(second, "w", Metric.Kind.LOST, text));

@@ -207,14 +207,16 @@ class ReportTest {
   }
 
   @Test
-  void shouldDropPointsThatAResumedRunRepeated() throws IOException {
+  void shouldDropPointsThatAResumedRunRepeated(@TempDir Path runs) throws IOException {
     List<Metric> metrics = new ArrayList<>();
     for (long tokens : new long[] {10, 20, 30, 40, 25, 35}) {
       metrics.add(
           new Metric.ProgressPoint(
               tokens, tokens, 1, tokens, null, null, 1, 1, 1, Pushes.NONE, Staleness.NONE));
     }
-    JsonNode data = data(Report.html(List.of(new FolderContents("resumed", "", null, metrics))));
+    RunFolder run = RunFolder.createAt(runs.resolve("resumed"));
+    Lines.append(run.metrics(), metrics);
+    JsonNode data = data(Report.html(List.of(FolderContents.load(run))));
     assertThat(data.at("/runs/0/tokens").toString()).isEqualTo("[10,20,25,35]");
   }
 

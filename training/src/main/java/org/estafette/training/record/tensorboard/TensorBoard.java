@@ -37,7 +37,10 @@ public final class TensorBoard implements AutoCloseable {
   private boolean failed;
 
   private TensorBoard(
-      @Nullable FileChannel file, boolean isFirstFile, DoubleSupplier clock, Consumer<String> onFailure) {
+      @Nullable FileChannel file,
+      boolean isFirstFile,
+      DoubleSupplier clock,
+      Consumer<String> onFailure) {
     this.file = file;
     this.isFirstFile = isFirstFile;
     this.clock = clock;

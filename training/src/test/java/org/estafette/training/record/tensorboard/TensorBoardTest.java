@@ -158,6 +158,22 @@ class TensorBoardTest {
   }
 
   @Test
+  void shouldGiveACopyItsPastAndTakeBackWhatAResumeUndoes() throws IOException {
+    RunFolder folder = RunFolder.createAt(temporary.resolve("run"));
+    List<Metric> past = List.of(point(5, 300, null, null));
+    try (TensorBoard board = TensorBoard.open(true, folder, () -> 1_700_000_100, text -> {})) {
+      board.goOnFrom(6, 350, past);
+    }
+    assertThat(read(file(folder))).extracting(Read::step).containsExactly(0L, 300L);
+    Files.delete(file(folder));
+    try (TensorBoard board = TensorBoard.open(true, folder, () -> 1_700_000_100, text -> {})) {
+      board.goOnFrom(6, 350, past);
+    }
+    Read start = new Read(1_700_000_100, 351, "", Map.of(), Map.of("session", "0801"));
+    assertThat(read(file(folder))).hasSize(3).endsWith(start, start);
+  }
+
+  @Test
   void shouldLeaveNothingBehindIfItIsOff() throws IOException {
     RunFolder folder = RunFolder.createAt(temporary.resolve("run"));
     try (TensorBoard board = TensorBoard.open(false, folder, () -> 1e9, text -> {})) {
@@ -231,6 +247,7 @@ class TensorBoardTest {
             }
           }
         }
+        case 7 << 3 | 2 -> texts.put("session", HexFormat.of().formatHex(rest(part(in))));
         default -> throw new AssertionError("unknown field");
       }
     }
