@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class RunBranch {
   /** What a resume needs beside the checkpoint and the metrics. */
   private static final List<String> KEPT =
-      List.of("config.conf", "data-manifest.jsonl", "privacy.jsonl");
+      List.of("config.conf", "data-faults.json", "data-manifest.jsonl", "privacy.jsonl");
 
   private static final String COUNTERS = "run.json";
 

@@ -32,8 +32,9 @@ import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.monitor.LossWatch;
 import org.estafette.training.monitor.ModelHealth;
 import org.estafette.training.monitor.RunMonitor;
+import org.estafette.training.process.LogWatch;
 import org.estafette.training.record.Metric;
-import org.estafette.training.record.MetricsLog;
+import org.estafette.training.record.MetricsRecorder;
 import org.estafette.training.record.Report;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.record.tensorboard.TensorBoard;
@@ -54,7 +55,9 @@ public final class RecordedRun implements AutoCloseable {
   private final RunParts parts;
   private final StateCheckpoints checkpoints;
   private final @Nullable Resumption resumed;
-  private final MetricsLog metrics;
+  private final List<Metric> past;
+  private final MetricsRecorder metrics;
+  private final LogWatch logs;
   private final TensorBoard board;
   private final RunMonitor monitor;
   private final boolean fenced;
@@ -75,7 +78,9 @@ public final class RecordedRun implements AutoCloseable {
     this.checkpoints = checkpoints;
     this.resumed = resumed;
     this.fenced = fenced;
-    this.metrics = MetricsLog.open(folder.metrics());
+    this.past = resumed == null ? List.of() : resumed.past(folder);
+    boolean hasBegun = folder.metrics().toFile().length() > 0;
+    this.metrics = MetricsRecorder.open(folder.metrics());
     try {
       this.board =
           TensorBoard.open(
@@ -85,7 +90,7 @@ public final class RecordedRun implements AutoCloseable {
               why -> notices.accept(Notice.plain(why)));
       Consumer<Metric> sink =
           board.after(metric -> {
-            metrics.append(metric);
+            metrics.accept(metric);
             listener.accept(metric);
           });
       this.monitor =
@@ -95,8 +100,10 @@ public final class RecordedRun implements AutoCloseable {
                   ? new FencedMetrics(
                       folder.checkpoints(), checkpoints::claimedGeneration, System::nanoTime, sink)
                   : sink);
+      monitor.saveUnwritten(metrics::unwritten);
       monitor.activity().showWaitsOn(notices);
       monitor.findings().keepIn(folder);
+      monitor.findings().follow(parts.dataset());
       monitor.findings().dataChanged(DataManifest.changes(folder));
       monitor.untrainedReport().compareWithGuessing(loss -> Guessing.judge(parts, loss));
       parts.rewards().ifPresent(this::report);
@@ -122,12 +129,13 @@ public final class RecordedRun implements AutoCloseable {
           StateCheckpoints::simulated,
           notices);
       monitor.reportPrivacy(parts.privacy().epsilon());
-      if (resumed != null && resumed.counters() != null) {
-        monitor.restoreCounters(resumed.counters());
-      }
       if (resumed != null) {
-        monitor.restoreLoss(MetricsLog.lastLoss(folder.metrics()));
-        monitor.lossWatch().resumeAfter(formerVerdict(folder));
+        ResumedRecords records = new ResumedRecords(folder, resumed, past);
+        records.restore(monitor, metrics, board);
+        records.setLaterBestAside(checkpoints, notices);
+      } else if (fenced && hasBegun) { // A server takes over, and there is no checkpoint.
+        metrics.goOnFrom(0, 0, past, List.of());
+        board.goOnFrom(0, 0, past);
       }
       // A simulation finds its checkpoint itself.
       StoredCheckpoint from =
@@ -143,6 +151,7 @@ public final class RecordedRun implements AutoCloseable {
       metrics.close();
       throw e;
     }
+    this.logs = LogWatch.of(folder.logs());
   }
 
   /**
@@ -264,16 +273,8 @@ public final class RecordedRun implements AutoCloseable {
     Origin origin =
         resumed == null
             ? new Origin(folder.name(), SoftwareVersions.own(), folder::writeConfig)
-            : resumed.origin(folder);
+            : resumed.origin(folder, past);
     return origin.at(folder.path());
-  }
-
-  private static @Nullable Verdict formerVerdict(RunFolder folder) {
-    try {
-      return Summary.read(folder.summary()).verdict();
-    } catch (IOException e) {
-      return null; // A run that was killed has no summary.
-    }
   }
 
   private void report(RunRewards rewards) {
@@ -292,7 +293,7 @@ public final class RecordedRun implements AutoCloseable {
    * @param why why the run has ended
    */
   public Summary finish(@Nullable Path checkpoint, RunEnd why) throws IOException {
-    metrics.sync();
+    metrics.finish();
     RunConfig config = parts.config();
     RunMonitor.Snapshot end = monitor.now();
     FineTuneResult fineTune = monitor.fineTune();
@@ -398,7 +399,8 @@ public final class RecordedRun implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    try (metrics) {
+    try (metrics;
+        logs) {
       board.close();
     }
   }

@@ -129,7 +129,7 @@ public final class TextProvider implements DatasetProvider {
           Range.within(1, DataFiles.STREAMED_RULES),
           "Version of the rules for reading, splitting, tokenizing and ordering; a run keeps its"
               + " own. Chats take the oldest that read them alike, from 3 on, and streamed text"
-              + " takes 7.");
+              + " takes 8.");
 
   @Override
   public MethodInfo methodInfo() {

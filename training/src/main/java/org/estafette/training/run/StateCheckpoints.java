@@ -50,6 +50,7 @@ import org.estafette.training.model.ScriptFiles;
 import org.estafette.training.monitor.SavedCounters;
 import org.estafette.training.monitor.ScriptProgress;
 import org.estafette.training.monitor.WorkGaps;
+import org.estafette.training.record.Metric;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.text.Json;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,7 @@ import org.jspecify.annotations.Nullable;
 public final class StateCheckpoints {
   private static final String STATE = "server.json";
   private static final String COUNTERS = "run.json";
+  private static final String PUSHES = "pushes.json";
   private static final String SIMULATION = "simulation.json";
   private static final String SIMULATION_VECTOR = "simulation-";
   private static final String INTERRUPTED_SIMULATION = "interrupted_simulation";
@@ -196,6 +198,9 @@ public final class StateCheckpoints {
     }
     Checkpoint.Builder b = builder(state).file(COUNTERS, JSON.writeValueAsBytes(counters));
     attributes.forEach(b::attribute);
+    if (!counters.unwritten().isEmpty()) {
+      b.file(PUSHES, Json.LINES.writeValueAsBytes(counters.unwritten().toArray(Metric[]::new)));
+    }
     if (!counters.otherDataSteps().isEmpty()) {
       b.attribute(OTHER_DATA, counters.otherDataSteps());
     }
@@ -269,7 +274,14 @@ public final class StateCheckpoints {
                     WorkGaps.Lasting.class),
                 Json.LINES.convertValue(
                     checkpoint.attributes().get(SCRIPTS), ScriptProgress.Saved.class))
+            .withUnwritten(unwritten(checkpoint))
         : null;
+  }
+
+  private static List<Metric.PushRecord> unwritten(StoredCheckpoint checkpoint) throws IOException {
+    return checkpoint.files().contains(PUSHES)
+        ? List.of(Json.LINES.readValue(checkpoint.file(PUSHES), Metric.PushRecord[].class))
+        : List.of();
   }
 
   /**
