@@ -154,6 +154,7 @@ class _Handler(BaseHTTPRequestHandler):
         words = unquote(address.path).removeprefix("/api").split("/", 6)[1:] + [""] * 6
         kind, owner, name, action, revision, path = words[:6]
         data = hub._sets.get(f"{owner}/{name}") if kind == "datasets" else None
+        asked = self.headers.get("Range", "")
         if data is None:
             self.answer(401, {"X-Error-Code": "RepoNotFound"})
         elif revision not in ("", "main", data.commit):
@@ -167,13 +168,14 @@ class _Handler(BaseHTTPRequestHandler):
         elif path not in data.files:
             self.answer(404, {"X-Error-Code": "EntryNotFound"})
         elif route == "resolve":
-            expires = int(time.time()) + hub.signature_seconds
+            # As on the Hub, an address that is asked for with a range holds for that range alone.
+            query = f"Expires={int(time.time()) + hub.signature_seconds}&Range={quote(asked)}"
             self.answer(302, {
-                "Location": f"{hub._storage.address}{address.path}?Expires={expires}",
+                "Location": f"{hub._storage.address}{address.path}?{query}",
                 "X-Repo-Commit": data.commit, "X-Linked-Etag": f'"{_sha256(data.files[path])}"',
                 "X-Linked-Size": str(data.files[path].stat().st_size),
             })
-        elif int(self.query.get("Expires", 0)) < time.time():
+        elif int(self.query["Expires"]) < time.time() or self.query.get("Range", asked) != asked:
             self.answer(403, {})
         else:
             self.content(data.files[path])

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.format.ModelFileException;
 import org.estafette.format.hub.Hub;
 import org.estafette.format.hub.HubRanges;
 import org.estafette.format.model.KnownDigests;
@@ -91,20 +92,19 @@ record CorpusListing(
       throw new UnreadableDataException(
           listed.pinned().toString(), "a slice cannot be read in pieces (expected a whole split)");
     }
-    HubRanges ranges = hub.ranges(listed.files());
+    HubRanges ranges = hub.ranges(listed.files(), TextProvider.notices(request));
     Map<Split, Pieces> byRole = new EnumMap<>(Split.class);
     for (Map.Entry<Split, List<String>> role : listed.byRole().entrySet()) {
-      Map<String, Long> sizes = ranges.sizes(role.getValue());
+      Map<String, Long> sizes;
+      try {
+        sizes = ranges.sizes(role.getValue());
+      } catch (IOException e) {
+        throw HubData.failure(listed.pinned(), e);
+      }
       List<RangeFile> files =
           role.getValue().stream()
               .sorted()
-              .map(file ->
-                  new RangeFile(
-                      file,
-                      sizes.getOrDefault(file, 0L),
-                      0,
-                      DataFile.named(file),
-                      (from, length) -> ranges.read(file, from, length)))
+              .map(file -> onHub(listed.pinned(), ranges, file, sizes.getOrDefault(file, 0L)))
               .filter(file -> file.size() > 0)
               .toList();
       if (files.isEmpty()) {
@@ -118,6 +118,23 @@ record CorpusListing(
         main,
         use == SplitUse.MEASURING ? null : byRole.get(Split.VALIDATION),
         listed.notices());
+  }
+
+  private static RangeFile onHub(DataSetName set, HubRanges ranges, String file, long size) {
+    return new RangeFile(
+        file,
+        size,
+        0,
+        DataFile.named(file),
+        (from, length) -> {
+          try {
+            return ranges.read(file, size, from, length);
+          } catch (IOException e) {
+            boolean refused = e instanceof ModelFileException;
+            String label = file + " of " + set.hub().repository();
+            throw new RangeFile.Outage(label, HubData.reason(set, e), refused, e);
+          }
+        });
   }
 
   long bytes() {

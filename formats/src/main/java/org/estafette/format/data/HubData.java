@@ -124,14 +124,25 @@ public final class HubData {
     try {
       return hub.fetch(name.hub(), selection);
     } catch (IOException e) {
-      // The Hub's client speaks of models, and begins with the name.
-      String reason =
-          UnreadableDataException.reason(e)
-              .replaceFirst("^" + name.hub().repository() + "(@\\S+)?: ", "")
-              .replaceAll("\\b(this|the|such) model\\b", "$1 data set")
-              .replace("no such folder", "no such file or folder");
-      throw new UnreadableDataException(name.toString(), 0, VisibleText.of(reason), e);
+      throw failure(name, e);
     }
+  }
+
+  /** A failure of the Hub's client, with a {@link RangeFile.Outage} behind it if it is one. */
+  static UnreadableDataException failure(DataSetName name, IOException cause) {
+    String reason = reason(name, cause);
+    return Hub.isOutage(cause)
+        ? new RangeFile.Outage(name.toString(), reason, false, cause).unreadable()
+        : new UnreadableDataException(name.toString(), 0, reason, cause);
+  }
+
+  /** The Hub's client speaks of models, and begins with the name. */
+  static String reason(DataSetName name, IOException failure) {
+    return VisibleText.of(
+        UnreadableDataException.reason(failure)
+            .replaceFirst("^" + name.hub().repository() + "(@\\S+)?: ", "")
+            .replaceAll("\\b(this|the|such) model\\b", "$1 data set")
+            .replace("no such folder", "no such file or folder"));
   }
 
   /**
@@ -221,11 +232,7 @@ public final class HubData {
       return usual;
     }
     String first = words.isEmpty() ? "" : words.getFirst();
-    HubSubset meant =
-        all.stream()
-            .filter(subset -> namesSplit(first, subset) || first.startsWith(subset.name() + "["))
-            .findFirst()
-            .orElse(all.getFirst());
+    HubSubset meant = meant(all, first);
     if (first.startsWith(meant.name() + "[")) {
       words.set(0, first.substring(meant.name().length()));
       return meant;
@@ -237,16 +244,25 @@ public final class HubData {
         Stream.concat(Stream.of(meant.name()), words.stream().skip(unnamed ? 0 : 1)).toList());
   }
 
-  private static boolean namesSplit(String word, HubSubset subset) {
+  private static HubSubset meant(List<HubSubset> all, String word) throws IOException {
+    for (HubSubset subset : all) {
+      if (!word.isEmpty() && (word.startsWith(subset.name() + "[") || namesSplit(word, subset))) {
+        return subset;
+      }
+    }
+    return all.getFirst();
+  }
+
+  private static boolean namesSplit(String word, HubSubset subset) throws IOException {
     return word.startsWith("[")
         || subset.splits().containsKey(word)
         || subset.splits().containsKey(word.split("[\\[+]", 2)[0].strip());
   }
 
-  private IOException withoutData(DataSetFiles files) {
+  private IOException withoutData(DataSetFiles files) throws IOException {
     String repository = name.hub().repository();
     String script = repository.substring(repository.indexOf('/') + 1) + ".py";
-    return files.names().contains(script)
+    return files.names(List.of("")).contains(script)
         ? new ModelFileException(
             "it has only the script "
                 + script
@@ -329,7 +345,8 @@ public final class HubData {
             .thenComparing(split -> split.endsWith("_gen")));
   }
 
-  private IOException chooseSplit(String seen, HubSubset subset, String advised) {
+  private IOException chooseSplit(String seen, HubSubset subset, String advised)
+      throws IOException {
     boolean named =
         name.choice().stream()
             .limit(1)

@@ -63,7 +63,7 @@ record HubSubset(String name, JsonNode config, DataSetFiles files) {
   }
 
   /** The files of each split; for those that the README lists, its patterns. */
-  Map<String, List<String>> splits() {
+  Map<String, List<String>> splits() throws IOException {
     JsonNode listed = config.path("data_files");
     Map<String, List<String>> splits = new LinkedHashMap<>();
     if (listed.isObject() && !listed.has("path")) {
@@ -77,7 +77,7 @@ record HubSubset(String name, JsonNode config, DataSetFiles files) {
       }
     } else {
       List<String> names =
-          readable().stream()
+          readable(List.of(folder())).stream()
               .filter(file -> file.startsWith(folder()))
               .map(file -> file.substring(folder().length()))
               .toList();
@@ -111,8 +111,8 @@ record HubSubset(String name, JsonNode config, DataSetFiles files) {
   List<String> filesOf(String split) throws IOException {
     List<String> found = splits().getOrDefault(split, List.of());
     if (config.has("data_files")) {
-      List<String> readable = readable();
       List<String> patterns = found;
+      List<String> readable = readable(patterns.stream().map(HubSubset::beforeWildcard).toList());
       found = new ArrayList<>();
       for (String pattern : patterns) {
         List<String> some = readable.stream().filter(glob(pattern).asMatchPredicate()).toList();
@@ -132,8 +132,14 @@ record HubSubset(String name, JsonNode config, DataSetFiles files) {
     return found.stream().filter(file -> DataFile.named(file) == most).distinct().toList();
   }
 
-  private List<String> readable() {
-    return files.names().stream()
+  private static String beforeWildcard(String pattern) {
+    Matcher wildcard = WILDCARD.matcher(pattern);
+    return wildcard.find() ? pattern.substring(0, wildcard.start()) : pattern;
+  }
+
+  /** The files with data, among which are all whose paths begin in one of these ways. */
+  private List<String> readable(List<String> beginnings) throws IOException {
+    return files.names(DataSetFiles.foldersOf(beginnings)).stream()
         .filter(file -> DataFile.named(file) != DataFile.TEXT || FolderLayout.isText(file))
         .filter(file -> !FolderScanner.skips(file) && !FolderLayout.isDescription(file))
         .toList();

@@ -131,7 +131,7 @@ final class ParquetRecords implements Records {
     } catch (UnreadableDataException e) {
       throw e;
     } catch (IOException | RuntimeException e) {
-      throw new UnreadableDataException(file.toString(), 0, reason(file, e), e);
+      throw unreadable(file, e);
     }
   }
 
@@ -146,6 +146,10 @@ final class ParquetRecords implements Records {
   public boolean next() throws UnreadableDataException {
     try {
       if (!rows.next()) {
+        // The library takes an interrupt for the end of the rows.
+        if (Thread.currentThread().isInterrupted()) {
+          throw new RangeFile.Outage(file.toString(), "interrupted", false, null).unreadable();
+        }
         return false;
       }
       progress.accept((double) row++ / parquet.getFileMetaData().numRows());
@@ -154,7 +158,7 @@ final class ParquetRecords implements Records {
       }
       return true;
     } catch (RuntimeException e) {
-      throw new UnreadableDataException(file.toString(), 0, reason(file, e), e);
+      throw unreadable(file, e);
     }
   }
 
@@ -264,6 +268,13 @@ final class ParquetRecords implements Records {
     try (parquet) {
       rows.close();
     }
+  }
+
+  private static UnreadableDataException unreadable(Path file, Exception cause) {
+    RangeFile.Outage outage = RangeFile.Outage.behind(cause);
+    return outage != null
+        ? outage.unreadable()
+        : new UnreadableDataException(file.toString(), 0, reason(file, cause), cause);
   }
 
   private static String reason(Path file, Throwable thrown) {

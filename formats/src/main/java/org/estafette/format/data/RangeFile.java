@@ -23,12 +23,45 @@ record RangeFile(String name, long size, long changed, DataFile format, Ranges r
     byte[] read(long from, int length) throws IOException;
   }
 
-  /** The bytes cannot be had now, which says nothing against the data. */
+  /** The bytes cannot be had, which says nothing against the data. */
   static final class Outage extends IOException {
     private static final long serialVersionUID = 1;
 
+    private final String file;
+    private final String reason;
+    private final boolean lasting;
+
     Outage(String message, @Nullable Throwable cause) {
       super(message, cause);
+      this.file = "";
+      this.reason = message;
+      this.lasting = false;
+    }
+
+    /**
+     * @param lasting whether they are refused, so that waiting does not help
+     */
+    Outage(String file, String reason, boolean lasting, @Nullable Throwable cause) {
+      super(file + " cannot be read: " + reason, cause);
+      this.file = file;
+      this.reason = reason;
+      this.lasting = lasting;
+    }
+
+    boolean isLasting() {
+      return lasting;
+    }
+
+    /** In the form in which a command ends with it. */
+    UnreadableDataException unreadable() {
+      return new UnreadableDataException(file, 0, reason, this);
+    }
+
+    /** For those who would wait for its end. */
+    void checkPassing() throws UnreadableDataException {
+      if (lasting) {
+        throw unreadable();
+      }
     }
 
     /** The outage that has caused a failure; null if there is none. Readers wrap what they meet. */
@@ -63,8 +96,10 @@ record RangeFile(String name, long size, long changed, DataFile format, Ranges r
   byte[] read(long from, long length) throws Outage {
     try {
       return ranges.read(from, (int) Math.min(length, size - from));
+    } catch (Outage e) {
+      throw e;
     } catch (IOException e) {
-      throw new Outage(name + " cannot be read: " + UnreadableDataException.reason(e), e);
+      throw new Outage(name, UnreadableDataException.reason(e), false, e);
     }
   }
 
@@ -73,9 +108,18 @@ record RangeFile(String name, long size, long changed, DataFile format, Ranges r
       private InputStream chunk = InputStream.nullInputStream();
       private long next;
 
+      /** Of the last read. */
+      private @Nullable Outage failure;
+
       private InputStream chunk() throws IOException {
         if (chunk.available() == 0 && next < size) {
-          chunk = new ByteArrayInputStream(RangeFile.this.read(next, CHUNK));
+          try {
+            chunk = new ByteArrayInputStream(RangeFile.this.read(next, CHUNK));
+          } catch (Outage e) {
+            failure = e;
+            throw e;
+          }
+          failure = null;
           next += chunk.available();
         }
         return chunk;
@@ -95,6 +139,16 @@ record RangeFile(String name, long size, long changed, DataFile format, Ranges r
       @Override
       public int available() throws IOException {
         return chunk().available();
+      }
+
+      /** Between two members, gzip takes any failure for the end of the file. */
+      @Override
+      public void close() throws Outage {
+        Outage last = failure;
+        failure = null;
+        if (last != null) {
+          throw new Outage(last.file, last.reason, last.lasting, last.getCause());
+        }
       }
     };
   }

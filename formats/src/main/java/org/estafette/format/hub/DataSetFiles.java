@@ -1,5 +1,6 @@
 package org.estafette.format.hub;
 
+import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
@@ -8,11 +9,16 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.estafette.format.ModelFileException;
@@ -21,32 +27,45 @@ import org.estafette.platform.Platform;
 import org.estafette.platform.Sha256;
 
 /**
- * One commit of a data set. Beside its snapshot, the cache keeps the list of its files, by which an
+ * One commit of a data set. Beside its snapshot, the cache keeps lists of its files, by which an
  * interrupted download is told from a whole one, and folders with the files or records that are
- * used.
+ * used. Of a large data set, only the folders that are asked for are listed.
  */
 public final class DataSetFiles {
   private static final String README = "README.md";
+  private static final String FOLDERS = "folders";
   private static final ObjectMapper JSON = new ObjectMapper();
+
+  /** Beyond so many folders, listing the one that has them all tends to take fewer requests. */
+  private static final int MOST_FOLDERS = 8;
 
   private final Snapshot snapshot;
   private final Path own;
-  private final List<String> names;
-  private final boolean listed;
+
+  /** The files of the folders that were listed, with their sizes or −1. */
+  private final SortedMap<String, Long> known = new TreeMap<>();
+
+  private final Set<String> listedFolders = new HashSet<>();
+  private boolean listed = true;
 
   public DataSetFiles(Snapshot snapshot) throws IOException {
     this.snapshot = snapshot;
     this.own = snapshot.folder().resolve("../../estafette").normalize().resolve(commit());
     Path note = own.resolve("files.json");
-    Set<String> all =
-        Files.exists(note)
-            ? Set.of(JSON.readValue(note.toFile(), String[].class))
-            : snapshot.files();
-    this.listed = all != null;
-    this.names = all == null ? cached() : all.stream().sorted().toList();
-    if (listed && !Files.exists(note)) {
-      CachedRepository.note(note, JSON.writeValueAsString(names));
+    if (Files.exists(note)) {
+      addAll(List.of(JSON.readValue(note.toFile(), String[].class)));
+    } else if (!Files.isDirectory(own.resolve(FOLDERS))) {
+      Set<String> few = snapshot.source().fewFiles();
+      if (few != null) {
+        addAll(few);
+        CachedRepository.note(note, JSON.writeValueAsString(known.keySet()));
+      }
     }
+  }
+
+  private void addAll(Collection<String> names) {
+    names.forEach(name -> known.putIfAbsent(name, -1L));
+    listedFolders.add("");
   }
 
   public String commit() {
@@ -78,9 +97,72 @@ public final class DataSetFiles {
     }
   }
 
-  /** The paths of its files, with slashes. */
-  public List<String> names() {
-    return names;
+  /**
+   * The paths of the files below some folders, with slashes.
+   *
+   * @param folders each is empty, or has a slash at its end
+   */
+  public List<String> names(List<String> folders) throws IOException {
+    for (String folder : folders) {
+      if (listedFolders.stream().noneMatch(folder::startsWith)) {
+        list(folder);
+      }
+    }
+    return known.keySet().stream()
+        .filter(name -> folders.stream().anyMatch(name::startsWith))
+        .toList();
+  }
+
+  private void list(String folder) throws IOException {
+    for (int end = 0; end <= folder.length(); end++) {
+      String above = folder.substring(0, end);
+      if ((end == 0 || above.endsWith("/")) && Files.exists(noteOf(above))) {
+        known.putAll(
+            JSON.readValue(noteOf(above).toFile(), new TypeReference<Map<String, Long>>() {}));
+        listedFolders.add(above);
+        return;
+      }
+    }
+    Map<String, Long> sizes = snapshot.source().filesBelow(folder);
+    if (sizes == null) {
+      addAll(cached());
+      listed = false;
+    } else {
+      CachedRepository.note(noteOf(folder), JSON.writeValueAsString(sizes));
+      known.putAll(sizes);
+      listedFolders.add(folder);
+    }
+  }
+
+  private Path noteOf(String folder) throws IOException {
+    return own.resolve(FOLDERS).resolve(hash(folder) + ".json");
+  }
+
+  /** A few folders that have all these paths below them, in the form that {@link #names} takes. */
+  public static List<String> foldersOf(List<String> paths) {
+    List<String> folders = new ArrayList<>();
+    for (String folder : paths.stream().map(DataSetFiles::folderAbove).sorted().toList()) {
+      if (folders.isEmpty() || !folder.startsWith(folders.getLast())) {
+        folders.add(folder);
+      }
+    }
+    if (folders.size() <= MOST_FOLDERS) {
+      return folders;
+    }
+    String first = folders.getFirst();
+    int common = Arrays.mismatch(first.toCharArray(), folders.getLast().toCharArray());
+    return List.of(folderAbove(first.substring(0, common)));
+  }
+
+  /** A card may name any path, but no request may leave the data set's own address. */
+  private static String folderAbove(String path) {
+    String folder = path.substring(0, path.lastIndexOf('/') + 1);
+    return folder.matches("(?s)(.*/)?\\.{0,2}/.*") ? "" : folder;
+  }
+
+  /** The size of one of the {@link #names}; −1 if it has not come with them. */
+  long listedSize(String name) {
+    return known.getOrDefault(name, -1L);
   }
 
   /** False if the names are only those that another program has left in the cache. */
@@ -95,10 +177,10 @@ public final class DataSetFiles {
 
   /** The {@code configs} of its README; missing if there are none. */
   public JsonNode configs() throws IOException {
-    if (!names.contains(README)) {
+    if (listedFolders.contains("") ? !known.containsKey(README) : !snapshot.hasAmongMany(README)) {
       return MissingNode.getInstance();
     }
-    snapshot.fetch(List.of(README));
+    snapshot.fetchListed(List.of(README));
 
     try {
       return CardMetadata.read(snapshot.folder().resolve(README)).get("configs");
@@ -114,7 +196,7 @@ public final class DataSetFiles {
    * @param files the name of each in the data set, by its path in that folder
    */
   public Path folderOf(SortedMap<String, String> files) throws IOException {
-    snapshot.fetch(files.values());
+    snapshot.fetchListed(files.values());
     Path folder = location(files);
     for (Map.Entry<String, String> file : files.entrySet()) {
       Path link = folder.resolve(file.getKey());
@@ -133,7 +215,7 @@ public final class DataSetFiles {
 
   /** Fetches one file. */
   public Path fetch(String file) throws IOException {
-    snapshot.fetch(List.of(file));
+    snapshot.fetchListed(List.of(file));
     return snapshot.folder().resolve(file);
   }
 
@@ -171,8 +253,11 @@ public final class DataSetFiles {
 
   private Path location(Object key) throws IOException {
     String repository = snapshot.name().repository();
-    return own.resolve(HexFormat.of().formatHex(Sha256.of(JSON.writeValueAsBytes(key)), 0, 8))
-        .resolve(repository.substring(repository.indexOf('/') + 1));
+    return own.resolve(hash(key)).resolve(repository.substring(repository.indexOf('/') + 1));
+  }
+
+  private static String hash(Object key) throws IOException {
+    return HexFormat.of().formatHex(Sha256.of(JSON.writeValueAsBytes(key)), 0, 8);
   }
 
   private static IOException unwritable(IOException cause) {

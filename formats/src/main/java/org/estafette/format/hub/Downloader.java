@@ -138,7 +138,7 @@ final class Downloader {
   private void store(RemoteFile file) throws IOException {
     String hash;
     try {
-      Retries retries = HubPatience.retries(progress::notice);
+      Retries retries = api.retries();
       hash = PartialFile.fetch(new FromHub(file), cache.partial(file), cache.blob(file), retries);
     } catch (UncheckedIOException e) {
       throw Objects.requireNonNull(e.getCause());

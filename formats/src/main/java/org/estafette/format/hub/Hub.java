@@ -6,8 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.hub.HubApi.Listing;
@@ -39,6 +41,7 @@ public final class Hub {
 
   private final HubSettings settings;
   private final DownloadProgress progress;
+  private final boolean hasStandIn;
 
   /** Fetches the files that some purpose needs. */
   @FunctionalInterface
@@ -53,10 +56,12 @@ public final class Hub {
   Hub(HubSettings settings, PrintStream out, boolean terminal) {
     this(
         settings,
-        new DownloadProgress(out, !settings.isOn("HF_HUB_DISABLE_PROGRESS_BARS"), terminal));
+        new DownloadProgress(out, !settings.isOn("HF_HUB_DISABLE_PROGRESS_BARS"), terminal),
+        false);
   }
 
-  private Hub(HubSettings settings, DownloadProgress progress) {
+  private Hub(HubSettings settings, DownloadProgress progress, boolean hasStandIn) {
+    this.hasStandIn = hasStandIn;
     this.settings = settings;
     this.progress = progress;
   }
@@ -69,12 +74,33 @@ public final class Hub {
 
   /** The same without the user's token, for what another machine has chosen. */
   public Hub anonymous() {
-    return new Hub(settings.anonymous(), progress);
+    return new Hub(settings.anonymous(), progress, hasStandIn);
   }
 
-  /** Reads parts of the files of a commit, without bringing them into the cache. */
-  public HubRanges ranges(DataSetFiles files) {
-    return new HubRanges(files, settings, new HubApi(settings, progress::notice));
+  /** The same for a machine that can get the data from another, and so does not wait for long. */
+  public Hub withStandIn() {
+    return new Hub(settings, progress, true);
+  }
+
+  private HubApi api() {
+    return hasStandIn
+        ? new HubApi(settings, HubPatience.BRIEF, _ -> {})
+        : new HubApi(settings, HubPatience.LONG, progress::notice);
+  }
+
+  /**
+   * Reads parts of the files of a commit, without bringing them into the cache.
+   *
+   * @param notices is told when they wait for the Hub
+   */
+  public HubRanges ranges(DataSetFiles files, Consumer<Notice> notices) {
+    return new HubRanges(files, settings, api(), new RangePatience(hasStandIn, notices));
+  }
+
+  /** Whether a failure is one of the network or the server, and so says nothing about the files. */
+  public static boolean isOutage(@Nullable Throwable failure) {
+    return failure instanceof TransferException
+        || (failure != null && isOutage(failure.getCause()));
   }
 
   /**
@@ -135,11 +161,23 @@ public final class Hub {
         USED_ALONE.remove(cache.snapshot(name.revision()));
       }
     }
-    try (HubApi api = new HubApi(settings, progress::notice)) {
-      return online(name, cache, selection, api);
-    } catch (TransferException e) {
-      String reason = "the Hub cannot be reached (" + e.getMessage() + ")";
-      return usedAlone(cached(name, cache, selection, reason), reason);
+    try (HubApi api = api()) {
+      boolean patient = cache.commit(name) == null;
+      while (true) {
+        try {
+          return online(name, cache, selection, api, patient);
+        } catch (TransferException e) {
+          String reason = "the Hub cannot be reached (" + e.getMessage() + ")";
+          try {
+            return usedAlone(cached(name, cache, selection, reason), reason);
+          } catch (ModelFileException notCached) {
+            if (patient || hasStandIn || !e.reached(HubApi.worthWaiting(name))) {
+              throw new ModelFileException(String.valueOf(notCached.getMessage()), e);
+            }
+            patient = true; // The cache has only a part.
+          }
+        }
+      }
     } catch (RefusalException e) {
       try {
         return usedAlone(cached(name, cache, selection, e.answer()), e.answer());
@@ -155,24 +193,66 @@ public final class Hub {
     return snapshot;
   }
 
-  private Snapshot online(HubName name, CachedRepository cache, Selection selection, HubApi api)
-      throws IOException {
-    boolean patient = cache.commit(name) == null;
-    Listing listing = name.isPinned() ? null : cache.noted(api.list(name, patient));
-    HubName pinned = listing == null ? name : name.at(listing.commit());
-    Snapshot.Source source =
-        new Snapshot.Source() {
-          @Override
-          public Set<String> files() throws IOException {
-            return api.allFiles(
-                pinned, listing == null ? cache.noted(api.list(pinned, patient)) : listing);
-          }
+  /** A commit on the Hub. Its list of files is asked for once, if it is needed. */
+  private final class Online implements Snapshot.Source {
+    private final HubName name;
+    private final CachedRepository cache;
+    private final HubApi api;
+    private final boolean patient;
+    private @Nullable Listing listing;
 
-          @Override
-          public void fetch(List<String> files) throws IOException {
-            new Downloader(pinned, api, cache, progress, settings.symlinks()).fetch(files);
-          }
-        };
+    Online(HubName name, CachedRepository cache, HubApi api, boolean patient) {
+      this.name = name;
+      this.cache = cache;
+      this.api = api;
+      this.patient = patient;
+    }
+
+    private Listing listing() throws IOException {
+      if (listing == null) {
+        listing = cache.noted(api.list(name, patient));
+      }
+      return listing;
+    }
+
+    HubName pinned() throws IOException {
+      return name.isPinned() ? name : name.at(listing().commit());
+    }
+
+    @Override
+    public Set<String> files() throws IOException {
+      return filesBelow("").keySet();
+    }
+
+    @Override
+    public @Nullable Set<String> fewFiles() throws IOException {
+      return listing().isWhole() ? listing().files() : null;
+    }
+
+    @Override
+    public Map<String, Long> filesBelow(String folder) throws IOException {
+      return api.files(pinned(), listing(), folder);
+    }
+
+    @Override
+    public Boolean has(String file) throws IOException {
+      return listing().files().contains(file) || api.has(pinned(), file);
+    }
+
+    @Override
+    public void fetch(List<String> files) throws IOException {
+      new Downloader(pinned(), api, cache, progress, settings.symlinks()).fetch(files);
+    }
+  }
+
+  /**
+   * @param patient false if the cache may stand in for the Hub
+   */
+  private Snapshot online(
+      HubName name, CachedRepository cache, Selection selection, HubApi api, boolean patient)
+      throws IOException {
+    Online source = new Online(name, cache, api, patient);
+    HubName pinned = source.pinned();
     Snapshot snapshot = select(new Snapshot(pinned, cache, source), selection);
     // Until now the name meant the former commit, whose files are all there.
     cache.setCommit(name, pinned.revision());

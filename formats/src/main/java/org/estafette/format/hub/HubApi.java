@@ -14,10 +14,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.download.Retries;
 import org.estafette.format.hub.HubHttp.Answer;
+import org.estafette.format.hub.TransferException.Reach;
 import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
@@ -30,19 +32,37 @@ final class HubApi implements AutoCloseable {
   private static final int LONG_LISTING = 1000;
 
   private final HubSettings settings;
+  private final Duration patience;
   private final Consumer<Notice> notices;
 
   /** Made at the first request, since a model in the cache needs none. */
   private @Nullable HubHttp http;
 
-  /** What the Hub has answered to the user's token, which is no longer sent; empty if nothing. */
-  private String tokenRefusal = "";
+  /** What the Hub has answered to the user's token; empty if it has not refused it. */
+  private volatile String tokenRefusal = "";
+
+  /** The latest answer that has asked for a pause, which holds for all threads. */
+  private volatile @Nullable Pause pause;
+
+  /**
+   * @param end by {@link System#nanoTime}
+   */
+  private record Pause(String reason, long end) {}
 
   /** A revision's commit, some or all of its files, and whether users must accept terms. */
-  record Listing(String commit, Set<String> files, boolean gated) {}
+  record Listing(String commit, Set<String> files, boolean gated) {
+    /** Whether it is so short that the Hub cannot have cut it. */
+    boolean isWhole() {
+      return !files.isEmpty() && files.size() < LONG_LISTING;
+    }
+  }
 
-  HubApi(HubSettings settings, Consumer<Notice> notices) {
+  /**
+   * @param patience for how long a request is repeated
+   */
+  HubApi(HubSettings settings, Duration patience, Consumer<Notice> notices) {
     this.settings = settings;
+    this.patience = patience;
     this.notices = notices;
   }
 
@@ -53,171 +73,264 @@ final class HubApi implements AutoCloseable {
     return http;
   }
 
+  /** For what follows the first answer, so that this machine is known to have a network. */
+  Retries retries() {
+    return retries(patience, Reach.NOWHERE);
+  }
+
+  private Retries retries(Duration limit, Reach least) {
+    boolean brief = limit.equals(HubPatience.BRIEF);
+    return new Retries(new HubPatience(limit, brief ? Reach.SERVER : least, notices));
+  }
+
+  private Answer send(String method, URI address, String range, Duration timeout)
+      throws IOException {
+    Pause asked = pause;
+    long left = asked == null ? 0 : asked.end() - System.nanoTime();
+    if (asked != null && left > 0) {
+      throw new TransferException(asked.reason(), Reach.SERVER, Duration.ofNanos(left), null);
+    }
+    try {
+      return sendWithOrWithoutToken(method, address, range, timeout);
+    } catch (TransferException e) {
+      if (e.pause().isPositive()) {
+        pause = new Pause(String.valueOf(e.getMessage()), System.nanoTime() + e.pause().toNanos());
+      }
+      throw e;
+    }
+  }
+
   /** The Hub refuses a token that has expired even for a public model, which needs none. */
-  private Answer send(String method, String path, long from, Duration timeout) throws IOException {
+  private Answer sendWithOrWithoutToken(String method, URI address, String range, Duration timeout)
+      throws IOException {
     HubHttp withToken = http();
-    Answer first = withToken.send(method, path, from, timeout);
+    Answer first = withToken.send(method, address, range, timeout);
     if (first.status() != 401 || !first.fromHub() || !withToken.hasToken()) {
       return first;
     }
     first.close();
-    HubHttp anonymous = new HubHttp(settings, withToken.endpoint(), "");
-    try {
-      Answer second = anonymous.send(method, path, from, timeout);
-      boolean served = second.status() < 300;
-      if (!served && !first.header("X-Error-Code").isEmpty()) {
-        second.close();
-        return first; // It is about the model, and says nothing against the token.
-      }
-      http = anonymous;
-      tokenRefusal =
-          withToken.endpoint() + " refuses your token (status " + withToken.status(first) + ")";
-      if (served) {
-        notices.accept(Notice.note(tokenRefusal + ", so Estafette goes on without it; " + RENEW));
-      }
-      return second;
-    } finally {
-      (anonymous.equals(http) ? withToken : anonymous).close();
+    Answer second = withToken.anonymous().send(method, address, range, timeout);
+    boolean served = second.status() < 300;
+    if (!served && !first.header("X-Error-Code").isEmpty()) {
+      second.close();
+      return first; // It is about the model, and says nothing against the token.
     }
+    tokenRefusal =
+        withToken.endpoint() + " refuses your token (status " + withToken.status(first) + ")";
+    if (served) {
+      dropToken();
+    }
+    return second;
+  }
+
+  private synchronized void dropToken() throws IOException {
+    if (http().hasToken()) {
+      http = http().anonymous();
+      notices.accept(Notice.note(tokenRefusal + ", so Estafette goes on without it; " + RENEW));
+    }
+  }
+
+  private Answer ask(String method, URI address) throws IOException {
+    return send(method, address, "", settings.answerTimeout());
+  }
+
+  /**
+   * How far a first request must get to be repeated. A misspelt path is taken for a name, and must
+   * not keep a machine without a network waiting.
+   */
+  static Reach worthWaiting(HubName name) {
+    return name.dataSet() ? Reach.HOST : Reach.SERVER;
   }
 
   /**
    * Lists a revision.
    *
-   * @param patient whether to try again if the Hub is in trouble
+   * @param patient false if the cache may stand in for the Hub
    * @throws TransferException if it cannot be reached
    */
   Listing list(HubName name, boolean patient) throws IOException {
+    return retries(patient ? patience : HubPatience.BRIEF, worthWaiting(name))
+        .get(() -> listOnce(name));
+  }
+
+  private Listing listOnce(HubName name) throws IOException {
     String revision = URLEncoder.encode(name.revision(), StandardCharsets.UTF_8);
-    String path = apiPath(name) + "/revision/" + revision;
-    Retries retries = new Retries(new HubPatience(e -> patient && e.connected(), notices));
-    return retries.get(() -> {
-      try (Answer answer = send("GET", path, 0, settings.answerTimeout())) {
-        if (answer.status() != 200) {
-          throw refusal(name, null, answer);
-        }
-        return listing(http().endpoint(), name, answer.body().readNBytes(MAX_LISTING_BYTES));
+    try (Answer answer = ask("GET", URI.create(api(name) + "/revision/" + revision))) {
+      if (answer.status() != 200) {
+        throw refusal(name, null, answer);
       }
-    });
-  }
-
-  private static String apiPath(HubName name) {
-    return (name.dataSet() ? "/api/" : "/api/models/") + name.qualified();
-  }
-
-  /** The files of a listing with those that the Hub has left out, which may take many requests. */
-  Set<String> allFiles(HubName name, Listing listing) throws IOException {
-    int listed = listing.files().size();
-    if (listed > 0 && listed < LONG_LISTING) {
-      return listing.files();
+      return listing(http().endpoint(), name, answer.body().readNBytes(MAX_LISTING_BYTES));
     }
-    String path = apiPath(name) + "/tree/" + listing.commit();
-    Retries retries = new Retries(new HubPatience(TransferException::connected, notices));
-    Optional<Set<String>> tree = new HubTree(http(), settings, path, retries).files();
+  }
+
+  private String api(HubName name) throws IOException {
+    return http().endpoint() + (name.dataSet() ? "/api/" : "/api/models/") + name.qualified();
+  }
+
+  /**
+   * The files below a folder, with those that a listing has left out. This may take many requests.
+   *
+   * @param folder empty, or with a slash at its end
+   * @return their sizes by their paths, with −1 if the Hub does not tell
+   */
+  Map<String, Long> files(HubName pinned, Listing listing, String folder) throws IOException {
+    Map<String, Long> all = new TreeMap<>();
+    listing.files().stream().filter(file -> file.startsWith(folder)).forEach(f -> all.put(f, -1L));
+    if (listing.isWhole()) {
+      return all;
+    }
+    Optional<Map<String, Long>> tree = sizes(pinned, folder);
     if (tree.isEmpty()) {
+      int listed = listing.files().size();
       String problem =
-          http().endpoint() + " gives no full list of the files of " + name.repository();
+          http().endpoint() + " gives no full list of the files of " + pinned.repository();
       if (listed == 0) {
-        throw new TransferException(problem, null);
+        throw new TransferException(problem, Reach.BARRED, Duration.ZERO, null);
       }
       notices.accept(
           Notice.caution(problem + ", which may have more than the " + listed + " that it names"));
     }
-    Set<String> all = new HashSet<>(listing.files());
-    tree.ifPresent(all::addAll);
+    tree.ifPresent(all::putAll);
     return all;
+  }
+
+  /** As {@link HubTree#sizes}, for a folder that is empty or ends with a slash. */
+  Optional<Map<String, Long>> sizes(HubName pinned, String folder) throws IOException {
+    String below = folder.isEmpty() ? "" : "/" + encoded(folder.replaceFirst("/$", ""));
+    String tree = api(pinned) + "/tree/" + pinned.revision() + below;
+    boolean[] begun = {false};
+    HubTree.Server server =
+        address -> {
+          Answer answer = ask("GET", address);
+          begun[0] = true;
+          return answer;
+        };
+    try {
+      return new HubTree(server, tree, retries()).sizes();
+    } catch (TransferException e) {
+      if (begun[0]
+          || !settings.isMirror()
+          || e.pause().isPositive()
+          || patience.equals(HubPatience.BRIEF)) {
+        throw e;
+      }
+      // A mirror may fail on a route that it does not know, but then it answers on others.
+      listOnce(pinned);
+      return Optional.empty();
+    }
   }
 
   static Listing listing(URI hub, HubName name, byte[] body) throws IOException {
     // A network's login page, for example, which is as good as no answer.
     String other = hub + " answers with something other than the model's files";
+    if (body.length == 0) {
+      throw new TransferException(other, null);
+    }
     JsonNode json;
     try {
       json = new ObjectMapper().readTree(body);
     } catch (JsonProcessingException | CharConversionException e) {
-      throw new TransferException(other, false, Duration.ZERO, e);
+      boolean cut = body[0] == '{';
+      throw new TransferException(other, cut ? Reach.SERVER : Reach.NOWHERE, Duration.ZERO, e);
     }
     String commit = json.path("sha").asText();
     if (!HubName.isCommit(commit) || (name.isPinned() && !commit.equals(name.revision()))) {
-
-      throw new TransferException(other, false, Duration.ZERO, null);
+      throw new TransferException(other, Reach.NOWHERE, Duration.ZERO, null);
     }
     Set<String> files = new HashSet<>();
     json.path("siblings").forEach(file -> files.add(file.path("rfilename").asText()));
     return new Listing(commit, files, !json.path("gated").asText("false").equals("false"));
   }
 
+  /** Whether a commit has a file that its listing may have left out. */
+  boolean has(HubName pinned, String file) throws IOException {
+    return retries()
+        .get(() -> {
+          try (Answer answer = ask("HEAD", address(pinned, file))) {
+            if (answer.status() != 200 && answer.status() != 404) {
+              throw refusalOfFile(pinned, file, answer);
+            }
+            return answer.status() == 200;
+          }
+        });
+  }
+
   /** Asks for the hash and size of a file. */
   RemoteFile describe(HubName pinned, String file) throws IOException {
-    Retries retries = HubPatience.retries(notices);
-    return retries.get(() -> {
-      try (Answer answer = send("HEAD", path(pinned, file), 0, settings.answerTimeout())) {
-        if (answer.status() != 200) {
-          throw refusal(pinned, file, answer);
-        }
-        String tag = answer.tag().replaceFirst("^W/", "").replace("\"", "");
-        String linked = answer.header("X-Linked-Size");
-        String size = linked.isEmpty() ? answer.header("Content-Length") : linked;
-        if (!RemoteFile.isTag(tag) || !size.matches("[0-9]{1,16}")) {
-          throw new ModelFileException(
-              String.format(
-                  Locale.ROOT,
-                  "%s: %s gives no hash or no size of %s, so it could not be checked (expected the"
-                      + " Hub's ETag and Content-Length)",
-                  pinned,
-                  http().endpoint(),
-                  file));
-        }
-        return new RemoteFile(file, tag, Long.parseLong(size));
-      }
-    });
+    return retries()
+        .get(() -> {
+          try (Answer answer = ask("HEAD", address(pinned, file))) {
+            if (answer.status() != 200) {
+              throw refusalOfFile(pinned, file, answer);
+            }
+            String tag = answer.tag().replaceFirst("^W/", "").replace("\"", "");
+            String linked = answer.header("X-Linked-Size");
+            String size = linked.isEmpty() ? answer.header("Content-Length") : linked;
+            if (!RemoteFile.isTag(tag) || !size.matches("[0-9]{1,16}")) {
+              throw new ModelFileException(
+                  String.format(
+                      Locale.ROOT,
+                      "%s: %s gives no hash or no size of %s, so it could not be checked (expected"
+                          + " the Hub's ETag and Content-Length)",
+                      pinned,
+                      http().endpoint(),
+                      file));
+            }
+            return new RemoteFile(file, tag, Long.parseLong(size));
+          }
+        });
   }
 
   /** A file's content from some byte on (status 206), or all of it (200). */
   Answer open(HubName pinned, String file, long from) throws IOException {
-    Answer answer = send("GET", path(pinned, file), from, settings.downloadTimeout());
-    if (answer.status() == 200 || answer.status() == 206) {
+    Answer answer =
+        send("GET", address(pinned, file), HubHttp.rangeFrom(from), settings.downloadTimeout());
+    if (answer.hasContent()) {
       return answer;
     }
     answer.close();
-    if (!answer.fromHub() && answer.header("X-Error-Code").isEmpty()) {
-      // A signed address may have expired, and the next attempt gets a new one.
-      throw new TransferException("the host that stores it answers " + answer.status(), null);
-    }
-    throw refusal(pinned, file, answer);
+    throw refusalOfFile(pinned, file, answer);
   }
 
-  /** A range of a file, in one attempt. Several threads may ask at once. */
-  byte[] read(HubName pinned, String file, long from, int length) throws IOException {
-    try (Answer answer =
-        http().get(path(pinned, file), from, from + length, settings.downloadTimeout())) {
-      if (answer.status() == 200) {
-        answer.body().skipNBytes(from); // The server sends the whole file.
-      } else if (answer.status() != 206) {
-        throw refusal(pinned, file, answer);
-      } else if (!answer.header("Content-Range").startsWith("bytes " + from + "-")) {
-        throw new TransferException("the server sent another part than was asked for", null);
-      }
-      byte[] bytes = answer.body().readNBytes(length);
-      if (bytes.length < length) {
-        throw new TransferException("the transfer ended early", null);
-      }
-      return bytes;
+  /**
+   * An address that serves any range of a file for a while; null if the Hub gives none. It is asked
+   * without a range, since its signature would hold for that range alone.
+   */
+  @Nullable URI locate(HubName pinned, String file) throws IOException {
+    try (Answer answer = ask("HEAD", address(pinned, file))) {
+      return answer.status() == 200 ? answer.address() : null;
     }
   }
 
-  /** The sizes of a commit's files, as far as the Hub lists them. */
-  Map<String, Long> sizes(HubName pinned) throws IOException {
-    Retries retries = new Retries(new HubPatience(TransferException::connected, notices));
-    return new HubTree(http(), settings, apiPath(pinned) + "/tree/" + pinned.revision(), retries)
-        .sizes()
-        .orElse(Map.of());
+  /** Asks once for the bytes from one offset to just before another. */
+  Answer range(URI address, long from, long to) throws IOException {
+    return send("GET", address, "bytes=" + from + "-" + (to - 1), settings.downloadTimeout());
   }
 
-  private static String path(HubName pinned, String file) {
-    String encoded =
-        URLEncoder.encode(file, StandardCharsets.UTF_8).replace("+", "%20").replace("%2F", "/");
-    return "/" + pinned.qualified() + "/resolve/" + pinned.revision() + "/" + encoded;
+  /** Where the Hub is asked for a file. */
+  URI address(HubName pinned, String file) throws IOException {
+    String folder = "/" + pinned.qualified() + "/resolve/" + pinned.revision() + "/";
+    return URI.create(http().endpoint() + folder + encoded(file));
+  }
+
+  private static String encoded(String path) {
+    return URLEncoder.encode(path, StandardCharsets.UTF_8).replace("+", "%20").replace("%2F", "/");
+  }
+
+  /** Why an answer has no content. */
+  IOException refusalOfFile(HubName pinned, String file, Answer answer) throws IOException {
+    // A signed address may have expired, and the next attempt gets a new one.
+    return !answer.address().equals(address(pinned, file))
+            && answer.header("X-Error-Code").isEmpty()
+        ? new TransferException(
+            "the host that stores it, "
+                + HubHttp.host(answer.address())
+                + ", answers "
+                + answer.status(),
+            Reach.STORAGE,
+            Duration.ZERO,
+            null)
+        : refusal(pinned, file, answer);
   }
 
   private ModelFileException refusal(HubName name, @Nullable String file, Answer answer)
@@ -227,12 +340,12 @@ final class HubApi implements AutoCloseable {
     String code = answer.header("X-Error-Code");
     String status = http().status(answer);
     String token = "set HF_TOKEN to your access token, or run `hf auth login`";
-    if (http().hasToken()) {
+    if (!tokenRefusal.isEmpty()) {
+      token = RENEW;
+    } else if (http().hasToken()) {
       token =
           "check that your token (HF_TOKEN, or the one of `hf auth login`) is valid and may read"
               + " it";
-    } else if (!tokenRefusal.isEmpty()) {
-      token = RENEW;
     }
     String reason;
     if (code.equals("GatedRepo")) {
@@ -280,7 +393,7 @@ final class HubApi implements AutoCloseable {
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
     if (http != null) {
       http.close();
     }

@@ -11,7 +11,11 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
+import java.security.cert.CertificateException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,6 +26,7 @@ import javax.net.ssl.SSLHandshakeException;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.download.PartialFile;
 import org.estafette.format.download.Retries;
+import org.estafette.format.hub.TransferException.Reach;
 import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
 
@@ -32,8 +37,12 @@ final class HubHttp implements AutoCloseable {
 
   private static final int MAX_REASON = 200;
 
-  /** In the header RateLimit, the seconds until requests are counted anew. */
-  private static final Pattern RESET = Pattern.compile(";\\s*t\\s*=\\s*([0-9]{1,9})\\b");
+  /** A wrong header must not stop a run for days. */
+  private static final long LONGEST_PAUSE_SECONDS = 3600;
+
+  /** In the header RateLimit, the seconds until a limit that is used up is counted anew. */
+  private static final Pattern RESET =
+      Pattern.compile("(?:^|,)(?![^,]*;\\s*r\\s*=\\s*[1-9])[^,]*;\\s*t\\s*=\\s*([0-9]{1,9})\\b");
 
   /** Lets the client's own timeout come first, which tells that there was no connection. */
   private static final Duration GRACE = Duration.ofMillis(500);
@@ -44,18 +53,24 @@ final class HubHttp implements AutoCloseable {
   private final SSLContext tls;
 
   /** By their timeouts for a connection. */
-  private final Map<Duration, HttpClient> clients = new ConcurrentHashMap<>();
+  private final Map<Duration, HttpClient> clients;
 
   /**
    * The last response to a request.
    *
    * @param fromHub false if a redirect led to another host
    * @param tag the file's hash according to the Hub; empty if it gave none
+   * @param address where the content is, after all redirects
    */
-  record Answer(int status, HttpHeaders headers, InputStream body, boolean fromHub, String tag)
+  record Answer(
+      int status, HttpHeaders headers, InputStream body, boolean fromHub, String tag, URI address)
       implements AutoCloseable {
     String header(String name) {
       return headers.firstValue(name).orElse("");
+    }
+
+    boolean hasContent() {
+      return status == 200 || status == 206;
     }
 
     /** The bytes that follow those of a partial file, which is cleared if all of them come. */
@@ -96,6 +111,20 @@ final class HubHttp implements AutoCloseable {
         new Proxies(Platform.current().network().proxy().map(settings::with).orElse(settings));
     allowProxyPassword(settings);
     this.tls = Certificates.context(settings);
+    this.clients = new ConcurrentHashMap<>();
+  }
+
+  private HubHttp(HubHttp withToken) {
+    this.endpoint = withToken.endpoint;
+    this.authorization = "";
+    this.proxies = withToken.proxies;
+    this.tls = withToken.tls;
+    this.clients = withToken.clients;
+  }
+
+  /** The same without the token. Closing one closes both. */
+  HubHttp anonymous() {
+    return new HubHttp(this);
   }
 
   private HttpClient newClient(Duration timeout) {
@@ -133,30 +162,19 @@ final class HubHttp implements AutoCloseable {
     return answer.status() + (reason.isEmpty() ? "" : " \"" + reason + "\"");
   }
 
+  /** The header Range for all bytes from one on. */
+  static String rangeFrom(long first) {
+    return first > 0 ? "bytes=" + first + "-" : "";
+  }
+
   /**
    * Sends one request.
    *
-   * @param path below the endpoint
-   * @param from the first byte that is wanted
+   * @param range the header Range; empty for all bytes
    * @param timeout for the response to begin, and for each read of its body
    * @throws TransferException if there is no response, or one that asks to try again
    */
-  Answer send(String method, String path, long from, Duration timeout) throws IOException {
-    return send(method, URI.create(endpoint + path), from, timeout);
-  }
-
-  /** Asks for the bytes from one offset to just before another. */
-  Answer get(String path, long from, long to, Duration timeout) throws IOException {
-    return send("GET", URI.create(endpoint + path), "bytes=" + from + "-" + (to - 1), timeout);
-  }
-
-  /** The same for an address on any host. */
-  Answer send(String method, URI address, long from, Duration timeout) throws IOException {
-    return send(method, address, from > 0 ? "bytes=" + from + "-" : "", timeout);
-  }
-
-  private Answer send(String method, URI address, String range, Duration timeout)
-      throws IOException {
+  Answer send(String method, URI address, String range, Duration timeout) throws IOException {
     URI target = address;
     String tag = "";
     for (int hop = 0; hop <= MAX_REDIRECTS; hop++) {
@@ -171,19 +189,23 @@ final class HubHttp implements AutoCloseable {
           method.equals("HEAD")
               && !tag.isEmpty()
               && headers.firstValue("X-Linked-Size").isPresent();
-      if (status == 407 || status == 408 || status == 429 || status >= 500) {
+      if (status == 407 || status == 408 || status == 429 || (status >= 500 && status != 501)) {
         response.body().close();
         throw failure(target, status, headers);
       }
-      if (!redirect || described) {
-        InputStream body = new TimedInput(response.body(), timeout, host(target));
-        return new Answer(redirect ? 200 : status, headers, body, isHub(target), tag);
+      InputStream body = new TimedInput(response.body(), timeout, host(target));
+      if (!redirect) {
+        return new Answer(status, headers, body, isHub(target), tag, target);
       }
-      response.body().close();
-      target = next(target, headers.firstValue("Location").orElse(""));
+      body.close();
+      URI next = next(target, headers.firstValue("Location").orElse(""));
+      if (described) {
+        return new Answer(200, headers, body, isHub(target), tag, next);
+      }
+      target = next;
     }
     throw new ModelFileException(
-        address + " redirects more than " + MAX_REDIRECTS + " times (expected a file)");
+        host(address) + " redirects more than " + MAX_REDIRECTS + " times (expected a file)");
   }
 
   private HttpResponse<InputStream> exchange(
@@ -242,7 +264,7 @@ final class HubHttp implements AutoCloseable {
   }
 
   /** All that messages show of an address, since the rest may be a signature or a password. */
-  private static String host(URI address) {
+  static String host(URI address) {
     return address.getHost() + (address.getPort() < 0 ? "" : ":" + address.getPort());
   }
 
@@ -251,52 +273,74 @@ final class HubHttp implements AutoCloseable {
       return new TransferException(
           "the proxy refuses the credentials (expected http://user:password@host:port in"
               + " HTTPS_PROXY)",
-          false,
+          Reach.BARRED,
           Duration.ZERO,
           null);
     }
-    String seconds = headers.firstValue("Retry-After").orElse("");
+    long seconds = retryAfter(headers.firstValue("Retry-After").orElse(""));
     String reason = status == 429 ? " (too many requests)" : "";
-    Matcher reset = RESET.matcher(headers.firstValue("RateLimit").orElse(""));
+    Matcher reset = RESET.matcher(String.join(",", headers.allValues("RateLimit")));
     if (status == 429 && reset.find()) {
-      seconds = reset.group(1);
+      seconds = Math.max(seconds, Long.parseLong(reset.group(1)));
       String token = hasToken() ? "" : "; the limit is higher with a token in HF_TOKEN";
       reason = " (too many requests for the next " + seconds + " s" + token + ")";
     }
     return new TransferException(
         host(target) + " answers " + status + reason,
-        true,
-        Duration.ofSeconds(seconds.matches("[0-9]{1,9}") ? Long.parseLong(seconds) : 0),
+        Reach.SERVER,
+        Duration.ofSeconds(Math.min(seconds, LONGEST_PAUSE_SECONDS)),
         null);
+  }
+
+  /** The header has seconds or a date; 0 if it has neither. */
+  private static long retryAfter(String header) {
+    if (header.matches("[0-9]{1,9}")) {
+      return Long.parseLong(header);
+    }
+    try {
+      Instant date = DateTimeFormatter.RFC_1123_DATE_TIME.parse(header, Instant::from);
+      return Math.max(0, date.getEpochSecond() - Instant.now().getEpochSecond());
+    } catch (DateTimeParseException e) {
+      return 0;
+    }
   }
 
   private static TransferException failure(URI target, @Nullable URI proxy, IOException e) {
     String route = proxy == null ? "" : " through the proxy " + host(proxy);
     String socks = Proxies.socksProblem(proxy, String.valueOf(e.getMessage()));
     if (socks != null) {
-      return new TransferException(host(target) + route + ": " + socks, false, Duration.ZERO, e);
+      return new TransferException(
+          host(target) + route + ": " + socks, Reach.NOWHERE, Duration.ZERO, e);
     }
     String reason =
         switch (e) {
           case HttpConnectTimeoutException timeout when proxy == null ->
               "no answer in time; if this network needs a proxy, name it in HTTPS_PROXY";
           case HttpTimeoutException timeout -> "no answer in time";
-          case SSLHandshakeException tls ->
+          case SSLHandshakeException tls when has(e, CertificateException.class) ->
               "no trusted connection ("
                   + tls.getMessage()
                   + "); SSL_CERT_FILE can name a file with more CA certificates";
-          case ConnectException connect -> isUnknownHost(e) ? "unknown host" : "no connection";
+          case ConnectException connect ->
+              has(e, UnresolvedAddressException.class) ? "unknown host" : "no connection";
           default -> String.valueOf(e.getMessage());
         };
-    boolean connected =
-        !(e instanceof ConnectException
-            || e instanceof HttpConnectTimeoutException
-            || e instanceof SSLHandshakeException);
-    return new TransferException(host(target) + route + ": " + reason, connected, Duration.ZERO, e);
+    return new TransferException(host(target) + route + ": " + reason, reach(e), Duration.ZERO, e);
   }
 
-  private static boolean isUnknownHost(@Nullable Throwable t) {
-    return t != null && (t instanceof UnresolvedAddressException || isUnknownHost(t.getCause()));
+  private static Reach reach(IOException failure) {
+    return switch (failure) {
+      case SSLHandshakeException e when has(e, CertificateException.class) -> Reach.BARRED;
+      case SSLHandshakeException _ -> Reach.HOST;
+      case HttpConnectTimeoutException _ -> Reach.NOWHERE;
+      case ConnectException e when has(e, UnresolvedAddressException.class) -> Reach.NOWHERE;
+      case ConnectException _ -> Reach.HOST;
+      default -> Reach.SERVER;
+    };
+  }
+
+  private static boolean has(@Nullable Throwable t, Class<? extends Throwable> cause) {
+    return t != null && (cause.isInstance(t) || has(t.getCause(), cause));
   }
 
   @Override

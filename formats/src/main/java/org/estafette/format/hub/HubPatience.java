@@ -2,40 +2,74 @@ package org.estafette.format.hub;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.estafette.format.download.Retries;
+import org.estafette.format.hub.TransferException.Reach;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 
-/** Waits for the Hub twice as long each time, or as long as it asks, and gives up after some. */
-record HubPatience(Predicate<TransferException> passing, Consumer<Notice> notices)
-    implements Retries.Patience {
-  private static final int ATTEMPTS = 6;
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
+/** Waits for the Hub twice as long each time, or as long as it asks, and gives up after a time. */
+final class HubPatience implements Retries.Patience {
+  /** For a request that there is no way around. The Hub counts them in windows of five minutes. */
+  static final Duration LONG = Duration.ofMinutes(10);
 
-  /** The Hub counts requests in windows of five minutes. */
-  private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
+  /** If the cache or another machine can stand in for the Hub. */
+  static final Duration BRIEF = Duration.ofSeconds(3);
 
-  /** Retries after every failure of the network or the server. */
-  static Retries retries(Consumer<Notice> notices) {
-    return new Retries(new HubPatience(_ -> true, notices));
+  private static final Duration FIRST_PAUSE = Duration.ofSeconds(1).dividedBy(16);
+
+  /** As in huggingface_hub. */
+  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(8);
+
+  /** A signed address may expire on its way, but not so often in a row. */
+  static final int STORAGE_REFUSALS = 9;
+
+  private final Duration limit;
+  private final Reach least;
+  private final Consumer<Notice> notices;
+  private int refusals;
+
+  /**
+   * @param least a request that has not got so far is not repeated
+   */
+  HubPatience(Duration limit, Reach least, Consumer<Notice> notices) {
+    this.limit = limit;
+    this.least = least;
+    this.notices = notices;
+  }
+
+  /** The pause after so many failures in a row, of which this is the last. */
+  static Duration pause(IOException failure, int failures) {
+    Duration doubled = FIRST_PAUSE.multipliedBy(1L << Math.min(failures - 1, Byte.SIZE));
+    Duration own = Collections.min(List.of(doubled, LONGEST_PAUSE));
+    return failure instanceof TransferException transfer
+        ? Collections.max(List.of(own, transfer.pause()))
+        : own;
   }
 
   @Override
   public Duration after(IOException failure, int failures, Duration failingFor) throws IOException {
-    if (!(failure instanceof TransferException transfer) || !passing.test(transfer)) {
+    Duration pause = pause(failure, failures);
+    if (!(failure instanceof TransferException transfer)
+        || !transfer.reached(least)
+        || failingFor.plus(pause).compareTo(limit) > 0) {
       throw failure;
     }
-    Duration pause = FIRST_PAUSE.multipliedBy(1L << (failures - 1));
-    if (transfer.pause().compareTo(pause) > 0) {
-      pause = transfer.pause();
-    }
-    if (failures == ATTEMPTS || pause.compareTo(LONGEST_PAUSE) > 0) {
+    refusals = transfer.reached(Reach.STORAGE) ? (failures == 1 ? 0 : refusals) + 1 : 0;
+    if (refusals == STORAGE_REFUSALS) {
       throw failure;
     }
-    String when = pause.toSeconds() == 0 ? "" : " in " + pause.toSeconds() + " s";
-    notices.accept(Notice.of(Label.DOWNLOAD, failure.getMessage() + "; trying again" + when));
+    if (Integer.bitCount(failures) == 1 || !transfer.pause().isZero()) {
+      String when = pause.toSeconds() == 0 ? "" : " in " + pause.toSeconds() + " s";
+      String end =
+          pause.compareTo(LONGEST_PAUSE) < 0
+              ? ""
+              : ", and for up to " + (limit.minus(failingFor).toMinutes() + 1) + " min";
+      notices.accept(
+          Notice.of(Label.DOWNLOAD, failure.getMessage() + "; trying again" + when + end));
+    }
     return pause;
   }
 }

@@ -17,7 +17,7 @@ import org.estafette.format.download.Retries;
 import org.estafette.format.hub.HubHttp.Answer;
 
 /**
- * Lists all files of a commit, page by page.
+ * Lists all files below a folder of a commit, page by page.
  *
  * <p>The Hub may cut a commit's own list at 1,000 files. If a mirror has no full list, the user is
  * told, and the files that were named are used.
@@ -32,9 +32,14 @@ final class HubTree {
   private static final Pattern NEXT = Pattern.compile("<([^<>]*)>[^<]*\\brel=\"?next\\b");
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  private final HubHttp http;
-  private final HubSettings settings;
-  private final String path;
+  /** Sends one request. */
+  @FunctionalInterface
+  interface Server {
+    Answer get(URI address) throws IOException;
+  }
+
+  private final Server server;
+  private final String tree;
   private final Retries retries;
 
   /**
@@ -43,32 +48,30 @@ final class HubTree {
   private record Page(Map<String, Long> files, String next) {}
 
   /**
-   * @param path of the commit's tree, below the endpoint
+   * @param tree the address of the folder's tree
    */
-  HubTree(HubHttp http, HubSettings settings, String path, Retries retries) {
-    this.http = http;
-    this.settings = settings;
-    this.path = path;
+  HubTree(Server server, String tree, Retries retries) {
+    this.server = server;
+    this.tree = tree;
     this.retries = retries;
   }
 
   /**
-   * The paths of the files; empty if the server has no such list, or one that does not end.
+   * The sizes of the files by their paths, with −1 if the server does not tell. Empty if it has no
+   * such list, or one that does not end.
    *
    * @throws TransferException if a later attempt may get them
    */
-  Optional<Set<String>> files() throws IOException {
-    return sizes().map(Map::keySet);
-  }
-
-  /** The same with their sizes, which are −1 if the server does not tell. */
   Optional<Map<String, Long>> sizes() throws IOException {
     Map<String, Long> files = new HashMap<>();
     Set<String> asked = new HashSet<>();
     long chars = 0;
     String query = FIRST;
     while (asked.add(query) && asked.size() <= MAX_PAGES && chars <= MAX_NAME_CHARS) {
-      Optional<Page> page = page(query);
+      URI address = HubSettings.address(tree + "?" + query);
+      boolean first = asked.size() == 1;
+      Optional<Page> page =
+          address == null ? Optional.empty() : retries.get(() -> read(address, first));
       if (page.isEmpty()) {
         break;
       }
@@ -84,28 +87,30 @@ final class HubTree {
     return Optional.empty();
   }
 
-  private Optional<Page> page(String query) throws IOException {
-    URI address = HubSettings.address(http.endpoint() + path + "?" + query);
-    if (address == null) {
-      return Optional.empty();
-    }
-    try {
-      return retries.get(() -> read(address));
-    } catch (TransferException e) {
-      // A mirror may fail on a route that it does not know.
-      if (query.equals(FIRST) && settings.isMirror() && e.pause().isZero()) {
-        return Optional.empty();
+  /** A server that has given one page has such lists, so it is in trouble if it gives no more. */
+  private Optional<Page> read(URI address, boolean first) throws IOException {
+    try (Answer answer = server.get(address)) {
+      if (first && answer.header("X-Error-Code").equals("EntryNotFound")) {
+        return Optional.of(new Page(Map.of(), ""));
       }
-      throw e;
+      if (answer.status() != 200) {
+        if (first) {
+          return Optional.empty();
+        }
+        throw new TransferException("a page of the list of files has " + answer.status(), null);
+      }
+      byte[] body = answer.body().readNBytes(MAX_PAGE_BYTES);
+      Optional<Page> page = parse(body, String.join(",", answer.headers().allValues("Link")));
+      if (page.isEmpty() && (!first || body.length == 0 || body[0] == '[')) {
+        throw new TransferException("the list of files has arrived incomplete", null);
+      }
+      return page;
     }
   }
 
-  private Optional<Page> read(URI address) throws IOException {
-    try (Answer answer = http.send("GET", address, 0, settings.answerTimeout())) {
-      if (answer.status() != 200) {
-        return Optional.empty();
-      }
-      JsonNode entries = JSON.readTree(answer.body().readNBytes(MAX_PAGE_BYTES));
+  private static Optional<Page> parse(byte[] body, String links) throws IOException {
+    try {
+      JsonNode entries = JSON.readTree(body);
       if (!entries.isArray()) {
         return Optional.empty();
       }
@@ -115,7 +120,7 @@ final class HubTree {
           files.put(entry.path("path").asText(), entry.path("size").asLong(-1));
         }
       }
-      Matcher next = NEXT.matcher(String.join(",", answer.headers().allValues("Link")));
+      Matcher next = NEXT.matcher(links);
       return Optional.of(new Page(files, next.find() ? next.group(1) : ""));
     } catch (JsonProcessingException | CharConversionException e) {
       return Optional.empty();

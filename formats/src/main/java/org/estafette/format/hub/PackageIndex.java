@@ -17,6 +17,7 @@ import org.estafette.format.download.PartialFile;
 import org.estafette.format.download.Retries;
 import org.estafette.format.download.Transfer;
 import org.estafette.format.hub.HubHttp.Answer;
+import org.estafette.format.hub.TransferException.Reach;
 import org.estafette.notice.Notice;
 import org.estafette.platform.Sha256;
 
@@ -25,6 +26,7 @@ import org.estafette.platform.Sha256;
  */
 public final class PackageIndex {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final int ATTEMPTS = 8;
   private static final int MAX_PAGE_BYTES = 64 << 20;
 
   /**
@@ -60,7 +62,7 @@ public final class PackageIndex {
     String login = Objects.requireNonNullElse(Proxies.authorization(index), "");
     URI open = URI.create(index.toString().replaceFirst("//[^/]*@", "//"));
     try (HubHttp http = new HubHttp(settings, open, login)) {
-      Retries retries = HubPatience.retries(notices);
+      Retries retries = retries(notices);
       URI page = URI.create(open + "/" + wheel.name().split("-", -1)[0] + "/");
       URI file = retries.get(() -> link(http, page, wheel));
       Path partial = target.resolveSibling(target.getFileName() + ".partial");
@@ -72,6 +74,17 @@ public final class PackageIndex {
     } catch (UncheckedIOException e) {
       throw Objects.requireNonNull(e.getCause());
     }
+  }
+
+  /** Somebody watches an installation, and would rather hear of a failure than wait for long. */
+  private static Retries retries(Consumer<Notice> notices) {
+    HubPatience patience = new HubPatience(HubPatience.LONG, Reach.NOWHERE, notices);
+    return new Retries((failure, failures, failingFor) -> {
+      if (failures == ATTEMPTS) {
+        throw failure;
+      }
+      return patience.after(failure, failures, failingFor);
+    });
   }
 
   private static URI link(HubHttp http, URI page, Wheel wheel) throws IOException {
@@ -97,7 +110,7 @@ public final class PackageIndex {
   }
 
   private static Answer get(HubHttp http, URI address, long from) throws IOException {
-    Answer answer = http.send("GET", address, from, TIMEOUT);
+    Answer answer = http.send("GET", address, HubHttp.rangeFrom(from), TIMEOUT);
     if (answer.status() != 200 && answer.status() != 206) {
       answer.close();
       throw new IOException(address.getHost() + " answers " + answer.status());

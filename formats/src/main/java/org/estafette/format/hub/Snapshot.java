@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.estafette.format.ModelFileException;
@@ -28,6 +29,21 @@ public final class Snapshot {
   interface Source {
     /** The commit's files; null if only the cache is used. */
     @Nullable Set<String> files() throws IOException;
+
+    /** The same, but null too if listing them takes more than one request. */
+    default @Nullable Set<String> fewFiles() throws IOException {
+      return null;
+    }
+
+    /** As {@link HubApi#files}; null if only the cache is used. */
+    default @Nullable Map<String, Long> filesBelow(String folder) throws IOException {
+      return null;
+    }
+
+    /** Whether the commit has a file, without listing all; null if only the cache is used. */
+    default @Nullable Boolean has(String file) throws IOException {
+      return null;
+    }
 
     void fetch(List<String> files) throws IOException;
   }
@@ -65,6 +81,22 @@ public final class Snapshot {
     return listed != null && listed.contains(file);
   }
 
+  /** As {@link #has}, for a commit that may have too many files to list. */
+  boolean hasAmongMany(String file) throws IOException {
+    if (isCached(file)) {
+      return true;
+    }
+    Boolean there = cache.lacks(name.revision(), file) ? null : source.has(file);
+    if (there != null && !there) {
+      cache.setLacking(name.revision(), file);
+    }
+    return there != null && there;
+  }
+
+  Source source() {
+    return source;
+  }
+
   /** Whether the name of one of the commit's files ends like this; false without the Hub. */
   public boolean hasAny(String ending) throws IOException {
     Set<String> all = files();
@@ -72,7 +104,7 @@ public final class Snapshot {
   }
 
   /** The commit's files; null without the Hub. */
-  @Nullable Set<String> files() throws IOException {
+  private @Nullable Set<String> files() throws IOException {
     if (listed == null) {
       listed = source.files();
     }
@@ -107,11 +139,18 @@ public final class Snapshot {
    * @throws ModelFileException if one is missing, before any is fetched
    */
   public void fetch(Collection<String> files) throws IOException {
-    List<String> needed = new ArrayList<>();
     for (String file : files) {
       if (!has(file)) {
         throw missing(file, "");
       }
+    }
+    fetchListed(files);
+  }
+
+  /** The same for files that the commit is known to have. */
+  void fetchListed(Collection<String> files) throws IOException {
+    List<String> needed = new ArrayList<>();
+    for (String file : files) {
       if (!isCached(file)) {
         needed.add(file);
       }

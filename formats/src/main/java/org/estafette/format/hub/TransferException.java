@@ -8,26 +8,40 @@ import org.jspecify.annotations.Nullable;
 final class TransferException extends IOException {
   private static final long serialVersionUID = 1;
 
-  private final boolean connected;
+  /** How far a request has got. */
+  enum Reach {
+    /** A proxy refuses the password, or a certificate is not trusted. Waiting does not help. */
+    BARRED,
+    /** Nothing answers, as on a machine without a network. */
+    NOWHERE,
+    /** The host is known, but takes no connection. */
+    HOST,
+    /** The server has taken the request. */
+    SERVER,
+    /** The host that stores a file refuses the address that the Hub has signed. */
+    STORAGE
+  }
+
+  private final Reach reach;
   private final Duration pause;
 
   /**
-   * @param connected whether the server was reached at all
-   * @param pause how long it asked to be left alone
+   * @param pause how long the server asked to be left alone
    */
-  TransferException(String message, boolean connected, Duration pause, @Nullable Throwable cause) {
+  TransferException(String message, Reach reach, Duration pause, @Nullable Throwable cause) {
     super(message, cause);
-    this.connected = connected;
+    this.reach = reach;
     this.pause = pause;
   }
 
   /** A transfer that broke off. */
   TransferException(String message, @Nullable Throwable cause) {
-    this(message, true, Duration.ZERO, cause);
+    this(message, Reach.SERVER, Duration.ZERO, cause);
   }
 
-  boolean connected() {
-    return connected;
+  /** Whether the request has got at least so far. */
+  boolean reached(Reach least) {
+    return reach.compareTo(least) >= 0;
   }
 
   Duration pause() {

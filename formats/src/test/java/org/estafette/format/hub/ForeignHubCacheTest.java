@@ -40,7 +40,7 @@ final class ForeignHubCacheTest {
       Map<String, String> variables =
           Map.of("HF_ENDPOINT", hub.address(), "HF_HOME", dir.toString(), "no_proxy", "*");
       hub.faults.add(LocalHub.Fault.DAMAGE);
-      try (HubApi api = new HubApi(new HubSettings(variables::get), _ -> {})) {
+      try (HubApi api = new HubApi(new HubSettings(variables::get), HubPatience.LONG, _ -> {})) {
         for (int revision = 0; revision < 2; revision++) {
           String commit = hub.publish("org/tiny", "main", published);
           new Downloader(name.at(commit), api, cache, silent, true).fetch(List.of(WEIGHTS));

@@ -13,12 +13,12 @@ import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
-import org.estafette.format.download.Retries;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -108,7 +108,7 @@ final class HubTreeTest {
     new Hub(settings, new PrintStream(screen, true, UTF_8), false)
         .fetch(
             new HubName("org/large", "main", true),
-            snapshot -> names.addAll(new DataSetFiles(snapshot).names()));
+            snapshot -> names.addAll(new DataSetFiles(snapshot).names(List.of(""))));
     return names;
   }
 
@@ -138,7 +138,7 @@ final class HubTreeTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"404, []", "401, []", "200, <html>", "200, {}"})
+  @CsvSource({"404, []", "501, []", "401, []", "200, <html>", "200, {}"})
   void aMirrorWithoutTreesShouldServeWhatItLists(int status, String body) throws IOException {
     tree = x -> send(x, status, body);
     siblings = 0;
@@ -149,10 +149,14 @@ final class HubTreeTest {
   }
 
   @Test
-  void aMirrorThatFailsOnTreesShouldHaveNone() throws IOException {
-    tree = x -> send(x, 501, "[]");
-    try (HubHttp http = new HubHttp(settings)) {
-      assertThat(new HubTree(http, settings, TREE, Retries.none()).files()).isEmpty();
+  void aMirrorShouldHaveNoTreesIfItFailsOnThemForLongButAnswersOtherwise() throws IOException {
+    tree = x -> send(x, 500, "[]");
+    HubName name = new HubName("org/large", COMMIT, true);
+    try (HubApi api = new HubApi(settings, Duration.ZERO, _ -> {})) {
+      assertThat(api.sizes(name, "")).isEmpty();
+      server.removeContext(API + "/revision");
+      server.createContext(API + "/revision", tree);
+      assertThatThrownBy(() -> api.sizes(name, "")).isInstanceOf(TransferException.class);
     }
   }
 

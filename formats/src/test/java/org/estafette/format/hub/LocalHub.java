@@ -26,18 +26,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.estafette.format.download.Retries;
 
 /**
  * A Hub on the loopback interface. It answers for files itself, as a mirror does, or redirects as
- * the Hub does: to itself for small files, and to a second server for weights.
+ * the Hub does: to itself for small files, and to a second server for weights and shards.
  */
 public final class LocalHub implements AutoCloseable {
   public static final String TOKEN = "hf_secret";
 
   /** The Hub refuses it, whatever is asked for. */
-  static final String EXPIRED_TOKEN = "hf_expired_secret";
+  public static final String EXPIRED_TOKEN = "hf_expired_secret";
 
   /** What happens to a download of weights. */
   enum Fault {
@@ -51,9 +52,36 @@ public final class LocalHub implements AutoCloseable {
     NO_RANGES
   }
 
-  record Request(String method, String path, Headers headers, boolean toStorage) {}
+  /** What may happen to any request. */
+  public enum Trouble {
+    NONE,
+    UNAVAILABLE,
+    TIMED_OUT,
+    LIMITED,
+    RESET,
+    /** Half of the body comes. */
+    CUT,
+    /** A page about maintenance, with the status 200. */
+    PAGE,
+    FORBIDDEN
+  }
 
-  final List<Request> requests = new CopyOnWriteArrayList<>();
+  public record Request(String method, String path, Headers headers, boolean toStorage) {}
+
+  private static final int PAGE = 1000;
+
+  static {
+    // Or each answer waits for a delayed ACK.
+    System.setProperty("sun.net.httpserver.nodelay", "true");
+  }
+
+  /** Decides on each request, once it is among the {@link #requests}. */
+  public volatile Function<Request, Trouble> trouble = _ -> Trouble.NONE;
+
+  /** Raising it lets all signed addresses expire. */
+  public final AtomicLong signature = new AtomicLong();
+
+  public final List<Request> requests = new CopyOnWriteArrayList<>();
   final Queue<Fault> faults = new ConcurrentLinkedQueue<>();
 
   /** The bytes of files that it has sent. */
@@ -92,7 +120,7 @@ public final class LocalHub implements AutoCloseable {
     return "http://127.0.0.1:" + server.getAddress().getPort();
   }
 
-  String address() {
+  public String address() {
     return address(hub);
   }
 
@@ -131,8 +159,13 @@ public final class LocalHub implements AutoCloseable {
             folder.relativize(file).toString().replace('\\', '/'), Files.readAllBytes(file));
       }
     }
+    return publish(repository, revision, content);
+  }
+
+  /** The same for contents by their paths. */
+  public String publish(String repository, String revision, Map<String, byte[]> content) {
     String commit = hash("SHA-1", "commit " + files.size(), new byte[0]);
-    files.put(commit, content);
+    files.put(commit, new TreeMap<>(content));
     commits.put(repository + "@" + revision, commit);
     commits.put(repository + "@" + commit, commit);
     return commit;
@@ -169,12 +202,67 @@ public final class LocalHub implements AutoCloseable {
 
   private void answer(HttpExchange x, boolean isStorage) throws IOException {
     String path = x.getRequestURI().getPath();
-    requests.add(new Request(x.getRequestMethod(), path, x.getRequestHeaders(), isStorage));
+    Request request = new Request(x.getRequestMethod(), path, x.getRequestHeaders(), isStorage);
+    requests.add(request);
+    Trouble now = isStorage && !isSigned(x) ? Trouble.FORBIDDEN : trouble.apply(request);
+    switch (now) {
+      case NONE, CUT -> answer(x, path, isStorage, now == Trouble.CUT);
+      case UNAVAILABLE -> refuse(x, 503, "");
+      case TIMED_OUT -> refuse(x, 408, "");
+      case FORBIDDEN -> refuse(x, 403, "");
+      case RESET -> x.close();
+      case PAGE -> body(x, "<html>Back soon</html>".getBytes(UTF_8), false);
+      case LIMITED -> {
+        x.getResponseHeaders().set("Retry-After", "1");
+        refuse(x, 429, "");
+      }
+    }
+  }
+
+  /** As on the Hub, an address that was asked for with a range holds for that range alone. */
+  private boolean isSigned(HttpExchange x) {
+    String query = x.getRequestURI().getQuery();
+    return query.equals(signed(null)) || query.equals(signed(x));
+  }
+
+  private String signed(HttpExchange x) {
+    String range = x == null ? null : x.getRequestHeaders().getFirst("Range");
+    return "signature=" + signature + (range == null ? "" : "&" + range);
+  }
+
+  private static void body(HttpExchange x, byte[] body, boolean cut) throws IOException {
+    boolean head = x.getRequestMethod().equals("HEAD");
+    x.sendResponseHeaders(200, head ? -1 : cut ? 0 : body.length);
+    if (!head) {
+      x.getResponseBody().write(body, 0, cut ? body.length / 2 : body.length);
+    }
+    x.close();
+  }
+
+  private static void tree(HttpExchange x, Map<String, byte[]> all, String folder, boolean cut)
+      throws IOException {
+    String query = x.getRequestURI().getQuery();
+    int from = query.startsWith("cursor=") ? Integer.parseInt(query.substring(7)) : 0;
+    var entries =
+        all.entrySet().stream()
+            .filter(file -> file.getKey().startsWith(folder))
+            .map(f -> Map.of("type", "file", "path", f.getKey(), "size", f.getValue().length))
+            .skip(from)
+            .toList();
+    if (entries.size() > PAGE) {
+      x.getResponseHeaders().set("Link", "</?cursor=" + (from + PAGE) + ">; rel=\"next\"");
+    }
+    body(x, new ObjectMapper().writeValueAsBytes(entries.stream().limit(PAGE).toList()), cut);
+  }
+
+  private void answer(HttpExchange x, String path, boolean isStorage, boolean cut)
+      throws IOException {
     boolean listing = path.startsWith("/api/");
     boolean redirected = path.startsWith("/stored/");
     String rest = path.replaceFirst("^/(api/(models/)?|stored/)?", "");
     String kind = rest.startsWith("datasets/") ? "datasets/" : "";
-    String[] parts = rest.substring(kind.length()).split("/", listing ? 4 : 5);
+    String[] parts =
+        rest.substring(kind.length()).split("/", listing && !rest.contains("/tree/") ? 4 : 5);
     String repository = kind + parts[0] + "/" + parts[1];
     String commit = commits.get(repository + "@" + parts[3]);
     if (("Bearer " + EXPIRED_TOKEN).equals(x.getRequestHeaders().getFirst("Authorization"))) {
@@ -185,8 +273,11 @@ public final class LocalHub implements AutoCloseable {
     } else if (commit == null) {
       boolean known = commits.containsKey(repository + "@main");
       refuse(x, known || !redirects ? 404 : 401, known ? "RevisionNotFound" : "RepoNotFound");
+    } else if (listing && parts[2].equals("tree")) {
+      tree(x, files.get(commit), parts.length == 4 ? "" : parts[4] + "/", cut);
     } else if (listing) {
-      var siblings = files.get(commit).keySet().stream().map(f -> Map.of("rfilename", f)).toList();
+      var siblings =
+          files.get(commit).keySet().stream().limit(PAGE).map(f -> Map.of("rfilename", f)).toList();
       byte[] json =
           new ObjectMapper()
               .writeValueAsBytes(
@@ -197,15 +288,15 @@ public final class LocalHub implements AutoCloseable {
                       siblings,
                       "gated",
                       gated.contains(repository) ? "manual" : false));
-      x.sendResponseHeaders(200, json.length);
-      x.getResponseBody().write(json);
-      x.close();
+      body(x, json, cut);
     } else if (gated.contains(repository)
         && !isStorage
         && !("Bearer " + TOKEN).equals(x.getRequestHeaders().getFirst("Authorization"))) {
       refuse(x, 401, "GatedRepo");
+    } else if (!files.get(commit).containsKey(parts[4])) {
+      refuse(x, 404, "EntryNotFound");
     } else {
-      file(x, parts[4], files.get(commit).get(parts[4]), redirected);
+      file(x, parts[4], files.get(commit).get(parts[4]), redirected, cut);
     }
   }
 
@@ -217,15 +308,15 @@ public final class LocalHub implements AutoCloseable {
     x.close();
   }
 
-  private void file(HttpExchange x, String name, byte[] content, boolean redirected)
+  private void file(HttpExchange x, String name, byte[] content, boolean redirected, boolean cut)
       throws IOException {
     Headers headers = x.getResponseHeaders();
-    boolean large = name.endsWith(".safetensors");
+    boolean large = name.endsWith(".safetensors") || name.contains("shard");
     String tag = '"' + tag(name, content) + '"';
     boolean redirect = redirects && !redirected;
     if (redirect) {
       String path = "/stored" + x.getRequestURI().getRawPath();
-      headers.set("Location", large ? address(storage) + path + "?signature=1" : path);
+      headers.set("Location", large ? address(storage) + path + "?" + signed(x) : path);
       if (large) {
         headers.set("X-Linked-Etag", tag);
         headers.set("X-Linked-Size", String.valueOf(content.length));
@@ -234,7 +325,7 @@ public final class LocalHub implements AutoCloseable {
       headers.set("ETag", large && redirects ? "\"of-the-storage\"" : tag);
       headers.set("Content-Length", String.valueOf(content.length));
     } else {
-      send(x, content.clone(), large ? faults.poll() : null);
+      send(x, content.clone(), cut ? Fault.CUT : large ? faults.poll() : null);
       return;
     }
     if (large) {
@@ -264,7 +355,7 @@ public final class LocalHub implements AutoCloseable {
                 ? content.length
                 : Math.min(content.length, Integer.parseInt(ends[1]) + 1))
             - from;
-    sent.addAndGet(length);
+    sent.addAndGet(fault == Fault.CUT ? length / 2 : length);
     if (range != null) {
       x.getResponseHeaders()
           .set("Content-Range", "bytes " + from + "-" + (from + length - 1) + "/" + content.length);

@@ -1,6 +1,7 @@
 package org.estafette.training.files;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.time.Duration;
@@ -8,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.Dataset;
@@ -159,8 +161,15 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, String tokens, 
       throws IOException {
     return StreamSection.of(config).enabled()
         && config.typed(Part.DATA.setting)
-        && !retries.get(
-            () -> StreamedCorpus.isCopy(new ConfiguredFiles(config).request(), source::open));
+        && !retries.get(() -> isCopy(config, source));
+  }
+
+  private static boolean isCopy(RunConfig config, FileSource source) throws IOException {
+    try {
+      return StreamedCorpus.isCopy(new ConfiguredFiles(config).request(), source::open);
+    } catch (UncheckedIOException e) {
+      throw Objects.requireNonNull(e.getCause());
+    }
   }
 
   /** It is read whole, and a share of it is held out, unless the node says otherwise. */

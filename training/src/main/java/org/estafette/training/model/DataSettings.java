@@ -17,6 +17,7 @@ import org.estafette.format.data.HubData;
 import org.estafette.format.data.SplitUse;
 import org.estafette.format.data.StreamedCorpus;
 import org.estafette.format.data.UnreadableDataException;
+import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
 import org.estafette.training.config.DataSection;
@@ -79,7 +80,7 @@ public final class DataSettings {
   }
 
   /** Whether a new run streams its text. This comes before all that would fetch it. */
-  public static Settings streaming(Request request) {
+  public static Settings streaming(Request request) throws IOException {
     RunConfig config = request.resolve();
     StreamSection keys = StreamSection.of(config);
     if (keys.mode().equals("off") || !namesText(config)) {
@@ -102,14 +103,23 @@ public final class DataSettings {
   }
 
   /** Runs of earlier releases keep their order of samples, unless their text is very large. */
-  private static boolean gainsFromStreaming(RunConfig config, RunConfig streamed) {
+  private static boolean gainsFromStreaming(RunConfig config, RunConfig streamed)
+      throws IOException {
     boolean fromScratch =
         !BaseSettings.architecture(config).isEmpty() && config.model().init().isEmpty();
     long bytes = fromScratch ? STREAMED_FROM_SCRATCH : STREAMED;
     return config.tuned()
         && config.hasDefault(RULES)
         && Planner.refusals(streamed, Facts.of(Circumstance.OPEN_LENGTH)).isEmpty()
-        && StreamedCorpus.suits(request(config, false), bytes);
+        && StreamedCorpus.suits(
+            request(config, false, ReadProgress.NONE, DataSettings::showWait), bytes);
+  }
+
+  /** The run has no screen yet. All else that a look at its data finds is said when it opens it. */
+  private static void showWait(Notice notice) {
+    if (notice.label() == Label.WAITING) {
+      Notices.printer(System.err).accept(notice);
+    }
   }
 
   /** The rules that the data of a measurement needs. */

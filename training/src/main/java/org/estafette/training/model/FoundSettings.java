@@ -24,7 +24,7 @@ public final class FoundSettings {
   }
 
   /** Settles whether a new run streams its text. */
-  public static Request withStreaming(Request request) {
+  public static Request withStreaming(Request request) throws IOException {
     return request.withFound(DataSettings.streaming(request));
   }
 
