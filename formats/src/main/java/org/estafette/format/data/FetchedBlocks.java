@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.estafette.cache.Sizes;
+import org.estafette.format.chat.VisibleText;
 import org.estafette.format.download.Retries;
 
 /** Fetches blocks as tokens from a coordinator, in parts unless somebody waits. Thread-safe. */
@@ -19,6 +20,9 @@ final class FetchedBlocks {
 
   /** Attempts in a row that bring nothing, after which the user is told why. */
   private static final int ATTEMPTS = 10;
+
+  /** After so many answers that it has no such block, the coordinator is believed. */
+  private static final int REFUSALS = 3;
 
   private final StreamedCorpus.Coordinator coordinator;
   private final int width;
@@ -56,7 +60,7 @@ final class FetchedBlocks {
           failures = 0;
         } catch (RangeFile.Outage e) {
           failures = arrival.length > before ? 0 : failures + 1;
-          if (failures > ATTEMPTS) {
+          if (failures > ATTEMPTS || e.isLasting()) {
             throw e;
           }
           Retries.sleep(ASK_AGAIN);
@@ -71,6 +75,7 @@ final class FetchedBlocks {
     private final OutputStream out;
     private final long most;
     private long length;
+    private int refusals;
 
     Arrival(String name, OutputStream out, long most) {
       this.name = name;
@@ -117,12 +122,16 @@ final class FetchedBlocks {
         throw unavailable(e);
       }
     }
-  }
 
-  private RangeFile.Outage unavailable(IOException cause) {
-    if (cause instanceof FileNotFoundException) {
-      servesParts = false;
+    private RangeFile.Outage unavailable(IOException cause) {
+      if (cause instanceof FileNotFoundException) {
+        servesParts = false;
+        if (++refusals == REFUSALS) {
+          return new RangeFile.Outage(
+              "from the coordinator", VisibleText.messageOf(cause), true, cause);
+        }
+      }
+      return new RangeFile.Outage("the coordinator does not send it: " + cause.getMessage(), cause);
     }
-    return new RangeFile.Outage("the coordinator does not send it: " + cause.getMessage(), cause);
   }
 }

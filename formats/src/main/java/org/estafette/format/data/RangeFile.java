@@ -33,7 +33,7 @@ record RangeFile(String name, long size, long changed, DataFile format, Ranges r
 
     Outage(String message, @Nullable Throwable cause) {
       super(message, cause);
-      this.file = "";
+      this.file = "of the corpus";
       this.reason = message;
       this.lasting = false;
     }

@@ -46,7 +46,6 @@ public final class DataSetFiles {
   private final SortedMap<String, Long> known = new TreeMap<>();
 
   private final Set<String> listedFolders = new HashSet<>();
-  private boolean listed = true;
 
   public DataSetFiles(Snapshot snapshot) throws IOException {
     this.snapshot = snapshot;
@@ -126,7 +125,7 @@ public final class DataSetFiles {
     Map<String, Long> sizes = snapshot.source().filesBelow(folder);
     if (sizes == null) {
       addAll(cached());
-      listed = false;
+      snapshot.setGuessed();
     } else {
       CachedRepository.note(noteOf(folder), JSON.writeValueAsString(sizes));
       known.putAll(sizes);
@@ -167,12 +166,12 @@ public final class DataSetFiles {
 
   /** False if the names are only those that another program has left in the cache. */
   public boolean isListed() {
-    return listed;
+    return !snapshot.isGuessed();
   }
 
   /** The failure for something that is not among the {@link #names}. */
   public IOException lacking(String what) {
-    return listed ? new ModelFileException("it lacks " + what) : new NotCachedException(what);
+    return isListed() ? new ModelFileException("it lacks " + what) : new NotCachedException(what);
   }
 
   /** The {@code configs} of its README; missing if there are none. */

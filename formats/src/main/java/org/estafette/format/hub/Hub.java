@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.hub.HubApi.Listing;
 import org.estafette.format.hub.Snapshot.NotCachedException;
+import org.estafette.format.hub.TransferException.Reach;
 import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
@@ -162,20 +163,24 @@ public final class Hub {
       }
     }
     try (HubApi api = api()) {
-      boolean patient = cache.commit(name) == null;
+      boolean patient = hasStandIn || cache.commit(name) == null;
       while (true) {
         try {
           return online(name, cache, selection, api, patient);
         } catch (TransferException e) {
           String reason = "the Hub cannot be reached (" + e.getMessage() + ")";
           try {
-            return usedAlone(cached(name, cache, selection, reason), reason);
-          } catch (ModelFileException notCached) {
-            if (patient || hasStandIn || !e.reached(HubApi.worthWaiting(name))) {
-              throw new ModelFileException(String.valueOf(notCached.getMessage()), e);
+            Snapshot alone = cached(name, cache, selection, reason);
+            if (!alone.isGuessed() || patient || !e.reached(Reach.SERVER)) {
+              return usedAlone(alone, reason);
             }
-            patient = true; // The cache has only a part.
+          } catch (ModelFileException notCached) {
+            if (patient || !e.reached(HubApi.worthWaiting(name))) {
+              String message = hasStandIn ? reason : String.valueOf(notCached.getMessage());
+              throw new ModelFileException(message, e);
+            }
           }
+          patient = true; // The cache may have only a part.
         }
       }
     } catch (RefusalException e) {

@@ -196,6 +196,20 @@ final class HubApi implements AutoCloseable {
 
   /** As {@link HubTree#sizes}, for a folder that is empty or ends with a slash. */
   Optional<Map<String, Long>> sizes(HubName pinned, String folder) throws IOException {
+    while (true) {
+      Optional<Map<String, Long>> sizes = tree(pinned, folder);
+      try {
+        if (sizes.isEmpty()) {
+          listOnce(pinned); // A server has no such list only if it answers otherwise.
+        }
+        return sizes;
+      } catch (TransferException e) {
+        retries().get(() -> listOnce(pinned));
+      }
+    }
+  }
+
+  private Optional<Map<String, Long>> tree(HubName pinned, String folder) throws IOException {
     String below = folder.isEmpty() ? "" : "/" + encoded(folder.replaceFirst("/$", ""));
     String tree = api(pinned) + "/tree/" + pinned.revision() + below;
     boolean[] begun = {false};
@@ -214,9 +228,7 @@ final class HubApi implements AutoCloseable {
           || patience.equals(HubPatience.BRIEF)) {
         throw e;
       }
-      // A mirror may fail on a route that it does not know, but then it answers on others.
-      listOnce(pinned);
-      return Optional.empty();
+      return Optional.empty(); // A mirror may fail on a route that it does not know.
     }
   }
 

@@ -1,8 +1,10 @@
 package org.estafette.format.hub;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
+import java.net.SocketException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
@@ -323,6 +325,9 @@ final class HubHttp implements AutoCloseable {
                   + "); SSL_CERT_FILE can name a file with more CA certificates";
           case ConnectException connect ->
               has(e, UnresolvedAddressException.class) ? "unknown host" : "no connection";
+          case IOException closed
+              when has(e, EOFException.class) || has(e, SocketException.class) ->
+              "the connection broke off";
           default -> String.valueOf(e.getMessage());
         };
     return new TransferException(host(target) + route + ": " + reason, reach(e), Duration.ZERO, e);

@@ -2,6 +2,10 @@ package org.estafette.format.hub;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
 import java.util.function.Consumer;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.download.Retries;
@@ -75,10 +79,11 @@ final class RangePatience {
 
   private synchronized void tell(IOException failure, Duration failingFor, Duration wait) {
     if (wait.compareTo(due) >= 0) {
-      String since =
-          failingFor.toSeconds() == 0 ? "" : " (" + failingFor.toSeconds() + " s so far)";
+      String since = failingFor.toSeconds() == 0 ? "" : ", " + failingFor.toSeconds() + " s so far";
       notices.accept(
-          Notice.of(Label.WAITING, "for the Hub, because " + failure.getMessage() + since));
+          Notice.of(
+              Label.WAITING,
+              "for the Hub, because " + failure.getMessage() + " (" + now() + since + ")"));
       due = wait.multipliedBy(4).plusSeconds(10);
     }
   }
@@ -92,7 +97,13 @@ final class RangePatience {
     served = true;
     if (late && !due.equals(QUIET)) {
       due = QUIET;
-      notices.accept(Notice.note("the Hub answers again"));
+      notices.accept(Notice.note("the Hub answers again (" + now() + ")"));
     }
+  }
+
+  /** A run shows no notice twice, and each outage is to be seen. */
+  private static String now() {
+    return LocalTime.now(ZoneId.systemDefault())
+        .format(DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT));
   }
 }

@@ -24,6 +24,7 @@ public final class Snapshot {
   private final CachedRepository cache;
   private final Source source;
   private @Nullable Set<String> listed;
+  private boolean guessed;
 
   /** Where files come from that are not in the cache. */
   interface Source {
@@ -91,6 +92,15 @@ public final class Snapshot {
       cache.setLacking(name.revision(), file);
     }
     return there != null && there;
+  }
+
+  /** What another program has left in the cache is being taken for all files. */
+  void setGuessed() {
+    guessed = true;
+  }
+
+  boolean isGuessed() {
+    return guessed;
   }
 
   Source source() {

@@ -8,6 +8,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -198,7 +199,7 @@ final class HubOutageTest {
     assertThat(hub.sent.get()).isEqualTo(bytes);
     assertThat(notices)
         .anyMatch(line -> line.matches("waiting +for the Hub, because .* answers 503.*"))
-        .anyMatch(line -> line.endsWith("the Hub answers again"));
+        .anyMatch(line -> line.contains("the Hub answers again"));
   }
 
   @Test
@@ -242,7 +243,7 @@ final class HubOutageTest {
   }
 
   @Test
-  void aRefusalShouldEndTheRunAndNotPassForDamage() throws IOException {
+  void aRefusedFirstBlockShouldEndTheRun() throws IOException {
     publish("jsonl.gz");
     sitAt("machine");
     String pinned = StreamedCorpus.pinned(NAME, SplitUse.TRAINING);
@@ -320,6 +321,19 @@ final class HubOutageTest {
   }
 
   @Test
+  @Tag("nightly")
+  void aNodeShouldNotWaitForABlockThatItsCoordinatorIsRefused() throws IOException {
+    sitAt("coordinator");
+    CorpusBlocks coordinator = open(NAME);
+    hub.signature.incrementAndGet();
+    hub.trouble = _ -> Trouble.FORBIDDEN;
+    sitAt("node");
+    CorpusBlocks node = join(coordinator);
+    assertThatThrownBy(() -> tokens(node, 3))
+        .hasMessageContainingAll("from the coordinator", "(status 403)");
+  }
+
+  @Test
   void aCoordinatorShouldEndItsAnswerWithThePartThatIsAskedFor() throws IOException {
     sitAt("coordinator");
     StreamedCorpus.Coordinator coordinator = serving(open(NAME), true);
@@ -356,16 +370,23 @@ final class HubOutageTest {
     assertThat(hub.requests).hasSizeLessThan(3).noneMatch(r -> r.path().startsWith("/api/"));
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
   @Tag("nightly")
-  void aCacheThatHasOnlyAPartShouldNotEndTheWait() throws IOException {
+  void aCacheThatHasOnlyAPartShouldNotEndTheWait(boolean ofAnotherProgram) throws IOException {
     sitAt("machine");
-    StreamedCorpus.pinned(NAME, SplitUse.TRAINING);
+    String commit = StreamedCorpus.pinned(NAME, SplitUse.TRAINING).replaceFirst(".*@", "");
+    if (ofAnotherProgram) {
+      Path cache = dir.resolve("machine/hub/datasets--org--set");
+      Files.delete(cache.resolve("estafette/" + commit + "/files.json"));
+      Path data = Files.createDirectories(cache.resolve("snapshots/" + commit + "/data"));
+      Files.writeString(data.resolve("shard-0.jsonl"), "{}");
+    }
     hub.requests.clear();
     // Longer than it takes to turn to the cache.
     hub.trouble = _ -> hub.requests.size() <= 4 ? Trouble.LIMITED : Trouble.NONE;
-    assertThat(HubData.folder(NAME, SplitUse.TRAINING, _ -> {}).resolve("train"))
-        .isNotEmptyDirectory();
+    assertThat(HubData.folder(NAME, SplitUse.TRAINING, _ -> {}).resolve("train").toFile().list())
+        .hasSize(16);
   }
 
   @Test

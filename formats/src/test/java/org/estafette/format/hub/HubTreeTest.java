@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -167,6 +168,30 @@ final class HubTreeTest {
     assertThat(names()).hasSize(1000);
     assertThat(queries).hasSize(requests);
     assertThat(screen.toString(UTF_8)).contains("gives no full list");
+  }
+
+  @Test
+  void aPageAboutMaintenanceShouldNotPassForTheLackOfATree() throws IOException {
+    AtomicInteger pages = new AtomicInteger();
+    server.removeContext(API + "/revision");
+    server.createContext(
+        API + "/revision",
+        x -> {
+          if (pages.compareAndSet(1, 2)) {
+            send(x, 200, "<html>");
+          } else {
+            listing(x);
+          }
+        });
+    tree =
+        x -> {
+          if (pages.compareAndSet(0, 1)) {
+            send(x, 200, "<html>");
+          } else {
+            twoPages(x);
+          }
+        };
+    assertThat(names()).hasSize(1002);
   }
 
   @Test

@@ -112,14 +112,6 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, String tokens, 
       }
     }
     FileManifest manifest = Manifests.await(source, retries, notices);
-    boolean ownText = replacesStreamedText(config, source, retries);
-    if (ownText) {
-      notices.accept(
-          Notice.note(
-              VisibleText.of(String.join(", ", config.data().paths()))
-                  + " is not the run's corpus, so this node uses it as its own; it stays on this"
-                  + " machine"));
-    }
     FilePlan plan = new FilePlan(config, manifest, cache, notices);
     for (Step step : plan.steps()) {
       if (step.action() == Action.REFUSE) {
@@ -143,7 +135,13 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, String tokens, 
               .run(step.found());
         }
       }
-      if (ownText) {
+      // Only now does the node have the tokenizer, without which it cannot look at a corpus.
+      if (replacesStreamedText(plan.config(), source, retries)) {
+        notices.accept(
+            Notice.note(
+                VisibleText.of(String.join(", ", config.data().paths()))
+                    + " is not the run's corpus, so this node uses it as its own; it stays on this"
+                    + " machine"));
         return new NodeFiles(withOwnText(plan.config()), manifest.data(), "", release);
       }
       return new NodeFiles(
