@@ -1,6 +1,7 @@
 package org.estafette.training.files;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.time.Duration;
@@ -8,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.Dataset;
@@ -110,14 +112,6 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, String tokens, 
       }
     }
     FileManifest manifest = Manifests.await(source, retries, notices);
-    boolean ownText = replacesStreamedText(config, source, retries);
-    if (ownText) {
-      notices.accept(
-          Notice.note(
-              VisibleText.of(String.join(", ", config.data().paths()))
-                  + " is not the run's corpus, so this node uses it as its own; it stays on this"
-                  + " machine"));
-    }
     FilePlan plan = new FilePlan(config, manifest, cache, notices);
     for (Step step : plan.steps()) {
       if (step.action() == Action.REFUSE) {
@@ -141,7 +135,13 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, String tokens, 
               .run(step.found());
         }
       }
-      if (ownText) {
+      // Only now does the node have the tokenizer, without which it cannot look at a corpus.
+      if (replacesStreamedText(plan.config(), source, retries)) {
+        notices.accept(
+            Notice.note(
+                VisibleText.of(String.join(", ", config.data().paths()))
+                    + " is not the run's corpus, so this node uses it as its own; it stays on this"
+                    + " machine"));
         return new NodeFiles(withOwnText(plan.config()), manifest.data(), "", release);
       }
       return new NodeFiles(
@@ -159,8 +159,15 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, String tokens, 
       throws IOException {
     return StreamSection.of(config).enabled()
         && config.typed(Part.DATA.setting)
-        && !retries.get(
-            () -> StreamedCorpus.isCopy(new ConfiguredFiles(config).request(), source::open));
+        && !retries.get(() -> isCopy(config, source));
+  }
+
+  private static boolean isCopy(RunConfig config, FileSource source) throws IOException {
+    try {
+      return StreamedCorpus.isCopy(new ConfiguredFiles(config).request(), source::open);
+    } catch (UncheckedIOException e) {
+      throw Objects.requireNonNull(e.getCause());
+    }
   }
 
   /** It is read whole, and a share of it is held out, unless the node says otherwise. */
