@@ -215,6 +215,7 @@ final class BlockCache {
           }
         }
       } catch (RangeFile.Outage e) {
+        e.checkPassing();
         // One failure is nothing to speak of.
         due = cause.isEmpty() || told ? due : Duration.ZERO;
         cause = ", because " + VisibleText.of(String.valueOf(e.getMessage()));

@@ -336,6 +336,7 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
           if (outage == null) {
             throw failure;
           }
+          outage.checkPassing();
           if (Integer.bitCount(failures) == 1) {
             TextProvider.notices(request)
                 .accept(

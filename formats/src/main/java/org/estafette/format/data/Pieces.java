@@ -54,16 +54,18 @@ interface Pieces {
   void read(int file, int piece, Sink into, PieceDamage damage) throws IOException;
 
   /**
-   * The same, for a reader that cannot do without the piece.
-   *
-   * @throws UnreadableDataException if most of it is lost
+   * Whether any of the first few pieces is mostly sound, unlike those of the wrong kind of data.
    */
-  default void read(int file, int piece, Sink into) throws IOException {
-    PieceDamage damage = new PieceDamage(0, 0, files().get(file).name());
-    read(file, piece, into, damage);
-    if (damage.share() > 0.5) {
-      throw damage.failure();
+  default boolean areReadable() throws IOException {
+    for (int i = 0; i < 4; i++) {
+      int file = i % files().size();
+      PieceDamage damage = new PieceDamage(0, 0, "");
+      read(file, Math.min(i / files().size(), count(file) - 1), _ -> {}, damage);
+      if (damage.share() <= 0.5) {
+        return true;
+      }
     }
+    return false;
   }
 
   /** Whether the files hold chats, and not the text that was asked for. */

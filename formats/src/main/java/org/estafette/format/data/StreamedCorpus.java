@@ -1,6 +1,7 @@
 package org.estafette.format.data;
 
 import java.io.ByteArrayInputStream;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -134,8 +135,12 @@ public final class StreamedCorpus implements CorpusBlocks {
                     != null);
   }
 
-  /** Whether the data of a request is text or tokens of more than so many bytes, in many pieces. */
-  public static boolean suits(DatasetRequest request, long bytes) {
+  /**
+   * Whether the data of a request is text or tokens of more than so many bytes, in many pieces.
+   *
+   * @throws UnreadableDataException if its files cannot be had, which says nothing about that
+   */
+  public static boolean suits(DatasetRequest request, long bytes) throws UnreadableDataException {
     try {
       // Only sizes matter here, and a real tokenizer takes a second to load.
       OwnCorpus own = new OwnCorpus(request, new ByteTokenizer());
@@ -148,12 +153,16 @@ public final class StreamedCorpus implements CorpusBlocks {
         if (pieces.holdChats()) {
           return false;
         }
-        if (pieces.count(0) > 1) {
-          pieces.read(0, 0, _ -> {}); // This fails for records with tokens in place of text.
+        if (pieces.count(0) > 1 && !pieces.areReadable()) {
+          return false; // Records may have tokens in place of text.
         }
       }
       return true;
     } catch (IOException | IllegalArgumentException e) {
+      RangeFile.Outage outage = RangeFile.Outage.behind(e);
+      if (outage != null) {
+        throw outage.unreadable();
+      }
       return false; // Reading it whole either works, or says what is wrong.
     }
   }
@@ -196,8 +205,8 @@ public final class StreamedCorpus implements CorpusBlocks {
   }
 
   /**
-   * Answers a node's request for the index or a block, from an offset on; null if it asks for
-   * something else.
+   * Answers a node's request for the index, a block or a part of one, from an offset on; null if it
+   * asks for something else.
    *
    * @param withData whether nodes may have the tokens
    * @throws IOException if the block is not there yet, so that the node should ask again
@@ -207,12 +216,19 @@ public final class StreamedCorpus implements CorpusBlocks {
       byte[] json = (withData ? index : index.withoutNames()).json();
       return new ByteArrayInputStream(json, Math.clamp(from, 0, json.length), json.length);
     }
-    BlockCache.Id id = withData && from >= 0 ? index.block(name) : null;
-    InputStream block = id == null ? null : cache.stream(id, from, SERVING_WAIT);
+    BlockPart part = BlockPart.named(name);
+    BlockCache.Id id =
+        withData && from >= 0 ? index.block(part == null ? name : part.block()) : null;
+    InputStream block;
+    try {
+      block = id == null ? null : cache.stream(id, from, SERVING_WAIT);
+    } catch (RangeFile.Outage e) {
+      throw e.isLasting() ? new FileNotFoundException(e.getMessage()) : e;
+    }
     if (id != null && block == null) {
       throw new IOException("it is still reading that block");
     }
-    return block;
+    return part == null || block == null ? block : part.cut(block, from);
   }
 
   @Override

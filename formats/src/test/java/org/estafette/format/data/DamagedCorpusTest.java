@@ -143,6 +143,14 @@ final class DamagedCorpusTest {
   }
 
   @Test
+  void aCorruptFirstFileShouldNotKeepACorpusFromBeingStreamed() throws IOException {
+    data.writeAll(".jsonl", 4, 800);
+    overwrite("train-0.jsonl", 0, 100_000);
+    assertThat(StreamedCorpus.suits(data.request("any", data.set), 0)).isTrue();
+    assertThat(StreamedCorpus.suits(data.request("any", data.set, "field", "body"), 0)).isFalse();
+  }
+
+  @Test
   void aFirstBlockThatIsLostShouldTakeInTheNext() throws IOException {
     data.writeAll(".jsonl.gz", 6, 500);
     int first = numbers(data.open(data.set, "validation", 0.01), 0).getFirst() / 500;

@@ -63,7 +63,8 @@ public final class ConfigWriter {
         all = all.withValue(ROOT + setting.key(), withReason(setting));
       }
     }
-    for (List<String> keys : List.of(RECENT, CHECKPOINTS, LINES, PRETRAINING, JOBS, SCRIPTS, POSITION)) {
+    for (List<String> keys :
+        List.of(RECENT, CHECKPOINTS, LINES, PRETRAINING, JOBS, SCRIPTS, POSITION)) {
       all = withoutUnused(keys, all);
     }
     // An earlier standby must refuse epochs and fine-tunes, whose parts of batches it would

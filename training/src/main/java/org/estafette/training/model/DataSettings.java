@@ -90,8 +90,12 @@ public final class DataSettings {
         keys.weights().isEmpty()
             ? "the text is too large to be read before the first step"
             : "only streamed text is mixed by weights";
-    Settings streamed =
-        Settings.NONE.withDerived(RULES, DataFiles.STREAMED_RULES, "the rules of streamed text");
+    // Whoever asks for earlier rules has nodes of an earlier release, or repeats one of its runs.
+    int rules =
+        config.settings().givenBy(RULES).isUser()
+            ? Math.max(config.source().getInt("estafette." + RULES), DataFiles.FIRST_STREAMED_RULES)
+            : DataFiles.STREAMED_RULES;
+    Settings streamed = Settings.NONE.withDerived(RULES, rules, "the rules of streamed text");
     if (!keys.enabled()) {
       streamed = streamed.withDerived(StreamSection.MODE, "on", why);
     }
@@ -112,7 +116,7 @@ public final class DataSettings {
         && config.hasDefault(RULES)
         && Planner.refusals(streamed, Facts.of(Circumstance.OPEN_LENGTH)).isEmpty()
         && StreamedCorpus.suits(
-            request(config, false, ReadProgress.NONE, DataSettings::showWait), bytes);
+            request(streamed, false, ReadProgress.NONE, DataSettings::showWait), bytes);
   }
 
   /** The run has no screen yet. All else that a look at its data finds is said when it opens it. */
