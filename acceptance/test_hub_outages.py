@@ -91,7 +91,7 @@ def test_an_invited_node_reads_a_corpus_that_it_names_itself(
         line = join_line(train)
         sit_at(tmp_path / "node", hub, monkeypatch)
         node = estafette.start(
-            *line, "--workers", 1, "--route", "tls", "--set", "data.path=org/set:tables")
+            *line, "--workers", 1, "--route", "tls", "--data", "org/set:tables")
         until_pushed(node, run)
         train.wait(timeout=600)
         node.wait()

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.estafette.actor.session.StoredModel;
+import org.estafette.format.data.DataSetName;
 import org.estafette.format.data.HubData;
 import org.estafette.format.data.SplitUse;
 import org.estafette.training.config.CoreSection;
@@ -107,7 +108,7 @@ final class WorkerOptions {
         .withOption(
             "--stages", "stages.count", stages == null ? null : TrainingOptions.countOrWord(stages))
         .withOption("--core", CoreSection.TRAINING.name(), core ? "core" : null)
-        .withOption("--data", "data.path", data == null ? null : folders(data))
+        .withOption("--data", "data.path", data == null ? null : locations(data))
         .withOption(
             "--validation",
             "data.validation",
@@ -129,11 +130,15 @@ final class WorkerOptions {
         .withOption("--threads", "compute.threads", threads);
   }
 
-  private static Object folders(List<String> given) throws IOException {
-    List<String> folders = new ArrayList<>();
+  /** A data set keeps its name, since a run that streams it must not have it downloaded. */
+  private static Object locations(List<String> given) throws IOException {
+    List<String> all = new ArrayList<>();
     for (String one : given) {
-      folders.add(HubData.folder(one, SplitUse.TRAINING_AND_VALIDATION, _ -> {}).toString());
+      all.add(
+          DataSetName.of(one) != null
+              ? one
+              : HubData.folder(one, SplitUse.TRAINING_AND_VALIDATION, _ -> {}).toString());
     }
-    return TrainingOptions.dataSetting(folders);
+    return TrainingOptions.dataSetting(all);
   }
 }

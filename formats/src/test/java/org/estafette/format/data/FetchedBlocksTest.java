@@ -29,7 +29,7 @@ final class FetchedBlocksTest {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     BlockFile.Writer writer = new BlockFile.Writer(out, 256);
     writer.train(new Random(1).ints(5 * BlockPart.BYTES / 2, 0, 256).toArray());
-    writer.finish();
+    writer.finish(BlockNotes.NONE);
     block = out.toByteArray();
   }
 

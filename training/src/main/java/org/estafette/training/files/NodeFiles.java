@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,12 +16,18 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.TextOptions;
 import org.estafette.format.chat.VisibleText;
+import org.estafette.format.data.DataSetName;
+import org.estafette.format.data.HubData;
+import org.estafette.format.data.SplitUse;
 import org.estafette.format.data.StreamedCorpus;
+import org.estafette.format.data.UnreadableDataException;
 import org.estafette.format.download.Retries;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.platform.Sha256;
+import org.estafette.training.config.DataSection;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.Settings;
 import org.estafette.training.config.StreamSection;
 import org.estafette.training.feed.RunData;
 import org.estafette.training.files.FilePlan.Action;
@@ -95,13 +102,14 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, String tokens, 
   }
 
   static NodeFiles obtain(
-      RunConfig config,
+      RunConfig given,
       FileSource source,
       boolean sameMachine,
       FileCache cache,
       Retries retries,
       Consumer<Notice> notices)
       throws IOException {
+    RunConfig config = StreamSection.of(given).enabled() ? given : withDataSetsFetched(given);
     if (Arrays.stream(Part.values()).noneMatch(part -> config.typed(part.setting))) {
       String stamps = retries.get(source::stamps);
       List<Notice> cautions = onSameDisk(config, stamps, sameMachine);
@@ -142,7 +150,8 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, String tokens, 
                 VisibleText.of(String.join(", ", config.data().paths()))
                     + " is not the run's corpus, so this node uses it as its own; it stays on this"
                     + " machine"));
-        return new NodeFiles(withOwnText(plan.config()), manifest.data(), "", release);
+        return new NodeFiles(
+            withOwnText(withDataSetsFetched(plan.config())), manifest.data(), "", release);
       }
       return new NodeFiles(
           plan.config(),
@@ -153,6 +162,26 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, String tokens, 
       release.run();
       throw e;
     }
+  }
+
+  /** With folders in place of the data sets that the node's user has named. */
+  private static RunConfig withDataSetsFetched(RunConfig config) {
+    List<String> paths = config.data().paths();
+    if (!config.typed(Part.DATA.setting)
+        || paths.stream().allMatch(p -> DataSetName.of(p) == null)) {
+      return config;
+    }
+    List<String> folders = new ArrayList<>();
+    try {
+      for (String one : paths) {
+        Path folder = HubData.folder(one, SplitUse.TRAINING_AND_VALIDATION, _ -> {});
+        folders.add(folder.toAbsolutePath().normalize().toString());
+      }
+    } catch (UnreadableDataException e) {
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
+    }
+    return config.with(
+        Settings.NONE.withOption("--data", Part.DATA.setting, DataSection.setting(folders)));
   }
 
   private static boolean replacesStreamedText(RunConfig config, FileSource source, Retries retries)
