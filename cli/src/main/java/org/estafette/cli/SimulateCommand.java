@@ -63,7 +63,7 @@ final class SimulateCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     PrintStream out = options.json ? System.err : System.out;
-    OpenedRun run = FolderChoice.open(options);
+    OpenedRun run = FolderChoice.open(options).withItsSampleNumbers();
     SettingNotes.of(options, run.config()).forEach(Notices.printer(out));
     try (RunInputs inputs =
             run.openInputs(new ReadProgressPrinter(out, options.plain), Notices.printer(out));

@@ -134,6 +134,10 @@ final class PretrainingTest {
     run("train --resume " + checkpoint + " --out #/copy --plain --set data.weights=[1,3]");
     assertThat(used("copy")).containsExactly(20L, 140L);
     assertThat(settings("copy").getDouble("schedule.first")).isZero();
+
+    run("simulate #/copy/config.conf --out #/new --tokens 128 --plain");
+    assertThat(settings("new").getDouble("schedule.from")).isZero();
+    assertThat(settings("new").getString("data.position")).isEmpty();
   }
 
   @Test

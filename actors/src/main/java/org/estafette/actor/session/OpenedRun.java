@@ -125,6 +125,21 @@ public record OpenedRun(
         : null;
   }
 
+  /** For a simulation, which goes on with the very rounds that it has saved. */
+  public OpenedRun withItsSampleNumbers() {
+    Previous same =
+        previous == null
+            ? null
+            : new Previous(
+                previous.config(),
+                previous.text(),
+                previous.metricsBytes(),
+                previous.data(),
+                previous.occasion(),
+                null);
+    return new OpenedRun(config, existing, out, same, source, data);
+  }
+
   /** A copy with another configuration and folder; the folder is null if not yet created. */
   public OpenedRun with(RunConfig other, @Nullable RunFolder folder) {
     return new OpenedRun(other, folder, out, previous, source, data);

@@ -66,12 +66,17 @@ final class ResumedSchedule {
   private static Rate probableRate(RunConfig before, double done) {
     Config keys = before.source().getConfig("estafette");
     double changedAt = keys.getDouble(FROM) * before.tokens();
-    if (done >= changedAt) {
+    if (done >= Math.floor(changedAt)) {
       return CheckpointPlace.rateOf(before, done / before.tokens());
     }
-    double tokens = changedAt / (1 - keys.getDouble("schedule.cooldown") * keys.getDouble(FIRST));
-    return CheckpointPlace.rateOf(
-        before.with(Settings.NONE.withDerived(FROM, 0, REASON).withDerived(FIRST, 0, REASON)),
-        done / tokens);
+    RunConfig former =
+        before.with(Settings.NONE.withDerived(FROM, 0, REASON).withDerived(FIRST, 0, REASON));
+    double rate = keys.getDouble(FIRST) * before.inner().rate();
+    double share = 1;
+    while (share > keys.getDouble("schedule.warmup") + TOLERANCE
+        && CheckpointPlace.rateOf(former, share).now() < rate) {
+      share -= TOLERANCE;
+    }
+    return CheckpointPlace.rateOf(former, share * done / changedAt);
   }
 }

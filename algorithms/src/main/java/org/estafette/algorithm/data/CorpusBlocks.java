@@ -24,7 +24,11 @@ public interface CorpusBlocks {
   /** The training tokens of each block as they were estimated before it was counted. */
   long[] estimates(int source);
 
-  /** A word that is the same for two sources with the same blocks, wherever their files lie. */
+  /**
+   * A word that is the same for two sources with the same blocks, wherever their files lie. Its
+   * part before a dot depends only on the names and sizes of the files, and on the number of
+   * blocks.
+   */
   String identity(int source);
 
   /**

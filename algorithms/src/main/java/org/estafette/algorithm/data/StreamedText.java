@@ -3,8 +3,10 @@ package org.estafette.algorithm.data;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -153,17 +155,27 @@ public final class StreamedText implements CountedEpochs, TracedData, Dataset {
    */
   public StreamPosition goingOnFrom(StreamPosition saved, long sample, long end) {
     List<StreamPosition.Source> others = new ArrayList<>(saved.sources());
+    Map<Integer, StreamPosition.Source> found = new HashMap<>();
+    // Another held-out share changes the first block, but hardly moves the others.
+    for (String ignored : List.of("$", "\\..*")) {
+      for (int i = 0; i < windows.length; i++) {
+        String identity = corpus.identity(i).replaceFirst(ignored, "");
+        for (int j = 0; j < others.size() && !found.containsKey(i); j++) {
+          if (others.get(j).identity().replaceFirst(ignored, "").equals(identity)) {
+            found.put(i, others.remove(j));
+          }
+        }
+      }
+    }
     List<StreamPosition.Source> all = new ArrayList<>();
     for (int i = 0; i < windows.length; i++) {
-      String identity = corpus.identity(i);
+      // A source whose files have changed must not go through its text in the former order.
+      long key = others.isEmpty() ? windows[i].key() : CounterRandom.key(sample, i);
       StreamPosition.Source was =
-          others.stream().filter(s -> s.identity().equals(identity)).findFirst().orElse(null);
-      others.remove(was);
-      if (was == null) {
-        was =
-            new StreamPosition.Source(
-                identity, windows[i].key(), length, windows[i].numbering(), 0, List.of());
-      }
+          found.getOrDefault(
+              i,
+              new StreamPosition.Source(
+                  corpus.identity(i), key, length, windows[i].numbering(), 0, List.of()));
       double used =
           (double) was.used().stream().mapToLong(Span::count).sum() * was.length() / length;
       boolean runsOut =

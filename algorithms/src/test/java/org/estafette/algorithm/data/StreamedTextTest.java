@@ -196,6 +196,14 @@ final class StreamedTextTest {
   }
 
   @Test
+  void aSourceWithAnotherFirstBlockShouldKeepItsPosition() {
+    train(List.of(50), List.of(), LENGTH, 1, 2, 600);
+    saved = StreamPosition.parse(saved.encode().replace("s50:", "s50.other:"));
+    train(List.of(50), List.of(), LENGTH, 1, 2, 500);
+    assertThat(firstTokens).doesNotHaveDuplicates();
+  }
+
+  @Test
   void aLongerContextShouldGoOnWithOtherBlocks() {
     train(List.of(50), List.of(), LENGTH, 1, 3, 400);
     List<Integer> blocks = firstTokens.stream().map(token -> token >> 8).toList();

@@ -195,11 +195,9 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
               + Arrays.hashCode(heldOut));
       BlockPlan plan = sources.get(i).plan();
       identities.add(
-          KnownDigests.ofLines(
-                  List.of(
-                      listings.get(i).digest(),
-                      plan.blocks() + " " + first.training() + " " + Arrays.hashCode(some)))
-              .substring(0, 12));
+          brief(listings.get(i).digest() + " " + plan.blocks())
+              + "."
+              + brief(first.training() + " " + Arrays.hashCode(some)));
       boolean known = plan.blocks() == 1 || plan.tokens(0).isPresent();
       boolean counts = toCount.test(i);
       long[] estimated = estimated(i, first);
@@ -231,6 +229,10 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
     List<int[]> chains = sources.stream().map(source -> source.plan().chains()).toList();
     String version = KnownDigests.ofLines(List.of(KnownDigests.ofLines(keys), NOTED));
     return new CorpusIndex(described, copies, chains, digest, version, estimates, identities);
+  }
+
+  private static String brief(String text) {
+    return KnownDigests.ofLines(List.of(text)).substring(0, 8);
   }
 
   private BlockFile first(BlockCache cache, int source) throws IOException {

@@ -14,7 +14,7 @@ public final class ResumedEpochs {
 
   /** The keys that decide which samples a step has, besides the size of its batch. */
   private static final List<String> STEP_KEYS =
-      List.of("seed", "model.context", "data.order", "data.pack-tokens");
+      List.of("seed", "model.context", "data.order", "data.pack-tokens", "data.weights");
 
   private ResumedEpochs() {}
 

@@ -1,11 +1,13 @@
 package org.estafette.training.feed;
 
 import java.io.UncheckedIOException;
+import java.util.List;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.StreamPosition;
 import org.estafette.algorithm.data.StreamedText;
 import org.estafette.algorithm.server.ServerState;
+import org.estafette.format.chat.VisibleText;
 import org.estafette.format.data.StreamedCorpus;
 import org.estafette.format.data.UnreadableDataException;
 import org.estafette.notice.Notice;
@@ -49,9 +51,24 @@ public record ResumedStream(RunConfig before, ServerState state, @Nullable Saved
     if (position.equals(text.start())) {
       return data;
     }
+    List<String> paths = config.data().paths();
+    for (int i = 0; i < paths.size(); i++) {
+      if (before.data().paths().contains(paths.get(i))
+          && !position.hasBegun(i)
+          && position.sources().size() > paths.size()) {
+        datasets.notices().accept(beginsAnew(text.corpus().sources().get(i).name()));
+      }
+    }
     StreamedCorpus.close(text);
     RunConfig placed = data.config().withDerived(StreamSection.POSITION, position.encode(), REASON);
     return new SettledData(placed, datasets.open(placed, null, false));
+  }
+
+  private static Notice beginsAnew(String source) {
+    return Notice.caution(
+        VisibleText.of(source)
+            + " has other files or blocks than at the checkpoint, so it begins anew and some text"
+            + " may be repeated; further files are best given as another --data");
   }
 
   private static RunConfig atStart(RunConfig config) {
@@ -62,6 +79,12 @@ public record ResumedStream(RunConfig before, ServerState state, @Nullable Saved
   private SavedPlace placeOfEarlierRelease(Feed now, StreamedText text, Datasets datasets) {
     if (text.start().equals(StreamPosition.START) && sameMixture(now.config())) {
       return SavedPlace.of(now, text, state);
+    }
+    StreamPosition recorded =
+        StreamPosition.parse(before.source().getString("estafette." + StreamSection.POSITION));
+    if (recorded.sample() > 0) {
+      // A resume has changed the settings already, and has recorded what was used until then.
+      return new SavedPlace("", recorded.encode());
     }
     RunConfig former = atStart(before);
     try {

@@ -156,10 +156,7 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
     RunConfig first = overridden ? byTokens(given) : given;
     RunPlan plan = Planner.plan(first, opener.facts().with(Circumstance.OPEN_LENGTH, false));
     Settings columns = TableSettings.of(first, opener.notices());
-    if (first.data().isText() && !first.hasDefault(StreamSection.POSITION)) {
-      // Its file is a copy of another run's.
-      columns = columns.withDerived(StreamSection.POSITION, "", "a new run has used nothing");
-    }
+    columns = atBeginning(first).over(columns);
     first = first.with(columns);
     Dataset read = opener.open(first, null, false);
     Settings counting = read instanceof StreamedText text ? counting(first, text) : Settings.NONE;
@@ -173,6 +170,19 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
         source.read(first, read, changed(given, length(plan, read, overridden)).over(columns));
     SettledData data = new SettledData(config, reopened(first, read, config, opener));
     return opener.byEpochs(config) ? data.counted(first.epochs().off(), opener) : data;
+  }
+
+  /** Takes back what a resume has recorded in the file of which a new run has a copy. */
+  private static Settings atBeginning(RunConfig config) {
+    String why = "a new run is at its beginning";
+    Settings reset = Settings.NONE;
+    if (!config.hasDefault(StreamSection.POSITION)) {
+      reset = reset.withDerived(StreamSection.POSITION, "", why);
+    }
+    if (!config.hasDefault("schedule.from") && !config.typed("schedule.from")) {
+      reset = reset.withDerived("schedule.from", 0, why).withDerived("schedule.first", 0, why);
+    }
+    return reset;
   }
 
   /**

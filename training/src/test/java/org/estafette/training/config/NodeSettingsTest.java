@@ -164,6 +164,7 @@ final class NodeSettingsTest {
             "data.encoding",
             "data.field",
             "data.fields",
+            "data.position",
             "data.table.categorical",
             "data.table.ignore",
             "data.table.label",
