@@ -56,7 +56,7 @@ class Week:
     def start(self, *arguments: object) -> None:
         self._log = self.estafette.folder / f"windows-{time.monotonic_ns()}"
         self.monkeypatch.setenv("TRAINED_WINDOWS", str(self._log))
-        self.train = self.estafette.start(*arguments, "--plain")
+        self.train = self.estafette.start(*arguments)
 
     def tokens(self) -> int:
         return self._first + (self._log.stat().st_size if self._log.exists() else 0)
@@ -143,10 +143,10 @@ def test_a_week_loses_nothing(
         week.end(signal.SIGINT)
         healthy = week.run.checkpoints()[-1]
         diverged = estafette.run(
-            "train", "--resume", week.run.path, "--plain", "--lr", 300,
+            "train", "--resume", week.run.path, "--lr", 300,
             "--tokens", tokens_of(healthy) + TOKENS // 50, *settings({"inner.optimizer": "sgd"}),
             status=None)
-        back = shlex.split(re.findall(r"estafette (train --resume .* --out .*)", diverged.screen)[-1])
+        back = shlex.split(re.findall(r"go back .*?estafette (train .*)", diverged.screen)[-1])
         checkpoint = Path(back[back.index("--resume") + 1])
         assert tokens_of(healthy) - TOKENS // 50 < tokens_of(checkpoint) <= tokens_of(healthy)
         week.keep(checkpoint)

@@ -38,7 +38,7 @@ final class DocumentationTest {
               + "|(config\\.conf|metrics\\.jsonl|summary\\.json|report\\.html|tables\\.md|figures\\.html"
               + "|(best|base)\\.conf|(results|sweep)\\.json|trials(\\.jsonl|/.*)"
               + "|pairing\\.json|privacy\\.jsonl?|validation\\.json|(train|validation|test)\\.jsonl"
-              + "|data-manifest\\.jsonl"
+              + "|data-manifest\\.jsonl|metrics-digest\\.json|best-undone"
               + "|findings\\.json|verdict\\.(md|json)|src\\.zip|lib/src\\.zip|data_batch_1\\.bin|test_batch\\.bin"
               + "|org/example|([a-z-]+\\.)+options|hs_err_pid|adapter_names\\.json|config\\.json|management\\.json|estafette\\.classpath)");
 

@@ -366,7 +366,7 @@ final class ControlTest {
   @ParameterizedTest
   @CsvSource({"async", "sync", "gossip"})
   void shouldChangeAllKeysOrNone(String strategy) throws Exception {
-    String[] settings = {"strategy", strategy, "tokens", "100000000"};
+    String[] settings = {"strategy", strategy, "tokens", "100000000", "schedule.kind", "wsd"};
     try (RunParts parts = parts(settings);
         Coordinator coordinator = start(parts, 2)) {
       awaitPushes(4);
@@ -395,7 +395,7 @@ final class ControlTest {
                   .control()
                   .change(Map.of("estafette.tokens", "6400", "checkpoint.every", "1s"), "ada"));
       assertThat(done).isInstanceOf(Reply.Done.class);
-      assertThat(done.detail()).contains("tokens 100000000 -> 6400");
+      assertThat(done.detail()).contains("tokens 100000000 -> 6400", "before it has cooled down");
       assertThat(savedConfigs).hasSize(1);
       assertThat(ConfigReader.joined(savedConfigs.element(), Settings.NONE).tokens())
           .isEqualTo(6400);
