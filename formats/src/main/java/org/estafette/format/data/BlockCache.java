@@ -93,7 +93,7 @@ final class BlockCache {
   private final int vocabulary;
   private final Consumer<Notice> notices;
   private final Map<Id, Open> open = new ConcurrentHashMap<>();
-  private final Map<Id, Future<?>> making = new ConcurrentHashMap<>();
+  private final Map<Id, Future<Boolean>> making = new ConcurrentHashMap<>();
   private final Set<Id> awaited = ConcurrentHashMap.newKeySet();
   private final ThreadPoolExecutor makers =
       new ThreadPoolExecutor(
@@ -117,7 +117,9 @@ final class BlockCache {
     return folder.resolve(TokenCache.key(List.of(origin.key(id).getBytes(StandardCharsets.UTF_8))));
   }
 
-  /** Begins to make a block, unless that has been done. A failure shows once it is needed. */
+  /**
+   * Begins to make a block, unless that has been done. If it fails, it is made anew when needed.
+   */
   void expect(Id id) {
     if (!open.containsKey(id)) {
       var _ = make(id);
@@ -137,7 +139,8 @@ final class BlockCache {
     }
   }
 
-  private Future<?> make(Id id) {
+  /** The result is false if the attempt has failed before anybody asked for the block. */
+  private Future<Boolean> make(Id id) {
     if (making.size() > REMEMBERED && !making.containsKey(id)) {
       making.values().removeIf(Future::isDone);
     }
@@ -160,6 +163,11 @@ final class BlockCache {
                                 origin.write(id, part.resolve(FILE), () -> awaited.contains(id))));
                 UserCache.get().trim(folder, _ -> {});
                 return true;
+              } catch (IOException | RuntimeException e) {
+                if (awaited.contains(id)) {
+                  throw e;
+                }
+                return false; // The cause may be long gone when the block is needed.
               } finally {
                 awaited.remove(id);
                 release.run();
@@ -245,10 +253,9 @@ final class BlockCache {
    */
   boolean tryFor(Id id, Duration time) throws IOException {
     awaited.add(id);
-    Future<?> attempt = make(id);
+    Future<Boolean> attempt = make(id);
     try {
-      attempt.get(time.toNanos(), TimeUnit.NANOSECONDS);
-      return true;
+      return attempt.get(time.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
       return false;
     } catch (CancellationException e) {

@@ -66,11 +66,37 @@ final class CorpusCopy {
   }
 
   /**
-   * Null unless these are the files of that source, and this machine may read them.
+   * Whether a path or name means the files of that source. The run's own name needs no request, and
+   * another waits only briefly, since it may be a misspelt path.
+   *
+   * @throws UnreadableDataException if the Hub is out of reach or refuses
+   */
+  static boolean isNamedBy(
+      DatasetRequest request, Tokenizer tokenizer, String given, CorpusIndex.Copy copy)
+      throws UnreadableDataException {
+    DataSetName name = DataSetName.of(given);
+    DataSetName run = DataSetName.of(copy.hub());
+    if (name != null
+        && run != null
+        && run.equals(name.hub().isPinned() ? name : name.at(run.hub().revision()))) {
+      return true;
+    }
+    try {
+      return find(request, tokenizer, given, copy, Hub.ofEnvironment().withStandIn()) != null;
+    } catch (RangeFile.Outage e) {
+      throw name == null || e.isLasting()
+          ? e.unreadable()
+          : new UnreadableDataException(
+              given, 0, "there is no such file or folder, and " + e.reason(), e);
+    }
+  }
+
+  /**
+   * Null unless these are the files of that source.
    *
    * @throws RangeFile.Outage if that cannot be said now
    */
-  static @Nullable CorpusListing find(
+  private static @Nullable CorpusListing find(
       DatasetRequest request, Tokenizer tokenizer, String given, CorpusIndex.Copy copy, Hub hub)
       throws RangeFile.Outage {
     try {
@@ -81,19 +107,31 @@ final class CorpusCopy {
       return listing != null && listing.digest().equals(copy.listing()) ? listing : null;
     } catch (IOException | IllegalArgumentException e) {
       RangeFile.Outage outage = RangeFile.Outage.behind(e);
-      if (outage != null && !outage.isLasting()) {
+      if (outage != null) {
         throw outage;
       }
       return null;
     }
   }
 
+  /** Also null if this machine may not read them. */
+  private @Nullable CorpusListing findPermitted(String given, Hub hub) throws RangeFile.Outage {
+    try {
+      return find(request, tokenizer, given, copy, hub);
+    } catch (RangeFile.Outage e) {
+      if (e.isLasting()) {
+        return null;
+      }
+      throw e;
+    }
+  }
+
   private void look() throws RangeFile.Outage {
     Hub hub = served ? Hub.ofEnvironment().withStandIn() : Hub.ofEnvironment();
-    CorpusListing found = find(request, tokenizer, path, copy, hub);
+    CorpusListing found = findPermitted(path, hub);
     if (found == null && !copy.hub().equals(path) && DataSetName.of(copy.hub()) != null) {
       // A coordinator must not choose what is downloaded with the node's token.
-      found = find(request, tokenizer, copy.hub(), copy, hub.anonymous());
+      found = findPermitted(copy.hub(), hub.anonymous());
     }
     if (found != null) {
       blocks = OwnCorpus.blocks(request, tokenizer, found, found.validation());

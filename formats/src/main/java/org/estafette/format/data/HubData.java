@@ -131,8 +131,9 @@ public final class HubData {
   /** A failure of the Hub's client, with a {@link RangeFile.Outage} behind it if it is one. */
   static UnreadableDataException failure(DataSetName name, IOException cause) {
     String reason = reason(name, cause);
-    return Hub.isOutage(cause)
-        ? new RangeFile.Outage(name.toString(), reason, false, cause).unreadable()
+    boolean refused = Hub.isRefusal(cause);
+    return refused || Hub.isOutage(cause)
+        ? new RangeFile.Outage(name.toString(), reason, refused, cause).unreadable()
         : new UnreadableDataException(name.toString(), 0, reason, cause);
   }
 

@@ -1,7 +1,6 @@
 package org.estafette.format.data;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,8 +12,6 @@ import org.estafette.algorithm.data.TokenArray;
 import org.estafette.algorithm.data.TracedData;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.cache.UserCache;
-import org.estafette.format.hub.Hub;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The blocks of a corpus on a node. They come from the node's copy of the files, or from the Hub,
@@ -53,20 +50,6 @@ final class JoinedCorpus implements BlockCache.Origin, TracedData {
               i < paths.size() ? paths.get(i) : "",
               index.copies().get(i),
               isServed()));
-    }
-  }
-
-  /**
-   * As {@link CorpusCopy#find}.
-   *
-   * @throws UncheckedIOException in place of an outage
-   */
-  static @Nullable CorpusListing find(
-      DatasetRequest request, Tokenizer tokenizer, String given, CorpusIndex.Copy copy, Hub hub) {
-    try {
-      return CorpusCopy.find(request, tokenizer, given, copy, hub);
-    } catch (RangeFile.Outage e) {
-      throw new UncheckedIOException(e.getMessage(), e);
     }
   }
 

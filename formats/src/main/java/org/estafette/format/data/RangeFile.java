@@ -52,6 +52,10 @@ record RangeFile(String name, long size, long changed, DataFile format, Ranges r
       return lasting;
     }
 
+    String reason() {
+      return reason;
+    }
+
     /** In the form in which a command ends with it. */
     UnreadableDataException unreadable() {
       return new UnreadableDataException(file, 0, reason, this);
@@ -64,11 +68,19 @@ record RangeFile(String name, long size, long changed, DataFile format, Ranges r
       }
     }
 
-    /** The outage that has caused a failure; null if there is none. Readers wrap what they meet. */
+    /**
+     * The outage that has caused a failure; null if there is none. Readers wrap what they meet, and
+     * one that is thrown on closing is only suppressed.
+     */
     static @Nullable Outage behind(@Nullable Throwable failure) {
-      return failure == null
-          ? null
-          : failure instanceof Outage outage ? outage : behind(failure.getCause());
+      if (failure == null || failure instanceof Outage) {
+        return (Outage) failure;
+      }
+      Outage outage = behind(failure.getCause());
+      for (Throwable suppressed : failure.getSuppressed()) {
+        outage = outage == null ? behind(suppressed) : outage;
+      }
+      return outage;
     }
   }
 

@@ -13,7 +13,6 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.IntStream;
 import org.estafette.algorithm.data.CorpusBlocks;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.DatasetRequest;
@@ -122,17 +121,18 @@ public final class StreamedCorpus implements CorpusBlocks {
 
   /**
    * Whether the paths of a node's request have the files of the run's corpus, by names and sizes.
+   *
+   * @throws UnreadableDataException if they cannot be had, which says nothing about that
    */
   public static boolean isCopy(DatasetRequest request, Coordinator coordinator) throws IOException {
     List<CorpusIndex.Copy> copies = index(coordinator).copies();
     List<String> paths = DataFiles.paths(request.text("path", ""));
     Tokenizer tokenizer = TextProvider.tokenizer(request);
-    return paths.size() == copies.size()
-        && IntStream.range(0, paths.size())
-            .allMatch(i ->
-                JoinedCorpus.find(
-                        request, tokenizer, paths.get(i), copies.get(i), Hub.ofEnvironment())
-                    != null);
+    boolean same = paths.size() == copies.size();
+    for (int i = 0; same && i < paths.size(); i++) {
+      same = CorpusCopy.isNamedBy(request, tokenizer, paths.get(i), copies.get(i));
+    }
+    return same;
   }
 
   /**

@@ -118,9 +118,12 @@ final class TextPieces implements Pieces {
 
   /** Passes on a failure that says nothing against the data. */
   private static void checkDamage(UnreadableDataException failure) throws UnreadableDataException {
+    RangeFile.Outage outage = RangeFile.Outage.behind(failure);
+    if (outage != null) {
+      throw outage.unreadable();
+    }
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof RangeFile.Outage
-          || cause instanceof InterruptedException
+      if (cause instanceof InterruptedException
           || cause instanceof InterruptedIOException
           || cause instanceof VirtualMachineError
           || cause instanceof LinkageError) {

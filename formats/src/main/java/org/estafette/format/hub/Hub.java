@@ -104,6 +104,11 @@ public final class Hub {
         || (failure != null && isOutage(failure.getCause()));
   }
 
+  /** Whether the Hub has refused a request, which says nothing about the files either. */
+  public static boolean isRefusal(IOException failure) {
+    return failure instanceof RefusalException;
+  }
+
   /**
    * Lets Java give a password to the proxy for HTTPS, if the environment has one. Java reads that
    * permission once, so a program that uses its HTTP client before a download calls this first.

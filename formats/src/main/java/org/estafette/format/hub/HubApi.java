@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.download.Retries;
 import org.estafette.format.hub.HubHttp.Answer;
@@ -31,6 +32,9 @@ final class HubApi implements AutoCloseable {
   /** From this many names on, the Hub may have cut a listing. */
   private static final int LONG_LISTING = 1000;
 
+  /** For how long a mirror is asked for a list of files that it may not have. */
+  private static final Duration FOR_UNKNOWN_ROUTE = Duration.ofSeconds(10);
+
   private final HubSettings settings;
   private final Duration patience;
   private final Consumer<Notice> notices;
@@ -40,6 +44,9 @@ final class HubApi implements AutoCloseable {
 
   /** What the Hub has answered to the user's token; empty if it has not refused it. */
   private volatile String tokenRefusal = "";
+
+  /** Whether a request has reached a host, so that this machine is known to have a network. */
+  private volatile boolean hasNetwork;
 
   /** The latest answer that has asked for a pause, which holds for all threads. */
   private volatile @Nullable Pause pause;
@@ -73,14 +80,24 @@ final class HubApi implements AutoCloseable {
     return http;
   }
 
-  /** For what follows the first answer, so that this machine is known to have a network. */
+  /** Waits through any outage, unless this machine seems to have no network. */
   Retries retries() {
     return retries(patience, Reach.NOWHERE);
   }
 
   private Retries retries(Duration limit, Reach least) {
+    return new Retries(patience(limit, least));
+  }
+
+  private Retries.Patience patience(Duration limit, Reach least) {
     boolean brief = limit.equals(HubPatience.BRIEF);
-    return new Retries(new HubPatience(limit, brief ? Reach.SERVER : least, notices));
+    HubPatience usual = new HubPatience(limit, brief ? Reach.SERVER : least, notices);
+    return (failure, failures, failingFor) -> {
+      if (!hasNetwork && failure instanceof TransferException e && e.isOfUnknownHost()) {
+        throw failure;
+      }
+      return usual.after(failure, failures, failingFor);
+    };
   }
 
   private Answer send(String method, URI address, String range, Duration timeout)
@@ -91,8 +108,13 @@ final class HubApi implements AutoCloseable {
       throw new TransferException(asked.reason(), Reach.SERVER, Duration.ofNanos(left), null);
     }
     try {
-      return sendWithOrWithoutToken(method, address, range, timeout);
+      Answer answer = sendWithOrWithoutToken(method, address, range, timeout);
+      hasNetwork = true;
+      return answer;
     } catch (TransferException e) {
+      if (e.reached(Reach.HOST)) {
+        hasNetwork = true;
+      }
       if (e.pause().isPositive()) {
         pause = new Pause(String.valueOf(e.getMessage()), System.nanoTime() + e.pause().toNanos());
       }
@@ -219,16 +241,26 @@ final class HubApi implements AutoCloseable {
           begun[0] = true;
           return answer;
         };
+    // A mirror may fail on a route that it does not know.
+    boolean mayLack = settings.isMirror() && !patience.equals(HubPatience.BRIEF);
+    Predicate<IOException> showsLack =
+        e -> mayLack && !begun[0] && e instanceof TransferException t && t.pause().isZero();
+    Retries.Patience usual = patience(patience, Reach.NOWHERE);
+    Retries retries =
+        new Retries((failure, failures, failingFor) -> {
+          Duration wait = failingFor.plus(HubPatience.pause(failure, failures));
+          if (showsLack.test(failure) && wait.compareTo(FOR_UNKNOWN_ROUTE) > 0) {
+            throw failure;
+          }
+          return usual.after(failure, failures, failingFor);
+        });
     try {
-      return new HubTree(server, tree, retries()).sizes();
+      return new HubTree(server, tree, retries).sizes();
     } catch (TransferException e) {
-      if (begun[0]
-          || !settings.isMirror()
-          || e.pause().isPositive()
-          || patience.equals(HubPatience.BRIEF)) {
+      if (!showsLack.test(e)) {
         throw e;
       }
-      return Optional.empty(); // A mirror may fail on a route that it does not know.
+      return Optional.empty();
     }
   }
 

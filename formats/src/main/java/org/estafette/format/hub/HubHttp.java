@@ -344,7 +344,7 @@ final class HubHttp implements AutoCloseable {
     };
   }
 
-  private static boolean has(@Nullable Throwable t, Class<? extends Throwable> cause) {
+  static boolean has(@Nullable Throwable t, Class<? extends Throwable> cause) {
     return t != null && (cause.isInstance(t) || has(t.getCause(), cause));
   }
 

@@ -27,6 +27,9 @@ final class RangePatience {
   /** One wrong answer must not end a run. */
   private static final int REFUSALS = 4;
 
+  /** For how long refusals must last once ranges have been served. Only tests change it. */
+  static volatile Duration doubt = Duration.ofSeconds(90);
+
   private final boolean hasStandIn;
   private final Consumer<Notice> notices;
   private volatile boolean served;
@@ -40,11 +43,14 @@ final class RangePatience {
   /** For one range. */
   Retries retries() {
     int[] refusals = {0};
+    Duration[] firstRefusal = {Duration.ZERO};
     return new Retries((failure, failures, failingFor) -> {
       TransferException transfer = failure instanceof TransferException t ? t : null;
       boolean ofStorage = transfer != null && transfer.reached(Reach.STORAGE);
       refusals[0] = transfer == null || ofStorage ? refusals[0] + 1 : 0;
-      if (refusals[0] >= (ofStorage ? HubPatience.STORAGE_REFUSALS : REFUSALS)) {
+      firstRefusal[0] = refusals[0] > 1 ? firstRefusal[0] : failingFor;
+      if (refusals[0] >= (ofStorage ? HubPatience.STORAGE_REFUSALS : REFUSALS)
+          && (!served || failingFor.minus(firstRefusal[0]).compareTo(doubt) >= 0)) {
         throw ofStorage
             ? lasting(failure, "; check whether a proxy or firewall blocks it")
             : failure;
@@ -72,7 +78,7 @@ final class RangePatience {
         served
             ? wait.compareTo(WITH_STAND_IN) <= 0
             : wait.compareTo(HubPatience.BRIEF) <= 0 && failure.reached(Reach.SERVER);
-    if (hasStandIn && !worthIt) {
+    if ((hasStandIn && !worthIt) || (!served && failure.isOfUnknownHost())) {
       throw failure;
     }
   }

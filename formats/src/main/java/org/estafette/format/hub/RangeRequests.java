@@ -47,8 +47,9 @@ final class RangeRequests {
       if (answer.status() == 206) {
         awaitEnd(answer);
       }
-    } catch (EOFException e) {
-      throw new TransferException("the transfer ended early", e);
+    } catch (IOException e) {
+      forget(file); // The address may be that of a page about maintenance.
+      throw e instanceof EOFException ? new TransferException("the transfer ended early", e) : e;
     }
   }
 
@@ -65,17 +66,12 @@ final class RangeRequests {
     URI signed = recall(file);
     signed = signed == null ? api.locate(pinned, file) : signed;
     if (signed != null) {
-      try {
-        Answer answer = api.range(signed, from, to);
-        if (answer.hasContent()) {
-          keep(file, signed);
-          return answer;
-        }
-        answer.close();
-      } catch (TransferException e) {
-        forget(file);
-        throw e;
+      Answer answer = api.range(signed, from, to);
+      if (answer.hasContent()) {
+        keep(file, signed);
+        return answer;
       }
+      answer.close();
       forget(file);
     }
     // The address has expired, or a mirror signs for one method only.

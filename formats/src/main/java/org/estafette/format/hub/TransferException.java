@@ -1,6 +1,7 @@
 package org.estafette.format.hub;
 
 import java.io.IOException;
+import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,11 @@ final class TransferException extends IOException {
   /** Whether the request has got at least so far. */
   boolean reached(Reach least) {
     return reach.compareTo(least) >= 0;
+  }
+
+  /** Whether a host's name could not be looked up, as on a machine without a network. */
+  boolean isOfUnknownHost() {
+    return HubHttp.has(this, UnresolvedAddressException.class);
   }
 
   Duration pause() {

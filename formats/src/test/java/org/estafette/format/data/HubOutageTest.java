@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -16,9 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -217,6 +221,111 @@ final class HubOutageTest {
         .hasMessageContaining("refuses data/shard-");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"/revision/", "shard-3"})
+  void aRefusedListingOrSizeShouldNotLeadToAWholeDownload(String refused) throws IOException {
+    sitAt("coordinator");
+    StreamedCorpus.Coordinator coordinator = serving(open(NAME), false);
+    // Without a full list, each size is asked for.
+    hub.trouble =
+        r ->
+            r.path().contains(refused) || r.path().contains("/tree/")
+                ? Trouble.FORBIDDEN
+                : Trouble.NONE;
+    sitAt("machine");
+    assertThatThrownBy(() -> StreamedCorpus.suits(request(NAME), 1 << 20))
+        .hasMessageContaining("(status 403)");
+    sitAt("node");
+    assertThatThrownBy(() -> StreamedCorpus.isCopy(request(NAME), coordinator))
+        .isInstanceOf(UnreadableDataException.class)
+        .hasMessageContaining("(status 403)");
+  }
+
+  @Test
+  void aPageAboutMaintenanceShouldNotBeKeptAsTheAddressOfAFile() throws IOException {
+    sitAt("calm");
+    int[] expected = tokens(open(NAME), 3);
+
+    sitAt("troubled");
+    CorpusBlocks corpus = open(NAME);
+    hub.signature.incrementAndGet();
+    AtomicInteger moved = new AtomicInteger();
+    hub.trouble =
+        r ->
+            r.method().equals("HEAD") && moved.getAndIncrement() == 0
+                ? Trouble.MOVED
+                : Trouble.NONE;
+    assertThat(tokens(corpus, 3)).isEqualTo(expected);
+    assertThat(requests(r -> r.path().equals("/maintenance"))).isEqualTo(2);
+  }
+
+  @Test
+  void aMomentOfRefusalsShouldNotEndARunThatHasBeenServed() throws IOException {
+    sitAt("machine");
+    CorpusBlocks corpus = open(NAME);
+    hub.signature.incrementAndGet();
+    AtomicInteger refused = new AtomicInteger();
+    hub.trouble = _ -> refused.incrementAndGet() <= 10 ? Trouble.FORBIDDEN : Trouble.NONE;
+    assertThat(tokens(corpus, 3)).isNotEmpty();
+    assertThat(refused).hasValueGreaterThan(10);
+  }
+
+  @Test
+  void aBlockThatWasRefusedAheadOfTimeShouldBeAskedForAgain() throws Exception {
+    sitAt("machine");
+    OwnCorpus own = new OwnCorpus(request(NAME), TextProvider.tokenizer(request(NAME)));
+    CompletableFuture<Thread> maker = new CompletableFuture<>();
+    BlockCache.Origin watched =
+        new BlockCache.Origin() {
+          @Override
+          public String key(BlockCache.Id id) {
+            return own.key(id);
+          }
+
+          @Override
+          public long bytes(BlockCache.Id id) {
+            return 0;
+          }
+
+          @Override
+          public void write(BlockCache.Id id, Path file, BooleanSupplier urgent)
+              throws IOException {
+            try {
+              own.write(id, file, urgent);
+            } finally {
+              maker.complete(Thread.currentThread());
+            }
+          }
+        };
+    int vocabulary = TextProvider.tokenizer(request(NAME)).vocabulary();
+    BlockCache cache = new BlockCache(watched, dir.resolve("blocks"), vocabulary, _ -> {});
+    hub.signature.incrementAndGet();
+    hub.refuseForGood();
+    hub.trouble = _ -> Trouble.FORBIDDEN;
+    BlockCache.Id id = new BlockCache.Id(0, 3);
+    cache.expect(id);
+    while (maker.get().getState() != Thread.State.TIMED_WAITING) { // It waits for more work.
+      Thread.sleep(10);
+    }
+    hub.trouble = _ -> Trouble.NONE;
+    assertThat(cache.get(id).training()).isPositive();
+    cache.close();
+  }
+
+  @Test
+  void aNodeShouldNotWaitForTheHubToCheckItsData() throws IOException {
+    sitAt("coordinator");
+    StreamedCorpus.Coordinator coordinator = serving(open(NAME), true);
+    sitAt("node");
+    hub.set("HF_ENDPOINT", closedPort());
+    assertThat(StreamedCorpus.isCopy(request(NAME), coordinator)).isTrue();
+    for (String other : List.of("data/corpsu", NAME + ":test", NAME + "@" + "c".repeat(40))) {
+      assertThatThrownBy(() -> StreamedCorpus.isCopy(request(other), coordinator))
+          .isInstanceOf(UnreadableDataException.class)
+          .hasMessageContainingAll(other, "no such file or folder", "no connection");
+    }
+  }
+
   @Test
   void aSignedAddressShouldBeUsedUntilItExpires() throws IOException {
     sitAt("machine");
@@ -260,6 +369,7 @@ final class HubOutageTest {
     sitAt("machine");
     CorpusBlocks corpus = open(NAME);
     hub.signature.incrementAndGet();
+    hub.refuseForGood();
     hub.trouble = _ -> Trouble.FORBIDDEN;
     assertThatThrownBy(() -> tokens(corpus, 3)).hasMessageContaining("(status 403)");
     assertThat(notices).noneMatch(line -> line.contains("left out"));
@@ -313,6 +423,7 @@ final class HubOutageTest {
 
     sitAt("node");
     CorpusBlocks node = join(coordinator);
+    hub.refuseForGood();
     hub.gate("datasets/" + NAME);
     assertThat(tokens(node, 1)).isEqualTo(expected[1]);
     hub.requests.clear();
@@ -326,6 +437,7 @@ final class HubOutageTest {
     sitAt("coordinator");
     CorpusBlocks coordinator = open(NAME);
     hub.signature.incrementAndGet();
+    hub.refuseForGood();
     hub.trouble = _ -> Trouble.FORBIDDEN;
     sitAt("node");
     CorpusBlocks node = join(coordinator);
@@ -411,5 +523,14 @@ final class HubOutageTest {
               }
             })
         .isInstanceOf(RangeFile.Outage.class);
+    // A reader that misses the rest fails first, so that the outage is only suppressed.
+    assertThatThrownBy(
+            () -> {
+              try (DataInputStream in = new DataInputStream(new GZIPInputStream(file.stream()))) {
+                in.readLong();
+              }
+            })
+        .isInstanceOf(EOFException.class)
+        .matches(e -> RangeFile.Outage.behind(e) != null);
   }
 }

@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -159,6 +160,20 @@ final class HubTreeTest {
       server.createContext(API + "/revision", tree);
       assertThatThrownBy(() -> api.sizes(name, "")).isInstanceOf(TransferException.class);
     }
+  }
+
+  @Test
+  @Tag("nightly")
+  @Timeout(60)
+  void aMirrorThatFailsOnTreesShouldBeAskedOnlyAFewTimes() throws IOException {
+    AtomicInteger asked = new AtomicInteger();
+    tree =
+        x -> {
+          asked.incrementAndGet();
+          send(x, 500, "[]");
+        };
+    assertThat(names()).hasSize(1000);
+    assertThat(asked).hasValueBetween(2, 8);
   }
 
   @ParameterizedTest

@@ -63,6 +63,8 @@ public final class LocalHub implements AutoCloseable {
     CUT,
     /** A page about maintenance, with the status 200. */
     PAGE,
+    /** A redirect to such a page, which stays when the trouble is over. */
+    MOVED,
     FORBIDDEN
   }
 
@@ -98,6 +100,7 @@ public final class LocalHub implements AutoCloseable {
   private final Map<String, String> commits = new ConcurrentHashMap<>();
   private final Map<String, Map<String, byte[]>> files = new ConcurrentHashMap<>();
   private final Map<String, String> properties = new HashMap<>();
+  private final Duration usualDoubt = RangePatience.doubt;
   private final boolean redirects;
   private final HttpServer hub;
   private final HttpServer storage;
@@ -139,6 +142,11 @@ public final class LocalHub implements AutoCloseable {
   public void set(String variable, String value) {
     properties.put(variable, value);
     System.setProperty(variable, value);
+  }
+
+  /** Until it is closed, a few refusals of a range are believed, without a wait of minutes. */
+  public void refuseForGood() {
+    RangePatience.doubt = Duration.ZERO;
   }
 
   /** From now on its files are only given to those who have the {@link #TOKEN}. */
@@ -205,7 +213,11 @@ public final class LocalHub implements AutoCloseable {
     Request request = new Request(x.getRequestMethod(), path, x.getRequestHeaders(), isStorage);
     requests.add(request);
     Trouble now = isStorage && !isSigned(x) ? Trouble.FORBIDDEN : trouble.apply(request);
-    switch (now) {
+    switch (path.equals("/maintenance") ? Trouble.PAGE : now) {
+      case MOVED -> {
+        x.getResponseHeaders().set("Location", "/maintenance");
+        refuse(x, 302, "");
+      }
       case NONE, CUT -> answer(x, path, isStorage, now == Trouble.CUT);
       case UNAVAILABLE -> refuse(x, 503, "");
       case TIMED_OUT -> refuse(x, 408, "");
@@ -387,6 +399,7 @@ public final class LocalHub implements AutoCloseable {
   @Override
   public void close() {
     stop();
+    RangePatience.doubt = usualDoubt;
     properties.keySet().forEach(System::clearProperty);
   }
 }

@@ -194,6 +194,8 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, String tokens, 
   private static boolean isCopy(RunConfig config, FileSource source) throws IOException {
     try {
       return StreamedCorpus.isCopy(new ConfiguredFiles(config).request(), source::open);
+    } catch (UnreadableDataException e) {
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
     } catch (UncheckedIOException e) {
       throw Objects.requireNonNull(e.getCause());
     }
