@@ -31,7 +31,7 @@ TOKENS = PUSHES * CONTEXT * BATCH
 #: 2.7 billion tokens of FineWeb-Edu's sample, as in the first example of docs/pretraining.md.
 BLOCKS = 1_000
 DOCUMENTS_OF_GROUP = 180
-DISK = "24m"
+DISK = "48m"
 #: The windows of the rounds that may be under way when a checkpoint is written or a node dies.
 UNDER_WAY = 8 * BATCH
 
@@ -50,6 +50,7 @@ class Week:
     train: Command = field(init=False)
     windows: list[bytes] = field(default_factory=list)
     memory: list[int] = field(default_factory=list)
+    visitors: list[str] = field(default_factory=list)
     _log: Path = field(init=False)
     _first: int = 0
 
@@ -81,8 +82,9 @@ class Week:
         with self.monkeypatch.context() as other:
             other.setenv("ESTAFETTE_CACHE", str(self.estafette.folder / "node"))
             node = self.estafette.start(*join_line(self.train), "--workers", 1, "--threads", 1)
-        worker_of(node)
+        worker = worker_of(node)
         self.until(share)
+        self.visitors.append(worker)
         node.signal(number)
         node.wait(None)
 
@@ -176,8 +178,10 @@ def test_a_week_loses_nothing(
     folder = sum(
         file.stat().st_size for file in week.run.path.rglob("*")
         if file.is_file() and "checkpoints" not in file.parts)
+    cached = len(list((disk / "cache/blocks").iterdir()))
     print(
         f"{time.monotonic() - began:.0f} s, {summary['pushes']}, {blocks} blocks of web",
+        f"{cached} blocks are left in the cache",
         f"{len(week.windows):,} windows, of which {len(set(week.windows)):,} differ",
         f"{seen.total():,} documents, of which {len(seen):,} differ; {len(web):,} of web",
         f"tokens/s: {speed(points, 0, 0.1):.0f} in the first tenth, {speed(points, 0.9, 1):.0f} in"
@@ -188,7 +192,8 @@ def test_a_week_loses_nothing(
         week.train.screen[-1500:], sep="\n")
 
     assert summary["tokens"] >= TOKENS and summary["pushes"]["applied"] >= PUSHES
-    assert blocks >= BLOCKS
+    assert all(summary["worker_steps"][worker] > 0 for worker in week.visitors[-1:])
+    assert blocks >= BLOCKS > cached
     assert len(week.windows) >= TOKENS // CONTEXT - 4 * UNDER_WAY
     # Only the last round of the killed node is trained again.
     assert len(week.windows) - len(set(week.windows)) <= UNDER_WAY

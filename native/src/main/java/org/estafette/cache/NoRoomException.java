@@ -41,7 +41,8 @@ public abstract sealed class NoRoomException extends IOException {
     public final long free;
 
     BeyondDisk(long needed, long free) {
-      super("only " + Sizes.bytes(free) + " are free", needed);
+      super(
+          "only " + Sizes.bytes(free) + " are free (expected " + Sizes.bytes(needed) + ")", needed);
       this.free = free;
     }
   }

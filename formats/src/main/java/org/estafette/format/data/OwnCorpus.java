@@ -64,6 +64,9 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
   private final List<CorpusFaults.Found> damage = new ArrayList<>();
   private String digest = "";
 
+  /** Empty until the first blocks have been read. */
+  private volatile List<CorpusBlocks.Source> described = List.of();
+
   /** Only the first blocks are shown, since the others are made while the run trains. */
   private volatile ReadProgress progress = ReadProgress.NONE;
 
@@ -150,7 +153,11 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
 
   @Override
   public long bytes(BlockCache.Id id) {
-    return sources.get(id.source()).plan().bytes(id.block());
+    // The size of its pieces would not do, since records may have far more than their text.
+    List<CorpusBlocks.Source> known = described;
+    return known.isEmpty()
+        ? 0
+        : TokenArray.width(tokenizer.vocabulary()) * known.get(id.source()).tokens()[id.block()];
   }
 
   @Override
@@ -175,7 +182,7 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
    * @param toCount the sources whose other blocks are read too, without being kept
    */
   CorpusIndex index(BlockCache cache, IntPredicate toCount) throws IOException {
-    List<CorpusBlocks.Source> described = new ArrayList<>();
+    List<CorpusBlocks.Source> all = new ArrayList<>();
     List<long[]> estimates = new ArrayList<>();
     List<String> identities = new ArrayList<>();
     List<String> content = new ArrayList<>();
@@ -208,7 +215,7 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
       }
       estimates.add(estimated);
       explainEmpty(cache, i, tokens, 1 + first.notes().absorbed());
-      described.add(
+      all.add(
           new CorpusBlocks.Source(
               name(i),
               tokens,
@@ -218,6 +225,7 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
                   TokenArray.of(MemorySegment.ofArray(heldOut), TokenType.unsigned(Integer.BYTES)),
                   tokenizer)));
     }
+    described = all;
     digest = KnownDigests.ofLines(content);
     List<CorpusIndex.Copy> copies =
         listings.stream()
