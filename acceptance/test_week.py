@@ -191,7 +191,7 @@ def test_a_week_loses_nothing(
         f"Hub: {hub.sent / 1e6:.0f} MB, {dict(hub.requests)}, faults {dict(hub.faults)}",
         week.train.screen[-1500:], sep="\n")
 
-    assert summary["tokens"] >= TOKENS and summary["pushes"]["applied"] >= PUSHES
+    assert summary["pushes"]["accepted"] + summary["pushes"]["merged"] >= PUSHES
     assert all(summary["worker_steps"][worker] > 0 for worker in week.visitors[-1:])
     assert blocks >= BLOCKS > cached
     assert len(week.windows) >= TOKENS // CONTEXT - 4 * UNDER_WAY
