@@ -50,7 +50,6 @@ class Week:
     train: Command = field(init=False)
     windows: list[bytes] = field(default_factory=list)
     memory: list[int] = field(default_factory=list)
-    visitors: list[str] = field(default_factory=list)
     _log: Path = field(init=False)
     _first: int = 0
 
@@ -82,11 +81,11 @@ class Week:
         with self.monkeypatch.context() as other:
             other.setenv("ESTAFETTE_CACHE", str(self.estafette.folder / "node"))
             node = self.estafette.start(*join_line(self.train), "--workers", 1, "--threads", 1)
-        worker = worker_of(node)
+        worker_of(node)
         self.until(share)
-        self.visitors.append(worker)
         node.signal(number)
         node.wait(None)
+        assert number == signal.SIGKILL or re.search(r"trained +[1-9]", node.screen), node
 
 
 @pytest.fixture
@@ -192,7 +191,6 @@ def test_a_week_loses_nothing(
         week.train.screen[-1500:], sep="\n")
 
     assert summary["pushes"]["accepted"] + summary["pushes"]["merged"] >= PUSHES
-    assert all(summary["worker_steps"][worker] > 0 for worker in week.visitors[-1:])
     assert blocks >= BLOCKS > cached
     assert len(week.windows) >= TOKENS // CONTEXT - 4 * UNDER_WAY
     # Only the last round of the killed node is trained again.
