@@ -97,7 +97,7 @@ public record RunDescription(
       all = all.withScriptQueue();
     }
     if (parts.dataset() instanceof StreamedText text
-        && !text.start().equals(StreamPosition.START)) {
+        && !text.mixture().start().equals(StreamPosition.START)) {
       all = all.withStreamPosition();
     }
     ProtocolVersions any = config.rewards().enabled() ? all.withRewards() : all;

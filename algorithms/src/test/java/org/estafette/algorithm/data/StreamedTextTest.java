@@ -117,6 +117,7 @@ final class StreamedTextTest {
       List<Integer> sizes, List<Double> weights, int length, long seed, int workers, int samples) {
     StreamPosition position =
         open(sizes, weights, length, seed, StreamPosition.START)
+            .mixture()
             .goingOnFrom(StreamPosition.parse(saved.encode()), done, done + samples);
     StreamedText text = open(sizes, weights, length, seed, position);
     SampleQueue queue = new SampleQueue(1);
@@ -126,7 +127,9 @@ final class StreamedTextTest {
             queue,
             1,
             new ShardChoice.InStretches(
-                text.stepsOfLongestPass(1), text.endsOfPasses(1), text.entries(1)));
+                text.mixture().stepsOfLongestPass(1),
+                text.mixture().endsOfPasses(1),
+                text.mixture().entries(1)));
     Random random = new Random(done);
     Batch.Tokens batch = Batch.Tokens.of(1, length);
     List<Span> trained = new ArrayList<>();
@@ -142,7 +145,7 @@ final class StreamedTextTest {
       trained.add(new Span(round.first(), round.first() + round.count()));
       done += round.count();
     }
-    saved = text.positionAfter(trained);
+    saved = text.mixture().positionAfter(trained);
   }
 
   static IntStream seeds() {
@@ -180,6 +183,7 @@ final class StreamedTextTest {
   void onlyASourceThatRunsOutShouldBeCounted() {
     StreamPosition position =
         open(List.of(9, 50), List.of(1.0, 1.0), LENGTH, 1, StreamPosition.START)
+            .mixture()
             .goingOnFrom(StreamPosition.START, 0, 600);
     assertThat(position.needsCount(0)).isTrue();
     assertThat(position.needsCount(1)).isFalse();

@@ -206,7 +206,7 @@ final class NumberedCorpus implements AutoCloseable {
   /** The windows of one pass. */
   static List<String> pass(StreamedText text) {
     Batch.Tokens batch = (Batch.Tokens) text.newBatch(1);
-    return IntStream.range(0, (int) (text.passTokens() / CONTEXT))
+    return IntStream.range(0, (int) text.stepsOfEpochs(0, 1, 1))
         .mapToObj(step -> {
           text.fill(batch, 0, step);
           return text.tokenizer().decode(batch.inputs());

@@ -117,14 +117,14 @@ final class StreamedCorpusTest {
   }
 
   private static long pass(StreamedText text) {
-    return text.passTokens() / CONTEXT;
+    return text.stepsOfEpochs(0, 1, 1);
   }
 
   @Test
   void aCountedPassShouldTakeEveryWindowOnce() throws IOException {
     StreamedText text = open(write("set", "abcd"), "stream", "counted");
     List<String> all = windows(text, 0, pass(text));
-    assertThat((double) text.passTokens() / text.shardTokens(0)).isBetween(0.999, 1.005);
+    assertThat((double) pass(text) * CONTEXT / text.shardTokens(0)).isBetween(0.999, 1.005);
     assertThat(all).doesNotHaveDuplicates();
     // The border of a window may cut a number, and some documents are held out.
     assertThat(

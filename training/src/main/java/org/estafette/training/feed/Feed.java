@@ -191,7 +191,9 @@ public final class Feed {
     int batch = config.model().stepBatch();
     return dataset instanceof StreamedText text
         ? new ShardChoice.InStretches(
-            text.stepsOfLongestPass(batch), text.endsOfPasses(batch), text.entries(batch))
+            text.mixture().stepsOfLongestPass(batch),
+            text.mixture().endsOfPasses(batch),
+            text.mixture().entries(batch))
         : new ShardChoice.Shared();
   }
 

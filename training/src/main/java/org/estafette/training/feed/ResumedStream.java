@@ -40,15 +40,17 @@ public record ResumedStream(RunConfig before, ServerState state, @Nullable Saved
     Feed feed = new Feed(datasets.plan(data.config()), text, null);
     SavedPlace saved = place != null ? place : placeOfEarlierRelease(feed, text, datasets);
     long end = Math.ceilDiv(data.config().tokens(), config.model().context());
-    if (saved.numbering().equals(SavedPlace.numbering(feed, text)) && !text.needsCount(end)) {
+    if (saved.numbering().equals(SavedPlace.numbering(feed, text))
+        && !text.mixture().needsCount(end)) {
       return data;
     }
     StreamPosition position =
-        text.goingOnFrom(
-            StreamPosition.parse(saved.position()),
-            SavedPlace.sampleAfter(feed, state.tokens()),
-            end);
-    if (position.equals(text.start())) {
+        text.mixture()
+            .goingOnFrom(
+                StreamPosition.parse(saved.position()),
+                SavedPlace.sampleAfter(feed, state.tokens()),
+                end);
+    if (position.equals(text.mixture().start())) {
       return data;
     }
     List<String> paths = config.data().paths();
@@ -77,7 +79,7 @@ public record ResumedStream(RunConfig before, ServerState state, @Nullable Saved
 
   /** Such a checkpoint has only the numbers of samples, which the former settings explain. */
   private SavedPlace placeOfEarlierRelease(Feed now, StreamedText text, Datasets datasets) {
-    if (text.start().equals(StreamPosition.START) && sameMixture(now.config())) {
+    if (text.mixture().start().equals(StreamPosition.START) && sameMixture(now.config())) {
       return SavedPlace.of(now, text, state);
     }
     StreamPosition recorded =

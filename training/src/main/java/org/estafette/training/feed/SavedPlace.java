@@ -36,7 +36,7 @@ public record SavedPlace(String numbering, String position) {
       from = open.to();
     }
     trained.add(new Span(from * windows, handedOut * windows));
-    return new SavedPlace(numbering(feed, text), text.positionAfter(trained).encode());
+    return new SavedPlace(numbering(feed, text), text.mixture().positionAfter(trained).encode());
   }
 
   /** The server counts whole steps if they cannot be divided. */
@@ -47,7 +47,7 @@ public record SavedPlace(String numbering, String position) {
   /** See {@link #numbering()}. */
   public static String numbering(Feed feed, StreamedText text) {
     String batch = feed.config().model().stepBatch() + " " + windowsOfUnit(feed);
-    return KnownDigests.ofLines(List.of(text.numbering(), batch)).substring(0, 16);
+    return KnownDigests.ofLines(List.of(text.mixture().numbering(), batch)).substring(0, 16);
   }
 
   /** The sample with which that feed goes on after so many tokens. */

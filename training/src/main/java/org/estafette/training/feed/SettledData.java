@@ -191,11 +191,11 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
    */
   private static Settings counting(RunConfig config, StreamedText text) {
     long end = Math.ceilDiv(config.tokens(), config.model().context());
-    if (text.isCounted() || (config.epochs().off() && !text.needsCount(end))) {
+    if (text.isCounted() || (config.epochs().off() && !text.mixture().needsCount(end))) {
       return Settings.NONE;
     }
     String why = "a whole pass needs the size of every block";
-    StreamPosition some = text.goingOnFrom(StreamPosition.START, 0, end);
+    StreamPosition some = text.mixture().goingOnFrom(StreamPosition.START, 0, end);
     boolean all =
         !config.epochs().off()
             || StreamSection.of(config).weights().isEmpty()

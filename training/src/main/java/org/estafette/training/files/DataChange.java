@@ -78,7 +78,7 @@ record DataChange(String what, List<DataPiece> pieces, boolean training, String 
   static Optional<DataChange> ofSources(List<String> had, List<String> has, StreamedText text) {
     if (had.equals(has)
         || IntStream.range(0, has.size())
-            .anyMatch(i -> had.contains(has.get(i)) && !text.start().hasBegun(i))) {
+            .anyMatch(i -> had.contains(has.get(i)) && !text.mixture().start().hasBegun(i))) {
       return Optional.empty();
     }
     String what =
@@ -86,7 +86,9 @@ record DataChange(String what, List<DataPiece> pieces, boolean training, String 
                 IntStream.range(0, has.size())
                     .mapToObj(i ->
                         text.corpus().sources().get(i).name()
-                            + (text.start().hasBegun(i) ? " goes on where it was" : " is new")),
+                            + (text.mixture().start().hasBegun(i)
+                                ? " goes on where it was"
+                                : " is new")),
                 had.stream()
                     .filter(path -> !has.contains(path))
                     .map(path -> path + " is no longer read"))

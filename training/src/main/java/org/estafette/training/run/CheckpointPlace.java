@@ -67,7 +67,7 @@ public final class CheckpointPlace {
     boolean same =
         inData(checkpoint)
             .map(place -> place.numbering().equals(SavedPlace.numbering(feed, text)))
-            .orElse(text.start().sample() == 0);
+            .orElse(text.mixture().start().sample() == 0);
     return same ? state : SavedPlace.renumbered(feed, state);
   }
 
