@@ -375,7 +375,7 @@ final class StableCrowdsTest {
       roster =
           new PeerRoster(
               ledger,
-              new PeerPaces(scheduler, true, byAgreement ? limits : null),
+              new PeerPaces(scheduler, true, byAgreement ? limits : PeerPaces.Limits.NONE),
               false,
               workers,
               GuardPlan.STANDARD.withoutComparing(),

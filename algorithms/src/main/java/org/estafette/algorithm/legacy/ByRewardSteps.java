@@ -5,21 +5,21 @@ import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.pace.LocalSteps;
-import org.estafette.algorithm.scheduler.Crowd;
-import org.estafette.algorithm.scheduler.Machine;
+import org.estafette.algorithm.scheduler.ScheduledWorker;
+import org.estafette.algorithm.scheduler.ScheduledWorkers;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The weights by steps in an asynchronous run with rewards, and its bound on staleness.
  *
- * <p>A step on a few sampled answers is mostly noise. So a slow machine's step is worth nearly as
+ * <p>A step on a few sampled answers is mostly noise. So a slow worker's step is worth nearly as
  * much as a fast one's, and S steps that do not see each other go only √S times as far as one.
- * Weights that fall with √S keep that distance the same for any number of machines.
+ * Weights that fall with √S keep that distance the same for any number of workers.
  */
 final class ByRewardSteps extends BySpeed {
   /**
-   * The {@linkplain #age age} beyond which a push is refused. A machine that is so slow waits, so
-   * it takes a pause or a first round to get there.
+   * The {@linkplain #age age} beyond which a push is refused. A worker that is so slow waits, so it
+   * takes a pause or a first round to get there.
    */
   private static final double MOST_AGE = 16;
 
@@ -31,18 +31,19 @@ final class ByRewardSteps extends BySpeed {
   }
 
   @Override
-  public double weigh(PseudoGradient push, Machine sender, Crowd crowd, double at) {
+  public double weigh(
+      PseudoGradient push, ScheduledWorker sender, ScheduledWorkers workers, double at) {
     double steps = push.report().steps() * sender.batchesOfAll();
-    double weight = StepWeight.withRewards(steps, crowd.shareOfFastest());
-    return weight * Math.min(1, FULL_WEIGHT_AGE / age(push, sender, crowd));
+    double weight = StepWeight.withRewards(steps, workers.shareOfFastest());
+    return weight * Math.min(1, FULL_WEIGHT_AGE / age(push, sender, workers));
   }
 
   @Override
   public Outcome.@Nullable Refused expired(
-      PseudoGradient push, Machine sender, Crowd crowd, double at) {
+      PseudoGradient push, ScheduledWorker sender, ScheduledWorkers workers, double at) {
     // A prompt push is not lost because another's long round has arrived just before it.
-    double meanwhile = (at - sender.round().assignedAt()) * crowd.fastestSpeed();
-    double age = Math.min(age(push, sender, crowd), meanwhile / push.report().steps());
+    double meanwhile = (at - sender.round().assignedAt()) * workers.fastestSpeed();
+    double age = Math.min(age(push, sender, workers), meanwhile / push.report().steps());
     return age > MOST_AGE && waits() && !sender.ownData()
         ? new Outcome.Refused(
             Refusal.EXPIRED,
@@ -55,16 +56,16 @@ final class ByRewardSteps extends BySpeed {
   }
 
   @Override
-  public boolean passesOverMachines() {
+  public boolean passesOverWorkers() {
     return true;
   }
 
   /**
-   * The steps of the fastest machine during each step of a push. Unlike a count of versions, it
-   * does not grow with the number of machines.
+   * The steps of the fastest worker during each step of a push. Unlike a count of versions, it does
+   * not grow with the number of workers.
    */
-  private static double age(PseudoGradient push, Machine sender, Crowd crowd) {
-    long since = Math.max(0, crowd.stepsDone() - sender.round().doneBefore());
-    return since * crowd.shareOfFastest() / push.report().steps();
+  private static double age(PseudoGradient push, ScheduledWorker sender, ScheduledWorkers workers) {
+    long since = Math.max(0, workers.stepsDone() - sender.round().doneBefore());
+    return since * workers.shareOfFastest() / push.report().steps();
   }
 }

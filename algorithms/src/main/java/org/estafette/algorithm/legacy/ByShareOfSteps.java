@@ -3,18 +3,18 @@ package org.estafette.algorithm.legacy;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.scheduler.Agreement;
-import org.estafette.algorithm.scheduler.Crowd;
 import org.estafette.algorithm.scheduler.InFlight;
-import org.estafette.algorithm.scheduler.Machine;
 import org.estafette.algorithm.scheduler.Round;
+import org.estafette.algorithm.scheduler.ScheduledWorker;
+import org.estafette.algorithm.scheduler.ScheduledWorkers;
 import org.estafette.algorithm.train.ScaledRate;
 
 /**
- * The mean of asynchronous machines with a {@link ScaledRate}: a push weighs its share of all
- * steps. The round's rate was scaled for the machines of its time, so the share is never above what
- * it was then, and newcomers lower it only as far as they would have shortened the steps. A push
- * that comes more than {@link #TOLERATED_DELAY} times as late as planned has that many times the
- * share that it really had, so the weight falls without a jump.
+ * The mean of asynchronous workers with a {@link ScaledRate}: a push weighs its share of all steps.
+ * The round's rate was scaled for the workers of its time, so the share is never above what it was
+ * then, and newcomers lower it only as far as they would have shortened the steps. A push that
+ * comes more than {@link #TOLERATED_DELAY} times as late as planned has that many times the share
+ * that it really had, so the weight falls without a jump.
  */
 final class ByShareOfSteps extends BySpeed {
   private final ScaledRate rate;
@@ -25,18 +25,19 @@ final class ByShareOfSteps extends BySpeed {
   }
 
   @Override
-  public void assigned(Machine machine, Crowd crowd) {
-    InFlight.begin(machine, 1 / machine.round().stride(), crowd);
+  public void assigned(ScheduledWorker worker, ScheduledWorkers workers) {
+    InFlight.begin(worker, 1 / worker.round().stride(), workers);
   }
 
   @Override
-  public double weigh(PseudoGradient push, Machine sender, Crowd crowd, double at) {
+  public double weigh(
+      PseudoGradient push, ScheduledWorker sender, ScheduledWorkers workers, double at) {
     Round round = sender.round();
     double stride = plannedStride(sender);
     if (!Double.isNaN(round.rate())) {
       stride = rate.workersToAverage(round.rate(), round.stride(), stride);
     }
-    double weight = 1 / Math.max(stride, lateStride(round, push.report().steps(), crowd));
+    double weight = 1 / Math.max(stride, lateStride(round, push.report().steps(), workers));
     InFlight flight = sender.inFlight();
     return flight.known()
         ? Math.min(weight, Agreement.MOST_WEIGHT * flight.own() / flight.sum())
@@ -44,25 +45,25 @@ final class ByShareOfSteps extends BySpeed {
   }
 
   @Override
-  public boolean passesOverMachines() {
+  public boolean passesOverWorkers() {
     return true;
   }
 
-  /** A late machine is passed over only in a run in which slow ones do not wait. */
+  /** A late worker is passed over only in a run in which slow ones do not wait. */
   @Override
-  public boolean isAbsent(Machine machine, Crowd crowd) {
-    Round round = machine.round();
-    return machine.distrusted()
+  public boolean isAbsent(ScheduledWorker worker, ScheduledWorkers workers) {
+    Round round = worker.round();
+    return worker.distrusted()
         || (!waits()
-            && machine.training()
-            && lateStride(round, round.steps(), crowd) > plannedStride(machine));
+            && worker.training()
+            && lateStride(round, round.steps(), workers) > plannedStride(worker));
   }
 
-  private static double plannedStride(Machine machine) {
-    return Math.max(machine.round().stride(), machine.batchesOfAll());
+  private static double plannedStride(ScheduledWorker worker) {
+    return Math.max(worker.round().stride(), worker.batchesOfAll());
   }
 
-  private static double lateStride(Round round, int steps, Crowd crowd) {
-    return (crowd.stepsDone() - round.doneBefore()) / (TOLERATED_DELAY * steps);
+  private static double lateStride(Round round, int steps, ScheduledWorkers workers) {
+    return (workers.stepsDone() - round.doneBefore()) / (TOLERATED_DELAY * steps);
   }
 }

@@ -4,8 +4,8 @@ import java.util.List;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.scheduler.Contribution;
-import org.estafette.algorithm.scheduler.Crowd;
-import org.estafette.algorithm.scheduler.Machine;
+import org.estafette.algorithm.scheduler.ScheduledWorker;
+import org.estafette.algorithm.scheduler.ScheduledWorkers;
 
 /** Every asynchronous push has the same weight, and a synchronous round takes the mean. */
 final class FixedWeight extends LegacyScheduler {
@@ -17,7 +17,8 @@ final class FixedWeight extends LegacyScheduler {
   }
 
   @Override
-  public double weigh(PseudoGradient push, Machine sender, Crowd crowd, double at) {
+  public double weigh(
+      PseudoGradient push, ScheduledWorker sender, ScheduledWorkers workers, double at) {
     return weight;
   }
 
@@ -28,16 +29,17 @@ final class FixedWeight extends LegacyScheduler {
   }
 
   @Override
-  public double weighAmong(List<? extends Machine> group, PseudoGradient push, Machine sender) {
+  public double weighAmong(
+      List<? extends ScheduledWorker> group, PseudoGradient push, ScheduledWorker sender) {
     return weight;
   }
 
   @Override
   public double boost(
-      List<? extends Machine> covering,
-      List<? extends Machine> live,
+      List<? extends ScheduledWorker> covering,
+      List<? extends ScheduledWorker> live,
       PseudoGradient push,
-      Machine sender) {
+      ScheduledWorker sender) {
     return (double) live.size() / covering.size();
   }
 }

@@ -7,21 +7,24 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.scheduler.Contribution;
+import org.estafette.algorithm.scheduler.LinkRules;
 import org.estafette.algorithm.scheduler.Pace;
+import org.estafette.algorithm.scheduler.PaceRules;
 import org.estafette.algorithm.scheduler.RoundPlan;
+import org.estafette.algorithm.scheduler.ScheduledWorkers;
 import org.estafette.algorithm.scheduler.Scheduler;
 import org.estafette.algorithm.scheduler.Work;
 import org.estafette.algorithm.train.ScaledRate;
 import org.jspecify.annotations.Nullable;
 
-/** Gives each machine the whole steps that the schedule names. Subclasses choose the weights. */
+/** Gives each worker the whole steps that the schedule names. Subclasses choose the weights. */
 public abstract class LegacyScheduler implements Scheduler {
-  /** Which machines wait. */
+  /** Which workers wait. */
   public enum Waiting {
     NOBODY,
-    /** Those that add less than a tenth to the machines that are twice as fast. */
+    /** Those that add less than a tenth to the workers that are twice as fast. */
     ADDS_LITTLE,
-    /** Those whose step outlasts 32 of the fastest machine's. */
+    /** Those whose step outlasts 32 of the fastest worker's. */
     STALE;
 
     /** The most seconds that a step may take, among known steps in ascending order. */
@@ -58,7 +61,7 @@ public abstract class LegacyScheduler implements Scheduler {
     return new BySpeed(schedule, waiting);
   }
 
-  /** The same in an asynchronous run whose rate grows with the number of machines. */
+  /** The same in an asynchronous run whose rate grows with the number of workers. */
   public static Scheduler byShareOfSteps(LocalSteps schedule, Waiting waiting, ScaledRate rate) {
     return new ByShareOfSteps(schedule, waiting, rate);
   }
@@ -73,7 +76,7 @@ public abstract class LegacyScheduler implements Scheduler {
     return new ByRewardSteps(schedule, waiting);
   }
 
-  /** Whether any machine may have to wait. */
+  /** Whether any worker may have to wait. */
   final boolean waits() {
     return waiting != Waiting.NOBODY;
   }
@@ -100,6 +103,16 @@ public abstract class LegacyScheduler implements Scheduler {
   @Override
   public final Work ownWork(Pace pace, LocalSteps.Situation situation) {
     return Work.whole(schedule.steps(situation));
+  }
+
+  @Override
+  public final LinkRules linkRules(LinkRules.Terms terms, ScheduledWorkers all) {
+    return new LatestOverhead(terms, all);
+  }
+
+  @Override
+  public final PaceRules paceRules() {
+    return new PromptPaces();
   }
 
   @Override

@@ -10,7 +10,7 @@ public final class StepWeight {
   /**
    * The weight, from {@code mean} to 1, which {@link BySteps} explains.
    *
-   * @param steps that all machines together take during the push's round
+   * @param steps that all workers together take during the push's round
    * @param mean the weight that would average the pushes
    */
   public static double of(double steps, double mean) {

@@ -1,9 +1,7 @@
 package org.estafette.algorithm.peer;
 
-import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Map;
@@ -19,12 +17,12 @@ import org.estafette.algorithm.scheduler.Contribution;
 import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.algorithm.scheduler.LinkPlan;
 import org.estafette.algorithm.scheduler.Pace;
+import org.estafette.algorithm.scheduler.PaceRules;
 import org.estafette.algorithm.scheduler.RoundPlan;
 import org.estafette.algorithm.scheduler.Scheduler;
 import org.estafette.algorithm.scheduler.StepTimes;
 import org.estafette.algorithm.scheduler.Transfer;
 import org.estafette.algorithm.scheduler.Work;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Shows the {@link Scheduler} how fast the workers without a server are, and turns its work and
@@ -34,17 +32,7 @@ import org.jspecify.annotations.Nullable;
  * weight that a server would give it.
  */
 public final class PeerPaces {
-  /** Factors are rounded down to powers of this, so that they seldom change. */
-  private static final double GRID = 1.05;
-
   private static final double MARGIN = 1.2;
-  private static final int REMEMBERED_EXCHANGES = 5;
-
-  /**
-   * New paces wait for a worker's first report only for so many rounds of the others, because it
-   * may be very slow or dead.
-   */
-  private static final int PATIENCE = 3;
 
   /**
    * What the graph and the run allow.
@@ -57,39 +45,39 @@ public final class PeerPaces {
    * @param ownShards whether each worker has other data, so that all steps count alike
    */
   public record Limits(
-      IntToDoubleFunction longest, double together, long batches, int parts, boolean ownShards) {}
+      IntToDoubleFunction longest, double together, long batches, int parts, boolean ownShards) {
+    /** For a scheduler whose weights add up to 1, and that takes whole batches. */
+    public static final Limits NONE =
+        new Limits(
+            _ -> Double.POSITIVE_INFINITY, Double.POSITIVE_INFINITY, Long.MAX_VALUE, 1, false);
+  }
 
   private final Scheduler scheduler;
   final PeerLines lines;
   private final boolean runWideSchedule;
-  private final @Nullable Limits limits;
+  private final Limits limits;
+  private final PaceRules rules;
 
-  /** The seconds of an exchange in the latest rounds. */
-  private final Deque<Double> exchanges = new ArrayDeque<>();
-
+  /** The seconds that an exchange is expected to take. */
   private double exchange;
-  private double tokensOfStep = Double.NaN;
-  private int untilChange;
 
-  /** The reports since the last change during which a worker had not been heard yet. */
-  private int waited;
+  private double tokensOfStep = Double.NaN;
 
   /**
    * @param runWideSchedule whether the learning-rate schedule counts the steps of all workers, not
    *     of each
-   * @param limits null for a legacy scheduler, whose paces follow each report at once
    */
-  public PeerPaces(Scheduler scheduler, boolean runWideSchedule, @Nullable Limits limits) {
+  public PeerPaces(Scheduler scheduler, boolean runWideSchedule, Limits limits) {
     this(scheduler, runWideSchedule, limits, new PeerLines(0, Float.SIZE));
   }
 
   /** The same for workers whose lines are judged like this. */
-  public PeerPaces(
-      Scheduler scheduler, boolean runWideSchedule, @Nullable Limits limits, PeerLines lines) {
+  public PeerPaces(Scheduler scheduler, boolean runWideSchedule, Limits limits, PeerLines lines) {
     this.lines = lines;
     this.scheduler = scheduler;
     this.runWideSchedule = runWideSchedule;
     this.limits = limits;
+    this.rules = scheduler.paceRules();
   }
 
   /** Local steps of a round as long as no speed is known. */
@@ -101,7 +89,7 @@ public final class PeerPaces {
 
   /** A worker has left the graph, so the others need new paces after the next report. */
   void changeSoon() {
-    untilChange = 0;
+    rules.changeSoon();
   }
 
   /** Takes in the direction of a worker's update. */
@@ -121,41 +109,22 @@ public final class PeerPaces {
         worker.rounds == 0 ? 0 : Math.max(0, at - worker.reportedAt - report.seconds());
     worker.reportedAt = at;
     worker.rounds++;
-    if (limits == null) {
-      worker.times.set(report.secondsPerStep());
-    } else if (share == 1 || report.tokens() > 0) { // The last part of an epoch may be empty.
-      worker.times.record(new Work(report.steps(), share), report.seconds());
+    rules.stepped(worker.times, report, share);
+    if (share == 1 || report.tokens() > 0) { // The last part of an epoch may be empty.
       tokensOfStep = report.tokens() / (share * report.steps());
     }
   }
 
-  /**
-   * Says after each report whether it is time for new paces.
-   *
-   * @param heard the workers in the graph that have reported a round
-   * @param live the number of all workers in the graph
-   * @param cutOff whether the round was averaged with no neighbour. Silent workers can split a
-   *     tree, and weights for a common average would only slow down a worker that is on its own
-   */
+  /** See {@link PaceRules#isDue}. */
   boolean isDue(List<PeerMember> heard, int live, boolean cutOff) {
-    if (heard.size() < live) {
-      if (limits == null || cutOff || ++waited < PATIENCE * heard.size()) {
-        return false;
-      }
-    } else if (--untilChange > 0) {
-      return false;
+    boolean due = rules.isDue(heard.size(), live, cutOff);
+    if (due) {
+      measureExchange(heard);
     }
-    waited = 0;
-    // Once a round is enough, and all workers then change in the same one.
-    untilChange = limits == null ? 0 : live;
-    measureExchange(heard);
-    return true;
+    return due;
   }
 
-  /**
-   * The shortest wait is pure communication time. When paces change, one worker arrives late and
-   * measures no exchange at all, so new runs take the median of several rounds.
-   */
+  /** The shortest wait is pure communication time. */
   private void measureExchange(List<PeerMember> heard) {
     if (heard.size() > 1) { // A worker that is alone says nothing about the links.
       heard.stream()
@@ -167,15 +136,11 @@ public final class PeerPaces {
             lines.exchanged(quickest, heard);
           });
     }
-    exchanges.add(heard.stream().mapToDouble(worker -> worker.overhead).min().orElse(0));
-    if (exchanges.size() > (limits == null ? 1 : REMEMBERED_EXCHANGES)) {
-      exchanges.remove();
-    }
-    exchange = exchanges.stream().sorted().toList().get(exchanges.size() / 2);
+    exchange = rules.exchange(heard.stream().mapToDouble(w -> w.overhead).min().orElse(0));
   }
 
   private Pace pace(PeerMember worker) {
-    int parts = limits == null ? 1 : Math.min(limits.parts(), worker.parts);
+    int parts = Math.min(limits.parts(), worker.parts);
     LinkPlan link = scheduler.link();
     return worker.times.pace(
         new StepTimes.Terms(parts, link == null ? exchange : link.stall(), false, worker.mayWait),
@@ -204,15 +169,13 @@ public final class PeerPaces {
             workers.stream()
                 .map(w -> far.contains(w) ? pace(w).withStep(Double.NaN) : paceToPlan(w))
                 .toList(),
-        limits == null ? Long.MAX_VALUE : limits.batches());
+        limits.batches());
   }
 
   /** Those of the workers whose lines are too slow for the run. */
   Set<PeerMember> tooFar(List<PeerMember> workers) {
-    return limits == null
-        ? Set.of()
-        : lines.tooFar(
-            workers, RoundPlan.free(workers.stream().map(this::pace).toList(), limits.batches()));
+    return lines.tooFar(
+        workers, RoundPlan.free(workers.stream().map(this::pace).toList(), limits.batches()));
   }
 
   /** What exchanges take for those in the graph, and would take for the others. */
@@ -240,7 +203,8 @@ public final class PeerPaces {
 
   /** Whether the workers' first paces can be chosen before they have reported a round. */
   boolean knowsSpeeds(List<PeerMember> workers) {
-    return limits != null && workers.stream().allMatch(worker -> pace(worker).known());
+    return rules.trustsAnnouncedSpeeds()
+        && workers.stream().allMatch(worker -> pace(worker).known());
   }
 
   /** Gives new paces to those whose speeds are known, and announces the ones that have changed. */
@@ -258,7 +222,7 @@ public final class PeerPaces {
     LinkPlan link = scheduler.link();
     for (int i = 0; i < weights.length; i++) {
       Work work = round.get(i).work();
-      double length = limits == null ? factor * weights[i] : onGrid(factor * weights[i]);
+      double length = rules.rounded(factor * weights[i]);
       RoundPace pace =
           new RoundPace(
               work.steps(),
@@ -290,22 +254,15 @@ public final class PeerPaces {
                   exchange,
                   () -> LocalSteps.Share.WHOLE));
     }
-    boolean ownData = worker.abilities.ownData() || (limits != null && limits.ownShards());
+    boolean ownData = worker.abilities.ownData() || limits.ownShards();
     return new Contribution(work, work.batches() * tokensOfStep, 1, ownData);
   }
 
   /** The factor on all weights, which is the number of workers unless the graph forbids that. */
   private double factor(double[] weights) {
-    if (limits == null) {
-      return weights.length;
-    }
     DoubleSummaryStatistics all = Arrays.stream(weights).summaryStatistics();
     return Math.min(
         weights.length * Math.min(1, limits.together() / all.getSum()),
         limits.longest().applyAsDouble(weights.length) / all.getMax());
-  }
-
-  private static double onGrid(double factor) {
-    return Math.pow(GRID, Math.floor(Math.log(factor) / Math.log(GRID)));
   }
 }

@@ -1,7 +1,7 @@
 package org.estafette.algorithm.scheduler;
 
 /**
- * One machine's part in a synchronous round.
+ * One worker's part in a synchronous round.
  *
  * @param tokens that its work has
  * @param size by which a plain mean would weigh it, relative to the others

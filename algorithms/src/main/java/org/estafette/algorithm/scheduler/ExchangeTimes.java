@@ -7,7 +7,7 @@ import org.estafette.algorithm.PeerId;
 /**
  * What the workers' exchanges take with the bits that the scheduler has chosen.
  *
- * @param fastestStep the seconds of the fastest machine's step; NaN if no speed is known
+ * @param fastestStep the seconds of the fastest worker's step; NaN if no speed is known
  * @param ofWorkers also of those that wait. The bits are NaN for a codec that the user has chosen
  */
 @API(status = API.Status.STABLE)

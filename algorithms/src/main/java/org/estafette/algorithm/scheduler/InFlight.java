@@ -10,18 +10,18 @@ public final class InFlight {
   private double sum;
   private double squares;
 
-  /** Gives the round that a machine has just begun its relative weight. */
-  public static void begin(Machine machine, double own, Crowd crowd) {
-    machine.inFlight().set(own, 0, 0);
+  /** Gives the round that a worker has just begun its relative weight. */
+  public static void begin(ScheduledWorker worker, double own, ScheduledWorkers workers) {
+    worker.inFlight().set(own, 0, 0);
     double sum = 0;
     double squares = 0;
-    for (Machine other : crowd.all()) {
+    for (ScheduledWorker other : workers.all()) {
       if (other.training()) {
         sum += other.inFlight().own;
         squares += other.inFlight().own * other.inFlight().own;
       }
     }
-    for (Machine other : crowd.all()) {
+    for (ScheduledWorker other : workers.all()) {
       InFlight flight = other.inFlight();
       if (other.training()) {
         flight.set(flight.own, Math.max(flight.sum, sum), Math.max(flight.squares, squares));

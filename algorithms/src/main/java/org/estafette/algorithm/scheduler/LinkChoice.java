@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LinkChoice {
   /**
-   * @param steps of the fastest machine that the bytes of an exchange may take in a {@linkplain
+   * @param steps of the fastest worker that the bytes of an exchange may take in a {@linkplain
    *     RoundPlan#scaledStep usual run}. The limits below 8 bits come from runs of a small GPT, and
    *     the others are estimates
    */
@@ -135,7 +135,7 @@ public final class LinkChoice {
   /**
    * Chooses anew for the steps of that run.
    *
-   * @param longestStall the steps for which machines rather wait than train on a stale model
+   * @param longestStall the steps for which workers rather wait than train on a stale model
    */
   public void replan(RoundPlan run, double longestStall) {
     Transfer known = measured;

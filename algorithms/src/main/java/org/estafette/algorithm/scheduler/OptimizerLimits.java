@@ -1,7 +1,7 @@
 package org.estafette.algorithm.scheduler;
 
 /**
- * What the scheduler knows of the machines' own optimizers.
+ * What the scheduler knows of the workers' own optimizers.
  *
  * @param peakRate of the run; NaN unless a step moves each parameter by about that rate, and learns
  *     from the tokens that it reports

@@ -3,18 +3,18 @@ package org.estafette.algorithm.scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the scheduler knows of a machine. Times are in seconds.
+ * What the scheduler knows of a worker. Times are in seconds.
  *
  * @param step the time of a step on a whole batch; NaN if it is not known yet
  * @param fixedShare the share of that time that a smaller batch does not save
- * @param parts into which the machine can divide a batch; 1 if it takes only whole ones
+ * @param parts into which the worker can divide a batch; 1 if it takes only whole ones
  * @param exchange what sending an update and receiving the answer add to a round
  * @param punctual whether its update arrives when it is expected. That is not so if its steps vary
  *     widely, or if nobody measures the exchanges that it overlaps
  * @param mayWait whether the run can do without it, and its speed is measured well enough to say so
  * @param leastStep if the step is not known, the least that it can take now that its first round
- *     has been out for a while; infinite if no help can be expected from the machine
- * @param hidden the time of an exchange during which the machine takes the next round's steps. Its
+ *     has been out for a while; infinite if no help can be expected from the worker
+ * @param hidden the time of an exchange during which the worker takes the next round's steps. Its
  *     rounds cannot be shorter
  */
 public record Pace(
@@ -29,7 +29,7 @@ public record Pace(
   /** Keeps rounding errors from dropping a sample that fits exactly. */
   private static final double TIE = 1e-6;
 
-  /** A machine that counts only once its step is known. */
+  /** A worker that counts only once its step is known. */
   public Pace(
       double step,
       double fixedShare,
@@ -40,12 +40,12 @@ public record Pace(
     this(step, fixedShare, parts, exchange, punctual, mayWait, Double.POSITIVE_INFINITY, 0);
   }
 
-  /** Whether the machine's speed has been measured or announced. */
+  /** Whether the worker's speed has been measured or announced. */
   public boolean known() {
     return !Double.isNaN(step);
   }
 
-  /** The least that the machine can do in a round. */
+  /** The least that the worker can do in a round. */
   public Work smallest() {
     return new Work(1, 1.0 / parts);
   }
@@ -60,7 +60,7 @@ public record Pace(
     return work.steps() * step * (fixedShare + (1 - fixedShare) * work.share());
   }
 
-  /** The time of an exchange, whether or not the machine trains meanwhile. */
+  /** The time of an exchange, whether or not the worker trains meanwhile. */
   double link() {
     return Math.max(exchange, hidden);
   }
@@ -85,7 +85,7 @@ public record Pace(
     return whole == 0 ? null : Work.whole(whole);
   }
 
-  /** The same machine if its usual step had only that share of a batch, as far as it can. */
+  /** The same worker if its usual step had only that share of a batch, as far as it can. */
   Pace withBatch(double share) {
     int fewer = Math.clamp(Math.round(share * parts), 1, parts);
     if (fewer == parts) {
@@ -103,23 +103,23 @@ public record Pace(
         hidden);
   }
 
-  /** The same machine with other times for an exchange. */
+  /** The same worker with other times for an exchange. */
   public Pace withExchange(double stall, double overlapped) {
     return new Pace(step, fixedShare, parts, stall, punctual, mayWait, leastStep, overlapped);
   }
 
-  /** The same machine if the run can do without it, however little is known of its steps. */
+  /** The same worker if the run can do without it, however little is known of its steps. */
   public Pace dispensable() {
     return new Pace(step, fixedShare, parts, exchange, punctual, true, leastStep, hidden);
   }
 
-  /** The same machine with another time for a step. */
+  /** The same worker with another time for a step. */
   public Pace withStep(double other) {
     return new Pace(
         other, fixedShare, parts, exchange, punctual, mayWait, Double.POSITIVE_INFINITY, hidden);
   }
 
-  /** The same machine if all that is known of its step is that it takes at least so long. */
+  /** The same worker if all that is known of its step is that it takes at least so long. */
   public Pace withStepOfAtLeast(double seconds) {
     return new Pace(Double.NaN, fixedShare, parts, exchange, punctual, mayWait, seconds, hidden);
   }

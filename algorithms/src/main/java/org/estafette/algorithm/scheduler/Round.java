@@ -4,7 +4,7 @@ import org.estafette.algorithm.train.TrainOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A machine's round, as a server has assigned it.
+ * A worker's round, as a server has assigned it.
  *
  * @param share see {@link TrainOrder#share}
  * @param start where the steps begin in the shard

@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses how long a common round lasts. A longer one wastes less time on rounding and exchanges,
- * and has room for slower machines. In a shorter one, each sample teaches more. This class tries
- * the few lengths that are worth trying, and takes the one in which the run learns fastest.
+ * and has room for slower workers. In a shorter one, each sample teaches more. This class tries the
+ * few lengths that are worth trying, and takes the one in which the run learns fastest.
  */
 final class RoundLength {
-  /** No round is made longer than so many of the fastest machine's steps, except by a link. */
+  /** No round is made longer than so many of the fastest worker's steps, except by a link. */
   static final int MOST_STEPS = 8;
 
-  /** The limit for the sake of a machine that the run cannot do without. */
+  /** The limit for the sake of a worker that the run cannot do without. */
   private static final int MOST_STEPS_FOR_ALL = 100;
 
   /**
@@ -27,22 +27,22 @@ final class RoundLength {
   private static final double COST_OF_LENGTH = 1.0 / 6;
 
   /**
-   * In rounds of several steps, the gain levels off at about so many machines, because their
-   * updates repeat each other (arXiv 1812.06162). A large crowd therefore does better with shorter
-   * rounds than with further machines.
+   * In rounds of several steps, the gain levels off at about so many workers, because their updates
+   * repeat each other (arXiv 1812.06162). A large crowd therefore does better with shorter rounds
+   * than with further workers.
    */
   private static final double CRITICAL_CROWD = 6;
 
   /** The worth of a sample whose update misses the round in which it began. */
   private static final double WORTH_IF_LATE = 0.5;
 
-  /** No two machines are alike, so the fastest may idle for up to these parts of a step. */
+  /** No two workers are alike, so the fastest may idle for up to these parts of a step. */
   private static final double[] SLACKS = {0, 0.1, 0.25};
 
   /** Chance makes a measured step differ from the usual one by up to this factor. */
   private static final double CHANCE = 1.25;
 
-  /** Machines rather wait for this part of a step than take one more to hide an exchange. */
+  /** Workers rather wait for this part of a step than take one more to hide an exchange. */
   private static final double IDLE_STEPS = 0.1;
 
   /** Measured times vary, so another length must be this much better than the present one. */
@@ -90,7 +90,7 @@ final class RoundLength {
   }
 
   /**
-   * Among many equal machines, the fastest is only the luckiest. Measured against it, the others
+   * Among many equal workers, the fastest is only the luckiest. Measured against it, the others
    * would come and go, so they are measured against the median of those that resemble it.
    */
   private static double tolerated(List<Pace> paces, Pace fastest) {
@@ -104,8 +104,8 @@ final class RoundLength {
   }
 
   /**
-   * The fewest steps of the fastest machine that make an exchange over this machine's link worth
-   * its time, if they wait for it.
+   * The fewest steps of the fastest worker that make an exchange over this worker's link worth its
+   * time, if they wait for it.
    */
   private int stepsForLink(Pace pace, Pace fastest) {
     double speed = 1 / fastest.step();
@@ -115,7 +115,7 @@ final class RoundLength {
   }
 
   private static int stepsToHide(Pace pace, Pace fastest, double runSteps) {
-    // Machines must merge a few times in a run, even if they then have to wait.
+    // Workers must merge a few times in a run, even if they then have to wait.
     double steps = Math.min(pace.hidden() / fastest.step(), runSteps / RoundPlan.FEWEST_ROUNDS);
     return (int) Math.ceil(steps - IDLE_STEPS);
   }
@@ -160,12 +160,12 @@ final class RoundLength {
       }
     }
     double length = Math.max(1, (seconds - fastest.exchange()) / fastest.step());
-    double machines = (inRound / seconds + outside) * fastest.step();
-    double gain = machines / Math.hypot(1, machines / CRITICAL_CROWD);
+    double effective = (inRound / seconds + outside) * fastest.step();
+    double gain = effective / Math.hypot(1, effective / CRITICAL_CROWD);
     return new Candidate(steps, seconds, gain * Math.pow(length, -COST_OF_LENGTH));
   }
 
-  /** Null if the machine would wait. One that must not wait holds up the round instead. */
+  /** Null if the worker would wait. One that must not wait holds up the round instead. */
   private static @Nullable Work workOrWait(Pace pace, double seconds) {
     Work work = pace.fit(seconds - pace.exchange());
     if (pace.mayWait()) {
@@ -178,7 +178,7 @@ final class RoundLength {
     return pace.hidden() <= seconds * RoundPlan.TIE;
   }
 
-  /** A machine's work in a round with a deadline; null if rounds of its own are worth more. */
+  /** A worker's work in a round with a deadline; null if rounds of its own are worth more. */
   static @Nullable Work sharedWork(Pace pace, double seconds) {
     Work work =
         pace.punctual() && hides(pace, seconds) ? pace.fit(seconds - pace.exchange()) : null;

@@ -4,17 +4,17 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The round that machines share, and who is too slow for the run.
+ * The round that workers share, and who is too slow for the run.
  *
- * @param steps that the fastest machine takes in it
+ * @param steps that the fastest worker takes in it
  * @param seconds from its start until the last update has arrived; 0 if no round is shared
- * @param fastestStep the seconds of the fastest machine's step; NaN if no speed is known
- * @param limit a machine whose smallest work takes more seconds than this waits
- * @param runSteps that the fastest machine takes in the whole run
- * @param machines in the run, including those that wait
- * @param share of a batch that the fastest machine takes in a step
- * @param longestExchange a machine whose exchange takes more seconds than this waits; 0 for no
- *     limit
+ * @param fastestStep the seconds of the fastest worker's step; NaN if no speed is known
+ * @param limit a worker whose smallest work takes more seconds than this waits
+ * @param runSteps that the fastest worker takes in the whole run
+ * @param machines the workers of the run, including those that wait; saved simulations have this
+ *     name
+ * @param share of a batch that the fastest worker takes in a step
+ * @param longestExchange a worker whose exchange takes more seconds than this waits; 0 for no limit
  */
 public record RoundPlan(
     Timing timing,
@@ -27,20 +27,20 @@ public record RoundPlan(
     double share,
     double longestExchange) {
 
-  /** The plan of a run that knows no machine, or lets all of them train as they please. */
+  /** The plan of a run that knows no worker, or lets all of them train as they please. */
   public static final RoundPlan NONE =
       new RoundPlan(Timing.FREE, 0, 0, Double.NaN, Double.POSITIVE_INFINITY, Double.NaN, 0, 1, 0);
 
-  /** A step that outlasts more of the fastest machine's teaches next to nothing. */
+  /** A step that outlasts more of the fastest worker's teaches next to nothing. */
   private static final double MOST_LATE_STEPS = 10;
 
-  /** Even a slow machine should see so many models in a run, or it only uses up samples. */
+  /** Even a slow worker should see so many models in a run, or it only uses up samples. */
   static final double FEWEST_ROUNDS = 8;
 
-  /** In steps of the fastest machine. */
+  /** In steps of the fastest worker. */
   private static final double USUAL_RUN = 1000;
 
-  /** In a usual run, a small GPT gains nothing from machines whose exchanges take more steps. */
+  /** In a usual run, a small GPT gains nothing from workers whose exchanges take more steps. */
   private static final double MOST_EXCHANGE_STEPS = 10;
 
   /** An exchange that takes up to this factor longer is on a link of the same kind. */
@@ -49,7 +49,7 @@ public record RoundPlan(
   /** Keeps rounding errors from deciding who waits. */
   static final double TIE = 1 + 1e-6;
 
-  /** The plan in which every machine takes rounds of its own, for a run of so many batches. */
+  /** The plan in which every worker takes rounds of its own, for a run of so many batches. */
   public static RoundPlan free(List<Pace> paces, long batches) {
     double fastest = Double.NaN;
     double speeds = 0;
@@ -73,7 +73,7 @@ public record RoundPlan(
         longestExchange(paces, fastest, runSteps));
   }
 
-  /** The fastest machine never waits, so any link that is about as good as its own will do. */
+  /** The fastest worker never waits, so any link that is about as good as its own will do. */
   private static double longestExchange(List<Pace> paces, double fastestStep, double runSteps) {
     double own =
         paces.stream()
@@ -91,7 +91,7 @@ public record RoundPlan(
   /**
    * This plan with a common round.
    *
-   * @param tolerated seconds up to which a machine takes part although it holds up the round
+   * @param tolerated seconds up to which a worker takes part although it holds up the round
    */
   RoundPlan withRound(Timing other, int ofFastest, double length, double tolerated) {
     double most = other == Timing.SYNCHRONOUS ? Math.max(length, tolerated) : limit;
@@ -109,12 +109,12 @@ public record RoundPlan(
         timing, steps, seconds, fastestStep, limit, runSteps, machines, other, longestExchange);
   }
 
-  /** Whether machines share a round. */
+  /** Whether workers share a round. */
   public boolean common() {
     return seconds > 0;
   }
 
-  /** Whether the machine is meant to take part in the common round. */
+  /** Whether the worker is meant to take part in the common round. */
   public boolean includes(Pace pace) {
     return common()
         && pace.known()
@@ -122,17 +122,17 @@ public record RoundPlan(
             || RoundLength.sharedWork(pace.withBatch(share), seconds) != null);
   }
 
-  /** Whether even the machine's smallest work would do the run more harm than good. */
+  /** Whether even the worker's smallest work would do the run more harm than good. */
   public boolean waits(Pace pace) {
     return pace.mayWait() && (shortest(pace) > TIE * limit || isTooFar(pace));
   }
 
-  /** Whether the machine's exchanges take so long that its updates would come too late. */
+  /** Whether the worker's exchanges take so long that its updates would come too late. */
   public boolean isTooFar(Pace pace) {
     return longestExchange > 0 && pace.link() > longestExchange;
   }
 
-  /** Tells a machine that {@link #waits} why it does, and what would help. */
+  /** Tells a worker that {@link #waits} why it does, and what would help. */
   public String whyWaits(Pace pace) {
     if (isTooFar(pace)) {
       return whyTooFar(pace.link() / fastestStep, longestExchange / fastestStep);
@@ -150,7 +150,7 @@ public record RoundPlan(
             : "a GPU or more free cores");
   }
 
-  /** The same for a machine whose exchange takes so many of the fastest one's steps. */
+  /** The same for a worker whose exchange takes so many of the fastest one's steps. */
   public static String whyTooFar(double steps, double most) {
     return String.format(
         Locale.ROOT,
@@ -173,7 +173,7 @@ public record RoundPlan(
     return step * Math.sqrt(runSteps / USUAL_RUN);
   }
 
-  /** A machine with rounds of its own makes them long enough for its link. */
+  /** A worker with rounds of its own makes them long enough for its link. */
   private double shortest(Pace pace) {
     Work least = pace.smallest();
     return timing == Timing.SYNCHRONOUS ? pace.roundSeconds(least) : pace.seconds(least);

@@ -9,14 +9,14 @@ import org.estafette.algorithm.pace.LocalSteps;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The scheduler of new runs. It gives each machine the samples that fit into a round of the {@link
+ * The scheduler of new runs. It gives each worker the samples that fit into a round of the {@link
  * RoundLength}, and its update the {@link Weights} that follow from them.
  */
 public final class SampleScheduler implements Scheduler {
-  /** A cut step may end so many of the fastest machine's steps late in a round of its own. */
+  /** A cut step may end so many of the fastest worker's steps late in a round of its own. */
   private static final double SLACK = 0.25;
 
-  /** A machine whose time mostly does not depend on the batch gains nothing from a smaller one. */
+  /** A worker whose time mostly does not depend on the batch gains nothing from a smaller one. */
   private static final double MOST_FIXED_SHARE = 0.5;
 
   /** Peers that wait for up to this part of a step lose less than by an update that is late. */
@@ -35,8 +35,8 @@ public final class SampleScheduler implements Scheduler {
 
   /**
    * @param schedule gives the fewest steps for a link, or all steps unless it is by cost
-   * @param leastShare 1 if each machine has a batch of its own. Otherwise the crowd shares one
-   *     batch, of which the fastest machine takes at least this much
+   * @param leastShare 1 if each worker has a batch of its own. Otherwise the crowd shares one
+   *     batch, of which the fastest worker takes at least this much
    */
   public SampleScheduler(
       Timing timing, LocalSteps schedule, OptimizerLimits optimizer, double leastShare) {
@@ -71,10 +71,30 @@ public final class SampleScheduler implements Scheduler {
     plan = length.plan(usual, smaller, plan).withShare(share);
   }
 
-  /** The machine with the exchange that has been planned for all, if there is one. */
+  /** The worker with the exchange that has been planned for all, if there is one. */
   private Pace overLink(Pace pace) {
     LinkPlan link = links.plan();
     return link == null ? pace : pace.withExchange(link.stall(), link.hidden());
+  }
+
+  @Override
+  public void replan(Link link, double longestStall) {
+    link.replan(plan, longestStall);
+  }
+
+  @Override
+  public LinkRules linkRules(LinkRules.Terms terms, ScheduledWorkers all) {
+    return new PlannedLinks(terms, all, this);
+  }
+
+  @Override
+  public PaceRules paceRules() {
+    return new SteadyPaces();
+  }
+
+  @Override
+  public int parts(int samples) {
+    return samples;
   }
 
   @Override
@@ -88,9 +108,9 @@ public final class SampleScheduler implements Scheduler {
   }
 
   /**
-   * The part of the shared batch that the fastest machine takes, in whole samples. The crowd's
-   * batch falls as the crowd grows, because the first updates agree so much that only shorter steps
-   * gain time.
+   * The part of the shared batch that the fastest worker takes, in whole samples. The crowd's batch
+   * falls as the crowd grows, because the first updates agree so much that only shorter steps gain
+   * time.
    */
   private double shareOfFastest(List<Pace> paces, long batches) {
     RoundPlan free = RoundPlan.free(paces, batches);
@@ -109,7 +129,7 @@ public final class SampleScheduler implements Scheduler {
   }
 
   /**
-   * What a machine adds to the shared batch, where the fastest adds 1. A slower one brings fewer
+   * What a worker adds to the shared batch, where the fastest adds 1. A slower one brings fewer
    * samples, and each of them also counts less. One whose first round is out gets the benefit of
    * the doubt, for as long as it may still turn out to be fast.
    */
@@ -124,46 +144,46 @@ public final class SampleScheduler implements Scheduler {
   }
 
   @Override
-  public @Nullable Work sharedWork(Pace machine, double seconds) {
-    if (!plan.includes(machine)) {
+  public @Nullable Work sharedWork(Pace worker, double seconds) {
+    if (!plan.includes(worker)) {
       return null;
     }
-    Pace pace = machine.withBatch(plan.share());
+    Pace pace = worker.withBatch(plan.share());
     double training = seconds - pace.exchange();
     if (plan.timing() != Timing.SYNCHRONOUS) {
       Work work = pace.fit(training);
-      return work == null ? null : inWholeBatches(work, pace, machine);
+      return work == null ? null : inWholeBatches(work, pace, worker);
     }
-    // A machine that holds up the round must not make the others' work longer than planned.
+    // A worker that holds up the round must not make the others' work longer than planned.
     boolean heldUp = training > (plan.steps() + 1) * plan.fastestStep();
     Work work = pace.fit(heldUp ? plan.steps() * plan.fastestStep() : training);
-    return inWholeBatches(work == null ? pace.smallest() : work, pace, machine);
+    return inWholeBatches(work == null ? pace.smallest() : work, pace, worker);
   }
 
   @Override
-  public Work ownWork(Pace machine, LocalSteps.Situation situation) {
-    double least = choosesWork && leastShare < 1 ? machine.roundUp(leastShare) : 0;
-    if (least > 0 && !machine.known() && plan.machines() > 1) {
+  public Work ownWork(Pace worker, LocalSteps.Situation situation) {
+    double least = choosesWork && leastShare < 1 ? worker.roundUp(leastShare) : 0;
+    if (least > 0 && !worker.known() && plan.machines() > 1) {
       // A whole batch would keep a slow newcomer busy for a good part of a short run.
       return new Work(1, least);
     }
-    Pace pace = machine.withBatch(plan.share());
+    Pace pace = worker.withBatch(plan.share());
     double fastest = situation.fastestSpeed() / plan.share();
-    double speed = situation.speed() * machine.parts() / pace.parts();
+    double speed = situation.speed() * worker.parts() / pace.parts();
     Work work = Work.whole(schedule.steps(withSpeeds(situation, speed, fastest)));
     if (choosesWork && work.steps() == 1 && pace.parts() > 1 && pace.known() && fastest > 0) {
-      // The batch is cut if one step would outlast the fastest machine's round over the same link.
+      // The batch is cut if one step would outlast the fastest worker's round over the same link.
       int ofFastest = schedule.steps(withSpeeds(situation, fastest, fastest));
       Work cut = pace.fit(Math.min(pace.step(), (ofFastest + SLACK) / fastest));
       work = cut == null ? pace.smallest() : cut;
     }
-    work = inWholeBatches(work, pace, machine);
+    work = inWholeBatches(work, pace, worker);
     return new Work(work.steps(), Math.max(least, work.share()));
   }
 
-  /** Counts work on the smaller batches of {@code usual} in those of the machine. */
-  private static Work inWholeBatches(Work work, Pace usual, Pace machine) {
-    return new Work(work.steps(), work.share() * usual.parts() / machine.parts());
+  /** Counts work on the smaller batches of {@code usual} in those of the worker. */
+  private static Work inWholeBatches(Work work, Pace usual, Pace worker) {
+    return new Work(work.steps(), work.share() * usual.parts() / worker.parts());
   }
 
   private static LocalSteps.Situation withSpeeds(
@@ -181,10 +201,10 @@ public final class SampleScheduler implements Scheduler {
 
   /** The learning rate may grow with this number, which must therefore match the weights. */
   @Override
-  public double batchesOfAll(Machine machine, Crowd crowd) {
-    double all = machine.batchesOfAll();
-    for (Machine other : crowd.all()) {
-      all -= other != machine && other.active() && Weights.isUnproven(other) ? 1 : 0;
+  public double batchesOfAll(ScheduledWorker worker, ScheduledWorkers workers) {
+    double all = worker.batchesOfAll();
+    for (ScheduledWorker other : workers.all()) {
+      all -= other != worker && other.active() && Weights.isUnproven(other) ? 1 : 0;
     }
     return Math.max(1, all);
   }
@@ -195,33 +215,34 @@ public final class SampleScheduler implements Scheduler {
   }
 
   @Override
-  public double weigh(PseudoGradient push, Machine sender, Crowd crowd, double at) {
-    return weights.ofPush(push.report(), sender, crowd, plan, at);
+  public double weigh(
+      PseudoGradient push, ScheduledWorker sender, ScheduledWorkers workers, double at) {
+    return weights.ofPush(push.report(), sender, workers, plan, at);
   }
 
   @Override
-  public void assigned(Machine machine, Crowd crowd) {
-    Weights.assigned(machine, crowd, plan);
+  public void assigned(ScheduledWorker worker, ScheduledWorkers workers) {
+    Weights.assigned(worker, workers, plan);
   }
 
   @Override
-  public void accepted(PseudoGradient push, Machine sender, Crowd crowd) {
-    weights.accepted(push, sender.inFlight(), crowd.count());
+  public void accepted(PseudoGradient push, ScheduledWorker sender, ScheduledWorkers workers) {
+    weights.accepted(push, sender.inFlight(), workers.count());
   }
 
   @Override
-  public void sketched(PeerId machine, byte[] sketch, double weight) {
-    weights.agreement.add(machine.slot(), sketch, weight, plan.machines());
+  public void sketched(PeerId worker, byte[] sketch, double weight) {
+    weights.agreement.add(worker.slot(), sketch, weight, plan.machines());
   }
 
   @Override
-  public boolean passesOverMachines() {
+  public boolean passesOverWorkers() {
     return true;
   }
 
   @Override
-  public boolean isAbsent(Machine machine, Crowd crowd) {
-    return machine.suspect();
+  public boolean isAbsent(ScheduledWorker worker, ScheduledWorkers workers) {
+    return worker.suspect();
   }
 
   @Override
@@ -235,10 +256,10 @@ public final class SampleScheduler implements Scheduler {
   }
 
   @Override
-  public State state(Crowd crowd) {
+  public State state(ScheduledWorkers workers) {
     List<List<Double>> flights =
-        crowd.all().stream()
-            .map(Machine::inFlight)
+        workers.all().stream()
+            .map(ScheduledWorker::inFlight)
             .map(flight -> List.of(flight.own(), flight.sum(), flight.squares()))
             .toList();
     return new State(weights.agreement.state(), weights.momentum.state(), flights);
@@ -250,13 +271,13 @@ public final class SampleScheduler implements Scheduler {
   }
 
   @Override
-  public void restore(State saved, Crowd crowd) {
+  public void restore(State saved, ScheduledWorkers workers) {
     weights.agreement.restore(saved.agreement());
     weights.momentum.restore(saved.turn());
     int next = 0;
-    for (Machine machine : crowd.all()) {
+    for (ScheduledWorker worker : workers.all()) {
       List<Double> flight = saved.claims().get(next++);
-      machine.inFlight().set(flight.get(0), flight.get(1), flight.get(2));
+      worker.inFlight().set(flight.get(0), flight.get(1), flight.get(2));
     }
   }
 }

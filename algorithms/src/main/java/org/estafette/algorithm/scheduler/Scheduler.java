@@ -9,7 +9,7 @@ import org.estafette.algorithm.pace.LocalSteps;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how much each machine does in a round, who waits, and how much an update counts. {@link
+ * Decides how much each worker does in a round, who waits, and how much an update counts. {@link
  * SampleScheduler} does so for new runs, and the package {@code legacy} for released settings.
  */
 public interface Scheduler {
@@ -21,7 +21,7 @@ public interface Scheduler {
   /**
    * Plans the rounds from now on.
    *
-   * @param paces of the machines whose updates are usable; they are fetched only if they matter
+   * @param paces of the workers whose updates are usable; they are fetched only if they matter
    * @param batches of the whole run
    */
   void replan(Supplier<List<Pace>> paces, long batches);
@@ -39,15 +39,31 @@ public interface Scheduler {
     return null;
   }
 
-  /** A machine's work if it joins the common round with so many seconds left; null if it cannot. */
+  /** A worker's work if it joins the common round with so many seconds left; null if it cannot. */
   @Nullable Work sharedWork(Pace pace, double seconds);
 
-  /** A machine's work in a round of its own. */
+  /** A worker's work in a round of its own. */
   Work ownWork(Pace pace, LocalSteps.Situation situation);
 
-  /** The whole batches that all machines are expected to train while this one trains one. */
-  default double batchesOfAll(Machine machine, Crowd crowd) {
-    return machine.batchesOfAll();
+  /** The whole batches that all workers are expected to train while this one trains one. */
+  default double batchesOfAll(ScheduledWorker worker, ScheduledWorkers workers) {
+    return worker.batchesOfAll();
+  }
+
+  // Links.
+
+  /** Plans a server's link to one worker anew, by the latest {@link #plan}. */
+  default void replan(Link link, double longestStall) {}
+
+  /** New rules for the links of a server. */
+  LinkRules linkRules(LinkRules.Terms terms, ScheduledWorkers all);
+
+  /** New rules for the paces of a run without a server. */
+  PaceRules paceRules();
+
+  /** The most parts into which it divides a batch of so many samples. */
+  default int parts(int samples) {
+    return 1;
   }
 
   // Weights.
@@ -56,45 +72,46 @@ public interface Scheduler {
   double[] weigh(List<Contribution> round);
 
   /** The weight of an asynchronous push, before staleness and clipping lower it. */
-  double weigh(PseudoGradient push, Machine sender, Crowd crowd, double at);
+  double weigh(PseudoGradient push, ScheduledWorker sender, ScheduledWorkers workers, double at);
 
   /** The weight that an asynchronous push would have if only this group were in the run. */
-  default double weighAmong(List<? extends Machine> group, PseudoGradient push, Machine sender) {
-    return Crowd.shareOfFastest(group);
+  default double weighAmong(
+      List<? extends ScheduledWorker> group, PseudoGradient push, ScheduledWorker sender) {
+    return ScheduledWorkers.shareOfFastest(group);
   }
 
-  /** How many times as much a push weighs on parameters that only some live machines cover. */
+  /** How many times as much a push weighs on parameters that only some live workers cover. */
   default double boost(
-      List<? extends Machine> covering,
-      List<? extends Machine> live,
+      List<? extends ScheduledWorker> covering,
+      List<? extends ScheduledWorker> live,
       PseudoGradient push,
-      Machine sender) {
+      ScheduledWorker sender) {
     return weighAmong(covering, push, sender) / weighAmong(live, push, sender);
   }
 
-  /** Called when a server's machine has begun a round. */
-  default void assigned(Machine machine, Crowd crowd) {}
+  /** Called when a server's worker has begun a round. */
+  default void assigned(ScheduledWorker worker, ScheduledWorkers workers) {}
 
   /** Called once for each push that a server will apply, before it is weighed. */
-  default void accepted(PseudoGradient push, Machine sender, Crowd crowd) {}
+  default void accepted(PseudoGradient push, ScheduledWorker sender, ScheduledWorkers workers) {}
 
   /** Called in a run without a server with the {@linkplain Sketcher sketch} of each update. */
-  default void sketched(PeerId machine, byte[] sketch, double weight) {}
+  default void sketched(PeerId worker, byte[] sketch, double weight) {}
 
   /** The refusal of a push that is too late to have any weight; otherwise null. */
   default Outcome.@Nullable Refused expired(
-      PseudoGradient push, Machine sender, Crowd crowd, double at) {
+      PseudoGradient push, ScheduledWorker sender, ScheduledWorkers workers, double at) {
     return null;
   }
 
   /** Whether {@link #isAbsent} can ever be true. */
-  default boolean passesOverMachines() {
+  default boolean passesOverWorkers() {
     return false;
   }
 
-  /** Whether the machine would have a share in the weights without adding to the model. */
-  default boolean isAbsent(Machine machine, Crowd crowd) {
-    return passesOverMachines() && machine.distrusted();
+  /** Whether the worker would have a share in the weights without adding to the model. */
+  default boolean isAbsent(ScheduledWorker worker, ScheduledWorkers workers) {
+    return passesOverWorkers() && worker.distrusted();
   }
 
   /** The outer momentum for which the weights leave room; null for none. */
@@ -107,12 +124,12 @@ public interface Scheduler {
   /**
    * What a simulation must save to go on bit for bit.
    *
-   * @param claims three numbers of each machine's {@link InFlight}, under their released name
+   * @param claims three numbers of each worker's {@link InFlight}, under their released name
    */
   record State(Agreement.State agreement, LongRoundMomentum.Turn turn, List<List<Double>> claims) {}
 
   /** Null if nothing needs to be saved. */
-  default @Nullable State state(Crowd crowd) {
+  default @Nullable State state(ScheduledWorkers workers) {
     return null;
   }
 
@@ -120,5 +137,5 @@ public interface Scheduler {
   void restore(RoundPlan saved);
 
   /** Goes on from a saved state. */
-  default void restore(State saved, Crowd crowd) {}
+  default void restore(State saved, ScheduledWorkers workers) {}
 }

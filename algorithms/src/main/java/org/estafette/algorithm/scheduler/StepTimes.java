@@ -1,8 +1,8 @@
 package org.estafette.algorithm.scheduler;
 
 /**
- * Estimates from a machine's past rounds how long its next step will take, on a batch of any size.
- * A step has a fixed cost and a cost for each sample.
+ * Estimates from a worker's past rounds how long its next step will take, on a batch of any size. A
+ * step has a fixed cost and a cost for each sample.
  */
 public final class StepTimes {
   /** The earlier rounds together count as so many steps. */
@@ -18,7 +18,7 @@ public final class StepTimes {
   private static final double FADING = 0.98;
 
   /**
-   * If a machine's rounds are usually off by more than this share, waiting for it costs more than
+   * If a worker's rounds are usually off by more than this share, waiting for it costs more than
    * the tenth that a common round gains.
    */
   private static final double PUNCTUAL = 0.125;
@@ -26,7 +26,7 @@ public final class StepTimes {
   /** The error in the fixed share that does no harm. */
   private static final double ROUGHLY = 0.2;
 
-  /** A shorter step may only have waited for a core, so it does not prove a machine slow. */
+  /** A shorter step may only have waited for a core, so it does not prove a worker slow. */
   private static final double BRIEF_SECONDS = 0.1;
 
   /** A step may take this long in the first rounds, while the worker's code is compiled. */
@@ -40,7 +40,7 @@ public final class StepTimes {
   private double step = Double.NaN;
   private double fixedShare;
 
-  /** The usual error of the estimate, as a share of it. A machine must first prove punctual. */
+  /** The usual error of the estimate, as a share of it. A worker must first prove punctual. */
   private double error = PUNCTUAL;
 
   /** The step with which one on a batch of another size is compared. */
@@ -85,7 +85,7 @@ public final class StepTimes {
     }
     double expected = step(work.share());
     if (expected > 0 && !isOtherSize(work.share())) {
-      // One pause must not make a machine look unpunctual.
+      // One pause must not make a worker look unpunctual.
       double off = Math.max(Math.abs(Math.log(seconds / expected)), delay / total);
       error += (Math.min(off, 2 * PUNCTUAL) - error) / (1 + REMEMBERED_STEPS);
     }
@@ -122,9 +122,9 @@ public final class StepTimes {
   }
 
   /**
-   * The machine's pace. Until its steps prove it slow, it keeps whole batches and does not wait.
+   * The worker's pace. Until its steps prove it slow, it keeps whole batches and does not wait.
    *
-   * @param terms what the run knows of the machine besides its times
+   * @param terms what the run knows of the worker besides its times
    * @param rounds that it has begun so far
    * @param leastStep what a whole step must take, since its round is not back yet; otherwise 0
    */
@@ -141,7 +141,7 @@ public final class StepTimes {
   }
 
   /**
-   * The conditions under which a machine works.
+   * The conditions under which a worker works.
    *
    * @param parts into which its trainer can divide a batch
    * @param exchange seconds that an exchange adds to its round
@@ -150,7 +150,7 @@ public final class StepTimes {
    */
   public record Terms(int parts, double exchange, boolean overlaps, boolean dispensable) {}
 
-  /** Whether a step of so many seconds, after so many rounds, is proof that its machine is slow. */
+  /** Whether a step of so many seconds, after so many rounds, is proof that its worker is slow. */
   private static boolean provesSlow(double seconds, long rounds) {
     return seconds > (rounds < COLD_ROUNDS ? COLD_SECONDS : BRIEF_SECONDS);
   }
@@ -168,7 +168,7 @@ public final class StepTimes {
     lastSeconds = saved.lastSeconds();
   }
 
-  /** Forgets everything, because another machine has taken this one's place. */
+  /** Forgets everything, because another worker has taken this one's place. */
   public void forget() {
     step = Double.NaN;
     restore(new State(0, PUNCTUAL, 1, 0));

@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 final class Weights {
-  /** A step is stale if the fastest machine takes more steps meanwhile. */
+  /** A step is stale if the fastest worker takes more steps meanwhile. */
   static final double FRESH_STEPS = 4;
 
   /** A first round may be so many times as long as planned, since it begins with a download. */
   private static final double FIRST_DELAY = 2;
 
-  /** Machines that have yet to prove useful must not throttle the others. */
+  /** Workers that have yet to prove useful must not throttle the others. */
   private static final double UNKNOWN_PACE = 0.125;
 
   /**
@@ -52,11 +52,11 @@ final class Weights {
   }
 
   /**
-   * An update's weight relative to that of the fastest machine. An optimizer like Adam takes a step
-   * of the same length on any batch, whose signal grows with the root of its samples. A machine
-   * that takes fewer steps has older momentum, and counts less.
+   * An update's weight relative to that of the fastest worker. An optimizer like Adam takes a step
+   * of the same length on any batch, whose signal grows with the root of its samples. A worker that
+   * takes fewer steps has older momentum, and counts less.
    *
-   * @param pace the machine's steps during one of the fastest machine's
+   * @param pace the worker's steps during one of the fastest worker's
    * @param share of a whole batch that each of them has
    */
   static double relative(double pace, double share) {
@@ -69,79 +69,85 @@ final class Weights {
     return Math.min(1, FRESH_STEPS * pace);
   }
 
-  /** Gives the round that a machine has just begun its relative weight. */
-  static void assigned(Machine machine, Crowd crowd, RoundPlan plan) {
-    for (Machine other : crowd.all()) {
-      if (other.training() && other != machine) {
-        discountIfLate(other, crowd, plan, machine.round().assignedAt());
+  /** Gives the round that a worker has just begun its relative weight. */
+  static void assigned(ScheduledWorker worker, ScheduledWorkers workers, RoundPlan plan) {
+    for (ScheduledWorker other : workers.all()) {
+      if (other.training() && other != worker) {
+        discountIfLate(other, workers, plan, worker.round().assignedAt());
       }
     }
-    double share = machine.round().share();
-    double pace = machine.speed() / share / (crowd.fastestSpeed() / plan.share());
-    if (machine.suspect()) {
+    double share = worker.round().share();
+    double pace = worker.speed() / share / (workers.fastestSpeed() / plan.share());
+    if (worker.suspect()) {
       pace = UNKNOWN_PACE;
-    } else if (machine.ownData() || Double.isNaN(crowd.fastestSpeed())) {
-      pace = 1; // Data that nobody else has must not be forgotten because its machine is slow.
+    } else if (worker.ownData() || Double.isNaN(workers.fastestSpeed())) {
+      pace = 1; // Data that nobody else has must not be forgotten because its worker is slow.
     }
-    InFlight.begin(machine, relative(Double.isNaN(pace) ? UNKNOWN_PACE : pace, share), crowd);
+    InFlight.begin(worker, relative(Double.isNaN(pace) ? UNKNOWN_PACE : pace, share), workers);
   }
 
   /**
    * A round that is still out cannot have a higher pace than its age allows. Lowering its weight at
-   * once leaves the others more, so a machine that hangs does not throttle them. The age is the
+   * once leaves the others more, so a worker that hangs does not throttle them. The age is the
    * smaller of two measures, because time alone would count a pause of the whole run.
    */
-  private static void discountIfLate(Machine machine, Crowd crowd, RoundPlan plan, double now) {
-    Round round = machine.round();
+  private static void discountIfLate(
+      ScheduledWorker worker, ScheduledWorkers workers, RoundPlan plan, double now) {
+    Round round = worker.round();
     double age =
         Math.min(
-            (now - round.assignedAt()) * crowd.fastestSpeed() / plan.share(),
-            crowd.stepsDone() - round.doneBefore());
-    if (machine.ownData()) {
+            (now - round.assignedAt()) * workers.fastestSpeed() / plan.share(),
+            workers.stepsDone() - round.doneBefore());
+    if (worker.ownData()) {
       return;
     }
     double pace = Scheduler.TOLERATED_DELAY * round.steps() / age;
-    if (Double.isNaN(machine.speed()) && age >= FIRST_DELAY * round.steps()) {
+    if (Double.isNaN(worker.speed()) && age >= FIRST_DELAY * round.steps()) {
       // It was taken for as fast as any only because nothing was known when the run began.
       pace = Math.min(pace, UNKNOWN_PACE);
     }
     if (pace < 1) {
-      machine.inFlight().lowerTo(relative(pace, round.share()));
+      worker.inFlight().lowerTo(relative(pace, round.share()));
     }
   }
 
-  /** Whether the machine has never delivered, and the others no longer leave room for it. */
-  static boolean isUnproven(Machine machine) {
-    return Double.isNaN(machine.speed())
-        && machine.training()
-        && machine.inFlight().own() <= relative(UNKNOWN_PACE, 1);
+  /** Whether the worker has never delivered, and the others no longer leave room for it. */
+  static boolean isUnproven(ScheduledWorker worker) {
+    return Double.isNaN(worker.speed())
+        && worker.training()
+        && worker.inFlight().own() <= relative(UNKNOWN_PACE, 1);
   }
 
   /** Measures the agreement by a push that a server will apply. */
-  void accepted(PseudoGradient push, InFlight flight, int machines) {
+  void accepted(PseudoGradient push, InFlight flight, int count) {
     FlatVector delta = push.delta().vector();
     if (sketcher == null) {
       sketcher = new Sketcher(delta.length());
     }
     if (!flight.known()) {
-      flight.set(1, Math.max(1, machines), Math.max(1, machines));
+      flight.set(1, Math.max(1, count), Math.max(1, count));
     }
-    agreement.add(push.header().sender().slot(), sketcher.of(delta), flight.own(), machines);
+    agreement.add(push.header().sender().slot(), sketcher.of(delta), flight.own(), count);
     // Overlapped updates are a round late already, and momentum would make them overshoot.
     boolean late = push.report().headStart() > 0;
     momentum.pushed(late ? 0 : push.report().steps(), flight.own() / flight.sum());
   }
 
   /** The weight of an asynchronous push. */
-  double ofPush(RoundReport report, Machine sender, Crowd crowd, RoundPlan plan, double now) {
+  double ofPush(
+      RoundReport report,
+      ScheduledWorker sender,
+      ScheduledWorkers workers,
+      RoundPlan plan,
+      double now) {
     Round round = sender.round();
-    discountIfLate(sender, crowd, plan, now);
+    discountIfLate(sender, workers, plan, now);
     int longest = 1;
     double squares = 0;
-    for (Machine machine : crowd.all()) {
-      if (machine.active()) {
-        longest = Math.max(longest, machine.round().steps());
-        squares += machine.inFlight().own() * machine.inFlight().own();
+    for (ScheduledWorker worker : workers.all()) {
+      if (worker.active()) {
+        longest = Math.max(longest, worker.round().steps());
+        squares += worker.inFlight().own() * worker.inFlight().own();
       }
     }
     InFlight flight = sender.inFlight();
@@ -175,12 +181,12 @@ final class Weights {
   }
 
   /**
-   * How far the crowd should move, where one machine's round is 1. Small steps, and short rounds in
-   * a long run, are mostly noise, which shorter steps average out. A machine that is alone in its
+   * How far the crowd should move, where one worker's round is 1. Small steps, and short rounds in
+   * a long run, are mostly noise, which shorter steps average out. A worker that is alone in its
    * run trains as it would without us.
    *
-   * @param stepTokens of all machines during a step of the fastest, each weighed as its update is
-   * @param steps of the fastest machine in a round
+   * @param stepTokens of all workers during a step of the fastest, each weighed as its update is
+   * @param steps of the fastest worker in a round
    */
   private double outerRate(double stepTokens, int steps, RoundPlan plan) {
     if (plan.machines() <= 1) {

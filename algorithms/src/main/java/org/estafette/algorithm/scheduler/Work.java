@@ -1,7 +1,7 @@
 package org.estafette.algorithm.scheduler;
 
 /**
- * What a machine does in one round.
+ * What a worker does in one round.
  *
  * @param steps of its optimizer
  * @param share of a whole batch that each of them has

@@ -1,33 +1,33 @@
 /**
- * Decides how much each machine does in a round, who waits, and how much an update counts. The same
+ * Decides how much each worker does in a round, who waits, and how much an update counts. The same
  * code serves an asynchronous server, synchronous rounds, and the coordinator of gossip and relay.
  *
  * <h2>A round</h2>
  *
  * <ol>
- *   <li>{@link StepTimes} estimates from past rounds what a machine's step costs. With the cost of
+ *   <li>{@link StepTimes} estimates from past rounds what a worker's step costs. With the cost of
  *       its link, and the parts into which its trainer can divide a batch, that is its {@link
  *       Pace}.
  *   <li>{@link RoundLength} chooses how long the next round lasts. It is one step of the fastest
- *       machine if the others can cut their batches to fit, and a few steps if they cannot, or if
+ *       worker if the others can cut their batches to fit, and a few steps if they cannot, or if
  *       exchanges are slow. The result is a {@link RoundPlan}.
- *   <li>Each machine gets the {@link Work} that fits into that time: fewer steps, or steps on parts
+ *   <li>Each worker gets the {@link Work} that fits into that time: fewer steps, or steps on parts
  *       of a batch. A {@link SampleQueue} gives it {@link Samples} that nobody else has, and takes
  *       them back if the round is lost.
  *   <li>{@link Weights} scales each update by its samples and by the {@link Agreement} between
- *       machines. If rounds are long, {@link LongRoundMomentum} adds outer momentum.
+ *       workers. If rounds are long, {@link LongRoundMomentum} adds outer momentum.
  * </ol>
  *
- * <p>Machines that share a round all go on from the same model, so none of their gradients is
- * stale. That is why common rounds beat plain asynchronous pushes, in which every update has missed
- * about one update of each other machine. Work by speed keeps the waiting short, though it never
- * fits a round exactly.
+ * <p>Workers that share a round all go on from the same model, so none of their gradients is stale.
+ * That is why common rounds beat plain asynchronous pushes, in which every update has missed about
+ * one update of each other worker. Work by speed keeps the waiting short, though it never fits a
+ * round exactly.
  *
  * <p>From the time that each {@link Transfer} took, {@link LinkChoice} makes a {@link LinkPlan}:
  * the bits to send, and whether to train meanwhile. A server has one for each worker, and peers
  * have one for all. A round then lasts long enough to hide the exchange.
  *
- * <h2>A machine that does not fit</h2>
+ * <h2>A worker that does not fit</h2>
  *
  * Its smallest work may outlast the round, or its steps may vary too much for any plan. What
  * happens then depends on the {@link Timing}. With an asynchronous server it takes rounds of its
@@ -40,15 +40,15 @@
  *
  * All updates that are in flight at one moment together move the model no farther than one of them
  * would. With the agreement ρ, their weights satisfy ρ·(Σw)² + (1 − ρ)·Σw² ≤ 1. {@link InFlight}
- * keeps that true while machines come and go. If their learning rate already grows with the crowd,
+ * keeps that true while workers come and go. If their learning rate already grows with the crowd,
  * as in an asynchronous fine-tune, ρ counts as 1; see {@link OptimizerLimits}.
  *
  * <h2>Where to begin</h2>
  *
  * {@link Scheduler} is what servers and peers call, and {@link SampleScheduler} joins the parts
- * above. An asynchronous server shows it its workers as a {@link Crowd} of {@link Machine}s, and a
- * synchronous round is a list of {@link Contribution}s. The deadline itself is kept by the server's
- * {@code CommonRound}.
+ * above. An asynchronous server shows it its workers as a {@link ScheduledWorkers} of {@link
+ * ScheduledWorker}s, and a synchronous round is a list of {@link Contribution}s. The deadline
+ * itself is kept by the server's {@code CommonRound}.
  *
  * <p>Allowed here: messages, pace. Not allowed: servers, peers, models, clocks.
  */

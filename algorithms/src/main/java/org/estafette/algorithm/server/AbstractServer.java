@@ -48,7 +48,7 @@ abstract class AbstractServer implements Server {
   final StepBudget budget;
   final RoundScheduler scheduler;
   final AdmissionGuard guard;
-  final WeighedWorkers crew;
+  final WeighedWorkers scheduled;
   final CommonRound common;
   private final StepSharing sharing;
 
@@ -73,18 +73,19 @@ abstract class AbstractServer implements Server {
     this.workers = policies.workers();
     this.budget = policies.budget();
     this.sharing = policies.sharing();
-    this.crew = new WeighedWorkers(workers, budget, policies.scheduler());
+    this.scheduled = new WeighedWorkers(workers, budget, policies.scheduler());
     this.common = new CommonRound(policies.scheduler(), sharing.slowWorkers, plan.grace().share());
-    this.model = model.apply(crew);
+    this.model = model.apply(scheduled);
     this.phased = phased;
-    this.scheduler = new RoundScheduler(plan, policies, crew, this.model, common);
+    this.scheduler = new RoundScheduler(plan, policies, scheduled, this.model, common);
     this.guard =
         new AdmissionGuard(
             plan,
             this.model,
             workers,
             budget,
-            policies.honestPushes(plan, this.model.parameters().length()));
+            policies.honestPushes(plan, this.model.parameters().length()),
+            Policies.leastEncodedRate(plan));
   }
 
   @Override
@@ -366,7 +367,7 @@ abstract class AbstractServer implements Server {
   @Override
   public final ServerState exactState() {
     ServerState state = state();
-    LongRoundMomentum momentum = crew.scheduler().momentum();
+    LongRoundMomentum momentum = scheduled.scheduler().momentum();
     if (momentum == null) {
       return state;
     }
@@ -385,8 +386,8 @@ abstract class AbstractServer implements Server {
         watchesLateRounds,
         budget.exactState(),
         new SavedWorkers(workers).details(common),
-        crew.scheduler().state(crew),
-        crew.scheduler().plan(),
+        scheduled.scheduler().state(scheduled),
+        scheduled.scheduler().plan(),
         common.deadline(),
         common.turnToSave());
   }
@@ -396,9 +397,9 @@ abstract class AbstractServer implements Server {
     new SavedWorkers(workers).restoreDetails(state.workers());
     budget.restoreExactly(state.steps());
     if (state.weights() != null) {
-      crew.scheduler().restore(state.weights(), crew);
+      scheduled.scheduler().restore(state.weights(), scheduled);
     }
-    crew.scheduler().restore(Objects.requireNonNullElse(state.plan(), RoundPlan.NONE));
+    scheduled.scheduler().restore(Objects.requireNonNullElse(state.plan(), RoundPlan.NONE));
     common.restore(state, workers);
   }
 

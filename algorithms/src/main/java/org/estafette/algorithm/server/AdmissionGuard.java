@@ -91,7 +91,8 @@ final class AdmissionGuard {
       SharedModel model,
       KnownWorkers workers,
       StepBudget budget,
-      HonestPushes honest) {
+      HonestPushes honest,
+      double leastEncodedRate) {
     boolean sharedData = budget instanceof SharedSteps;
     this.workers = workers;
     this.run = server.run();
@@ -102,8 +103,7 @@ final class AdmissionGuard {
     this.bindsRounds = sharedData || model.needsRound();
     this.mayStartStill = server.rate() instanceof ScaledRate || honest.mayStartStill();
     this.normalized = server.stepScale() == StepScale.NORMALIZED;
-    this.leastEncodedRate =
-        server.byAgreement() ? server.stepScale().peakRate(server.rate(), server.budget()) / 10 : 0;
+    this.leastEncodedRate = leastEncodedRate;
     this.history =
         normalized
             ? new NormHistory(

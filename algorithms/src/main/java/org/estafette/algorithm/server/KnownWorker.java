@@ -3,8 +3,10 @@ package org.estafette.algorithm.server;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.guard.Standing;
 import org.estafette.algorithm.scheduler.InFlight;
-import org.estafette.algorithm.scheduler.Machine;
+import org.estafette.algorithm.scheduler.Link;
 import org.estafette.algorithm.scheduler.Round;
+import org.estafette.algorithm.scheduler.ScheduledWorker;
+import org.estafette.algorithm.scheduler.StepTimes;
 import org.estafette.algorithm.server.Activity.Gone;
 import org.estafette.algorithm.server.Activity.Race;
 import org.estafette.algorithm.server.Activity.Training;
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * A worker as its server knows it: a state machine over {@link Activity}, with one method for each
  * transition. What is measured or judged of the worker is kept in parts that outlast any state.
  */
-final class KnownWorker implements Workers.Worker, Machine {
+final class KnownWorker implements Workers.Worker, ScheduledWorker {
   private static final Activity UNANSWERED = new Unanswered(null);
   private static final Activity TRAINING = new Training(null, null);
 
@@ -236,6 +238,16 @@ final class KnownWorker implements Workers.Worker, Machine {
   @Override
   public double speed() {
     return timings.speed();
+  }
+
+  @Override
+  public StepTimes steps() {
+    return timings.steps;
+  }
+
+  @Override
+  public Link link() {
+    return timings;
   }
 
   @Override

@@ -10,9 +10,6 @@ final class OverlapEstimator {
 
   private static final double DECAY = 0.9;
 
-  /** A hidden exchange costs fresh gradients rather than time, so it may take about a round. */
-  private static final double WEIGHT = 0.25;
-
   private double last;
   private double seconds;
 
@@ -49,15 +46,5 @@ final class OverlapEstimator {
 
   double seconds() {
     return seconds;
-  }
-
-  /** The equivalent cost in seconds of blocking. */
-  double cost() {
-    return cost(seconds);
-  }
-
-  /** The same for an exchange of so many seconds. */
-  static double cost(double hidden) {
-    return WEIGHT * hidden;
   }
 }

@@ -56,7 +56,7 @@ public final class ParameterServer extends AbstractServer {
     this(
         plan,
         Policies.asynchronous(plan),
-        crew -> WholeModel.asynchronous(plan, crew, parameters, outer));
+        scheduled -> WholeModel.asynchronous(plan, scheduled, parameters, outer));
     if (outer instanceof PhasedOuter) {
       throw new IllegalArgumentException(
           "multi-exchange rounds (expected a RoundCoordinator: such rounds are synchronous)");
@@ -69,7 +69,7 @@ public final class ParameterServer extends AbstractServer {
    * @param model the server owns it from now on
    */
   ParameterServer(ServerPlan plan, SharedModel model) {
-    this(plan, Policies.asynchronous(plan), crew -> model);
+    this(plan, Policies.asynchronous(plan), scheduled -> model);
     if (plan.compensation() != 0) {
       throw new IllegalArgumentException(
           "delay compensation (expected none: it needs one vector of all parameters)");
@@ -134,11 +134,11 @@ public final class ParameterServer extends AbstractServer {
         refused.add(new RefusedPush(push.header(), why));
         continue;
       }
-      KnownWorker sender = crew.sender(push);
+      KnownWorker sender = scheduled.sender(push);
       sender.receipts.recordSeen(push.header());
       overtook |= overtakeRival(sender);
-      rules.accepted(push, sender, crew);
-      double weight = model.commonWeight(rules.weigh(push, sender, crew, at));
+      rules.accepted(push, sender, scheduled);
+      double weight = model.commonWeight(rules.weigh(push, sender, scheduled, at));
       weights[admitted.size()] =
           weight
               * discount
@@ -163,8 +163,8 @@ public final class ParameterServer extends AbstractServer {
     if (finished) {
       return new Outcome.Refused(Refusal.RUN_OVER, "version=" + version);
     }
-    KnownWorker sender = crew.sender(push);
-    Outcome.Refused expired = rules.expired(push, sender, crew, at);
+    KnownWorker sender = scheduled.sender(push);
+    Outcome.Refused expired = rules.expired(push, sender, scheduled, at);
     if (expired != null) {
       measure(sender, push, at); // Or its next round would expire too.
     }
@@ -185,7 +185,7 @@ public final class ParameterServer extends AbstractServer {
       model.apply(
           admitted,
           weights,
-          crew,
+          scheduled,
           effects,
           j -> publish(admitted.get(j), weights[j], admitted.size() > 1, at, effects));
     }
@@ -194,7 +194,7 @@ public final class ParameterServer extends AbstractServer {
   /** Publishes the version that a push has made, and holds the answer to it. */
   private void publish(
       PseudoGradient push, double weight, boolean merged, double at, Effects effects) {
-    KnownWorker sender = crew.sender(push);
+    KnownWorker sender = scheduled.sender(push);
     Header h = push.header();
     RoundReport report = push.report();
     long staleness = version - h.version();
@@ -333,14 +333,14 @@ public final class ParameterServer extends AbstractServer {
     if (reviewsWorkers()) {
       sharing.slowWorkers.review(at);
       for (KnownWorker w : workers.all()) {
-        w.participation.passOver(sharing.isAbsent(w) || rules.isAbsent(w, crew));
+        w.participation.passOver(sharing.isAbsent(w) || rules.isAbsent(w, scheduled));
       }
     }
   }
 
   /** A pass over thousands of workers at each event is worth saving if no policy needs it. */
   private boolean reviewsWorkers() {
-    return sharing.passesOverWorkers() || rules.passesOverMachines();
+    return sharing.passesOverWorkers() || rules.passesOverWorkers();
   }
 
   @Override

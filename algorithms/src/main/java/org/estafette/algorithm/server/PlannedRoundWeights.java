@@ -12,7 +12,7 @@ import org.estafette.algorithm.scheduler.Work;
 /** The weights that a plan gives the pushes of a synchronous round. */
 record PlannedRoundWeights(
     ServerPlan plan,
-    WeighedWorkers crew,
+    WeighedWorkers scheduled,
     RoundCoordinator.Averaging averaging,
     ToDoubleFunction<PseudoGradient> trust)
     implements RoundWeights {
@@ -20,11 +20,11 @@ record PlannedRoundWeights(
   public double[] of(List<PseudoGradient> pushes) {
     return pushes.isEmpty()
         ? new double[0]
-        : crew.scheduler().weigh(pushes.stream().map(this::contribution).toList());
+        : scheduled.scheduler().weigh(pushes.stream().map(this::contribution).toList());
   }
 
   private Contribution contribution(PseudoGradient push) {
-    KnownWorker sender = crew.sender(push);
+    KnownWorker sender = scheduled.sender(push);
     RoundReport report = push.report();
     return new Contribution(
         new Work(report.steps(), sender.round().share()),

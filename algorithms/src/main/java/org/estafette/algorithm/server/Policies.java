@@ -68,6 +68,14 @@ record Policies<S extends StepSharing>(
         : new RewardedPushes(plan, rewards, workers, length);
   }
 
+  /**
+   * The least rate by which the guard judges an encoded push, which also holds what earlier rounds
+   * have left out. Former settings have none.
+   */
+  static double leastEncodedRate(ServerPlan plan) {
+    return plan.byAgreement() ? plan.stepScale().peakRate(plan.rate(), plan.budget()) / 10 : 0;
+  }
+
   /** Published schedules follow the latest measurement, unless answers make the steps vary. */
   private static KnownWorkers workersOf(ServerPlan plan) {
     return new KnownWorkers(

@@ -112,7 +112,7 @@ public final class RoundCoordinator extends AbstractServer {
     this(
         plan,
         Policies.synchronous(plan, phasesOf(outer)),
-        crew -> WholeModel.synchronous(plan, crew, parameters, outer, aggregation),
+        scheduled -> WholeModel.synchronous(plan, scheduled, parameters, outer, aggregation),
         phasesOf(outer),
         averaging,
         aggregation,
@@ -130,7 +130,7 @@ public final class RoundCoordinator extends AbstractServer {
     this(
         plan,
         Policies.synchronous(plan, null),
-        crew -> model,
+        scheduled -> model,
         null,
         averaging,
         new Mean(),
@@ -154,7 +154,7 @@ public final class RoundCoordinator extends AbstractServer {
               + " pushed)");
     }
     this.sharing = policies.sharing();
-    this.roundWeights = new PlannedRoundWeights(plan, crew, averaging, guard::trust);
+    this.roundWeights = new PlannedRoundWeights(plan, scheduled, averaging, guard::trust);
     this.aggregation = aggregation;
     this.quorum = quorum;
     this.quorumTimeout = quorumTimeout;
@@ -279,10 +279,10 @@ public final class RoundCoordinator extends AbstractServer {
       }
       return;
     }
-    KnownWorker worker = crew.sender(push);
+    KnownWorker worker = scheduled.sender(push);
     guard.recordAndWeigh(push, checked, worker, effects);
     worker.receipts.recordSeen(h);
-    crew.scheduler().accepted(push, worker, crew);
+    scheduled.scheduler().accepted(push, worker, scheduled);
     measure(worker, push, at);
     budget.complete(worker, push.report());
     if (!worker.holdsSteps()) {
@@ -462,7 +462,7 @@ public final class RoundCoordinator extends AbstractServer {
       return;
     }
     List<PseudoGradient> pushes = List.copyOf(arrived.values());
-    double[] weights = model.step(pushes, roundWeights, crew, effects);
+    double[] weights = model.step(pushes, roundWeights, scheduled, effects);
     version++;
     int j = 0;
     for (PseudoGradient push : arrived.values()) {
@@ -498,7 +498,7 @@ public final class RoundCoordinator extends AbstractServer {
 
   @Override
   @Nullable ScheduleState schedule() {
-    return crew.scheduler().state(crew) == null ? null : schedule(0, false);
+    return scheduled.scheduler().state(scheduled) == null ? null : schedule(0, false);
   }
 
   @Override

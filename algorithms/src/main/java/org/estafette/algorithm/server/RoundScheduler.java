@@ -3,12 +3,14 @@ package org.estafette.algorithm.server;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import org.estafette.algorithm.Assignment;
-import org.estafette.algorithm.PushFormat;
 import org.estafette.algorithm.data.StepNumbers;
 import org.estafette.algorithm.pace.LocalSteps;
+import org.estafette.algorithm.scheduler.Link;
+import org.estafette.algorithm.scheduler.LinkRules;
 import org.estafette.algorithm.scheduler.Round;
 import org.estafette.algorithm.scheduler.Samples;
 import org.estafette.algorithm.scheduler.Work;
+import org.estafette.algorithm.train.ScaledRate;
 import org.estafette.algorithm.train.StepScale;
 import org.estafette.algorithm.train.TrainOrder;
 import org.jspecify.annotations.Nullable;
@@ -35,13 +37,14 @@ final class RoundScheduler {
   }
 
   private final ServerPlan plan;
-  private final WeighedWorkers crew;
+  private final WeighedWorkers scheduled;
   private final ActiveWorkers active;
   private final StepBudget budget;
   private final StepSharing sharing;
   private final SharedModel model;
   private final CommonRound common;
-  private final LinkCosts links;
+  private final LinkRules.Terms linkTerms;
+  private final LinkRules links;
 
   /** Whether the size of the workers' steps follows the plan's learning rate. */
   private boolean knowsRate;
@@ -49,13 +52,21 @@ final class RoundScheduler {
   RoundScheduler(
       ServerPlan plan,
       Policies<?> policies,
-      WeighedWorkers crew,
+      WeighedWorkers scheduled,
       SharedModel model,
       CommonRound common) {
     this.common = common;
-    this.links = new LinkCosts(plan, policies, model);
+    this.linkTerms =
+        new LinkRules.Terms(
+            plan.localSteps(),
+            plan.overlapAbove(),
+            policies.sharing() instanceof SyncSharing,
+            plan.rate() instanceof ScaledRate || plan.guard().rewards() != null,
+            plan.budget(),
+            model.parameters().length());
+    this.links = policies.scheduler().linkRules(linkTerms, scheduled);
     this.plan = plan;
-    this.crew = crew;
+    this.scheduled = scheduled;
     this.active = policies.workers().active;
     this.budget = policies.budget();
     this.sharing = policies.sharing();
@@ -129,13 +140,17 @@ final class RoundScheduler {
       order = order(worker, round.work(), round.shard(), budget.startOfResent(round), 0);
     }
     return new Assignment(
-        worker.roundNumber(), order, "the same round again", worker.overlapped(), format(worker));
+        worker.roundNumber(),
+        order,
+        "the same round again",
+        worker.overlapped(),
+        links.format(worker));
   }
 
   private Assignment assign(
       KnownWorker worker, TrainOrder order, Origin origin, String reason, double at) {
     SlowWorkers.getsRound(worker);
-    worker.participation.passOver(crew.scheduler().isAbsent(worker, crew));
+    worker.participation.passOver(scheduled.scheduler().isAbsent(worker, scheduled));
     boolean overlaps = links.overlaps(worker, order.steps());
     common.assigned(
         worker,
@@ -159,16 +174,13 @@ final class RoundScheduler {
         origin == Origin.COMMON || (origin == Origin.PREFETCHED && common.includes(worker));
     worker.timings.link.begins(
         shared ? OptionalLong.of(common.takeTurn()) : OptionalLong.empty(),
-        links.shortestOverlap());
-    crew.scheduler().assigned(worker, crew);
+        linkTerms.shortestOverlap(scheduled));
+    scheduled.scheduler().assigned(worker, scheduled);
     if (overlaps) {
       prefetch(worker, at);
     }
-    return new Assignment(worker.roundNumber(), order, reason, worker.overlapped(), format(worker));
-  }
-
-  private @Nullable PushFormat format(KnownWorker worker) {
-    return plan.byAgreement() ? worker.timings.link.format() : null;
+    return new Assignment(
+        worker.roundNumber(), order, reason, worker.overlapped(), links.format(worker));
   }
 
   /** Adds the overlapped round, which follows the current one, if there are steps for it. */
@@ -193,7 +205,7 @@ final class RoundScheduler {
     long key = plan.seed() + GOLDEN * (31L * worker.id().slot() + 1) + round * 0xD1B54A32D192ED03L;
     long[] shardProgress = budget.shardProgress();
     int shard =
-        model.chooseShard(worker, crew, shardProgress, new SplittableRandom(key).nextDouble());
+        model.chooseShard(worker, scheduled, shardProgress, new SplittableRandom(key).nextDouble());
     if (shard < 0 || shard >= shardProgress.length) {
       throw new IllegalStateException(
           plan.shards().getClass().getName()
@@ -219,7 +231,7 @@ final class RoundScheduler {
             work.steps(), shard, start, (double) batches, work.share(), 0, work.share());
       }
       case RUN -> {
-        double ofAll = crew.scheduler().batchesOfAll(worker, crew);
+        double ofAll = scheduled.scheduler().batchesOfAll(worker, scheduled);
         double stride = Math.max(1, ofAll * work.share());
         yield new TrainOrder(
             work.steps(),
@@ -243,11 +255,11 @@ final class RoundScheduler {
             active.fastestSpeed(),
             sharing.pace(),
             budget.assignedShare(),
-            budget.exchangeCost(links.seconds(worker)),
+            budget.exchangeCost(links.cost(worker)),
             () -> active.shareOf(worker),
             step -> plan.rate().at(first, step),
             Math.ceilDiv(Math.max(0, budget.unassigned()), Math.max(1, sharing.takers())));
-    Work work = crew.scheduler().ownWork(sharing.slowWorkers.pace(worker), situation);
+    Work work = scheduled.scheduler().ownWork(sharing.slowWorkers.pace(worker), situation);
     return work.withSteps(Math.min(work.steps(), mostSteps(worker, at)));
   }
 
@@ -258,13 +270,13 @@ final class RoundScheduler {
       return Integer.MAX_VALUE;
     }
     double longest = plan.localSteps().longestRoundAlone();
-    for (KnownWorker other : crew.all()) {
+    for (KnownWorker other : scheduled.all()) {
       if (other.participation.aside() && other.training() && !other.timings.speedKnown()) {
         // It may be fast, and only its first exchange slow.
         longest = Math.min(longest, at - other.round().assignedAt());
       }
     }
-    double exchange = Math.max(timings.exchange(), timings.overlap.cost());
+    double exchange = Math.max(timings.exchange(), Link.COST_OF_HIDDEN * timings.overlapped());
     double seconds = Math.max(longest, EXCHANGES_OF_A_CUT_ROUND * exchange);
     return Math.max(plan.localSteps().fastest(), (int) (seconds * timings.speed()));
   }
@@ -294,6 +306,6 @@ final class RoundScheduler {
   /** Records that the size of steps no longer follows the plan's learning rate. */
   void forgetRates() {
     knowsRate = false;
-    crew.all().forEach(KnownWorker::forgetRate);
+    scheduled.all().forEach(KnownWorker::forgetRate);
   }
 }

@@ -52,7 +52,7 @@ final class SlowWorkers {
   private final StepBudget budget;
   private final Scheduler scheduler;
   private final int parts;
-  private final ServerPlan plan;
+  private final double overlapAbove;
 
   private double reviewedAt;
 
@@ -65,9 +65,9 @@ final class SlowWorkers {
     this.workers = workers;
     this.budget = budget;
     this.scheduler = scheduler;
-    this.parts = plan.byAgreement() ? plan.batch().samples() : 1;
+    this.parts = scheduler.parts(plan.batch().samples());
     this.enabled = enabled;
-    this.plan = plan;
+    this.overlapAbove = plan.overlapAbove();
   }
 
   /** The worker's pace, as it has been measured. */
@@ -76,7 +76,7 @@ final class SlowWorkers {
   }
 
   private Pace pace(KnownWorker worker, double leastStep) {
-    LinkPlan link = LinkCosts.planned(plan, worker);
+    LinkPlan link = worker.timings.plan();
     StepTimes.Terms terms =
         new StepTimes.Terms(
             Math.min(parts, workers.parts(worker)),
@@ -107,9 +107,8 @@ final class SlowWorkers {
 
   /** Has the scheduler plan anew, for the workers whose updates are usable. */
   void replan(double now) {
-    if (plan.byAgreement()) {
-      RoundPlan last = scheduler.plan();
-      workers.all().forEach(w -> w.timings.link.replan(last, plan.overlapAbove()));
+    for (KnownWorker w : workers.all()) {
+      scheduler.replan(w.link(), overlapAbove);
     }
     scheduler.replan(
         () ->
@@ -212,7 +211,7 @@ final class SlowWorkers {
     Map<PeerId, Transfer> times = new TreeMap<>();
     for (KnownWorker w : workers.all()) {
       Transfer exchange = w.timings.link.exchange();
-      if (w.live() && plan.byAgreement() && exchange != null) {
+      if (w.live() && exchange != null) {
         times.put(w.id(), exchange);
       }
     }

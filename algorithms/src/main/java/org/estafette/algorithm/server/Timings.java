@@ -2,15 +2,19 @@ package org.estafette.algorithm.server;
 
 import java.util.function.DoubleConsumer;
 import org.estafette.algorithm.Pull;
+import org.estafette.algorithm.PushFormat;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.codec.Encoding;
+import org.estafette.algorithm.scheduler.Link;
+import org.estafette.algorithm.scheduler.LinkPlan;
 import org.estafette.algorithm.scheduler.Round;
+import org.estafette.algorithm.scheduler.RoundPlan;
 import org.estafette.algorithm.scheduler.StepTimes;
 import org.estafette.algorithm.scheduler.Work;
 import org.jspecify.annotations.Nullable;
 
 /** What a server has measured of one worker's steps and link. All times are in seconds. */
-final class Timings {
+final class Timings implements Link {
   /** How the time of a worker's next step is expected from those before. */
   enum Estimate {
     /** It is that of the latest round, as in the published schedules. */
@@ -145,13 +149,33 @@ final class Timings {
     return 1 / steps.step();
   }
 
-  /** What the latest round took beyond its steps; negative if the worker began it early. */
-  double overhead() {
+  @Override
+  public double overhead() {
     return overhead;
   }
 
-  /** The same, but a single slow exchange does not count. */
-  double usualOverhead() {
+  @Override
+  public double overlapped() {
+    return overlap.seconds();
+  }
+
+  @Override
+  public void replan(RoundPlan run, double longestStall) {
+    link.replan(run, longestStall);
+  }
+
+  @Override
+  public @Nullable LinkPlan plan() {
+    return link.plan();
+  }
+
+  @Override
+  public @Nullable PushFormat format() {
+    return link.format();
+  }
+
+  @Override
+  public double usualOverhead() {
     return Math.min(overhead, overlap.seconds());
   }
 
@@ -173,8 +197,8 @@ final class Timings {
     return pushedAt - sentAt;
   }
 
-  /** Whether speed and link are measured, and no whole model holds the round up. */
-  boolean predictable() {
+  @Override
+  public boolean predictable() {
     return predictable;
   }
 

@@ -4,12 +4,12 @@ import java.util.Collection;
 import java.util.Objects;
 import java.util.function.Predicate;
 import org.estafette.algorithm.PseudoGradient;
-import org.estafette.algorithm.scheduler.Crowd;
+import org.estafette.algorithm.scheduler.ScheduledWorkers;
 import org.estafette.algorithm.scheduler.Scheduler;
 
 /** A server's workers, as its scheduler and its shared model see them. */
 record WeighedWorkers(KnownWorkers known, StepBudget budget, Scheduler scheduler)
-    implements Workers, Crowd {
+    implements Workers, ScheduledWorkers {
 
   @Override
   public Collection<KnownWorker> all() {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class WholeModel implements SharedModel {
   private final ServerPlan plan;
-  private final WeighedWorkers crew;
+  private final WeighedWorkers scheduled;
   private final GlobalParameters parameters;
   private final OuterOptimizer outer;
   private final Aggregation aggregation;
@@ -42,16 +42,16 @@ final class WholeModel implements SharedModel {
 
   private WholeModel(
       ServerPlan plan,
-      WeighedWorkers crew,
+      WeighedWorkers scheduled,
       FlatVector parameters,
       OuterOptimizer outer,
       Aggregation aggregation,
       boolean compensates) {
     this.plan = plan;
-    this.crew = crew;
+    this.scheduled = scheduled;
     this.parameters = new GlobalParameters(parameters);
     this.outer = outer;
-    this.momentum = crew.scheduler().momentum();
+    this.momentum = scheduled.scheduler().momentum();
     this.aggregation = aggregation;
     this.parts = new CoverageParts(parameters.length());
     this.snapshots =
@@ -63,18 +63,18 @@ final class WholeModel implements SharedModel {
 
   /** For pushes that are applied on arrival, with the plan's delay compensation. */
   static WholeModel asynchronous(
-      ServerPlan plan, WeighedWorkers crew, FlatVector parameters, OuterOptimizer outer) {
-    return new WholeModel(plan, crew, parameters, outer, new Mean(), plan.compensation() != 0);
+      ServerPlan plan, WeighedWorkers scheduled, FlatVector parameters, OuterOptimizer outer) {
+    return new WholeModel(plan, scheduled, parameters, outer, new Mean(), plan.compensation() != 0);
   }
 
   /** For rounds whose pushes are combined like this. */
   static WholeModel synchronous(
       ServerPlan plan,
-      WeighedWorkers crew,
+      WeighedWorkers scheduled,
       FlatVector parameters,
       OuterOptimizer outer,
       Aggregation aggregation) {
-    WholeModel model = new WholeModel(plan, crew, parameters, outer, aggregation, false);
+    WholeModel model = new WholeModel(plan, scheduled, parameters, outer, aggregation, false);
     model.sum(); // Memory that is missing should be missed at the start.
     return model;
   }
@@ -161,7 +161,7 @@ final class WholeModel implements SharedModel {
         snapshots.compensate(pushes.get(j), plan.compensation(), parameters());
       }
     }
-    if (crew.known().anyPartial() || !areWhole(pushes)) {
+    if (scheduled.known().anyPartial() || !areWhole(pushes)) {
       for (int j = 0; j < n; j++) {
         applyToParts(pushes.get(j), weights[j], effects);
       }
@@ -188,10 +188,10 @@ final class WholeModel implements SharedModel {
    */
   private void applyToParts(PseudoGradient push, double weight, Effects effects) {
     Coverage own = push.report().coverage();
-    KnownWorkers known = crew.known();
-    KnownWorker sender = crew.sender(push);
+    KnownWorkers known = scheduled.known();
+    KnownWorker sender = scheduled.sender(push);
     known.covers(sender, own);
-    List<KnownWorker> live = crew.all().stream().filter(KnownWorker::live).toList();
+    List<KnownWorker> live = scheduled.all().stream().filter(KnownWorker::live).toList();
     FlatVector[] delta = {push.delta().vector()};
     FlatVector weighed = sum();
     weighed.fill(0);
@@ -199,7 +199,7 @@ final class WholeModel implements SharedModel {
         parts.of(live.stream().flatMap(w -> Stream.ofNullable(known.coverage(w))).toList())) {
       if (CoverageParts.has(own, part)) {
         List<KnownWorker> covering = live.stream().filter(w -> known.mayCover(w, part)).toList();
-        double factor = crew.scheduler().boost(covering, live, push, sender);
+        double factor = scheduled.scheduler().boost(covering, live, push, sender);
         CoverageParts.weightedSum(part, weighed, delta, new double[] {factor});
       }
     }

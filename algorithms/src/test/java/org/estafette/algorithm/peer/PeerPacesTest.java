@@ -29,7 +29,9 @@ class PeerPacesTest {
 
   private static PeerPaces bySpeed(LocalSteps schedule) {
     return new PeerPaces(
-        LegacyScheduler.bySpeed(schedule, LegacyScheduler.Waiting.NOBODY), true, null);
+        LegacyScheduler.bySpeed(schedule, LegacyScheduler.Waiting.NOBODY),
+        true,
+        PeerPaces.Limits.NONE);
   }
 
   private Map<PeerId, RoundPace> finished(

@@ -3,6 +3,7 @@ package org.estafette.algorithm.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.estafette.algorithm.pace.LocalSteps;
+import org.estafette.algorithm.scheduler.Link;
 import org.junit.jupiter.api.Test;
 
 class OverlapEstimatorTest {
@@ -13,7 +14,12 @@ class OverlapEstimatorTest {
   private int steps() {
     return schedule.steps(
         new LocalSteps.Situation(
-            1, 1, Double.NaN, 0, exchange.cost(), () -> LocalSteps.Share.WHOLE));
+            1,
+            1,
+            Double.NaN,
+            0,
+            Link.COST_OF_HIDDEN * exchange.seconds(),
+            () -> LocalSteps.Share.WHOLE));
   }
 
   @Test

@@ -239,7 +239,9 @@ public final class DecentralizedExchange extends Exchange {
               ? new LocalSteps.Fixed(ConfiguredPeers.plan(config, 0).steps())
               : schedule;
       return new PeerPaces(
-          LegacyScheduler.bySpeed(steps, LegacyScheduler.Waiting.NOBODY), runWide, null);
+          LegacyScheduler.bySpeed(steps, LegacyScheduler.Waiting.NOBODY),
+          runWide,
+          PeerPaces.Limits.NONE);
     }
     int neighbours = ConfiguredPeers.maxNeighbours(config);
     IntToDoubleFunction longest =

@@ -1,4 +1,4 @@
-package org.estafette.algorithm.server;
+package org.estafette.algorithm.scheduler;
 
 /**
  * What overlap cannot hide, and a server cannot measure: the steps stop while a worker copies its

@@ -1,9 +1,15 @@
 package org.estafette.algorithm.scheduler;
 
-/** A worker of an asynchronous server, as far as the weight of its push depends on it. */
-public interface Machine {
+/** A worker of a server, as far as its rounds and the weight of its push depend on it. */
+public interface ScheduledWorker {
   /** Its steps on whole batches per second; NaN if that is not known. */
   double speed();
+
+  /** What has been measured of its steps. */
+  StepTimes steps();
+
+  /** What has been measured of its link. */
+  Link link();
 
   /** Its current round, or else its latest. */
   Round round();
@@ -26,6 +32,6 @@ public interface Machine {
   /** Whether nobody else has its data. */
   boolean ownData();
 
-  /** The whole batches that all active machines train while this one trains one. */
+  /** The whole batches that all active workers train while this one trains one. */
   double batchesOfAll();
 }
