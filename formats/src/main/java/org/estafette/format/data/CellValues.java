@@ -110,7 +110,7 @@ final class CellValues {
           ", but "
               + table.position(point)
               + " has "
-              + TableCells.quoted(point.get(column))
+              + Phrases.quoted(point.get(column))
               + " (expected either decimal commas or decimal points)");
     }
     if (!own.isEmpty()) {

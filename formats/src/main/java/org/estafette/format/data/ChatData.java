@@ -1,6 +1,5 @@
 package org.estafette.format.data;
 
-import java.io.IOException;
 import java.time.LocalDate;
 import java.time.ZoneId;
 import java.time.format.DateTimeParseException;
@@ -58,12 +57,6 @@ public final class ChatData implements AutoCloseable {
           "",
           "The data's names for the fields of chats, as in \"prompt=question,completion=answer\""
               + " (docs/chats.md).");
-  static final Option<String> TEMPLATE =
-      Option.text(
-          "chat-template",
-          "",
-          "The text of a chat template; \"\": the model's own, or else a plain one; \"none\""
-              + " joins prompts and completions as they are.");
   static final Option<String> DATE =
       Option.text(
           "chat-date",
@@ -144,18 +137,9 @@ public final class ChatData implements AutoCloseable {
     this.byteLimit = byteLimit;
     this.names = names(request);
     this.today = parsedDate(request.get(DATE));
-    this.tokenizer = new ChatTokenizer(base, request.get(TEMPLATE), today);
+    this.tokenizer = new ChatTokenizer(base, request.get(TextRequest.CHAT_TEMPLATE), today);
     this.reader = new ChatReader(tokenizer, names, request.sequenceLength(), request.get(SKIP_BAD));
     this.tally = new ChatTally(request.sequenceLength());
-  }
-
-  /**
-   * Opens the data of a request to {@link TextProvider}.
-   *
-   * @return empty if the data is something else than chats
-   */
-  public static Optional<ChatData> open(DatasetRequest request) throws IOException {
-    return TextProvider.chats(request);
   }
 
   /** Whether the files are to be read as chats. */
@@ -302,7 +286,7 @@ public final class ChatData implements AutoCloseable {
       (share == 0 ? training : share == 1 ? validation : toSplit).addAll(read.get(i));
     }
     if (toSplit.size() > 1) {
-      double share = TextProvider.share(request);
+      double share = TextRequest.share(request);
       BitSet heldOut =
           hasPromptRules()
               ? HeldOutExamples.byPrompts(toSplit, share, request.seed(), names.problems())
@@ -441,7 +425,7 @@ public final class ChatData implements AutoCloseable {
   }
 
   private boolean spreadsLimit() {
-    return byteLimit < Long.MAX_VALUE && TextProvider.hasCorpusRules(request);
+    return byteLimit < Long.MAX_VALUE && TextRequest.hasCorpusRules(request);
   }
 
   private List<EncodedRecord> encode(List<RawRecord> records) throws UnreadableDataException {
@@ -523,7 +507,7 @@ public final class ChatData implements AutoCloseable {
 
   /** Looks through the records. Of very large data, it assumes that the rest needs version 3. */
   public ChatSurvey survey() throws UnreadableDataException {
-    ChatSurvey survey = new ChatSurvey(reader, names, TextProvider.share(request));
+    ChatSurvey survey = new ChatSurvey(reader, names, TextRequest.share(request));
     Columns columns = new Columns(true);
     for (TextSources.Part part : parts) {
       CorpusStream corpus = part.corpus();

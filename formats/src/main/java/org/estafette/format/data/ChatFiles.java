@@ -93,7 +93,7 @@ final class ChatFiles {
             first.text = record.values().get(textField) instanceof String;
             first.chats = first.chats.isEmpty() ? record.selection(names) : first.chats;
             first.emptyChats |= !record.fields().contains(textField) && record.hasEmptyField(names);
-            return ++first.records < RecordTexts.MAX_WITHOUT_TEXT && !first.text;
+            return ++first.records < Records.MAX_WITHOUT_TEXT && !first.text;
           });
     } catch (UnreadableDataException e) {
       first.damaged = true; // Reading it will fail in the same way and report it.

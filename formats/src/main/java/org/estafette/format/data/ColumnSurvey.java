@@ -1,8 +1,8 @@
 package org.estafette.format.data;
 
-import static org.estafette.format.data.TableCells.count;
+import static org.estafette.format.data.Phrases.count;
+import static org.estafette.format.data.Phrases.quoted;
 import static org.estafette.format.data.TableCells.listed;
-import static org.estafette.format.data.TableCells.quoted;
 
 import java.text.Normalizer;
 import java.util.ArrayList;

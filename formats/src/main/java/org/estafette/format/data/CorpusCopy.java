@@ -53,7 +53,7 @@ final class CorpusCopy {
     this.path = path;
     this.copy = copy;
     this.served = served;
-    this.notices = TextProvider.notices(request);
+    this.notices = TextRequest.notices(request);
     try {
       look();
       tell(blocks == null ? "the coordinator" : location);

@@ -35,11 +35,11 @@ record CorpusListing(
     if (name != null) {
       return onHub(request, tokenizer, HubData.list(hub, name, use), use, hub);
     }
-    Path path = MegatronFile.resolve(Path.of(given));
+    Path path = TokenFileNames.resolve(Path.of(given));
     boolean measured = use == SplitUse.MEASURING;
     TokenSplits tokens =
         StoredTokens.find(
-            request, path, measured ? null : TextProvider.validationLocation(request), use);
+            request, path, measured ? null : TextRequest.validationLocation(request), use);
     if (!tokens.all().isEmpty()) {
       boolean validates = !measured && !tokens.validation().isEmpty();
       return new CorpusListing(
@@ -49,7 +49,7 @@ record CorpusListing(
           validates ? new TokenPieces(path, tokens.validation(), tokenizer.vocabulary()) : null,
           tokens.notices());
     }
-    TextFiles.Options options = TextProvider.folderOptions(request, measured);
+    FileOptions options = TextRequest.folderOptions(request, measured);
     try (TextFiles files = TextFiles.open(path, options, use)) {
       if (files.main().isZip()) {
         throw new UnreadableDataException(
@@ -92,7 +92,7 @@ record CorpusListing(
       throw new UnreadableDataException(
           listed.pinned().toString(), "a slice cannot be read in pieces (expected a whole split)");
     }
-    HubRanges ranges = hub.ranges(listed.files(), TextProvider.notices(request));
+    HubRanges ranges = hub.ranges(listed.files(), TextRequest.notices(request));
     Map<Split, Pieces> byRole = new EnumMap<>(Split.class);
     for (Map.Entry<Split, List<String>> role : listed.byRole().entrySet()) {
       Map<String, Long> sizes;

@@ -70,7 +70,7 @@ final class CorpusStream implements AutoCloseable {
   private final List<Notice> notices;
   private final Map<String, StreamedDocument> largeDocuments = new HashMap<>();
 
-  private final TextFiles.Options options;
+  private final FileOptions options;
 
   /** The format of each file; null for what data.rules 2 makes of its name. */
   private final @Nullable Function<DocumentCandidate, DataFile> formats;
@@ -104,7 +104,7 @@ final class CorpusStream implements AutoCloseable {
   private CorpusStream(
       Path path,
       boolean single,
-      TextFiles.Options options,
+      FileOptions options,
       @Nullable ZipScanner zip,
       List<DocumentCandidate> files,
       List<Notice> notices,
@@ -126,7 +126,7 @@ final class CorpusStream implements AutoCloseable {
   }
 
   /** Lists the files to read. */
-  static CorpusStream open(Path path, TextFiles.Options options) throws UnreadableDataException {
+  static CorpusStream open(Path path, FileOptions options) throws UnreadableDataException {
     if (Files.isDirectory(path)) {
       FolderScanner folder = FolderScanner.of(path, options);
       return new CorpusStream(
@@ -158,7 +158,7 @@ final class CorpusStream implements AutoCloseable {
       String label,
       DocumentCandidate piece,
       DataFile format,
-      TextFiles.Options options,
+      FileOptions options,
       ParquetOpener parquet) {
     CorpusStream stream =
         new CorpusStream(Path.of(""), true, options, null, List.of(piece), List.of(), _ -> format);
@@ -200,7 +200,7 @@ final class CorpusStream implements AutoCloseable {
   }
 
   /**
-   * Prepares for {@link SampledText}, which applies the limit itself and takes neither the key nor
+   * Prepares for {@code SampledText}, which applies the limit itself and takes neither the key nor
    * the size of a long text from here. Of very many small texts, enough are chosen by a hash of
    * their names, so that the others need not be opened.
    */

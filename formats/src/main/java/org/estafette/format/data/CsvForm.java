@@ -160,8 +160,7 @@ record CsvForm(int above, String title, char separator, boolean padded) {
   String layout() {
     List<String> parts = new ArrayList<>();
     if (!title.isEmpty()) {
-      parts.add(
-          TableCells.count(above, "line") + " above the header (" + TableCells.quoted(title) + ")");
+      parts.add(Phrases.count(above, "line") + " above the header (" + Phrases.quoted(title) + ")");
     }
     if (padded) {
       parts.add("the spaces around cells that are not in quotes");

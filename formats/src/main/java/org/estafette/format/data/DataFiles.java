@@ -16,7 +16,7 @@ import org.estafette.algorithm.data.DatasetRequest;
  */
 public final class DataFiles {
   /** What a run without {@code data.path} reads of the JDK's sources, unless it says otherwise. */
-  public static final long JDK_DEFAULT_BYTES = 1 << 25;
+  public static final long JDK_DEFAULT_BYTES = TextRequest.JDK_DEFAULT_BYTES;
 
   /**
    * The first {@code data.rules} of streamed text. They read as 6 do, but earlier releases refuse
@@ -28,21 +28,18 @@ public final class DataFiles {
    * Those of new runs. They cut compressed files and tables into pieces, leave out broken lines one
    * by one, and estimate sizes for each kind of file.
    */
-  public static final int STREAMED_RULES = 8;
-
-  /** Stands between several paths in the text of one option, as no path can contain it. */
-  private static final String BETWEEN_PATHS = "\0";
+  public static final int STREAMED_RULES = TextRequest.STREAMED_RULES;
 
   private DataFiles() {}
 
   /** Several paths or names as the option "path" of a request. */
   public static String joined(List<String> paths) {
-    return String.join(BETWEEN_PATHS, paths);
+    return TextRequest.joined(paths);
   }
 
   /** The reverse of {@link #joined}; for the default data, one empty path. */
   public static List<String> paths(String joined) {
-    return List.of(joined.split(BETWEEN_PATHS, -1));
+    return TextRequest.paths(joined);
   }
 
   /** The files in the folder {@code data.path}. For a user's own kind of data, these are all. */
@@ -53,7 +50,7 @@ public final class DataFiles {
       case CifarProvider _ -> CifarReader.names(folder);
       default -> {
         Set<Path> output = Set.of(Path.of(request.folder()).toAbsolutePath().normalize());
-        yield names(FolderScanner.of(folder, true, output).candidates());
+        yield DocumentCandidate.names(FolderScanner.of(folder, true, output).candidates());
       }
     };
   }
@@ -80,12 +77,12 @@ public final class DataFiles {
   /** False if {@code data.validation} is a share, or the data has no such key. */
   public static boolean hasValidation(DatasetProvider provider, DatasetRequest request) {
     return (provider instanceof TextProvider || provider instanceof TableProvider)
-        && TextProvider.validationLocation(request) != null;
+        && TextRequest.validationLocation(request) != null;
   }
 
   /** Whether a value of {@code data.validation} is a share, and not a path. */
   public static boolean isShare(String validation) {
-    return TextProvider.SHARE.read(validation) != null;
+    return TextRequest.SHARE.read(validation) != null;
   }
 
   /**
@@ -100,12 +97,12 @@ public final class DataFiles {
 
   /** Whether a value of {@code data.stream} has a run read its text in blocks. */
   public static boolean isStreamed(String stream) {
-    return stream.equals("on") || stream.equals("counted");
+    return TextRequest.isStreamed(stream);
   }
 
   /** Whether text that is read by these rules is trained on in passes, also by tokens. */
   public static boolean goesInPasses(int rules) {
-    return rules >= TextProvider.CORPUS_RULES;
+    return rules >= TextRequest.CORPUS_RULES;
   }
 
   /** Whether each path of text has validation or test files, which a run does not train on. */
@@ -113,25 +110,22 @@ public final class DataFiles {
     return TextProvider.hasHeldOutFiles(request);
   }
 
-  static List<String> names(List<DocumentCandidate> files) {
-    return files.stream().map(DocumentCandidate::name).toList();
-  }
-
   /**
    * The files of the splits in use. Whether a folder is a data set depends on all that is in it, so
    * the others stay if these would be read differently without them.
    */
-  static List<String> used(Path folder, TextFiles.Options options, SplitUse use)
+  static List<String> used(Path folder, FileOptions options, SplitUse use)
       throws UnreadableDataException {
     List<DocumentCandidate> all = FolderScanner.of(folder, options).candidates();
-    return names(used(all, options, use, false));
+    return DocumentCandidate.names(used(all, options, use, false));
   }
 
   /** Those of the {@link #used} files that may be empty. */
-  static List<String> unread(Path folder, TextFiles.Options options, SplitUse use)
+  static List<String> unread(Path folder, FileOptions options, SplitUse use)
       throws UnreadableDataException {
     List<DocumentCandidate> all = FolderScanner.of(folder, options).candidates();
-    return names(used(all, options, use, true).stream().filter(file -> file.size() == 0).toList());
+    return DocumentCandidate.names(
+        used(all, options, use, true).stream().filter(file -> file.size() == 0).toList());
   }
 
   /**
@@ -140,7 +134,7 @@ public final class DataFiles {
    * @param emptied whether the others may stay as empty files, where that is enough
    */
   static List<DocumentCandidate> used(
-      List<DocumentCandidate> all, TextFiles.Options options, SplitUse use, boolean emptied) {
+      List<DocumentCandidate> all, FileOptions options, SplitUse use, boolean emptied) {
     if (!options.byNames()) {
       return all;
     }

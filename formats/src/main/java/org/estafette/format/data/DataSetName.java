@@ -11,7 +11,7 @@ import org.estafette.format.hub.HubName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A data set on the Hub: {@code org/name[:subset][:split][@revision]}. The split may be a {@link
+ * A data set on the Hub: {@code org/name[:subset][:split][@revision]}. The split may be a {@code
  * SplitSlice}.
  *
  * @param choice the words after the colons
@@ -53,7 +53,7 @@ public record DataSetName(HubName hub, List<String> choice) {
 
   private static boolean exists(String text) {
     try {
-      return Files.exists(MegatronFile.resolve(Path.of(text)), LinkOption.NOFOLLOW_LINKS);
+      return Files.exists(TokenFileNames.resolve(Path.of(text)), LinkOption.NOFOLLOW_LINKS);
     } catch (InvalidPathException colonOnWindows) {
       return false;
     }

@@ -1,6 +1,7 @@
 package org.estafette.format.data;
 
 import java.text.Normalizer;
+import java.util.List;
 
 /**
  * A file that may become a document.
@@ -25,5 +26,9 @@ record DocumentCandidate(
   DocumentCandidate composed() {
     return new DocumentCandidate(
         Normalizer.normalize(name, Normalizer.Form.NFC), size, changed, content, stream);
+  }
+
+  static List<String> names(List<DocumentCandidate> files) {
+    return files.stream().map(DocumentCandidate::name).toList();
   }
 }

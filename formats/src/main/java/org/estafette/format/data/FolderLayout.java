@@ -72,7 +72,7 @@ final class FolderLayout {
   private final boolean dataSet;
 
   /** Reads the beginning of each JSON and CSV file. */
-  FolderLayout(List<DocumentCandidate> all, TextFiles.Options options) {
+  FolderLayout(List<DocumentCandidate> all, FileOptions options) {
     this.all = all;
     this.files = all.stream().filter(FolderLayout::mayBeData).toList();
     for (DocumentCandidate file : files) {
@@ -181,7 +181,7 @@ final class FolderLayout {
     return TEXTS.contains(DataFile.extension(path));
   }
 
-  private static Content content(DocumentCandidate file, TextFiles.Options options) {
+  private static Content content(DocumentCandidate file, FileOptions options) {
     String field = options.field();
     DataFile format = DataFile.named(file.name());
     String extension = DataFile.extension(file.name());
@@ -201,7 +201,7 @@ final class FolderLayout {
                 Set.of(field),
                 false)) {
       int count = 0;
-      while (count < RecordTexts.MAX_WITHOUT_TEXT && records.next()) {
+      while (count < Records.MAX_WITHOUT_TEXT && records.next()) {
         count++;
         if (records.text(field) != null) {
           return Content.RECORDS;

@@ -45,7 +45,7 @@ final class FolderScanner extends SimpleFileVisitor<Path> {
   }
 
   /** Lists the files that these options read. */
-  static FolderScanner of(Path root, TextFiles.Options options) throws UnreadableDataException {
+  static FolderScanner of(Path root, FileOptions options) throws UnreadableDataException {
     return new FolderScanner(root, true, options.excluded(), options.skipsRuns()).walk();
   }
 

@@ -66,7 +66,7 @@ final class HiddenCharacters {
             Notice.note(
                 e.getKey().words
                     + " are kept in "
-                    + TableCells.count(e.getValue(), "record")
+                    + Phrases.count(e.getValue(), "record")
                     + ", first in "
                     + firstPlaces.get(e.getKey())))
         .toList();

@@ -48,7 +48,7 @@ public final class HubData {
       throws UnreadableDataException {
     DataSetName name = DataSetName.of(given);
     if (name == null) {
-      return MegatronFile.resolve(Path.of(given));
+      return TokenFileNames.resolve(Path.of(given));
     }
     HubData data = new HubData(name, use);
     data.fetch();
@@ -60,7 +60,7 @@ public final class HubData {
   public static @Nullable Path cachedFolder(String given, SplitUse use) {
     DataSetName name = DataSetName.of(given);
     if (name == null) {
-      return MegatronFile.resolve(Path.of(given));
+      return TokenFileNames.resolve(Path.of(given));
     }
     HubData data = new HubData(name, use);
     try {

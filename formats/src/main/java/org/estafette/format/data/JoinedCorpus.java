@@ -40,7 +40,7 @@ final class JoinedCorpus implements BlockCache.Origin, TracedData {
     this.index = index;
     this.width = TokenArray.width(tokenizer.vocabulary());
     this.fetched = new FetchedBlocks(coordinator, width);
-    List<String> paths = DataFiles.paths(request.text("path", ""));
+    List<String> paths = TextRequest.paths(request.text("path", ""));
     for (int i = 0; i < index.copies().size(); i++) {
       copies.add(
           new CorpusCopy(

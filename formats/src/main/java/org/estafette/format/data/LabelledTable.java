@@ -1,7 +1,7 @@
 package org.estafette.format.data;
 
-import static org.estafette.format.data.TableCells.count;
-import static org.estafette.format.data.TableCells.quoted;
+import static org.estafette.format.data.Phrases.count;
+import static org.estafette.format.data.Phrases.quoted;
 
 import java.nio.file.Path;
 import java.util.ArrayList;

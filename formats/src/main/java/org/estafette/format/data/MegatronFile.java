@@ -1,21 +1,15 @@
 package org.estafette.format.data;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import org.estafette.algorithm.data.TokenType;
 
 /** Reads Megatron's pair of files: the tokens in {@code .bin}, and their type in {@code .idx}. */
 final class MegatronFile {
-  private static final byte[] MAGIC = "MMIDIDX\0\0".getBytes(StandardCharsets.US_ASCII);
-
   /**
    * After the magic come a version, the type's code, and the numbers of sequences and documents.
    * The lengths of all sequences follow as int32, and then their offsets as int64.
@@ -26,44 +20,8 @@ final class MegatronFile {
 
   private MegatronFile() {}
 
-  /** The {@code .bin} that a path stands for if it is an index or a prefix; else the path. */
-  static Path resolve(Path given) {
-    String name = given.toString();
-    boolean index = name.endsWith(".idx");
-    Path tokens = Path.of((index ? stem(name) : name) + ".bin");
-    if (!Files.isRegularFile(tokens) || !hasIndex(tokens)) {
-      return given;
-    }
-    // Megatron makes a folder with the name of the prefix, for its cache.
-    return index || !Files.exists(given) || holdsOnlyCache(given) ? tokens : given;
-  }
-
-  private static boolean holdsOnlyCache(Path folder) {
-    return Arrays.equals(folder.toFile().list(), new String[] {"cache"});
-  }
-
-  static Path index(Path tokens) {
-    return Path.of(stem(tokens.toString()) + ".idx");
-  }
-
-  private static String stem(String name) {
-    return name.substring(0, name.lastIndexOf('.'));
-  }
-
-  /** Other tools write {@code .idx} files too, so the first bytes decide. */
-  static boolean hasIndex(Path tokens) {
-    if (!tokens.toString().endsWith(".bin")) {
-      return false;
-    }
-    try (InputStream in = Files.newInputStream(index(tokens))) {
-      return Arrays.equals(in.readNBytes(MAGIC.length), MAGIC);
-    } catch (IOException e) {
-      return false;
-    }
-  }
-
   static TokenFile read(Path path, MemorySegment memory) throws IOException {
-    Path index = index(path);
+    Path index = TokenFileNames.index(path);
     try (FileChannel file = FileChannel.open(index)) {
       ByteBuffer header = bytes(file, index, 0, HEADER);
       TokenType type = type(index, header.get(CODE_AT));

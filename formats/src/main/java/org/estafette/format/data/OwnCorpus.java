@@ -76,13 +76,13 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
     this.tokenizer = tokenizer;
     Hub hub = Hub.ofEnvironment();
     CorpusListing heldOut =
-        TextProvider.validationLocation(request) == null
+        TextRequest.validationLocation(request) == null
             ? null
             : CorpusListing.of(
-                request, tokenizer, request.get(TextProvider.VALIDATION), SplitUse.MEASURING, hub);
+                request, tokenizer, request.get(TextRequest.VALIDATION), SplitUse.MEASURING, hub);
     String settings = settings(request, tokenizer) + (heldOut == null ? "" : heldOut.version());
     String form = TextPieces.hasLineRules(request) ? FORM : FORMER_FORM;
-    for (String given : DataFiles.paths(request.text("path", ""))) {
+    for (String given : TextRequest.paths(request.text("path", ""))) {
       CorpusListing listing = CorpusListing.of(request, tokenizer, given, use(request), hub);
       // Validation data that the user has named goes with the first source.
       Pieces validation =
@@ -96,7 +96,7 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
   }
 
   static SplitUse use(DatasetRequest request) {
-    return TextProvider.validationLocation(request) == null
+    return TextRequest.validationLocation(request) == null
         ? SplitUse.TRAINING_AND_VALIDATION
         : SplitUse.TRAINING;
   }
@@ -106,8 +106,7 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
       Tokenizer tokenizer,
       CorpusListing listing,
       @Nullable Pieces validation) {
-    double share =
-        TextProvider.validationLocation(request) == null ? TextProvider.share(request) : 0;
+    double share = TextRequest.validationLocation(request) == null ? TextRequest.share(request) : 0;
     return new SourceBlocks(
         listing.training(),
         validation,
@@ -119,9 +118,9 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
   private static String settings(DatasetRequest request, Tokenizer tokenizer) {
     List<byte[]> all = new ArrayList<>();
     Stream.of(
-            request.get(TextProvider.FIELD),
-            request.get(TextProvider.ENCODING),
-            request.get(TextProvider.VALIDATION))
+            request.get(TextRequest.FIELD),
+            request.get(TextRequest.ENCODING),
+            request.get(TextRequest.VALIDATION))
         .forEach(text -> all.add(text.getBytes(StandardCharsets.UTF_8)));
     all.addAll(new TreeMap<>(tokenizer.files()).values());
     return TokenCache.key(all);
@@ -307,7 +306,7 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
     int count = blocks.plan().blocks();
     String file = "blocks.bin";
     String notes = "damage.json";
-    return TextProvider.tokenCache(request)
+    return TokenCache.of(request)
         .get(
             TokenCache.key(List.of(keys.get(source).getBytes(StandardCharsets.UTF_8))),
             "the sizes of the blocks of " + name(source),
@@ -348,7 +347,7 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
           }
           outage.checkPassing();
           if (Integer.bitCount(failures) == 1) {
-            TextProvider.notices(request)
+            TextRequest.notices(request)
                 .accept(
                     Notice.of(
                         Label.WAITING,

@@ -1,22 +1,21 @@
 package org.estafette.format.data;
 
-import static org.estafette.format.data.TextProvider.ENCODING;
-import static org.estafette.format.data.TextProvider.FIELD;
-import static org.estafette.format.data.TextProvider.MAX_BYTES;
-import static org.estafette.format.data.TextProvider.RULES;
-import static org.estafette.format.data.TextProvider.TOKENIZER;
-import static org.estafette.format.data.TextProvider.absolute;
-import static org.estafette.format.data.TextProvider.byNames;
-import static org.estafette.format.data.TextProvider.byteLimit;
-import static org.estafette.format.data.TextProvider.dataset;
-import static org.estafette.format.data.TextProvider.hasCorpusRules;
-import static org.estafette.format.data.TextProvider.isDemonstration;
-import static org.estafette.format.data.TextProvider.notices;
-import static org.estafette.format.data.TextProvider.options;
-import static org.estafette.format.data.TextProvider.outputFolders;
-import static org.estafette.format.data.TextProvider.texts;
-import static org.estafette.format.data.TextProvider.tokenCache;
-import static org.estafette.format.data.TextProvider.validation;
+import static org.estafette.format.data.TextRequest.ENCODING;
+import static org.estafette.format.data.TextRequest.FIELD;
+import static org.estafette.format.data.TextRequest.MAX_BYTES;
+import static org.estafette.format.data.TextRequest.RULES;
+import static org.estafette.format.data.TextRequest.TOKENIZER;
+import static org.estafette.format.data.TextRequest.absolute;
+import static org.estafette.format.data.TextRequest.byNames;
+import static org.estafette.format.data.TextRequest.byteLimit;
+import static org.estafette.format.data.TextRequest.dataset;
+import static org.estafette.format.data.TextRequest.hasCorpusRules;
+import static org.estafette.format.data.TextRequest.isDemonstration;
+import static org.estafette.format.data.TextRequest.notices;
+import static org.estafette.format.data.TextRequest.options;
+import static org.estafette.format.data.TextRequest.outputFolders;
+import static org.estafette.format.data.TextRequest.texts;
+import static org.estafette.format.data.TextRequest.validation;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -127,7 +126,7 @@ final class PlainText {
       content.add(file.getValue());
     }
     String data = request.text("path", "");
-    return tokenCache(request)
+    return TokenCache.of(request)
         .get(
             TokenCache.key(content),
             data.isEmpty() ? "the JDK's sources" : absolute(texts.main().path()).toString(),

@@ -30,7 +30,7 @@ public final class PredictionTable {
    * Reads the file. Its columns are matched by name; what the model does not know is named in a
    * notice and passed over.
    *
-   * @param options of {@link TableProvider}
+   * @param options of {@code TableProvider}
    */
   public PredictionTable(
       Path file, TableColumns run, OptionValues options, Consumer<Notice> notices)

@@ -6,9 +6,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Makes a document of the text field of each record. */
 final class RecordTexts {
-  /** Reading fails early if this many records at the start all lack the text field. */
-  static final int MAX_WITHOUT_TEXT = 1000;
-
   private final String file;
   private final String field;
   private long count;
@@ -64,7 +61,7 @@ final class RecordTexts {
                   + " in data.field)"
                   + advice(records));
     }
-    if (++withoutText == MAX_WITHOUT_TEXT) {
+    if (++withoutText == Records.MAX_WITHOUT_TEXT) {
       checkTexts();
     }
   }

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  * which fields are wanted when it is opened, and skips the others.
  */
 interface Records extends Closeable {
+  /** Reading fails early if this many records at the start all lack the text field. */
+  int MAX_WITHOUT_TEXT = 1000;
+
   /**
    * Moves to the next record.
    *

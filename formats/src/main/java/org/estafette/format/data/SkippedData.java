@@ -50,7 +50,7 @@ final class SkippedData {
    *
    * @throws UnreadableDataException if it has more data that is not read than text
    */
-  static void check(Path path, TextFiles.Options options, Consumer<Notice> notices)
+  static void check(Path path, FileOptions options, Consumer<Notice> notices)
       throws UnreadableDataException {
     try (CorpusStream all = CorpusStream.open(path, options)) {
       if (all.isSingle()) {
@@ -68,9 +68,10 @@ final class SkippedData {
         refuseIfLarger(path, all.files(), text);
       }
       List<String> strays =
-          DataFiles.names(
+          DocumentCandidate.names(
               all.files().stream()
-                  .filter(file -> TokenFile.isNamed(file.name()) && kind(file) == Kind.UNREAD_DATA)
+                  .filter(
+                      file -> TokenFileNames.isNamed(file.name()) && kind(file) == Kind.UNREAD_DATA)
                   .toList());
       if (!strays.isEmpty()) {
         notices.accept(
@@ -109,7 +110,7 @@ final class SkippedData {
               Locale.ROOT,
               "most of its data would be skipped: %s, with %,d bytes beside %,d that can be read."
                   + " %s %s. To train on the rest alone, move it into a folder of its own",
-              SplitFiles.listed(DataFiles.names(unread)),
+              SplitFiles.listed(DocumentCandidate.names(unread)),
               bytes,
               used,
               first,

@@ -57,7 +57,7 @@ final class SliceFolder {
       before += copy(files.get(i), Math.max(0, start - before), end - before);
     }
     if (before <= start) {
-      String size = TableCells.count(slice.needsCount() ? count : before, "record");
+      String size = Phrases.count(slice.needsCount() ? count : before, "record");
       throw new ModelFileException(
           "the slice of "
               + slice.split()

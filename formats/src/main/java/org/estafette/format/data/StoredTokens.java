@@ -1,15 +1,14 @@
 package org.estafette.format.data;
 
-import static org.estafette.format.data.TextProvider.FIELD;
-import static org.estafette.format.data.TextProvider.TOKENIZER;
-import static org.estafette.format.data.TextProvider.byNames;
-import static org.estafette.format.data.TextProvider.byteLimit;
-import static org.estafette.format.data.TextProvider.folderOptions;
-import static org.estafette.format.data.TextProvider.hasCorpusRules;
-import static org.estafette.format.data.TextProvider.notices;
-import static org.estafette.format.data.TextProvider.texts;
-import static org.estafette.format.data.TextProvider.tokenCache;
-import static org.estafette.format.data.TextProvider.validation;
+import static org.estafette.format.data.TextRequest.FIELD;
+import static org.estafette.format.data.TextRequest.TOKENIZER;
+import static org.estafette.format.data.TextRequest.byNames;
+import static org.estafette.format.data.TextRequest.byteLimit;
+import static org.estafette.format.data.TextRequest.folderOptions;
+import static org.estafette.format.data.TextRequest.hasCorpusRules;
+import static org.estafette.format.data.TextRequest.notices;
+import static org.estafette.format.data.TextRequest.texts;
+import static org.estafette.format.data.TextRequest.validation;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -90,7 +89,7 @@ final class StoredTokens {
       }
       return Optional.of(
           new TokenColumn(texts, field.get(), selection(request, tokenizer))
-              .read(tokenCache(request), request.progress()));
+              .read(TokenCache.of(request), request.progress()));
     }
   }
 

@@ -65,7 +65,7 @@ public final class StreamedCorpus implements CorpusBlocks {
     this.reports = reports;
     this.faults =
         new CorpusFaults(
-            index, own == null ? List.of() : own.damage(), TextProvider.notices(request));
+            index, own == null ? List.of() : own.damage(), TextRequest.notices(request));
   }
 
   /** Opens the corpus of a request whose files this machine can read. */
@@ -74,7 +74,7 @@ public final class StreamedCorpus implements CorpusBlocks {
       throw new IllegalArgumentException(
           "a streamed text without --data (expected the files or the name of a corpus)");
     }
-    Tokenizer tokenizer = TextProvider.tokenizer(request);
+    Tokenizer tokenizer = TextRequest.tokenizer(request);
     OwnCorpus own = new OwnCorpus(request, tokenizer);
     for (CorpusListing listing : own.listings()) {
       if (listing.training().holdChats()) {
@@ -83,11 +83,11 @@ public final class StreamedCorpus implements CorpusBlocks {
             "it holds chats, which can be neither streamed nor weighted (expected text or token"
                 + " files with data.stream or data.weights)");
       }
-      listing.notices().forEach(TextProvider.notices(request));
+      listing.notices().forEach(TextRequest.notices(request));
     }
     BlockCache cache = cache(own, request, tokenizer);
-    boolean all = request.get(TextProvider.STREAM).equals("counted");
-    StreamPosition position = StreamPosition.parse(request.get(TextProvider.POSITION));
+    boolean all = request.get(TextRequest.STREAM).equals("counted");
+    StreamPosition position = StreamPosition.parse(request.get(TextRequest.POSITION));
     CorpusIndex index = own.index(cache, source -> all || position.needsCount(source));
     return text(new StreamedCorpus(index, cache, request, own, null), own, request, tokenizer);
   }
@@ -99,7 +99,7 @@ public final class StreamedCorpus implements CorpusBlocks {
    */
   public static StreamedText join(DatasetRequest request, Coordinator coordinator)
       throws IOException {
-    Tokenizer tokenizer = TextProvider.tokenizer(request);
+    Tokenizer tokenizer = TextRequest.tokenizer(request);
     CorpusIndex index = index(coordinator);
     JoinedCorpus joined = new JoinedCorpus(index, coordinator, request, tokenizer);
     if (index.digest().isEmpty() && !joined.readsAllItself()) {
@@ -126,8 +126,8 @@ public final class StreamedCorpus implements CorpusBlocks {
    */
   public static boolean isCopy(DatasetRequest request, Coordinator coordinator) throws IOException {
     List<CorpusIndex.Copy> copies = index(coordinator).copies();
-    List<String> paths = DataFiles.paths(request.text("path", ""));
-    Tokenizer tokenizer = TextProvider.tokenizer(request);
+    List<String> paths = TextRequest.paths(request.text("path", ""));
+    Tokenizer tokenizer = TextRequest.tokenizer(request);
     boolean same = paths.size() == copies.size();
     for (int i = 0; same && i < paths.size(); i++) {
       same = CorpusCopy.isNamedBy(request, tokenizer, paths.get(i), copies.get(i));
@@ -177,15 +177,15 @@ public final class StreamedCorpus implements CorpusBlocks {
 
   private static BlockCache cache(
       BlockCache.Origin origin, DatasetRequest request, Tokenizer tokenizer) {
-    String named = request.get(TextProvider.CACHE);
+    String named = request.get(TextRequest.CACHE);
     Path folder = named.isEmpty() ? UserCache.folder().resolve("blocks") : Path.of(named);
-    return new BlockCache(origin, folder, tokenizer.vocabulary(), TextProvider.notices(request));
+    return new BlockCache(origin, folder, tokenizer.vocabulary(), TextRequest.notices(request));
   }
 
   private static StreamedText text(
       StreamedCorpus corpus, TracedData trace, DatasetRequest request, Tokenizer tokenizer) {
     CorpusIndex index = corpus.index;
-    List<Double> weights = request.get(TextProvider.WEIGHTS);
+    List<Double> weights = request.get(TextRequest.WEIGHTS);
     if (!weights.isEmpty() && weights.size() != index.sources().size()) {
       throw new IllegalArgumentException(
           "data.weights has "
@@ -201,7 +201,7 @@ public final class StreamedCorpus implements CorpusBlocks {
         weights,
         request.sequenceLength(),
         request.seed(),
-        StreamPosition.parse(request.get(TextProvider.POSITION)));
+        StreamPosition.parse(request.get(TextRequest.POSITION)));
   }
 
   /**

@@ -25,7 +25,6 @@ record TableCells(String file, List<String> names, List<Row> rows, char separato
   /** All cells are held in memory as text. */
   static final int MAX_CELLS = 10_000_000;
 
-  private static final int MAX_QUOTED = 40;
   private static final int MAX_LISTED = 12;
   private static final Pattern SPACES = Pattern.compile("[\\h\\v\u200B\uFEFF]+");
   private static final Pattern JOINERS = Pattern.compile("[ _-]+");
@@ -101,30 +100,15 @@ record TableCells(String file, List<String> names, List<Row> rows, char separato
         file,
         position(row)
             + " has "
-            + quoted(row.get(column))
+            + Phrases.quoted(row.get(column))
             + " in "
-            + quoted(nameOf(column))
+            + Phrases.quoted(nameOf(column))
             + reason);
-  }
-
-  /** The beginning of a text from a file, safe to print. */
-  static String quoted(String text) {
-    return '"'
-        + VisibleText.of(text.length() > MAX_QUOTED ? text.substring(0, MAX_QUOTED) + "..." : text)
-        + '"';
   }
 
   /** The first of several such texts. */
   static String listed(Collection<String> texts) {
-    return texts.stream()
-            .limit(MAX_LISTED)
-            .map(TableCells::quoted)
-            .collect(Collectors.joining(", "))
+    return texts.stream().limit(MAX_LISTED).map(Phrases::quoted).collect(Collectors.joining(", "))
         + (texts.size() > MAX_LISTED ? " and " + (texts.size() - MAX_LISTED) + " more" : "");
-  }
-
-  /** Such as "1 row" or "2,000 rows". */
-  static String count(long count, String noun) {
-    return String.format(Locale.ROOT, "%,d %s%s", count, noun, count == 1 ? "" : "s");
   }
 }

@@ -1,7 +1,7 @@
 package org.estafette.format.data;
 
+import static org.estafette.format.data.Phrases.quoted;
 import static org.estafette.format.data.TableCells.listed;
-import static org.estafette.format.data.TableCells.quoted;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;

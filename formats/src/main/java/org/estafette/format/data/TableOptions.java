@@ -77,6 +77,6 @@ record TableOptions(OptionValues values) {
 
   /** Null if it is to be recognised. */
   @Nullable Charset encoding() {
-    return TextDecoder.charset(values.get(TextProvider.ENCODING));
+    return TextDecoder.charset(values.get(TextRequest.ENCODING));
   }
 }

@@ -1,8 +1,8 @@
 package org.estafette.format.data;
 
-import static org.estafette.format.data.TableCells.count;
+import static org.estafette.format.data.Phrases.count;
+import static org.estafette.format.data.Phrases.quoted;
 import static org.estafette.format.data.TableCells.listed;
-import static org.estafette.format.data.TableCells.quoted;
 
 import com.google.auto.service.AutoService;
 import java.io.IOException;
@@ -42,8 +42,8 @@ public final class TableProvider implements DatasetProvider {
     return MethodInfo.of(
         KIND,
         "Rows with a label column, in CSV, TSV or Parquet (docs/tables.md).",
-        TextProvider.VALIDATION,
-        TextProvider.ENCODING,
+        TextRequest.VALIDATION,
+        TextRequest.ENCODING,
         TableOptions.LABEL,
         TableOptions.IGNORE,
         TableOptions.CATEGORICAL,
@@ -76,7 +76,7 @@ public final class TableProvider implements DatasetProvider {
       int shards = Math.min(request.shards(), all.rows());
       return TableDataset.of(run.schema(), all, all, shards, new Partition.Iid(), request.seed());
     }
-    Path other = TextProvider.validationLocation(request);
+    Path other = TextRequest.validationLocation(request);
     RowTable training = some(all, row -> !heldOut.get(row));
     if (training.rows() < request.shards()) {
       throw new UnreadableDataException(
@@ -200,8 +200,8 @@ public final class TableProvider implements DatasetProvider {
   }
 
   private static BitSet heldOut(DatasetRequest request, LabelledTable table) {
-    return TextProvider.validationLocation(request) == null
-        ? table.heldOut(TextProvider.share(request))
+    return TextRequest.validationLocation(request) == null
+        ? table.heldOut(TextRequest.share(request))
         : new BitSet();
   }
 

@@ -1,8 +1,8 @@
 package org.estafette.format.data;
 
-import static org.estafette.format.data.TableCells.count;
+import static org.estafette.format.data.Phrases.count;
+import static org.estafette.format.data.Phrases.quoted;
 import static org.estafette.format.data.TableCells.listed;
-import static org.estafette.format.data.TableCells.quoted;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;

@@ -3,7 +3,6 @@ package org.estafette.format.data;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
@@ -13,23 +12,6 @@ final class TextFiles implements AutoCloseable {
   private final CorpusStream training;
   private final @Nullable CorpusStream validation;
   private final List<Notice> notices;
-
-  /**
-   * How files are read.
-   *
-   * @param field the record field that holds the text; empty to read JSON and CSV as plain text
-   * @param encoding of texts that are not Unicode, as for {@link TextDecoder}
-   * @param excluded absolute paths of files and folders that are left out
-   * @param byNames whether splits, tables, Arrow and zstd are recognised, as from data.rules 3 on
-   * @param skipsRuns whether the folders of runs are left out, as from data.rules 6 on
-   */
-  record Options(
-      String field,
-      String encoding,
-      Set<Path> excluded,
-      boolean byNames,
-      CsvForm.Rules csv,
-      boolean skipsRuns) {}
 
   private TextFiles(
       CorpusStream all,
@@ -43,7 +25,8 @@ final class TextFiles implements AutoCloseable {
   }
 
   /** Lists the files and decides what they are for. */
-  static TextFiles open(Path path, Options options, SplitUse use) throws UnreadableDataException {
+  static TextFiles open(Path path, FileOptions options, SplitUse use)
+      throws UnreadableDataException {
     CorpusStream all = CorpusStream.open(path, options);
     if (!options.byNames()) {
       return new TextFiles(all, all, null, List.of());
@@ -57,14 +40,14 @@ final class TextFiles implements AutoCloseable {
     }
   }
 
-  private static TextFiles single(CorpusStream all, Options options) {
+  private static TextFiles single(CorpusStream all, FileOptions options) {
     DataFile named = DataFile.named(all.path().toString());
     DataFile format = options.field().isEmpty() && named.isText() ? DataFile.TEXT : named;
     List<String> name = List.of(all.files().getFirst().name());
     return new TextFiles(all, all.only(name, file -> format), null, List.of());
   }
 
-  private static TextFiles folder(CorpusStream all, Options options, SplitUse use)
+  private static TextFiles folder(CorpusStream all, FileOptions options, SplitUse use)
       throws UnreadableDataException {
     FolderLayout layout = new FolderLayout(all.files(), options);
     SplitFiles splits = layout.splits().usedFor(use);

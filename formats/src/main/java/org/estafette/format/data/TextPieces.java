@@ -84,7 +84,7 @@ final class TextPieces implements Pieces {
     this.request = request;
     this.lineRules = hasLineRules(request);
     this.encoder = new DocumentEncoder(tokenizer, false);
-    this.packed = new PackedFiles(files, TextProvider.notices(request));
+    this.packed = new PackedFiles(files, TextRequest.notices(request));
     this.cuts = new Cut[files.size()];
     Map<String, List<Integer>> byKind =
         IntStream.range(0, files.size())
@@ -97,9 +97,9 @@ final class TextPieces implements Pieces {
     }
   }
 
-  /** See {@link DataFiles#STREAMED_RULES}. */
+  /** See {@code DataFiles.STREAMED_RULES}. */
   static boolean hasLineRules(DatasetRequest request) {
-    return request.get(TextProvider.RULES) >= LINE_RULES;
+    return request.get(TextRequest.RULES) >= LINE_RULES;
   }
 
   /**
@@ -156,7 +156,7 @@ final class TextPieces implements Pieces {
     byte[] text = unpacked(file, head);
     boolean cuttable =
         file.format() == DataFile.CSV
-            ? RecordEnds.hasHeader(text, request.get(TextProvider.FIELD))
+            ? RecordEnds.hasHeader(text, request.get(TextRequest.FIELD))
             : SoundLines.begin(text, file.format());
     return cuttable ? new Cut(Pieces.packedBytesFor(files), true) : Cut.NONE;
   }
@@ -214,7 +214,7 @@ final class TextPieces implements Pieces {
     int file = files.indexOf(largest);
     // A file that is read whole is only looked into, and a large one is not unpacked far.
     CorpusStream stream = open(file, 0, count(file) == 1 ? null : text(file, 0));
-    return ChatData.isIn(stream, request, request.get(TextProvider.FIELD));
+    return ChatData.isIn(stream, request, request.get(TextRequest.FIELD));
   }
 
   /** Unpacks the files of a chain side by side, since each may have a beginning to pass over. */
@@ -276,7 +276,7 @@ final class TextPieces implements Pieces {
             "it is not text");
       }
       if (stream.recordsWithoutText() > 0) {
-        String reason = "there is no text in \"" + request.get(TextProvider.FIELD) + "\"";
+        String reason = "there is no text in \"" + request.get(TextRequest.FIELD) + "\"";
         damage.add(
             Damage.Kind.RECORDS,
             Damage.Unit.PIECE,
@@ -321,7 +321,7 @@ final class TextPieces implements Pieces {
     if (format == DataFile.CSV || (count(file) == 1 && !SoundLines.begin(lines.text(), format))) {
       return lines.text();
     }
-    boolean encoded = TextDecoder.charset(request.get(TextProvider.ENCODING)) != null;
+    boolean encoded = TextDecoder.charset(request.get(TextRequest.ENCODING)) != null;
     return new SoundLines(lines.text(), format, encoded)
         .without(damage, lines.unit(), lines.first());
   }
@@ -372,7 +372,7 @@ final class TextPieces implements Pieces {
       // What was skipped is told as damage.
       if (!notice.text().startsWith("skipped")
           && told.add(notice.text().replaceAll("[0-9,]", ""))) {
-        TextProvider.notices(request)
+        TextRequest.notices(request)
             .accept(
                 notice.withText("in a piece of " + files.get(file).name() + ", " + notice.text()));
       }
@@ -428,7 +428,7 @@ final class TextPieces implements Pieces {
             () -> StreamReader.read(label, (int) size, content),
             content),
         file.format(),
-        TextProvider.folderOptions(request, false),
+        TextRequest.folderOptions(request, false),
         parquet.piece(file, piece, count));
   }
 

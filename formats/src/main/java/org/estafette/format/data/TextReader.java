@@ -28,8 +28,8 @@ public final class TextReader {
    */
   public static List<Notice> read(
       Path path, String field, ReadProgress progress, Consumer<String> reader) throws IOException {
-    TextFiles.Options options =
-        new TextFiles.Options(field, TextDecoder.AUTO, Set.of(), true, CsvForm.Rules.BY_ROWS, true);
+    FileOptions options =
+        new FileOptions(field, TextDecoder.AUTO, Set.of(), true, CsvForm.Rules.BY_ROWS, true);
     try (TextFiles files = TextFiles.open(path, options, SplitUse.TRAINING)) {
       CorpusStream corpus = files.main();
       List<byte[]> batch = new ArrayList<>();

@@ -4,9 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
@@ -34,9 +32,11 @@ final class TextSources implements AutoCloseable {
    *     another; null if there is none
    */
   static TextSources open(
-      List<Path> paths, @Nullable Path heldOut, TextFiles.Options options, SplitUse use)
+      List<Path> paths, @Nullable Path heldOut, FileOptions options, SplitUse use)
       throws UnreadableDataException {
-    if (heldOut != null && !Files.isDirectory(heldOut) && TokenFile.isNamed(heldOut.toString())) {
+    if (heldOut != null
+        && !Files.isDirectory(heldOut)
+        && TokenFileNames.isNamed(heldOut.toString())) {
       throw new UnreadableDataException(
           heldOut.toString(), "it is a token file (expected text, as for training)");
     }
@@ -45,28 +45,16 @@ final class TextSources implements AutoCloseable {
       for (Path path : paths) {
         sources.data.add(
             TextFiles.open(
-                path, heldOut == null ? options : without(List.of(heldOut), options), use));
+                path, heldOut == null ? options : options.without(List.of(heldOut)), use));
       }
       if (heldOut != null) {
-        sources.heldOut = TextFiles.open(heldOut, without(paths, options), SplitUse.MEASURING);
+        sources.heldOut = TextFiles.open(heldOut, options.without(paths), SplitUse.MEASURING);
       }
       return sources;
     } catch (UnreadableDataException e) {
       sources.close();
       throw e;
     }
-  }
-
-  static TextFiles.Options without(List<Path> paths, TextFiles.Options options) {
-    Set<Path> excluded = new HashSet<>(options.excluded());
-    paths.forEach(path -> excluded.add(path.toAbsolutePath().normalize()));
-    return new TextFiles.Options(
-        options.field(),
-        options.encoding(),
-        excluded,
-        options.byNames(),
-        options.csv(),
-        options.skipsRuns());
   }
 
   /** The text for training at each path; for data that is only measured, that text. */

@@ -9,6 +9,7 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
+import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.TokenCorpus;
 import org.estafette.cache.Cache;
 import org.estafette.cache.CacheEntry;
@@ -131,5 +132,12 @@ final class TokenCache {
                   + " cannot be written: "
                   + UserCache.reason(e)));
     }
+  }
+
+  /** The cache that a request names, or else that of its run. */
+  static TokenCache of(DatasetRequest request) {
+    // A folder that the user names is the user's to clean, and that of fetched text goes with it.
+    Cache bounding = request.get(TextRequest.CACHE).isEmpty() ? UserCache.get() : null;
+    return new TokenCache(TextRequest.cache(request), bounding, TextRequest.notices(request));
   }
 }

@@ -179,7 +179,8 @@ final class TokenColumn {
   /** Whether the rows are packed: cut to one length, without regard to documents. */
   private boolean survey(CorpusStream corpus) throws UnreadableDataException {
     List<String> others =
-        DataFiles.names(corpus.files().stream().filter(f -> !corpus.hasRecords(f)).toList());
+        DocumentCandidate.names(
+            corpus.files().stream().filter(f -> !corpus.hasRecords(f)).toList());
     new SplitFiles(List.of(), List.of(), List.of(), others).notices().forEach(options.notices());
     List<Integer> lengths = new ArrayList<>();
     Set<Integer> inner = new HashSet<>();

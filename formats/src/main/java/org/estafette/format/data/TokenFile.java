@@ -22,17 +22,12 @@ record TokenFile(Path path, MemorySegment memory, long header, TokenType type) {
   /** A larger file is several pieces of the corpus. */
   private static final long PIECE = 1 << 28;
 
-  /** Whether the name is that of a token file. */
-  static boolean isNamed(String name) {
-    return name.endsWith(".bin") || name.endsWith(".ds") || name.endsWith(".npy");
-  }
-
   /** The files beside a token file that describe it, and are read with it. */
   static List<Path> companions(Path file) {
     Stream<Path> possible =
         file.toString().endsWith(".ds")
             ? Stream.of(DatatroveFile.index(file), DatatroveFile.metadata(file))
-            : Stream.of(file).filter(MegatronFile::hasIndex).map(MegatronFile::index);
+            : Stream.of(file).filter(TokenFileNames::hasIndex).map(TokenFileNames::index);
     return possible.filter(Files::isRegularFile).toList();
   }
 
@@ -50,7 +45,7 @@ record TokenFile(Path path, MemorySegment memory, long header, TokenType type) {
       if (NumpyFile.hasHeader(memory)) {
         return NumpyFile.read(path, memory);
       }
-      if (MegatronFile.hasIndex(path)) {
+      if (TokenFileNames.hasIndex(path)) {
         return MegatronFile.read(path, memory);
       }
       return path.toString().endsWith(".ds")

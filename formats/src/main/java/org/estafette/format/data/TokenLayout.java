@@ -61,7 +61,8 @@ final class TokenLayout {
     this.all = all;
     List<DocumentCandidate> named =
         all.stream()
-            .filter(file -> TokenFile.isNamed(file.name()) && !MODEL.matcher(file.name()).matches())
+            .filter(file ->
+                TokenFileNames.isNamed(file.name()) && !MODEL.matcher(file.name()).matches())
             .filter(file -> !CorpusReader.isZip(folder.resolve(file.name())))
             .toList();
     List<DocumentCandidate> plain =
@@ -78,7 +79,7 @@ final class TokenLayout {
   static TokenSplits at(Path path, Set<Path> excluded, SplitUse use, boolean hasTokenizer)
       throws IOException {
     if (!Files.isDirectory(path)) {
-      return path.toString().endsWith(".bin") || !TokenFile.isNamed(path.toString())
+      return path.toString().endsWith(".bin") || !TokenFileNames.isNamed(path.toString())
           ? TokenSplits.at(path, null, use)
           : new TokenSplits(List.of(path), List.of(), List.of());
     }
@@ -104,7 +105,7 @@ final class TokenLayout {
     if (hasTokenizer && shards.stream().anyMatch(TokenLayout::isTrainBin)) {
       return true;
     }
-    Set<String> own = Set.copyOf(names(folder, paths(DataFiles.names(shards))));
+    Set<String> own = Set.copyOf(names(folder, paths(DocumentCandidate.names(shards))));
     List<DocumentCandidate> others = all.stream().filter(f -> !own.contains(f.name())).toList();
     return SkippedData.hasLessText(others, size(shards, _ -> true));
   }
@@ -170,7 +171,8 @@ final class TokenLayout {
     SkippedData.refuseIfLarger(
         folder,
         left.stream()
-            .filter(file -> !TokenFile.isNamed(file.name()) && !file.name().endsWith(".ds.loss"))
+            .filter(
+                file -> !TokenFileNames.isNamed(file.name()) && !file.name().endsWith(".ds.loss"))
             .filter(file -> is(Split.TRAINING, file) || (!named && split(file).isEmpty()))
             .toList(),
         trained);
@@ -201,7 +203,7 @@ final class TokenLayout {
 
   /** A name such as stock_index.bin may only seem to be that of a description. */
   private boolean mayHoldTokens(DocumentCandidate file) {
-    return TokenFile.isNamed(file.name())
+    return TokenFileNames.isNamed(file.name())
         && !MODEL.matcher(file.name()).matches()
         && (!DESCRIPTIVE.matcher(lower(file)).matches() || lower(file).endsWith("_index.bin"));
   }

@@ -87,7 +87,7 @@ final class TokenShards {
   private static boolean mayHoldBytes(Path data) {
     return Files.isRegularFile(data)
         && data.toString().endsWith(".bin")
-        && !MegatronFile.hasIndex(data);
+        && !TokenFileNames.hasIndex(data);
   }
 
   private static void requireTokens(List<TokenFile> files) throws UnreadableDataException {
@@ -118,7 +118,7 @@ final class TokenShards {
             end >= 0
                 && file.count() > 0
                 && file.get(file.count() - 1) != end
-                && MegatronFile.hasIndex(file.path()),
+                && TokenFileNames.hasIndex(file.path()),
         "the documents of %s lack the tokenizer's end token, so the model does not learn to stop;"
             + " Megatron writes it with --append-eod",
         all);

@@ -52,7 +52,7 @@ public final class ZipExcerpt implements AutoCloseable {
 
   /** The names of its entries, with slashes. */
   public List<String> names() {
-    return DataFiles.names(entries);
+    return DocumentCandidate.names(entries);
   }
 
   /** Whether the zip holds nothing else. */

@@ -1,5 +1,21 @@
 /**
- * Reads data: files, folders and zips become a corpus in memory or in cached token files.
+ * Reads data: files, folders, zips and the Hub's data sets become the data set of a run. Begin with
+ * the provider of a {@code data.kind}: {@link TextProvider}, {@link TableProvider} or {@link
+ * CifarProvider}. {@link DataFiles} says which files a run reads.
+ *
+ * <p>Each part may use those before it, and none uses this package:
+ *
+ * <ol>
+ *   <li>{@code file}: formats, encodings and records
+ *   <li>{@code folder}: the files at a path, and their splits
+ *   <li>{@code corpus}: documents, and the keys of text
+ *   <li>{@code hub}: data sets on the Hub
+ *   <li>{@code token}: token files, and the cache of tokens
+ *   <li>{@code text}: plain text that is read whole
+ *   <li>{@code chat}: chats, completions and preferences
+ *   <li>{@code table}: labelled rows
+ *   <li>{@code stream}: text that is read while it is trained on
+ * </ol>
  *
  * <p>Allowed here: files, and the datasets of {@code algorithms}. Not allowed: Akka, splitting or
  * distributing data, configuration.

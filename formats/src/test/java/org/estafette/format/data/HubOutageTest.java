@@ -273,7 +273,7 @@ final class HubOutageTest {
   @Test
   void aBlockThatWasRefusedAheadOfTimeShouldBeAskedForAgain() throws Exception {
     sitAt("machine");
-    OwnCorpus own = new OwnCorpus(request(NAME), TextProvider.tokenizer(request(NAME)));
+    OwnCorpus own = new OwnCorpus(request(NAME), TextRequest.tokenizer(request(NAME)));
     CompletableFuture<Thread> maker = new CompletableFuture<>();
     BlockCache.Origin watched =
         new BlockCache.Origin() {
@@ -297,7 +297,7 @@ final class HubOutageTest {
             }
           }
         };
-    int vocabulary = TextProvider.tokenizer(request(NAME)).vocabulary();
+    int vocabulary = TextRequest.tokenizer(request(NAME)).vocabulary();
     BlockCache cache = new BlockCache(watched, dir.resolve("blocks"), vocabulary, _ -> {});
     hub.signature.incrementAndGet();
     hub.refuseForGood();
@@ -356,7 +356,7 @@ final class HubOutageTest {
     publish("jsonl.gz");
     sitAt("machine");
     String pinned = StreamedCorpus.pinned(NAME, SplitUse.TRAINING);
-    new OwnCorpus(request(pinned), TextProvider.tokenizer(request(pinned)));
+    new OwnCorpus(request(pinned), TextRequest.tokenizer(request(pinned)));
     hub.gate("datasets/" + NAME);
     hub.set("HF_TOKEN", LocalHub.EXPIRED_TOKEN);
     assertThatThrownBy(() -> open(pinned))
@@ -477,7 +477,7 @@ final class HubOutageTest {
     assertThat(requests(r -> r.path().startsWith("/api/"))).isEqualTo(1 + 2 * 2);
 
     hub.requests.clear();
-    OwnCorpus corpus = new OwnCorpus(request(pinned), TextProvider.tokenizer(request(pinned)));
+    OwnCorpus corpus = new OwnCorpus(request(pinned), TextRequest.tokenizer(request(pinned)));
     assertThat(corpus.listings().getFirst().training().files()).hasSize(1024);
     assertThat(hub.requests).hasSizeLessThan(3).noneMatch(r -> r.path().startsWith("/api/"));
   }

@@ -222,6 +222,6 @@ public final class ChatSettings {
     if (!hasText(config)) {
       return Optional.empty();
     }
-    return ChatData.open(DataSettings.request(config, measuring, progress, notices));
+    return TextProvider.chats(DataSettings.request(config, measuring, progress, notices));
   }
 }
