@@ -111,7 +111,10 @@ final class HyperparameterOptionsTest {
     RunConfig config = read("--set inner.rate=2e-4");
 
     assertThat(config.inner().optimizer().name()).isEqualTo("adamw");
-    assertThat(Tuning.unusualChoices(config)).singleElement().asString().contains("--lr");
+    assertThat(Tuning.unusualChoices(config.settings()))
+        .singleElement()
+        .asString()
+        .contains("--lr");
   }
 
   @Test

@@ -168,8 +168,8 @@ final class ResolvedSettingsTest {
             e -> e.getKey() + " = " + shortened(e.getValue().render(ConfigRenderOptions.concise())))
         .sorted()
         .forEach(this::add);
-    add("listed as chosen: " + keys(Tuning.choices(config).stream()));
-    Tuning.unusualChoices(config).forEach(choice -> add("unusual: " + choice));
+    add("listed as chosen: " + keys(Tuning.choices(config.settings()).stream()));
+    Tuning.unusualChoices(config.settings()).forEach(choice -> add("unusual: " + choice));
   }
 
   private static String keys(Stream<?> choices) {

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.estafette.channel.ChannelConfig;
 import org.estafette.channel.Endpoint;
-import org.estafette.training.config.ChannelSection;
+import org.estafette.training.config.ChannelTerm;
 import org.estafette.training.config.RunConfig;
 
 /**
@@ -45,7 +45,7 @@ final class BufferRoom {
     File driver = new File(own.directory());
     return new BufferRoom(
         own.term(),
-        ChannelSection.hasFixedTerm(config) ? own.term() : ChannelSection.SHORT_TERM,
+        ChannelTerm.hasFixedTerm(config) ? own.term() : ChannelTerm.SHORT_TERM,
         () ->
             new Space(
                 driver.getUsableSpace(),

@@ -35,7 +35,7 @@ import org.estafette.channel.ChannelException;
 import org.estafette.platform.Platform;
 import org.estafette.platform.SleepInhibitor;
 import org.estafette.training.checkpoint.ServerGenerations;
-import org.estafette.training.config.ChannelSection;
+import org.estafette.training.config.ChannelTerm;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.exchange.CentralExchange;
 import org.estafette.training.exchange.PortPlan;
@@ -106,7 +106,7 @@ final class ServerRole extends Role {
     this.faults = FaultInjection.of(config);
     ChannelConfig.Builder channel =
         ChannelSettings.driver(config, run, name)
-            .termLength(ChannelSection.termFor(config, parts.exchange().payloads().plainBytes()));
+            .termLength(ChannelTerm.termFor(config, parts.exchange().payloads().plainBytes()));
     if (driver != null) {
       channel.directory(driver).driver(ChannelConfig.Driver.ELSEWHERE);
     }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
-import org.estafette.training.config.ChannelSection;
+import org.estafette.training.config.ChannelTerm;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
 import org.junit.jupiter.api.Test;
@@ -45,9 +45,9 @@ final class BufferRoomTest {
   @Test
   void termsShouldFollowTheModelUnlessTheyAreSet() {
     RunConfig usual = ConfigReader.read(null, Map.of());
-    assertThat(ChannelSection.termFor(usual, 370_000)).isEqualTo(2 * MIB);
-    assertThat(ChannelSection.termFor(usual, 20_000_000)).isEqualTo(16 * MIB);
-    assertThat(ChannelSection.termFor(ConfigReader.read(null, Map.of("channel.term", "16MiB")), 1))
+    assertThat(ChannelTerm.termFor(usual, 370_000)).isEqualTo(2 * MIB);
+    assertThat(ChannelTerm.termFor(usual, 20_000_000)).isEqualTo(16 * MIB);
+    assertThat(ChannelTerm.termFor(ConfigReader.read(null, Map.of("channel.term", "16MiB")), 1))
         .isEqualTo(16 * MIB);
   }
 }

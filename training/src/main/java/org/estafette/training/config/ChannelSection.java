@@ -11,7 +11,7 @@ import org.estafette.algorithm.method.Scope;
  */
 public record ChannelSection(int term, int mtu, String host, int port, String advertise, long shm) {
   // Aeron's largest message is an eighth of a term; its largest MTU is 65504 bytes.
-  private static final Option<Integer> TERM =
+  static final Option<Integer> TERM =
       Option.bytes(
               "channel.term",
               "16MiB",
@@ -52,24 +52,6 @@ public record ChannelSection(int term, int mtu, String host, int port, String ad
           .section("channel", "Tensors between nodes.")
           .add(TERM, MTU, HOST, PORT, ADVERTISE, SHM)
           .scope("channel", Scope.MACHINE);
-
-  /** The shortest term that is chosen. It fills 10 Gbit/s if a round trip takes 0.4 ms. */
-  public static final int SHORT_TERM = 1 << 20;
-
-  /** Whether the term is not ours to shorten. Stages send activations, and not the model. */
-  public static boolean hasFixedTerm(RunConfig config) {
-    return config.typed(TERM.name())
-        || !config.hasDefault(TERM.name())
-        || config.features().stages().count() > 1;
-  }
-
-  /** The term for vectors of that size. Half a term may be in flight, which is then two of them. */
-  public static int termFor(RunConfig config, long vectorBytes) {
-    int most = config.network().channel().term();
-    return hasFixedTerm(config)
-        ? most
-        : Math.clamp(8 * Long.highestOneBit(vectorBytes), SHORT_TERM, most);
-  }
 
   static ChannelSection read(SectionReader v, ClusterSection cluster) {
     String host = v.get(HOST);

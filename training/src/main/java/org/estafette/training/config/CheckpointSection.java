@@ -1,7 +1,6 @@
 package org.estafette.training.config;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
@@ -22,10 +21,10 @@ public record CheckpointSection(Duration every, int keep, int older) {
           "60s",
           Range.above(0),
           "Time between checkpoints; a run also ends with one.");
-  private static final Option<Integer> KEEP =
+  static final Option<Integer> KEEP =
       Option.integer(
           "checkpoint.keep", USUAL_KEEP, Range.atLeast(1), "How many of the newest are kept.");
-  private static final Option<Optional<Integer>> OLDER =
+  static final Option<Optional<Integer>> OLDER =
       Option.integer(
               "checkpoint.older",
               0,
@@ -36,15 +35,6 @@ public record CheckpointSection(Duration every, int keep, int older) {
           .or("auto");
 
   static final Keys KEYS = new Keys().add(EVERY, KEEP, OLDER);
-
-  /** Any other number than the usual one shows by itself that it was set. */
-  static final List<Rule> RULES =
-      List.of(
-          Rule.choose(
-              OLDER.name(),
-              0,
-              run -> run.source(KEEP.name()).isUser() && run.hasDefault(KEEP.name()),
-              "checkpoint.keep is set, and bounds the disk"));
 
   static CheckpointSection read(SectionReader v) {
     int keep = v.get(KEEP);

@@ -122,7 +122,7 @@ public final class ConfigReader {
         unknown.accept(VisibleText.of(String.join(".", ConfigUtil.splitPath(key))));
       }
     }
-    return NodeSettings.underOwnNames(Resolver.checked(all.withValues(run)), run);
+    return ChosenMethods.underOwnNames(Resolver.checked(all.withValues(run)), run);
   }
 
   /** The configuration of a node that joins, without a word on what it ignores. */

@@ -151,7 +151,7 @@ final class CrowdRules {
 
   /** The most tokens that one step of all workers together should have. */
   static double criticalTokens(Draft run) {
-    return CRITICAL_BATCH * Math.sqrt((double) run.values().get(RunConfig.TOKENS));
+    return CRITICAL_BATCH * Math.sqrt((double) run.values().get(RunKeys.TOKENS));
   }
 
   /**

@@ -10,19 +10,21 @@ import org.estafette.algorithm.method.StrategyKind;
  * rest, and the facts. Keys are without {@code estafette.}.
  */
 final class Draft {
-  private final Request request;
+  private final Situation situation;
+  private final Settings given;
   private Settings settings;
   private Config values;
 
-  Draft(Request request, Settings given) {
-    this.request = request;
+  Draft(Situation situation, Settings given) {
+    this.situation = situation;
+    this.given = given;
     this.settings = given;
     this.values = ShortForms.expand(given.tree(), "s").withFallback(Reference.CONFIG);
   }
 
   /** Applies the rules in their order, and returns the given settings with what was chosen. */
-  static Settings apply(List<Rule> rules, Request request, Settings given) {
-    Draft run = new Draft(request, given);
+  static Settings apply(List<Rule> rules, Situation situation, Settings given) {
+    Draft run = new Draft(situation, given);
     for (Rule rule : rules) {
       if (rule.applies().test(run)) {
         run.choose(rule.key(), rule.value().apply(run), rule.reasonIn(run));
@@ -36,45 +38,50 @@ final class Draft {
     values = values.withValue(Settings.ROOT + key, settings.get(key).value());
   }
 
-  Request request() {
-    return request;
+  Situation situation() {
+    return situation;
+  }
+
+  /** The settings before any rule. */
+  Settings given() {
+    return given;
   }
 
   boolean isNew() {
-    return request.isNew();
+    return situation.begun() == null;
   }
 
   boolean has(Preset preset) {
-    return request.presets().contains(preset);
+    return situation.presets().contains(preset);
   }
 
   boolean hasModel() {
-    return request.known().model() != null && !has(Preset.FROM_SCRATCH);
+    return situation.known().model() != null && !has(Preset.FROM_SCRATCH);
   }
 
   /** Whether the {@link #model} begins with random weights. */
   boolean isFromScratch() {
-    return request.known().model() != null && has(Preset.FROM_SCRATCH);
+    return situation.known().model() != null && has(Preset.FROM_SCRATCH);
   }
 
   Known.Model model() {
-    return Objects.requireNonNull(request.known().model());
+    return Objects.requireNonNull(situation.known().model());
   }
 
   boolean hasData() {
-    return request.known().data() != null;
+    return situation.known().data() != null;
   }
 
   Known.Data data() {
-    return Objects.requireNonNull(request.known().data());
+    return Objects.requireNonNull(situation.known().data());
   }
 
   boolean hasMachine() {
-    return request.known().machine() != null;
+    return situation.known().machine() != null;
   }
 
   Known.Machine machine() {
-    return Objects.requireNonNull(request.known().machine());
+    return Objects.requireNonNull(situation.known().machine());
   }
 
   /** The source of the key's present value. */
@@ -93,12 +100,7 @@ final class Draft {
    * choice for that key.
    */
   boolean onCommandLine(String key) {
-    return source(key).isTyped() || source(asOption(key)).isTyped();
-  }
-
-  /** The other spelling of a method's option, which wins. */
-  static String asOption(String key) {
-    return key.replaceFirst("\\.([^.]+)$", ".options.$1");
+    return source(key).isTyped() || source(ChosenMethods.asOption(key)).isTyped();
   }
 
   /** Whether the user's file sets the key, or the run has begun with another value than usual. */
@@ -133,7 +135,7 @@ final class Draft {
 
   /** Reads values with their checks and messages. */
   SectionReader values() {
-    return new SectionReader(values.getConfig("estafette"));
+    return DeclaredKeys.reader(values);
   }
 
   int workers() {
@@ -156,6 +158,6 @@ final class Draft {
         all = all.withValue(option.getKey(), option.getValue());
       }
     }
-    return kind.choose(new SectionReader(all.getConfig("estafette")), strategy);
+    return kind.choose(DeclaredKeys.reader(all), strategy);
   }
 }

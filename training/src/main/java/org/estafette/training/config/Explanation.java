@@ -4,7 +4,6 @@ import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
-import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -58,7 +57,7 @@ public final class Explanation {
                     + reason(s).map(why -> ": " + why).orElse("")));
     config
         .settings()
-        .in(Draft.asOption(key))
+        .in(ChosenMethods.asOption(key))
         .filter(s -> !s.key().equals(key))
         .forEach(s ->
             lines.add(
@@ -105,14 +104,7 @@ public final class Explanation {
             ? RedactedConfig.of(key, given)
             : ConfigValueFactory.fromAnyRef("a reference");
     return value.unwrapped() instanceof Double number
-        ? number(number)
+        ? DecimalText.of(number)
         : value.render(ConfigRenderOptions.concise().setJson(false));
-  }
-
-  /** 0.0002, where Java would write 2.0E-4. */
-  static String number(double value) {
-    return Math.abs(value) < 10
-        ? BigDecimal.valueOf(value).stripTrailingZeros().toString()
-        : String.valueOf(value);
   }
 }

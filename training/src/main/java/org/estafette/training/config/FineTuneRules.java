@@ -39,7 +39,7 @@ final class FineTuneRules {
           choose(
               "tuning",
               "on",
-              run -> run.isNew() && run.request().file() != null,
+              run -> run.isNew() && run.situation().hasFile(),
               "--model turns tuning on, also with a file"),
           choose(
               "inner.optimizer",
@@ -132,7 +132,7 @@ final class FineTuneRules {
    * less noisy and need fewer exchanges: four times the tokens double both their size and number.
    */
   private static int tokensPerStep(Draft run) {
-    long tokens = run.values().get(RunConfig.TOKENS);
+    long tokens = run.values().get(RunKeys.TOKENS);
     int step = SMALLEST_STEP;
     for (long length = 4L * SHORT_RUN; length <= tokens && step < LARGEST_STEP; length *= 4) {
       step *= 2;

@@ -58,7 +58,7 @@ final class FormerDefaults {
   /** Whether other nodes must be sent the key even if it has its default. */
   static boolean mustBeSent(String path, Config all) {
     return has(path)
-        && MethodKind.neededBy(path.replaceFirst("^estafette\\.", ""), all.getConfig("estafette"))
+        && DeclaredKeys.neededBy(path.replaceFirst("^estafette\\.", ""), all.getConfig("estafette"))
             == null;
   }
 }

@@ -57,7 +57,7 @@ final class MachineRules {
 
   private static final List<Rule> REOPENING =
       Rule.when(
-          run -> run.request().begun() != null && GatewaySection.read(run.values()).open(),
+          run -> run.situation().begun() != null && GatewaySection.read(run.values()).open(),
           Reopening.rules(
               List.of(CODEC, OVERLAP, new Reopening(SHARE, SELDOM, 0.3)),
               replace(SHARE_ALONE, _ -> true, _ -> SELDOM, UNTIL_JOINED)));

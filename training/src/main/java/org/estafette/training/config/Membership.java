@@ -16,13 +16,6 @@ record Membership(int workers, boolean invites, Predicate<String> isSet) {
         key -> run.onCommandLine(key) || !run.hasDefault(key));
   }
 
-  static Membership of(RunConfig run) {
-    return new Membership(
-        run.workers().count(),
-        run.network().gateway().open(),
-        key -> run.typed(key) || !run.hasDefault(key));
-  }
-
   boolean listensForNodes() {
     return Stream.of("cluster.host", "cluster.join").anyMatch(isSet);
   }

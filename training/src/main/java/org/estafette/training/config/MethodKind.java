@@ -46,7 +46,6 @@ import org.estafette.algorithm.train.GradientSource;
 import org.estafette.algorithm.train.InnerOptimizerProvider;
 import org.estafette.topology.NameSuggestion;
 import org.estafette.topology.Topologies;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A kind of method that a configuration can name: its key, where its options are, and the
@@ -370,7 +369,7 @@ public final class MethodKind<P extends MethodProvider> {
 
   /** Checks the options of methods that were not chosen: at least one must accept each value. */
   private void checkOtherOptions(SectionReader v, List<Option<?>> chosen) {
-    Map<String, List<Option<?>>> others = Reference.options(this);
+    Map<String, List<Option<?>>> others = options(v.declared());
     chosen.forEach(option -> others.remove(option.name()));
     others.forEach((name, declarations) -> v.checkAny(section() + "." + name, declarations));
   }
@@ -385,17 +384,19 @@ public final class MethodKind<P extends MethodProvider> {
   }
 
   /**
-   * If {@code key} is an option that the chosen method does not have: the setting that it needs to
-   * have an effect, such as "outer.rule = adamw"; otherwise null.
+   * The options that the methods add to their section, by name. A method may also declare a key
+   * that the section has anyway, such as {@code inner.rate}; that affects only runs that choose it.
    *
-   * @param all the section {@code estafette}
+   * @param declared the keys that the sections have anyway
    */
-  public static @Nullable String neededBy(String key, Config all) {
-    return ALL.stream().flatMap(kind -> kind.choiceFor(key, all).stream()).findFirst().orElse(null);
+  Map<String, List<Option<?>>> options(Keys declared) {
+    Map<String, List<Option<?>>> options = methods.options();
+    options.keySet().removeIf(name -> declared.has(section() + "." + name));
+    return options;
   }
 
   /** The choice of this kind that would give effect to an option; empty if it needs none. */
-  public Optional<String> choiceFor(String optionKey, Config all) {
+  Optional<String> choiceFor(String optionKey, Config all, Keys declared) {
     if (!optionKey.startsWith(section() + ".")) {
       return Optional.empty();
     }
@@ -405,7 +406,7 @@ public final class MethodKind<P extends MethodProvider> {
     if (this == GRAPH && chosen.equals("auto")) {
       chosen = "ring"; // Or "binary-tree"; neither has options.
     }
-    return Reference.options(this).containsKey(option)
+    return options(declared).containsKey(option)
             && !users.contains(chosen)
             && methods.names().contains(chosen)
         ? Optional.of(key + " = " + String.join(" or ", users))

@@ -1,10 +1,8 @@
 package org.estafette.training.config;
 
 import com.typesafe.config.Config;
-import java.util.List;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Scope;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.data.DataFiles;
@@ -37,15 +35,17 @@ public final class NodeSettings {
   public static RunConfig resolve(Settings sent, Settings given, Consumer<Notice> cautions) {
     Settings own = Resolver.checked(given);
     Config methods = own.over(sent).tree();
-    Settings run = withoutMachine(underOwnNames(sent, methods));
-    return Request.of(allowed(withDefaults(run), underOwnNames(own, methods), cautions))
+    Settings run = withoutMachine(ChosenMethods.underOwnNames(sent, methods));
+    return Request.of(
+            allowed(withDefaults(run), ChosenMethods.underOwnNames(own, methods), cautions))
         .withBegun(run)
         .resolve();
   }
 
   private static Settings allowed(Config run, Settings given, Consumer<Notice> cautions) {
     Settings own = given.withValues(ShortForms.expand(given.tree(), "s"));
-    boolean ownData = own.tree().hasPath(DATA) || namesClass(own.tree().withFallback(run));
+    boolean ownData =
+        own.tree().hasPath(DATA) || ChosenMethods.namesClass(own.tree().withFallback(run));
     for (Setting setting : own.all().filter(s -> s.value().unwrapped() != null).toList()) {
       Scope scope = scope(ROOT + setting.key(), own.tree(), run);
       if (scope == Scope.RUN || (scope == Scope.OWN_DATA && !ownData)) {
@@ -53,7 +53,7 @@ public final class NodeSettings {
         report(setting, run, scope == Scope.RUN ? OF_RUN : OF_DATA, cautions);
       }
     }
-    SectionReader v = new SectionReader(run.getConfig("estafette"));
+    SectionReader v = DeclaredKeys.reader(run);
     int step = Math.multiplyExact(v.get(ModelSection.BATCH), v.get(ModelSection.ACCUMULATE));
     return withRunsStep(step, own, cautions);
   }
@@ -98,48 +98,6 @@ public final class NodeSettings {
     return all.filter(setting -> !isOfMachine(setting.key()));
   }
 
-  /**
-   * A built-in method also takes its options from the section for users' classes, as in {@code
-   * data.options.cache}. This moves those that have a scope of their own to their keys, so that the
-   * other spelling cannot evade it.
-   *
-   * @param methods says which methods are chosen
-   */
-  static Settings underOwnNames(Settings given, Config methods) {
-    Settings all = given;
-    for (MethodKind<?> kind : MethodKind.ALL) {
-      for (Option<?> option : optionsOfChosen(kind, methods)) {
-        if (option.scope().isPresent()) {
-          String last = option.name().substring(option.name().lastIndexOf('.') + 1);
-          all = moved(all, kind.ownSection() + "." + last, kind.section() + "." + option.name());
-        }
-      }
-    }
-    return namesClass(methods) ? all : moved(all, "data.options.path", "data.path");
-  }
-
-  private static Settings moved(Settings all, String from, String to) {
-    Settings rest = all;
-    for (Setting setting : all.in(from).toList()) {
-      rest =
-          rest.without(from)
-              .with(setting.with(to + setting.key().substring(from.length()), setting.value()));
-    }
-    return rest;
-  }
-
-  private static List<Option<?>> optionsOfChosen(MethodKind<?> kind, Config config) {
-    return kind.methods()
-        .find(Reference.chosen(kind, config))
-        .map(method -> method.methodInfo().options())
-        .orElse(List.of());
-  }
-
-  /** Whether a class of the user's reads the data, which may be each node's own. */
-  private static boolean namesClass(Config config) {
-    return MethodKind.DATA.methods().find(Reference.chosen(MethodKind.DATA, config)).isEmpty();
-  }
-
   private static Scope scope(String path) {
     return Reference.scope(path.substring(ROOT.length()));
   }
@@ -161,7 +119,7 @@ public final class NodeSettings {
 
   /** A method shows that by an option that is the run's, such as the batches of one step. */
   private static boolean choosesSamples(MethodKind<?> kind, Config config) {
-    return optionsOfChosen(kind, config).stream()
+    return ChosenMethods.options(kind, config).stream()
         .anyMatch(option -> option.scope().orElse(null) == Scope.RUN);
   }
 
@@ -200,8 +158,7 @@ public final class NodeSettings {
     if (!own.has(BATCH) && !own.has(ACCUMULATE)) {
       return own;
     }
-    SectionReader v =
-        new SectionReader(own.tree().withFallback(Reference.CONFIG).getConfig("estafette"));
+    SectionReader v = DeclaredKeys.reader(own.tree().withFallback(Reference.CONFIG));
     int accumulate = v.get(ModelSection.ACCUMULATE);
     int wanted = own.has(BATCH) ? v.get(ModelSection.BATCH) : step / accumulate;
     int batch = Math.clamp(wanted, 1, step);

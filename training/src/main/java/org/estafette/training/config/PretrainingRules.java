@@ -65,7 +65,7 @@ final class PretrainingRules {
           choose(
               "tuning",
               "on",
-              run -> run.request().file() != null,
+              run -> run.situation().hasFile(),
               "--model turns tuning on, also with a file"),
           choose(
               "inner.period",
@@ -109,7 +109,7 @@ final class PretrainingRules {
 
   /** The floating-point operations of the run. */
   private static double computation(Draft run) {
-    return 6.0 * run.model().parameters() * run.values().get(RunConfig.TOKENS);
+    return 6.0 * run.model().parameters() * run.values().get(RunKeys.TOKENS);
   }
 
   /** The fit of DeepSeek LLM, which gives a run that is short for its model too few steps. */

@@ -80,7 +80,7 @@ final class RateRules {
                   + " "
                   + scale
                   + " / width, at most "
-                  + Explanation.number(limit)
+                  + DecimalText.of(limit)
                   + ", and this model's width is %s")
           .naming(run -> run.model().width());
     }
@@ -94,7 +94,7 @@ final class RateRules {
             run -> run.source(RATE) == Source.RULE && factor.apply(run) != 1,
             run -> twoDigits(factor.apply(run) * Double.parseDouble(run.text(RATE))),
             "%s times the usual rate, because " + reason)
-        .naming(run -> Explanation.number(twoDigits(factor.apply(run))));
+        .naming(run -> DecimalText.of(twoDigits(factor.apply(run))));
   }
 
   private static double gainOfNeighbours(Draft run) {
@@ -128,7 +128,7 @@ final class RateRules {
     if (!run.hasModel() || !run.hasData()) {
       return 1;
     }
-    LossSection loss = LossSection.read(run.values(), RunConfig.readStrategy(run.values()));
+    LossSection loss = LossSection.read(run.values(), RunKeys.readStrategy(run.values()));
     return MethodKind.LOSS.provider(loss.kind(run.data().preferences())).shareOfRate();
   }
 

@@ -15,7 +15,8 @@ import org.estafette.algorithm.method.Scope;
 
 /**
  * The reference configuration: every key with its default and a comment. It is generated from the
- * {@linkplain RunConfig#KEYS keys of the sections} and the options of the registered methods.
+ * {@linkplain DeclaredKeys#OF_SECTIONS keys of the sections} and the options of the registered
+ * methods.
  */
 final class Reference {
   /** By the names of the chosen methods. A run asks for its defaults hundreds of times. */
@@ -30,10 +31,10 @@ final class Reference {
   private Reference() {}
 
   private static Keys withMethods() {
-    Keys keys = new Keys().include(RunConfig.KEYS);
+    Keys keys = new Keys().include(DeclaredKeys.OF_SECTIONS);
     for (MethodKind<?> kind : MethodKind.ALL) {
       Scope ofKind = keys.scopeOf(kind.key());
-      options(kind)
+      kind.options(DeclaredKeys.OF_SECTIONS)
           .forEach((name, declarations) -> {
             String path = kind.section() + "." + name;
             Option<?> first = declarations.getFirst();
@@ -51,16 +52,6 @@ final class Reference {
   }
 
   /**
-   * The options that a kind's methods add to its section, by name. A method may also declare a key
-   * that the section has anyway, such as {@code inner.rate}; that affects only runs that choose it.
-   */
-  static Map<String, List<Option<?>>> options(MethodKind<?> kind) {
-    Map<String, List<Option<?>>> options = kind.methods().options();
-    options.keySet().removeIf(name -> RunConfig.KEYS.has(kind.section() + "." + name));
-    return options;
-  }
-
-  /**
    * The chosen methods' own defaults: two methods may share an option but need different values.
    */
   static Config defaults(Config all) {
@@ -70,6 +61,13 @@ final class Reference {
   /** The same, and the reference for all other keys. */
   static Config allDefaults(Config given) {
     return ALL_DEFAULTS.computeIfAbsent(methods(given), _ -> defaults(given).withFallback(CONFIG));
+  }
+
+  /** Expands short forms, and gives every open key its default. */
+  static Settings withDefaults(Settings chosen) {
+    // A rule may have chosen another method, whose options have other names.
+    Settings own = ChosenMethods.underOwnNames(chosen, chosen.tree());
+    return own.withValues(ShortForms.expand(own.tree(), "s").withFallback(allDefaults(own.tree())));
   }
 
   private static List<String> methods(Config given) {

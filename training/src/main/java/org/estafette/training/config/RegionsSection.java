@@ -113,7 +113,7 @@ public record RegionsSection(
       throw v.invalid(NAMES, "different names, and at most " + PeerId.MAX_REGIONS);
     }
     boolean servers = v.get(SERVERS);
-    boolean async = v.get(RunConfig.STRATEGY).equals("async");
+    boolean async = v.get(RunKeys.STRATEGY).equals("async");
     if (servers && !async) {
       throw v.invalid(SERVERS, "false, or strategy = async");
     }

@@ -28,7 +28,7 @@ record Reopening(String key, Object alone, Object shared) {
 
   /** Folders of earlier releases do not say who chose a value, so the value must tell. */
   private boolean wasChosen(Draft run) {
-    Settings begun = run.request().begun();
+    Settings begun = run.situation().begun();
     return begun != null
         && !run.source(key).isUser()
         && begun.has(key)

@@ -55,13 +55,13 @@ final class RepeatableRules {
   }
 
   private static boolean reopens(Draft run) {
-    Settings begun = run.request().begun();
+    Settings begun = run.situation().begun();
     return begun != null
         && run.hasMachine()
         && RewardRules.hasRewards(run)
         && run.hasStrategy("async")
         && !Membership.of(run).isLoneWorker()
-        && Membership.of(new Draft(run.request(), begun)).isLoneWorker();
+        && Membership.of(new Draft(run.situation(), begun)).isLoneWorker();
   }
 
   private static boolean hasAdapters(Draft run) {

@@ -77,11 +77,7 @@ public record Request(
   public Request with(Preset preset) {
     Set<Preset> all = EnumSet.of(preset);
     all.addAll(presets);
-    return withPresets(all);
-  }
-
-  Request withPresets(Set<Preset> others) {
-    return new Request(given, file, begun, Set.copyOf(others), known, found);
+    return new Request(given, file, begun, Set.copyOf(all), known, found);
   }
 
   public Request knowing(Known.Model model) {
@@ -98,6 +94,10 @@ public record Request(
 
   private Request withKnown(Known other) {
     return new Request(given, file, begun, presets, other, found);
+  }
+
+  Situation situation() {
+    return new Situation(begun, file != null, presets, known);
   }
 
   public boolean isNew() {

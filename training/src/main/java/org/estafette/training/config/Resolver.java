@@ -6,7 +6,6 @@ import com.typesafe.config.ConfigValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
 
 /**
@@ -15,48 +14,27 @@ import org.estafette.actor.config.ConfigException;
  * open, and defaults the rest.
  */
 final class Resolver {
-  /** All rules. The first that applies to an open key fills it, and later rules see its value. */
-  private static final List<Rule> RULES =
-      Stream.of(
-              MachineRules.ALL,
-              RewardRules.ALL,
-              FineTuneRules.ALL,
-              PretrainingRules.ALL,
-              RepeatableRules.ALL,
-              CrowdRules.BATCH,
-              RateRules.DEFAULTS,
-              TableRules.ALL,
-              ScriptRules.ALL,
-              TuningRules.AUTOMATIC_ROUNDS,
-              Rule.when(run -> run.isNew() && Tuning.isOn(run), TuningRules.ALL),
-              Rule.when(run -> run.isNew() && !Tuning.isOn(run), TuningRules.WITHOUT_TUNING),
-              BatchRules.ALL,
-              CheckpointSection.RULES,
-              Tuning.STATE)
-          .flatMap(List::stream)
-          .toList();
-
   private Resolver() {}
 
   static RunConfig resolve(Request request) {
-    Settings all = Tuning.recognise(withDefaults(chosen(request)));
+    Settings all = Tuning.recognise(Reference.withDefaults(chosen(request)));
     List<String> notes = new ArrayList<>(RenamedKeys.ALL.hints(all.tree()));
-    Tuning.offer(request, all).ifPresent(notes::add);
+    if (request.isNew() && Tuning.isOffUnasked(all)) {
+      Tuning.offer(all, chosen(request.withFound(Tuning.FOR_COMPARISON))).ifPresent(notes::add);
+    }
     ChangedRun.keptDespiteFile(request, all).ifPresent(notes::add);
     return RunConfig.read(all, List.copyOf(notes));
   }
 
   /** The settings before the defaults are added and the values are checked. */
-  static Settings chosen(Request request) {
-    return Draft.apply(RULES, request, given(request));
+  private static Settings chosen(Request request) {
+    return AllRules.apply(request.situation(), given(request));
   }
 
   /** Replaces some values of a configuration, and chooses nothing anew. */
   static RunConfig amend(RunConfig config, Settings changes) {
     Settings all = checked(changes).over(config.settings());
-    return RunConfig.read(
-        withDefaults(Draft.apply(TuningRules.AUTOMATIC_ROUNDS, Request.of(changes), all)),
-        config.notes());
+    return RunConfig.read(Reference.withDefaults(AllRules.settleRounds(all)), config.notes());
   }
 
   private static Settings given(Request request) {
@@ -78,7 +56,7 @@ final class Resolver {
               begun,
               checked(own.over(file.filter(s -> !FormerDefaults.has(Settings.ROOT + s.key())))));
     }
-    return NodeSettings.underOwnNames(all, all.tree());
+    return ChosenMethods.underOwnNames(all, all.tree());
   }
 
   /** Settings are printed, saved in the run's folder and sent to nodes. */
@@ -115,12 +93,5 @@ final class Resolver {
       }
     }
     return own.withValues(all);
-  }
-
-  static Settings withDefaults(Settings chosen) {
-    // A rule may have chosen another method, whose options have other names.
-    Settings own = NodeSettings.underOwnNames(chosen, chosen.tree());
-    return own.withValues(
-        ShortForms.expand(own.tree(), "s").withFallback(Reference.allDefaults(own.tree())));
   }
 }

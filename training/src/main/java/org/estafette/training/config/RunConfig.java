@@ -7,15 +7,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.guard.GuardPlan;
-import org.estafette.algorithm.method.Option;
-import org.estafette.algorithm.method.Range;
-import org.estafette.algorithm.method.Scope;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.topology.advice.GraphRequirements;
 
 /**
  * A run's configuration, checked. The record of each section declares its keys, with their meaning,
- * default and range; the keys outside of these sections are declared here.
+ * default and range; the keys outside of these sections are declared in {@link RunKeys}.
  *
  * @param settings the same values by key, with their sources
  * @param notes what a user should know about how the settings were read, a sentence each
@@ -49,83 +46,15 @@ public record RunConfig(
     SimulationSection simulation,
     Settings settings,
     List<String> notes) {
-  private static final Option<String> NAME =
-      Option.text("name", "run", "Part of the run folder's name.")
-          .where("letters, digits, - and _", name -> name.matches("[A-Za-z0-9_-]+"));
-  private static final Option<Long> SEED =
-      Option.longInteger("seed", 1, Range.ANY, "Seeds all randomness; any integer.");
-  static final Option<String> STRATEGY =
-      Option.text(
-          "strategy",
-          "async",
-          "With a server: \"async\" (pushes are applied as they arrive) or \"sync\" (in rounds)."
-              + " Without: \"relay\" (sums of models travel along a tree) or \"gossip\" (averages"
-              + " with neighbours).");
-  private static final String STRATEGY_OPTIONS = "strategy-options";
-  static final Option<Long> TOKENS =
-      Option.longInteger(
-          "tokens",
-          2_000_000,
-          Range.atLeast(1),
-          "Length of the run, all workers together, in tokens of text or rows of features.");
-  private static final Option<String> FOLDER =
-      Option.text("run.folder", "runs", "Where run folders are created.").in(Scope.MACHINE);
-  private static final Option<Boolean> TENSORBOARD =
-      Option.flag("run.tensorboard", false, "Also write event files for TensorBoard.")
-          .in(Scope.MACHINE);
-
-  /** All keys but the options of methods. */
-  static final Keys KEYS =
-      new Keys()
-          .add(NAME, SEED, STRATEGY)
-          .section(STRATEGY_OPTIONS, "For a strategy of your own.")
-          .add(Tuning.MODE, TOKENS, Epochs.KEY)
-          .include(Processors.KEYS)
-          .include(WorkersSection.KEYS)
-          .include(LocalStepsSection.KEYS)
-          .include(ExchangeSection.KEYS)
-          .include(TopologySection.KEYS)
-          .include(PeersSection.KEYS)
-          .include(OuterSection.KEYS)
-          .section("guard", "What the server refuses, explained in docs/assumptions.md.")
-          .add(GuardPlan.OPTIONS)
-          .include(PrivacySection.KEYS)
-          .include(StalenessSection.KEYS)
-          .include(GraceSection.KEYS)
-          .include(ShardsSection.KEYS)
-          .include(InnerSection.KEYS)
-          .include(LossSection.KEYS)
-          .include(RewardsSection.KEYS)
-          .include(ScheduleSection.KEYS)
-          .include(ModelSection.KEYS)
-          .include(StagesSection.KEYS)
-          .include(PathsSection.KEYS)
-          .include(CoreSection.KEYS)
-          .include(RegionsSection.KEYS)
-          .include(DataSection.KEYS)
-          .include(FilesSection.KEYS)
-          .include(MailboxSection.KEYS)
-          .include(EvaluationSection.KEYS)
-          .include(CheckpointSection.KEYS)
-          .add(FOLDER, TENSORBOARD)
-          .include(ChannelSection.KEYS)
-          .include(ClusterSection.KEYS)
-          .include(GatewaySection.KEYS)
-          .include(ManagementSection.KEYS)
-          .include(SecuritySection.KEYS)
-          .include(FaultsSection.KEYS)
-          .include(HistorySection.KEYS)
-          .include(SimulationSection.KEYS);
-
   /**
    * Reads a configuration that has a value for every key.
    *
    * @throws ConfigException if a value is not allowed
    */
   static RunConfig read(Settings all, List<String> notes) {
-    SectionReader v = new SectionReader(all.tree().getConfig("estafette"));
-    String named = v.get(STRATEGY);
-    StrategyKind strategy = readStrategy(v);
+    SectionReader v = DeclaredKeys.reader(all.tree());
+    String named = v.get(RunKeys.STRATEGY);
+    StrategyKind strategy = RunKeys.readStrategy(v);
     WorkersSection workers = WorkersSection.read(v);
     OuterSection outer = OuterSection.read(v, strategy, workers.count());
     LocalStepsSection localSteps = LocalStepsSection.read(v, strategy);
@@ -134,11 +63,11 @@ public record RunConfig(
     PathsSection paths = PathsSection.read(v);
     RegionsSection regions = RegionsSection.read(v, workers.count());
     return new RunConfig(
-        v.get(NAME),
-        v.get(SEED),
+        v.get(RunKeys.NAME),
+        v.get(RunKeys.SEED),
         strategy,
-        new OwnStrategy(named.contains(".") ? named : "", v.map(STRATEGY_OPTIONS)),
-        v.get(TOKENS),
+        new OwnStrategy(named.contains(".") ? named : "", v.map(RunKeys.STRATEGY_OPTIONS)),
+        v.get(RunKeys.TOKENS),
         Epochs.read(v),
         Processors.read(v),
         workers,
@@ -169,8 +98,8 @@ public record RunConfig(
             EvaluationSection.read(v),
             CheckpointSection.read(v),
             HistorySection.read(v),
-            v.get(FOLDER),
-            v.get(TENSORBOARD)),
+            v.get(RunKeys.FOLDER),
+            v.get(RunKeys.TENSORBOARD)),
         new NetworkSections(
             ChannelSection.read(v, cluster),
             cluster,
@@ -182,13 +111,6 @@ public record RunConfig(
         SimulationSection.read(v, workers.count()),
         all,
         notes);
-  }
-
-  /** A name with a dot is a class. Whether it can be used is checked when it is instantiated. */
-  static StrategyKind readStrategy(SectionReader v) {
-    return v.get(STRATEGY).contains(".")
-        ? StrategyKind.ASYNC
-        : v.get(Option.choice(STRATEGY.name(), StrategyKind.ASYNC, ""));
   }
 
   /** The sections {@code estafette} and {@code akka}. */
@@ -308,11 +230,16 @@ public record RunConfig(
 
   /** Whether the user has given the cluster an address that other machines may reach. */
   public boolean listensForNodes() {
-    return Membership.of(this).listensForNodes();
+    return membership().listensForNodes();
   }
 
   /** Whether the run has one worker, and listens for no others. */
   public boolean hasLoneWorker() {
-    return Membership.of(this).isLoneWorker();
+    return membership().isLoneWorker();
+  }
+
+  private Membership membership() {
+    return new Membership(
+        workers.count(), network.gateway().open(), key -> typed(key) || !hasDefault(key));
   }
 }

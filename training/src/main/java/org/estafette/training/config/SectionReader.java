@@ -18,9 +18,16 @@ import org.jspecify.annotations.Nullable;
 /** Reads the section {@code estafette}. Errors say which key is wrong and where it was set. */
 final class SectionReader implements OptionReader {
   private final Config config;
+  private final Keys declared;
 
-  SectionReader(Config config) {
+  SectionReader(Config config, Keys declared) {
     this.config = config;
+    this.declared = declared;
+  }
+
+  /** The keys that the sections declare; all others are options of methods. */
+  Keys declared() {
+    return declared;
   }
 
   @Override

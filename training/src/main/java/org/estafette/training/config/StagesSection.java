@@ -129,13 +129,13 @@ public record StagesSection(
   }
 
   /** Whether tuning has chosen the schedule {@code stash}, so that it may give way. */
-  public static boolean isStashChosen(RunConfig config) {
-    return config.features().stages().schedule().name().equals("stash")
-        && config.settings().get("stages.schedule").source() == Source.RULE;
+  public boolean isStashChosen(Settings settings) {
+    return schedule.name().equals("stash")
+        && settings.get("stages.schedule").source() == Source.RULE;
   }
 
   /** Whether the size of a micro-batch is tuning's choice, also in a run that is resumed. */
-  public static boolean isMicroBatchChosen(RunConfig config) {
-    return config.settings().get("stages.micro-batch").isTuned();
+  public static boolean isMicroBatchChosen(Settings settings) {
+    return settings.get("stages.micro-batch").isTuned();
   }
 }

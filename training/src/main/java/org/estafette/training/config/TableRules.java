@@ -4,7 +4,6 @@ import static org.estafette.training.config.Rule.choose;
 import static org.estafette.training.config.Rule.compute;
 
 import java.util.List;
-import java.util.Set;
 import org.estafette.format.data.TableProvider;
 
 /** The defaults of a new run on a table, whose models are far smaller than those for text. */
@@ -76,7 +75,8 @@ final class TableRules {
    * Also true if the user says "auto", or a file has what tuning would choose without these rules.
    */
   private static boolean leftToTuning(Draft run, String section) {
-    Settings without = Resolver.withDefaults(Resolver.chosen(run.request().withPresets(Set.of())));
+    Settings without =
+        Reference.withDefaults(AllRules.apply(run.situation().withoutPresets(), run.given()));
     return Tuning.recognise(without).in(section).allMatch(Setting::isTuned);
   }
 

@@ -9,8 +9,8 @@ import com.typesafe.config.ConfigValueFactory;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
-import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.server.ServerPlan;
 
 /**
@@ -19,15 +19,7 @@ import org.estafette.algorithm.server.ServerPlan;
  * for it keep their meaning.
  */
 public final class Tuning {
-  private static final String KEY = "tuning";
-
-  static final Option<String> MODE =
-      Option.choice(
-          KEY,
-          "auto",
-          List.of("auto", "on", "off"),
-          "Choose optimizer, local steps and merging where they are not set (docs/tuning.md):"
-              + " \"on\", \"off\", or \"auto\", which is on without a file, and with --model.");
+  private static final String KEY = RunKeys.TUNING.name();
 
   /** The run's folder and other nodes get "on" or "off". */
   static final List<Rule> STATE =
@@ -37,6 +29,9 @@ public final class Tuning {
               run -> !run.is(KEY, state(run)),
               Tuning::state,
               "unless you set it, tuning is on for a new run without a file"));
+
+  /** Switches tuning on, to see what it would choose. */
+  static final Settings FOR_COMPARISON = Settings.NONE.withDerived(KEY, "on", "for comparison");
 
   private static final String SCALING = "schedule.scaling";
 
@@ -50,8 +45,8 @@ public final class Tuning {
       new Reason(
           Reason.Kind.TUNING_DETAIL, "the run's earlier choice does not suit the new settings");
 
-  private static final Request NEW_RUN = Request.of(Settings.NONE);
-  private static final Request BEGUN_RUN = NEW_RUN.withBegun(Settings.NONE);
+  private static final Situation BEGUN_RUN =
+      new Situation(Settings.NONE, false, Set.of(), Known.NOTHING);
 
   /** Where a joining node finds values that the first release does not know. */
   private static final String SENT = ROOT + "tuned";
@@ -68,9 +63,8 @@ public final class Tuning {
   private Tuning() {}
 
   static boolean isOn(Draft run) {
-    String mode = run.values().get(MODE);
-    return mode.equals("on")
-        || (mode.equals("auto") && run.isNew() && run.request().file() == null);
+    String mode = run.values().get(RunKeys.TUNING);
+    return mode.equals("on") || (mode.equals("auto") && run.isNew() && !run.situation().hasFile());
   }
 
   private static String state(Draft run) {
@@ -78,21 +72,21 @@ public final class Tuning {
   }
 
   /** The main choices of tuning, in the order in which they were made. */
-  public static List<Setting> choices(RunConfig config) {
-    return config.tuned() ? listed(config.settings()) : List.of();
+  public static List<Setting> choices(Settings all) {
+    return all.tree().getString(ROOT + KEY).equals("on") ? listed(all) : List.of();
   }
 
   /** The {@link #choices} that the user's settings have led to. */
-  public static List<Setting> unusualChoices(RunConfig config) {
-    Settings usual = usual(config.source(), rulesOf(config.source()));
-    return choices(config).stream()
+  public static List<Setting> unusualChoices(Settings all) {
+    Settings usual = usual(all.tree(), rulesOf(all.tree()));
+    return choices(all).stream()
         .filter(
             s -> !usual.has(s.key()) || !Objects.equals(usual.get(s.key()).reason(), s.reason()))
         .toList();
   }
 
   private static List<Setting> listed(Settings settings) {
-    Draft run = new Draft(NEW_RUN, settings);
+    Draft run = new Draft(Situation.NEW_RUN, settings);
     return TuningRules.ALL.stream()
         .flatMap(rule ->
             settings
@@ -101,15 +95,17 @@ public final class Tuning {
         .toList();
   }
 
-  /** What {@code tuning = on} would change, for a file that does not mention tuning. */
-  static Optional<String> offer(Request request, Settings all) {
-    if (!request.isNew()
-        || all.get(KEY).source() != Source.RULE
-        || !all.tree().getString(ROOT + KEY).equals("off")) {
-      return Optional.empty();
-    }
-    Settings tuned =
-        Resolver.chosen(request.withFound(Settings.NONE.withDerived(KEY, "on", "for comparison")));
+  /** Whether tuning is off although the user has not said so. */
+  static boolean isOffUnasked(Settings all) {
+    return all.get(KEY).source() == Source.RULE && all.tree().getString(ROOT + KEY).equals("off");
+  }
+
+  /**
+   * What {@code tuning = on} would change, for a file that does not mention tuning.
+   *
+   * @param tuned what the rules choose with {@link #FOR_COMPARISON}
+   */
+  static Optional<String> offer(Settings all, Settings tuned) {
     boolean script = all.tree().getAnyRef(ROOT + "model.kind").equals("process");
     String offer =
         TuningRules.ALL.stream()
@@ -133,7 +129,7 @@ public final class Tuning {
     for (String kept : List.of("strategy", "workers", "model", "stages")) {
       given = config.withOnlyPath(ROOT + kept).withFallback(given);
     }
-    return Draft.apply(rules, NEW_RUN, Settings.of(given, Source.DEFAULT));
+    return Draft.apply(rules, Situation.NEW_RUN, Settings.of(given, Source.DEFAULT));
   }
 
   /** The rules that suit the weights that a run has. */
@@ -155,8 +151,7 @@ public final class Tuning {
     if (!tree.hasPath(ROOT + KEY) || !tree.getAnyRef(ROOT + KEY).equals("on")) {
       return all;
     }
-    boolean fineTunes =
-        new SectionReader(tree.getConfig("estafette")).get(ModelSection.FINE_TUNING);
+    boolean fineTunes = DeclaredKeys.reader(tree).get(ModelSection.FINE_TUNING);
     Settings known = all;
     for (Setting choice : usual(tree, rulesOf(tree)).all().toList()) {
       Setting s = all.get(choice.key());

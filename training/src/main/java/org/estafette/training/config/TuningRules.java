@@ -471,7 +471,7 @@ final class TuningRules {
     SectionReader v = run.values();
     int context = v.get(ModelSection.CONTEXT);
     int length = Math.min(context, v.get(DataSection.PACK_TOKENS).orElse(context));
-    return v.get(RunConfig.TOKENS) / sequences(run) / length;
+    return v.get(RunKeys.TOKENS) / sequences(run) / length;
   }
 
   private static long sequences(Draft run) {

@@ -6,7 +6,7 @@ import org.estafette.algorithm.codec.PersistentMemory;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.channel.ChannelConfig;
 import org.estafette.memory.Footprint;
-import org.estafette.training.config.ChannelSection;
+import org.estafette.training.config.ChannelTerm;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.engine.Engine;
 import org.estafette.training.feature.privacy.ConfiguredPrivacy;
@@ -162,6 +162,6 @@ public abstract sealed class Exchange permits CentralExchange, DecentralizedExch
         config.network().cluster().host().equals("127.0.0.1") && !setup.plan().invites();
     return local
         ? ChannelConfig.localStreamBytes(config.network().channel().term())
-        : ChannelConfig.streamBytes(ChannelSection.termFor(config, setup.vectorBytes()));
+        : ChannelConfig.streamBytes(ChannelTerm.termFor(config, setup.vectorBytes()));
   }
 }

@@ -15,6 +15,7 @@ import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Topic;
 import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.DeclaredKeys;
 import org.estafette.training.config.MethodKind;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.Setting;
@@ -204,8 +205,10 @@ public final class UnusedKeys {
     unused.forEach((needs, keys) -> {
       String text = "no effect in this run: " + String.join(", ", keys) + " (needs " + needs + ")";
       boolean ofTransform =
-          MethodKind.TRANSFORM
-              .choiceFor(asOption(keys.first()), config.source().getConfig("estafette"))
+          DeclaredKeys.choiceFor(
+                  MethodKind.TRANSFORM,
+                  asOption(keys.first()),
+                  config.source().getConfig("estafette"))
               .equals(Optional.of(needs));
       notices.accept(
           Notice.caution(text).about(ofTransform ? Topic.UNUSED_TRANSFORM : Topic.GENERAL));
@@ -235,7 +238,7 @@ public final class UnusedKeys {
         .findFirst()
         .or(() ->
             Optional.ofNullable(
-                MethodKind.neededBy(asOption(key), config.source().getConfig("estafette"))));
+                DeclaredKeys.neededBy(asOption(key), config.source().getConfig("estafette"))));
   }
 
   private static String asOption(String key) {

@@ -10,7 +10,6 @@ import org.estafette.notice.Notice;
 import org.estafette.training.config.ModelSection;
 import org.estafette.training.config.PlainCause;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.StagesSection;
 import org.estafette.training.engine.Engine;
 import org.estafette.training.engine.JavaEngine;
 import org.estafette.training.exchange.Exchange;
@@ -93,7 +92,7 @@ public final class MachinePlanner {
    */
   boolean lacksRoomForStash() {
     RunConfig config = plan.config();
-    if (!asksForStages() || !StagesSection.isStashChosen(config)) {
+    if (!asksForStages() || !config.features().stages().isStashChosen(config.settings())) {
       return false;
     }
     return plan.othersCanJoin()

@@ -48,12 +48,12 @@ public final class TrainingOverview {
 
   /** The settings that tuning chose and the run uses, each with its reason. */
   public List<String> choices() {
-    return used(Tuning.choices(config));
+    return used(Tuning.choices(config.settings()));
   }
 
   /** As {@link #choices}, but only those that the user's settings have led to. */
   public List<String> mainChoices() {
-    return used(Tuning.unusualChoices(config));
+    return used(Tuning.unusualChoices(config.settings()));
   }
 
   private List<String> used(List<Setting> choices) {

@@ -33,7 +33,7 @@ final class KeysTest {
   /** A key that is declared but never read would accept anything. */
   @Test
   void everyDeclaredKeyShouldBeChecked() {
-    for (var entry : ConfigFactory.parseString(RunConfig.KEYS.hocon()).entrySet()) {
+    for (var entry : ConfigFactory.parseString(DeclaredKeys.OF_SECTIONS.hocon()).entrySet()) {
       String key = entry.getKey();
       assertThatThrownBy(() -> ConfigReader.read(null, Map.of(key, "[[]]")), key)
           .isInstanceOf(ConfigException.class)

@@ -75,7 +75,7 @@ final class TuningTest {
     assertThat(inner(config)).isEqualTo("adamw 0.001");
     assertThat(config.server().outer()).isEqualTo(with().server().outer());
     assertThat(config.localSteps()).isEqualTo(with().localSteps());
-    assertThat(Tuning.choices(config))
+    assertThat(Tuning.choices(config.settings()))
         .anyMatch(
             line -> line.toString().startsWith("inner.optimizer = adamw: an inner.rate without"));
     assertThat(inner(with("inner.rate=0.01", "inner.optimizer=muon"))).isEqualTo("muon 0.01");
@@ -346,10 +346,10 @@ final class TuningTest {
 
   @Test
   void shouldGiveReasonsOnlyForWhatItChose() {
-    assertThat(Tuning.choices(with("tuning=on", "inner.rate=0.001")))
+    assertThat(Tuning.choices(with("tuning=on", "inner.rate=0.001").settings()))
         .anyMatch(line -> line.toString().startsWith("outer.weight = by-agreement: "))
         .noneMatch(line -> line.toString().startsWith("inner.rate"));
-    assertThat(Tuning.choices(with("tuning=off"))).isEmpty();
+    assertThat(Tuning.choices(with("tuning=off").settings())).isEmpty();
   }
 
   @Test

@@ -181,7 +181,7 @@ final class EverySettingTest {
               others.removeAll(Set.of("inner.beta1", "inner.weight-decay"));
               for (String other : others) {
                 softly
-                    .assertThat(Tuning.choices(config))
+                    .assertThat(Tuning.choices(config.settings()))
                     .as(key)
                     .anyMatch(line -> line.toString().startsWith(other + " = "));
               }

@@ -157,7 +157,7 @@ class StageSettingsTest {
       assertThat(whole.stages().orElseThrow().plan(1, members(2, 5), true).microBatches())
           .isEqualTo(1);
       RunConfig resumed = Resumed.of(tuned.config());
-      assertThat(StagesSection.isMicroBatchChosen(resumed)).isTrue();
+      assertThat(StagesSection.isMicroBatchChosen(resumed.settings())).isTrue();
       for (int stage = 0; stage < 2; stage++) {
         LayerRange layers = members(2, 5).get(stage).layers();
         assertThat(stages.costs().memory(layers, stage, 2, true))

@@ -41,7 +41,7 @@ record MicroBatches(int sequences, int length, int size) {
     int step = config.model().stepBatch();
     int context = config.model().context();
     int given = config.features().stages().microBatch();
-    if (given > 0 && !(shortOfMemory && StagesSection.isMicroBatchChosen(config))) {
+    if (given > 0 && !(shortOfMemory && StagesSection.isMicroBatchChosen(config.settings()))) {
       return new MicroBatches(step, context, given);
     }
     int wanted = wanted(stages);
