@@ -379,7 +379,7 @@ final class Rules {
   /** Apart from these packages, only the configuration and the planner call it. */
   private static ArchRule onlyCalledIn(Class<?> owner, String method, List<String> folders) {
     String[] allowed =
-        Stream.concat(Stream.of("config", "plan"), folders.stream())
+        Stream.concat(Stream.of("config", "config.section", "plan"), folders.stream())
             .flatMap(folder ->
                 Stream.of("org.estafette.training." + folder, "org.estafette.actor." + folder))
             .toArray(String[]::new);
