@@ -13,6 +13,18 @@ import org.estafette.training.config.RunConfig;
 
 /** Child processes, which use the same java, JVM options and class path as this process. */
 public final class ChildJvm {
+  /** The main class of a command. It knows all commands, so they know only its name. */
+  static final String MAIN = "org.estafette.cli.Main";
+
+  /** The main class of a sweep's trial, which goes on to {@link #MAIN}. */
+  static final String TRIAL_MAIN = "org.estafette.cli.TrialMain";
+
+  /** The JDK that Estafette is built and tested with. */
+  static final int TESTED_JDK = 25;
+
+  /** Tells a child process not to check a later JDK again, even if there is no cache. */
+  static final String JDK_ADMITTED = "estafette.jdk.admitted";
+
   /** Names the file of flags with which the launcher has started this JVM. */
   static final String OPTIONS = "estafette.options";
 
@@ -40,15 +52,15 @@ public final class ChildJvm {
    * @param flags additional JVM options
    */
   public static List<String> command(Path log, List<String> flags) {
-    return command(log, flags, Main.class);
+    return command(log, flags, MAIN);
   }
 
   /** For a child that does the whole command's work, and so gets all of the user's JVM options. */
-  static List<String> command(Path log, Class<?> main) {
+  static List<String> command(Path log, String main) {
     return command(log, userOptions().filter(f -> !f.startsWith("-X")).toList(), main);
   }
 
-  static List<String> command(Path log, List<String> flags, Class<?> main) {
+  static List<String> command(Path log, List<String> flags, String main) {
     List<String> command = new ArrayList<>();
     command.add(Platform.current().processes().java());
     command.add("@" + options());
@@ -58,14 +70,14 @@ public final class ChildJvm {
       command.add("-D" + OPTIONS + "=" + options());
     }
     command.add("-Destafette.log=" + log);
-    if (Runtime.version().feature() > LaterJdk.TESTED) {
-      command.add("-D" + LaterJdk.ADMITTED + "=true");
+    if (Runtime.version().feature() > TESTED_JDK) {
+      command.add("-D" + JDK_ADMITTED + "=true");
     }
     command.addAll(inherited(ManagementFactory.getRuntimeMXBean().getInputArguments()));
     command.addAll(userFlags());
     command.addAll(flags);
     command.addAll(classPath());
-    command.add(main.getName());
+    command.add(main);
     return command;
   }
 

@@ -51,7 +51,7 @@ final class ColumnsCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     Settings settings =
-        ConfigReader.set(TrainingOptions.parse(set))
+        ConfigReader.set(TypedValues.parse(set))
             .over(table.settings())
             .withDerived("data.kind", TableProvider.KIND, "only a table has columns");
     OptionValues values = Request.of(settings).resolve().data().kind().values();

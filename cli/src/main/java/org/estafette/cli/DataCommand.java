@@ -105,7 +105,7 @@ final class DataCommand {
 
     @Override
     public Integer call() throws IOException {
-      TrainingOptions.atLeast(0, "--count", count);
+      TypedValues.atLeast(0, "--count", count);
       RunConfig config = config();
       PrintStream notes = json ? System.err : System.out;
       ReadProgressPrinter progress = new ReadProgressPrinter(System.err, plain);
@@ -133,7 +133,7 @@ final class DataCommand {
       options.chats = chats;
       options.set = set;
       if (context != null) {
-        TrainingOptions.atLeast(2, "--context", context);
+        TypedValues.atLeast(2, "--context", context);
       }
       Request request = options.request();
       request =

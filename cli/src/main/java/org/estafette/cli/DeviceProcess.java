@@ -75,7 +75,7 @@ final class DeviceProcess {
 
   static List<Finding> findings(CheckFolder folder) {
     return KernelProcess.findings(
-        folder, NAME, ChildJvm.command(folder.log(NAME), DeviceProcess.class));
+        folder, NAME, ChildJvm.command(folder.log(NAME), DeviceProcess.class.getName()));
   }
 
   private static void hardware(Consumer<Finding> rows) {

@@ -142,10 +142,10 @@ final class DoctorCommand implements Callable<Integer> {
     Settings settings =
         machine
             .settings()
-            .over(ConfigReader.set(TrainingOptions.parse(set)))
+            .over(ConfigReader.set(TypedValues.parse(set)))
             .withOption(
-                "--keys", "security.keys", keys == null ? null : TrainingOptions.absolute(keys));
-    ports.forEach(TrainingOptions::checkPort);
+                "--keys", "security.keys", keys == null ? null : TypedValues.absolute(keys));
+    ports.forEach(TypedValues::checkPort);
     boolean joins =
         join != null || !System.getenv().getOrDefault(GivenInvitation.VARIABLE, "").isBlank();
     if (!joins && (machine.workers != null || route.mode != RouteRequest.Mode.AUTO)) {
@@ -204,7 +204,7 @@ final class DoctorCommand implements Callable<Integer> {
       return SelfTest.run(null);
     }
     // A mistyped option should not take minutes to show.
-    var _ = machine.settings().over(ConfigReader.set(TrainingOptions.parse(set)));
+    var _ = machine.settings().over(ConfigReader.set(TypedValues.parse(set)));
     List<String> options = TypedOptions.except(Set.of("--self-test", "--model", "--memory"), spec);
     if (machine.memory != null) {
       options.add("--set=compute.memory=" + machine.memory);
@@ -223,7 +223,7 @@ final class DoctorCommand implements Callable<Integer> {
   }
 
   private void jdk() {
-    boolean later = Runtime.version().feature() > LaterJdk.TESTED;
+    boolean later = Runtime.version().feature() > ChildJvm.TESTED_JDK;
     Optional<String> refusal = later ? LaterJdk.current().refusal() : Optional.empty();
     String found = Runtime.version() + " at " + System.getProperty("java.home");
     report(

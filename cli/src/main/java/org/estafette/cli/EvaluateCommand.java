@@ -142,7 +142,7 @@ final class EvaluateCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    var pairs = TrainingOptions.parse(set);
+    var pairs = TypedValues.parse(set);
     inference.takeFrom(pairs);
     given = ConfigReader.set(pairs);
     try (var _ = inference.begin()) {
@@ -151,7 +151,7 @@ final class EvaluateCommand implements Callable<Integer> {
   }
 
   private int evaluate() throws Exception {
-    TrainingOptions.atLeast(1, "--batches", limit(false));
+    TypedValues.atLeast(1, "--batches", limit(false));
     String ofLoss =
         gradients
             ? "--gradients"
@@ -573,7 +573,7 @@ final class EvaluateCommand implements Callable<Integer> {
             "data.path",
             data == null
                 ? null
-                : TrainingOptions.dataSetting(DataSettings.pinned(data, SplitUse.MEASURING)));
+                : TypedValues.dataSetting(DataSettings.pinned(data, SplitUse.MEASURING)));
   }
 
   private static RunParts open(RunConfig config, boolean validationOnly)

@@ -35,7 +35,7 @@ final class ExitCause {
 
   /** Our own message, or the JVM's about a full heap or a crash. */
   private static boolean beginsFailure(String line) {
-    return line.startsWith(FailureHandler.PREFIX)
+    return line.startsWith(Failures.PREFIX)
         || line.startsWith("# java.lang.OutOfMemoryError")
         || line.startsWith("# A fatal error has been detected");
   }

@@ -4,9 +4,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.PortInUseException;
@@ -23,21 +20,18 @@ import org.estafette.training.checkpoint.ServerGenerations;
 import org.estafette.training.config.Secrets;
 import org.estafette.training.process.ProcessFailure;
 import org.estafette.training.record.PlainText;
-import org.estafette.training.score.Rewards;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
 /** Prints one clear message for each failure and returns its documented exit status. */
 final class FailureHandler implements CommandLine.IExecutionExceptionHandler {
-  /** Begins every message about a failure. */
-  static final String PREFIX = "estafette: ";
-
   @Override
   public int handleExecutionException(
       Exception thrown, CommandLine command, CommandLine.ParseResult parsed) {
-    Throwable cause = cause(thrown);
+    Throwable cause = Failures.cause(thrown);
     ExitStatus status = status(cause);
-    System.err.println(PREFIX + PlainText.lines(Secrets.hidden(message(cause, status, command))));
+    System.err.println(
+        Failures.PREFIX + PlainText.lines(Secrets.hidden(message(cause, status, command))));
     if (status == ExitStatus.UNEXPECTED) {
       LoggerFactory.getLogger(FailureHandler.class).error("unexpected", cause);
       if (Boolean.getBoolean("estafette.stacktraces")) {
@@ -50,20 +44,6 @@ final class FailureHandler implements CommandLine.IExecutionExceptionHandler {
       }
     }
     return status.code();
-  }
-
-  static Throwable cause(Throwable t) {
-    Throwable cause = t;
-    while ((cause instanceof ExecutionException
-            || cause instanceof CompletionException
-            || cause instanceof UncheckedIOException
-            || (cause instanceof IllegalStateException && Rewards.isFatal(cause.getCause())))
-        && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
-    ProcessFailure process = ProcessFailure.in(cause);
-    DeviceLostException device = DeviceLostException.in(cause);
-    return process != null ? process : device != null ? device : cause;
   }
 
   private static ExitStatus status(Throwable t) {

@@ -152,9 +152,9 @@ final class GenerateCommand implements Callable<Integer> {
   }
 
   private void generate(@Nullable StoredPaths paths, StoredCore stored) throws IOException {
-    TrainingOptions.atLeast(0, "--tokens", tokens);
-    TrainingOptions.atLeast(0, "--temperature", temperature);
-    TrainingOptions.atLeast(0, "--top-k", topK);
+    TypedValues.atLeast(0, "--tokens", tokens);
+    TypedValues.atLeast(0, "--temperature", temperature);
+    TypedValues.atLeast(0, "--top-k", topK);
     if (!chat && !system.isEmpty()) {
       throw new ConfigException("--system without --chat (expected both, or neither)");
     }

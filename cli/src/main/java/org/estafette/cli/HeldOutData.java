@@ -88,7 +88,7 @@ record HeldOutData(Path folder, RunConfig run) {
     String tokenizer = BaseSettings.tokenizer(run);
     boolean moved = Path.of(tokenizer).isAbsolute() && !Files.exists(Path.of(tokenizer));
     return settings.withDerived(
-        "data.tokenizer", moved ? TrainingOptions.absolute(saved) : tokenizer, why);
+        "data.tokenizer", moved ? TypedValues.absolute(saved) : tokenizer, why);
   }
 
   private static boolean hasSameTokens(ModelFolder model, Path checkpoint) throws IOException {

@@ -86,10 +86,10 @@ final class HyperparameterOptions {
       throw new ConfigException(given.get(RATE) + " (expected a number above 0, such as 2e-4)");
     }
     if (batch != null) {
-      TrainingOptions.atLeast(1, "--batch", batch);
+      TypedValues.atLeast(1, "--batch", batch);
     }
     if (context != null) {
-      TrainingOptions.atLeast(1, "--context", context);
+      TypedValues.atLeast(1, "--context", context);
     }
     if (rank != null && rank < 1) {
       throw new ConfigException(

@@ -78,7 +78,7 @@ final class InferenceOptions {
   /** Checks the options, and gives the calling thread its helpers. */
   ComputeThreads.Scope begin() {
     int count = threadCount();
-    TrainingOptions.atLeast(1, "--threads", count);
+    TypedValues.atLeast(1, "--threads", count);
     given();
     return ComputeThreads.use(count);
   }

@@ -131,7 +131,7 @@ final class JobLoop {
   private Map<String, String> otherOptions() {
     Map<String, String> all = new TreeMap<>();
     if (options.model != null) {
-      all.put("--model", TrainingOptions.nameOrLocation(options.model));
+      all.put("--model", TypedValues.nameOrLocation(options.model));
     }
     if (options.adapters()) {
       all.put("--lora", "given");
@@ -284,14 +284,14 @@ final class JobLoop {
           throw e;
         }
         out.println(
-            Notice.of(Label.LOST, String.valueOf(FailureHandler.cause(e).getMessage())).indented());
+            Notice.of(Label.LOST, String.valueOf(Failures.cause(e).getMessage())).indented());
       }
     }
   }
 
   /** A task that was suspended may find its cluster or its channel gone, and can begin anew. */
   private boolean isLoss(Exception e) {
-    Throwable cause = FailureHandler.cause(e);
+    Throwable cause = Failures.cause(e);
     return (cause instanceof ChannelException
             || (cause instanceof JoinException join && !join.isPermanent()))
         && ++failures < MOST_FAILURES;

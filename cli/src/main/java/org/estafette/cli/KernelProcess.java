@@ -37,7 +37,8 @@ final class KernelProcess {
 
   static List<Finding> findings(CheckFolder folder) {
     return findings(
-        folder, ChildJvm.command(folder.log(NAME), KernelCheck.JVM_FLAGS, KernelProcess.class));
+        folder,
+        ChildJvm.command(folder.log(NAME), KernelCheck.JVM_FLAGS, KernelProcess.class.getName()));
   }
 
   static List<Finding> findings(CheckFolder folder, List<String> command) {

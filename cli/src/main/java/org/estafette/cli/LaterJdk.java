@@ -22,12 +22,6 @@ import org.estafette.kernel.KernelCheck.Verdict;
  * @param mark the file that says that they have passed
  */
 record LaterJdk(Path mark, Function<CheckFolder, List<Finding>> check) {
-  /** The JDK that Estafette is built and tested with. */
-  static final int TESTED = 25;
-
-  /** Tells a child process not to check again, even if there is no cache. */
-  static final String ADMITTED = "estafette.jdk.admitted";
-
   private static final Set<String> HELP = Set.of("-h", "--help", "-V", "--version");
 
   /** The JDK of this process, with this build of Estafette. */
@@ -46,7 +40,7 @@ record LaterJdk(Path mark, Function<CheckFolder, List<Finding>> check) {
   static boolean concerns(String... args) {
     return args.length > 0
         && !args[0].equals("doctor")
-        && !Boolean.getBoolean(ADMITTED)
+        && !Boolean.getBoolean(ChildJvm.JDK_ADMITTED)
         && Stream.of(args).takeWhile(word -> !word.equals("--")).noneMatch(HELP::contains);
   }
 

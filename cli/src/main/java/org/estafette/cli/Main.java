@@ -90,10 +90,10 @@ public final class Main {
   /** Runs a command and exits with its status. */
   public static void main(String[] args) {
     OutOfMemoryExit.install();
-    if (Runtime.version().feature() > LaterJdk.TESTED && LaterJdk.concerns(args)) {
+    if (Runtime.version().feature() > ChildJvm.TESTED_JDK && LaterJdk.concerns(args)) {
       Optional<String> refusal = LaterJdk.current().refusal();
       if (refusal.isPresent()) {
-        System.err.println(FailureHandler.PREFIX + refusal.get());
+        System.err.println(Failures.PREFIX + refusal.get());
         System.exit(ExitStatus.UNEXPECTED.code());
       }
     }

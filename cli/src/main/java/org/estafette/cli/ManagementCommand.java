@@ -92,7 +92,7 @@ abstract class ManagementCommand implements Callable<Integer> {
    */
   static String toJson(String what, List<String> pairs) {
     Map<String, Object> keys = new TreeMap<>();
-    TrainingOptions.parse(what, pairs).forEach((key, value) -> keys.put(key, value(value)));
+    TypedValues.parse(what, pairs).forEach((key, value) -> keys.put(key, value(value)));
     try {
       return Json.LINES.writeValueAsString(keys);
     } catch (JsonProcessingException e) {

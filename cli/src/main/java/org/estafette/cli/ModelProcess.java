@@ -45,7 +45,7 @@ record ModelProcess(Path model, List<String> options) {
       new ModelTrial(KernelProcess::print).run(List.of(args));
     } catch (IOException | RuntimeException e) {
       LoggerFactory.getLogger(ModelProcess.class).info("the trial has failed", e);
-      System.out.println(FailureHandler.PREFIX + (e.getMessage() == null ? e : e.getMessage()));
+      System.out.println(Failures.PREFIX + (e.getMessage() == null ? e : e.getMessage()));
       status = ExitStatus.RUN;
     }
     System.exit(status.code());
@@ -62,7 +62,7 @@ record ModelProcess(Path model, List<String> options) {
         var _ = HubModel.fetch(name); // Here it shows its progress, and has no time limit.
       }
       List<String> command =
-          new ArrayList<>(ChildJvm.command(folder.log(NAME), ModelProcess.class));
+          new ArrayList<>(ChildJvm.command(folder.log(NAME), ModelProcess.class.getName()));
       command.addAll(arguments(folder));
       findings.addAll(KernelProcess.findings(folder, NAME, command));
     } catch (IOException e) {

@@ -200,7 +200,7 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
               + " with a region (expected none: such a node has no workers); a second node with"
               + " --region-server stands by for a region's server");
     }
-    TrainingOptions.checkPort(port);
+    TypedValues.checkPort(port);
     Settings given = settings();
     if (standby == null) {
       // A paired machine would otherwise learn of a wrong setting only at its next run.
@@ -373,10 +373,10 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
         machine
             .settings()
             .over(region.settings())
-            .over(ConfigReader.set(TrainingOptions.parse(set)))
+            .over(ConfigReader.set(TypedValues.parse(set)))
             .over(defaults)
             .withOption(
-                "--keys", "security.keys", keys == null ? null : TrainingOptions.absolute(keys));
+                "--keys", "security.keys", keys == null ? null : TypedValues.absolute(keys));
     return parent == null
         ? all
         : all.withDerived("cluster.rejoin-within", "0s", "its launcher replaces this process");

@@ -153,7 +153,7 @@ final class PairedNode {
     if (!limits.equals(pairing.limits())) {
       check(limits);
     }
-    List<String> command = ChildJvm.command(log, Main.class);
+    List<String> command = ChildJvm.command(log, ChildJvm.MAIN);
     command.addAll(command.size() - 1, cores(limits)); // The last flag wins.
     command.addAll(List.of("node", "--waiting-parent=" + ProcessHandle.current().pid()));
     if (key != null) {

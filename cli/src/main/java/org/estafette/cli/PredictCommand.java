@@ -105,6 +105,6 @@ final class PredictCommand implements Callable<Integer> {
           "there is no " + conf + ": predict needs the run folder that the checkpoint belongs to");
     }
     return ConfigReader.recorded(
-        conf, TableSettings.forOtherFile(ConfigReader.set(TrainingOptions.parse(set))));
+        conf, TableSettings.forOtherFile(ConfigReader.set(TypedValues.parse(set))));
   }
 }

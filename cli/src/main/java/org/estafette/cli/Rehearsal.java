@@ -33,7 +33,7 @@ final class Rehearsal {
     try {
       CompletableFuture.runAsync(Rehearsal::commands).get(TIMEOUT_MINUTES, TimeUnit.MINUTES);
     } catch (Exception e) {
-      System.err.println(FailureHandler.PREFIX + "the rehearsal failed: " + e);
+      System.err.println(Failures.PREFIX + "the rehearsal failed: " + e);
       status = 1;
     }
     System.exit(status);

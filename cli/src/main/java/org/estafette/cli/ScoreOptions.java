@@ -85,7 +85,7 @@ final class ScoreOptions {
   static Settings settings(@Nullable String score, @Nullable Integer tokens) {
 
     if (tokens != null) {
-      TrainingOptions.atLeast(1, "--answer-tokens", tokens);
+      TypedValues.atLeast(1, "--answer-tokens", tokens);
     }
     return (score == null ? Settings.NONE : settings(score))
         .withOption("--answer-tokens", "evaluation.answer-tokens", tokens);

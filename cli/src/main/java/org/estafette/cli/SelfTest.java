@@ -137,7 +137,7 @@ final class SelfTest {
     }
     Path data = Files.writeString(folder.path().resolve("text.txt"), text);
     Path out = folder.path().resolve(RUN);
-    List<String> command = new ArrayList<>(ChildJvm.command(folder.log(RUN), Main.class));
+    List<String> command = new ArrayList<>(ChildJvm.command(folder.log(RUN), ChildJvm.MAIN));
     command.addAll(
         List.of(
             "train",

@@ -45,7 +45,7 @@ final class SweepLoop {
   int run(boolean json) throws IOException, InterruptedException {
     InterruptHandler.onFirst(runner::stop);
     printer.header(space, trials.size());
-    TrialMain.lock(folder.runs()).close();
+    TrialLock.take(folder.runs()).close();
     if (!trials.isEmpty()) {
       keepOnlyBest(trials);
       report().write();
@@ -56,7 +56,7 @@ final class SweepLoop {
       }
     } catch (TrialRunner.Obstacle e) {
       printer.unfinished();
-      System.err.println(FailureHandler.PREFIX + e.getMessage());
+      System.err.println(Failures.PREFIX + e.getMessage());
       if (trials.isEmpty()) {
         folder.abandon();
       } else {

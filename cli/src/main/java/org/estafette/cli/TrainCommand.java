@@ -263,13 +263,12 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
         .withOption("--invite", "gateway.enabled", invite ? true : null)
         .withOption("--machines", "gateway.machines", machines ? true : null)
         .withOption("--join", "cluster.join", join)
-        .withOption("--keys", "security.keys", keys == null ? null : TrainingOptions.absolute(keys))
-        .withOption(
-            "--init", "model.init", init == null ? null : TrainingOptions.nameOrLocation(init))
+        .withOption("--keys", "security.keys", keys == null ? null : TypedValues.absolute(keys))
+        .withOption("--init", "model.init", init == null ? null : TypedValues.nameOrLocation(init))
         .withOption(
             "--site",
             "data.table.sites",
-            TableFlags.list(sites.stream().map(TrainingOptions::absolute).toList()));
+            TableFlags.list(sites.stream().map(TypedValues::absolute).toList()));
   }
 
   /** The address is the gateway's if that is enabled, be it by the run's folder or a file. */
@@ -351,7 +350,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     PrintStream out = screen();
     MachineSetup setup = setUp(Notices.printer(out));
     if (!program.given()) {
-      setup.use(TrainingProgram.withoutProgram(setup.run(), nodesOnly));
+      setup.use(ProgramModel.withoutProgram(setup.run(), nodesOnly));
     }
     OpenedRun run = setup.run();
     RunConfig config = run.config();
@@ -580,14 +579,14 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
 
   private RunConfig model(Processes trainers, RunConfig config, RunFolder folder, PrintStream out)
       throws IOException {
-    if (!TrainingProgram.needsModel(config)) {
+    if (!ProgramModel.needsModel(config)) {
       return config;
     }
     InterruptHandler.onFirst(trainers::stopLaunching);
     out.println(
         Notice.of(Label.WAITING, "until " + trainers + " joins; its output is in " + folder.logs())
             .indented());
-    return TrainingProgram.fetchModel(trainers, config, folder, tenure);
+    return ProgramModel.fetchModel(trainers, config, folder, tenure);
   }
 
   private int train(RunFolder folder, RunParts built, Optional<Notice> time, PrintStream out)

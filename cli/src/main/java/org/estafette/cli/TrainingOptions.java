@@ -3,18 +3,13 @@ package org.estafette.cli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.session.PretrainedModel;
-import org.estafette.format.data.DataSetName;
-import org.estafette.format.hub.HubName;
-import org.estafette.platform.Platform;
 import org.estafette.training.config.BundledFaultPlans;
 import org.estafette.training.config.ConfigReader;
-import org.estafette.training.config.DataSection;
 import org.estafette.training.config.Preset;
 import org.estafette.training.config.Processors;
 import org.estafette.training.config.Request;
@@ -271,7 +266,7 @@ final class TrainingOptions {
   }
 
   private Settings settings() {
-    Map<String, String> pairs = parse(set);
+    Map<String, String> pairs = TypedValues.parse(set);
     hyperparameters.check(pairs.keySet());
     return ConfigReader.set(pairs)
         .over(hyperparameters.settings())
@@ -284,18 +279,21 @@ final class TrainingOptions {
 
   private Settings ownSettings() {
     return Settings.NONE
-        .withOption("--data", "data.path", data == null ? null : dataSetting(data))
+        .withOption("--data", "data.path", data == null ? null : TypedValues.dataSetting(data))
         .withOption(
             "--validation",
             "data.validation",
-            validation == null ? null : shareOrLocation(validation))
+            validation == null ? null : TypedValues.shareOrLocation(validation))
         .withOption("--modality", "data.table.modalities", TableFlags.list(modalities))
         .withOption(
-            "--tokenizer", "data.tokenizer", tokenizer == null ? null : nameOrLocation(tokenizer))
+            "--tokenizer",
+            "data.tokenizer",
+            tokenizer == null ? null : TypedValues.nameOrLocation(tokenizer))
         .withOption("--loss", "loss.kind", loss)
         .withOption("--base-format", "model.base", baseFormat)
         .withOption("--workers", "workers.count", workers)
-        .withOption("--stages", "stages.count", stages == null ? null : countOrWord(stages))
+        .withOption(
+            "--stages", "stages.count", stages == null ? null : TypedValues.countOrWord(stages))
         .withOption("--paths", "paths.modules", paths)
         .withOption(
             "--regions",
@@ -342,76 +340,6 @@ final class TrainingOptions {
       pretrained.checkTokenizer(config);
     }
     return all;
-  }
-
-  /** Parses the {@code key=value} pairs of {@code --set}. */
-  static Map<String, String> parse(List<String> pairs) {
-    return parse("--set", pairs);
-  }
-
-  /**
-   * Parses {@code key=value} pairs.
-   *
-   * @param what the option that precedes them, for messages
-   */
-  static Map<String, String> parse(String what, List<String> pairs) {
-    Map<String, String> settings = new LinkedHashMap<>();
-    for (String pair : pairs) {
-      int at = pair.indexOf('=');
-      if (at < 1) {
-        throw new ConfigException(what + " " + pair + " (expected " + what + " key=value)");
-      }
-      settings.put(pair.substring(0, at).strip(), pair.substring(at + 1).strip());
-    }
-    return settings;
-  }
-
-  /** Rejects an option whose value is below the minimum. */
-  static void atLeast(double min, String option, double value) {
-    if (!(value >= min)) {
-      String given = value % 1 == 0 ? String.valueOf((long) value) : String.valueOf(value);
-      throw new ConfigException(option + " " + given + " (expected >= " + (long) min + ")");
-    }
-  }
-
-  /** For a {@code --port} that does not become a setting, which would check it. */
-  static void checkPort(int port) {
-    if (port < 0 || port > 65535) {
-      throw new ConfigException("--port " + port + " (expected 0 … 65535)");
-    }
-  }
-
-  static String absolute(Path path) {
-    return path.toAbsolutePath().normalize().toString();
-  }
-
-  /** A name on the Hub as it is, anything else as an absolute path. */
-  static String nameOrLocation(Path given) {
-    return HubName.of(given) == null
-        ? absolute(given)
-        : Platform.current().fileNames().withSlashes(given);
-  }
-
-  /** The value of {@code data.path} for the values of {@code --data}. */
-  static Object dataSetting(List<String> given) {
-    return DataSection.setting(given.stream().map(TrainingOptions::dataLocation).toList());
-  }
-
-  /** The name of a data set as it is, anything else as an absolute path. */
-  private static String dataLocation(String given) {
-    return DataSetName.of(given) != null
-        ? given
-        : Path.of(given).toAbsolutePath().normalize().toString();
-  }
-
-  static Object countOrWord(String given) {
-    return given.matches("[0-9]{1,9}") ? Integer.valueOf(given) : given;
-  }
-
-  /** A number as it is, anything else as for {@code --data}. */
-  private static Object shareOrLocation(String given) {
-    boolean number = given.matches("[0-9]*\\.?[0-9]+") && !Files.exists(Path.of(given));
-    return number ? Double.valueOf(given) : dataLocation(given);
   }
 
   /** The file at that path, or the bundled plan with that name. */

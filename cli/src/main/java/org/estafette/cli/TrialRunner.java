@@ -154,7 +154,7 @@ final class TrialRunner {
 
   private Exit execute(List<String> arguments, Path output, Runnable meanwhile)
       throws IOException, InterruptedException {
-    List<String> command = ChildJvm.command(output.toAbsolutePath(), TrialMain.class);
+    List<String> command = ChildJvm.command(output.toAbsolutePath(), ChildJvm.TRIAL_MAIN);
     command.add(String.valueOf(ProcessHandle.current().pid()));
     command.add(Files.createDirectories(folder.runs()).toAbsolutePath().toString());
     command.addAll(arguments);
@@ -191,6 +191,6 @@ final class TrialRunner {
       stop();
     }
     String cause = String.join("\n", ExitCause.of(status, output, 0));
-    return new Exit(status, cause.replaceFirst("^" + FailureHandler.PREFIX, ""), seconds);
+    return new Exit(status, cause.replaceFirst("^" + Failures.PREFIX, ""), seconds);
   }
 }

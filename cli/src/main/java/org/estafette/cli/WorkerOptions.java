@@ -99,14 +99,14 @@ final class WorkerOptions {
   /** Checks the options, and returns their settings. */
   Settings settings() throws IOException {
     if (workers != null) {
-      TrainingOptions.atLeast(1, "--workers", workers);
+      TypedValues.atLeast(1, "--workers", workers);
     }
     if (memory != null) {
       Processors.checkMemory(memory);
     }
     return Settings.NONE
         .withOption(
-            "--stages", "stages.count", stages == null ? null : TrainingOptions.countOrWord(stages))
+            "--stages", "stages.count", stages == null ? null : TypedValues.countOrWord(stages))
         .withOption("--core", CoreSection.TRAINING.name(), core ? "core" : null)
         .withOption("--data", "data.path", data == null ? null : locations(data))
         .withOption(
@@ -114,12 +114,12 @@ final class WorkerOptions {
             "data.validation",
             validation == null
                 ? null
-                : TrainingOptions.absolute(HubData.folder(validation, SplitUse.MEASURING, _ -> {})))
+                : TypedValues.absolute(HubData.folder(validation, SplitUse.MEASURING, _ -> {})))
         .withOption("--ignore", TableFlags.IGNORE, TableFlags.list(ignore))
         .withOption(
             "--base",
             "model.init",
-            base == null ? null : TrainingOptions.nameOrLocation(StoredModel.pinned(base)))
+            base == null ? null : TypedValues.nameOrLocation(StoredModel.pinned(base)))
         .withOption(
             "--engine",
             "engine",
@@ -139,6 +139,6 @@ final class WorkerOptions {
               ? one
               : HubData.folder(one, SplitUse.TRAINING_AND_VALIDATION, _ -> {}).toString());
     }
-    return TrainingOptions.dataSetting(all);
+    return TypedValues.dataSetting(all);
   }
 }

@@ -2,6 +2,7 @@ package org.estafette.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -21,5 +22,13 @@ final class ChildJvmTest {
     assertThat(Files.readAllLines(InProcessCli.ROOT.resolve("dev/launcher.options")))
         .filteredOn(line -> line.startsWith("-"))
         .isEqualTo(ChildJvm.LAUNCHER_FLAGS);
+  }
+
+  @Test
+  void theMainClassesOfChildrenShouldExist() throws Exception {
+    for (String name : List.of(ChildJvm.MAIN, ChildJvm.TRIAL_MAIN)) {
+      assertThat(Class.forName(name).getMethod("main", String[].class).getModifiers())
+          .matches(Modifier::isStatic);
+    }
   }
 }

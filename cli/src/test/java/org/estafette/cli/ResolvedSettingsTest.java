@@ -108,7 +108,7 @@ final class ResolvedSettingsTest {
       RunConfig node =
           NodeSettings.resolve(
               ConfigReader.sent(sent, this::add),
-              ConfigReader.set(TrainingOptions.parse(options)),
+              ConfigReader.set(TypedValues.parse(options)),
               this::add);
       show(node, begun.source());
       return;
@@ -139,7 +139,7 @@ final class ResolvedSettingsTest {
               : options.getFirst().endsWith(".conf")
                   ? TrainingConfig.read(Path.of(options.removeFirst()))
                   : TrainingConfig.defaults();
-      for (Map.Entry<String, String> e : TrainingOptions.parse(options).entrySet()) {
+      for (Map.Entry<String, String> e : TypedValues.parse(options).entrySet()) {
         config = config.set(e.getKey(), e.getValue());
       }
       return TrainingConfigs.open(config);

@@ -140,7 +140,7 @@ final class BaseModelCommandsTest {
     Path own = TinyFolders.model(dir.resolve("own"), "'rope_theta': 5");
     RunConfig node =
         ConfigReader.joined(
-            sent, ConfigReader.set(Map.of("model.init", TrainingOptions.absolute(own))));
+            sent, ConfigReader.set(Map.of("model.init", TypedValues.absolute(own))));
     assertThatThrownBy(() -> open(node))
         .hasMessageContaining(own.resolve("config.json") + " has SHA-256");
     Path tokenizer = own.resolve("tokenizer.json"); // It has moved with the model.
@@ -164,7 +164,7 @@ final class BaseModelCommandsTest {
     run(START + " --model @/base" + LORA);
     assertThat(
             PretrainedModel.open(Request.of(Settings.NONE), dir.resolve("run"), null).tokenizer())
-        .isEqualTo(TrainingOptions.absolute(dir.resolve("base")));
+        .isEqualTo(TypedValues.absolute(dir.resolve("base")));
   }
 
   @Test
@@ -251,9 +251,9 @@ final class BaseModelCommandsTest {
             null,
             Map.of(
                 "model.init",
-                TrainingOptions.absolute(dir.resolve("adapter")),
+                TypedValues.absolute(dir.resolve("adapter")),
                 "data.tokenizer",
-                TrainingOptions.absolute(dir.resolve("adapter")),
+                TypedValues.absolute(dir.resolve("adapter")),
                 "model.lora.rank",
                 "4"));
     Path conf = Files.writeString(dir.resolve("config.conf"), ConfigWriter.render(released));
