@@ -157,8 +157,18 @@ final class Rules {
           "session",
           // The command line.
           "cli.progress",
-          "cli.topology",
           "cli.client",
+          "cli.job",
+          "cli.process",
+          "cli.topology",
+          "cli.print",
+          "cli.options",
+          "cli.setup",
+          "cli.node",
+          "cli.train",
+          "cli.data",
+          "cli.manage",
+          "cli.model",
           "cli");
 
   /** The sections of features, and the packages that hold each feature. */

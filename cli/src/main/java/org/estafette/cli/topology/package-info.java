@@ -1,7 +1,8 @@
 /**
- * The analysis behind {@code estafette topology}: computed once, shown as text or JSON.
+ * {@code estafette topology} and its analysis: computed once, shown as text or JSON.
  *
- * <p>Allowed here: graphs and their descriptions. Not allowed: options, files, runs.
+ * <p>Allowed here: graphs and their descriptions; options and files only in {@code
+ * TopologyCommand}. Not allowed: runs.
  */
 @NullMarked
 package org.estafette.cli.topology;
