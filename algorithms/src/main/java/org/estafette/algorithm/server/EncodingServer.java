@@ -65,8 +65,6 @@ public final class EncodingServer extends ForwardingServer {
    */
   private static final Encoding LONG_GAP = new FourBitProvider().encoding();
 
-  static final int BITS_OF_LONG_GAP = 4;
-
   private static final Encoding LIGHT = new EightBitProvider().encoding();
 
   /** What the parameters of more than a few workers may take, unless their links are very slow. */

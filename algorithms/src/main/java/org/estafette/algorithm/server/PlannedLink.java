@@ -23,6 +23,9 @@ final class PlannedLink {
   private static final String KEEPS_CODEC = "link:own-codec";
   private static final String NO_OVERLAP = "link:no-overlap";
 
+  /** Those with which a server that encodes sends all that a worker has missed. */
+  private static final int BITS_OF_LONG_GAP = 4;
+
   /** A worker that kept jumping to the others' turn might never send some of the fragments. */
   private static final int ROUNDS_BETWEEN_JUMPS = 8;
 
@@ -87,14 +90,14 @@ final class PlannedLink {
       pushBits = Double.NaN;
     }
     answerBits = codecs.isEmpty() ? Float.SIZE : Double.NaN;
-    wholeBits = InitialParameters.offersSeed(pull) ? EncodingServer.BITS_OF_LONG_GAP : Float.SIZE;
+    wholeBits = InitialParameters.offersSeed(pull) ? BITS_OF_LONG_GAP : Float.SIZE;
   }
 
   /** The worker has got no round, so its next one comes with all that it has missed. */
   void waits() {
     if (!waited && !Double.isNaN(pushBits)) {
       waited = true;
-      wholeBits = EncodingServer.BITS_OF_LONG_GAP;
+      wholeBits = BITS_OF_LONG_GAP;
     }
   }
 

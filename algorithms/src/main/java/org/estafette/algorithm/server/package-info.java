@@ -3,6 +3,10 @@
  * its baseline, and the worker for both (DiLoCo, arXiv 2311.08105; asynchronous Local-SGD, arXiv
  * 2401.09135).
  *
+ * <p>{@code parameters} lies below this package, and {@code encoding}, {@code partial} and {@code
+ * region} wrap its servers and workers. The rest stays together, because the API has both the
+ * server and the types that its parts use in this package.
+ *
  * <p>Allowed here: the participant contract, outer optimizers, pace. Not allowed: drivers, models,
  * data, clocks.
  *

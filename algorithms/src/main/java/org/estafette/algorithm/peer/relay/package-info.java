@@ -7,6 +7,6 @@
  * membership, which are the worker's; anything the parent package forbids.
  */
 @NullMarked
-package org.estafette.methods.peer.relay;
+package org.estafette.algorithm.peer.relay;
 
 import org.jspecify.annotations.NullMarked;

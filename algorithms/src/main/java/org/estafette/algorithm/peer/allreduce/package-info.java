@@ -13,6 +13,6 @@
  * <p>Allowed here: peers, codecs, vectors. Not allowed: clocks, threads, sockets, drivers.
  */
 @NullMarked
-package org.estafette.methods.peer.allreduce;
+package org.estafette.algorithm.peer.allreduce;
 
 import org.jspecify.annotations.NullMarked;
