@@ -37,7 +37,7 @@ public final class Estafette {
   public static Training train(TrainingConfig config) throws IOException {
     try {
       return Training.start(config);
-    } catch (org.estafette.format.data.UnreadableDataException e) {
+    } catch (org.estafette.format.data.file.UnreadableDataException e) {
       throw new UnreadableDataException(e);
     } catch (ModelFileException e) {
       throw CheckpointException.of(e);

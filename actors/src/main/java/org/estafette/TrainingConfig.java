@@ -17,8 +17,8 @@ import org.estafette.actor.session.RunStart;
 import org.estafette.format.data.TableProvider;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.ConfigReader;
-import org.estafette.training.config.Preset;
 import org.estafette.training.config.Request;
+import org.estafette.training.config.rule.Preset;
 import org.estafette.training.record.RunFolder;
 import org.jspecify.annotations.Nullable;
 

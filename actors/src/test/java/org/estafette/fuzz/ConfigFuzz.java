@@ -7,7 +7,7 @@ import java.util.Map;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.ConfigWriter;
-import org.estafette.training.config.Settings;
+import org.estafette.training.config.setting.Settings;
 
 /** Configurations as another node sends them: read, or refused with a message. */
 public final class ConfigFuzz {

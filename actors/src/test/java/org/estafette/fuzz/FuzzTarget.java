@@ -7,7 +7,7 @@ import org.estafette.actor.gateway.GuestFrameFuzz;
 import org.estafette.actor.https.HttpsFuzz;
 import org.estafette.actor.manage.HttpFuzz;
 import org.estafette.channel.FrameFuzz;
-import org.estafette.format.data.ChatFuzz;
+import org.estafette.format.data.file.ChatFuzz;
 import org.estafette.format.hub.HubFuzz;
 import org.estafette.format.tokenizer.TemplateFuzz;
 import org.estafette.training.checkpoint.SafetensorsFuzz;

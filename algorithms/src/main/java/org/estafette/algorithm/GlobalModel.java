@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param assignment the next round; null if the run is over or the worker is to wait
  * @param base 0 for whole parameters; otherwise {@code parameters} is the difference from those in
  *     an earlier answer, and this is that answer's sequence number, or −1 for the run's initial
- *     parameters. Only {@link org.estafette.algorithm.server.EncodingWorker} sees such answers
+ *     parameters. Only {@link org.estafette.algorithm.server.encoding.EncodingWorker} sees such
+ *     answers
  */
 @API(status = API.Status.STABLE)
 public record GlobalModel(

@@ -28,8 +28,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.estafette.training.config.FeatureSections;
-import org.estafette.training.config.ModelSection;
+import org.estafette.training.config.section.FeatureSections;
+import org.estafette.training.config.section.ModelSection;
 
 /** The architecture rules, by name. */
 final class Rules {

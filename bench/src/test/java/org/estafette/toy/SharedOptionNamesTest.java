@@ -15,8 +15,8 @@ import org.estafette.algorithm.pace.LocalStepsProvider;
 import org.estafette.algorithm.train.InnerOptimizer;
 import org.estafette.algorithm.train.InnerOptimizerProvider;
 import org.estafette.training.config.ConfigReader;
-import org.estafette.training.config.InnerSection;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.section.InnerSection;
 import org.junit.jupiter.api.Test;
 
 /** A new method may name its options as it likes: that affects only the runs that choose it. */

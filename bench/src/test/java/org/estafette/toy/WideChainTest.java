@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.estafette.cli.Main;
 import org.estafette.topology.Topologies;
-import org.estafette.training.config.MethodKind;
+import org.estafette.training.config.key.MethodKind;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

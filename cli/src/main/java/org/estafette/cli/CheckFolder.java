@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.estafette.cli.process.ExitCause;
 import org.estafette.platform.Platform;
 import org.estafette.training.invitation.GivenInvitation;
 

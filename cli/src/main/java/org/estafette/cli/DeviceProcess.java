@@ -6,6 +6,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.cli.process.ChildJvm;
 import org.estafette.device.Devices;
 import org.estafette.kernel.KernelCheck.Finding;
 import org.estafette.kernel.KernelCheck.Verdict;

@@ -13,10 +13,11 @@ import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.LocalAddress;
 import org.estafette.actor.discovery.LookupException;
 import org.estafette.actor.discovery.ProbeResult;
+import org.estafette.cli.node.JoinTarget;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.Settings;
+import org.estafette.training.config.setting.Settings;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.estafette.cli.process.ChildJvm;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.kernel.KernelCheck;
 import org.estafette.kernel.KernelCheck.Finding;

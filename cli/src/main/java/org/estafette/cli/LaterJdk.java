@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.estafette.actor.session.SoftwareVersions;
 import org.estafette.cache.CacheFiles;
 import org.estafette.cache.UserCache;
+import org.estafette.cli.process.ChildJvm;
 import org.estafette.format.model.KnownDigests;
 import org.estafette.kernel.KernelCheck.Finding;
 import org.estafette.kernel.KernelCheck.Verdict;

@@ -6,9 +6,40 @@ import java.util.Optional;
 import java.util.ServiceLoader;
 import org.estafette.actor.cli.CommandProvider;
 import org.estafette.actor.session.SoftwareVersions;
+import org.estafette.cli.data.DataCommand;
+import org.estafette.cli.data.TokenizerCommand;
+import org.estafette.cli.manage.ControlCommands;
+import org.estafette.cli.manage.EventsCommand;
+import org.estafette.cli.manage.FaultCommand;
+import org.estafette.cli.manage.HistoryCommand;
+import org.estafette.cli.manage.InviteCommand;
+import org.estafette.cli.manage.KeysCommand;
+import org.estafette.cli.manage.MachinesCommand;
+import org.estafette.cli.manage.ReportCommand;
+import org.estafette.cli.manage.RunsCommand;
+import org.estafette.cli.manage.StatusCommand;
+import org.estafette.cli.manage.WorkersCommand;
+import org.estafette.cli.model.CheckpointCommand;
+import org.estafette.cli.model.EvaluateCommand;
+import org.estafette.cli.model.GenerateCommand;
+import org.estafette.cli.model.PredictCommand;
+import org.estafette.cli.node.NodeCommand;
+import org.estafette.cli.node.ServerCommand;
+import org.estafette.cli.process.ChildJvm;
+import org.estafette.cli.process.ExitStatus;
+import org.estafette.cli.process.Failures;
+import org.estafette.cli.process.OutOfMemoryExit;
+import org.estafette.cli.setup.CacheCommand;
+import org.estafette.cli.setup.ClasspathCommand;
+import org.estafette.cli.setup.CompileCommand;
+import org.estafette.cli.setup.EngineCommand;
+import org.estafette.cli.topology.TopologyCommand;
+import org.estafette.cli.train.SimulateCommand;
+import org.estafette.cli.train.SweepCommand;
+import org.estafette.cli.train.TrainCommand;
 import org.estafette.format.hub.Hub;
 import org.estafette.kernel.VectorModule;
-import org.estafette.training.config.WholeNumber;
+import org.estafette.training.config.setting.WholeNumber;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
@@ -110,7 +141,7 @@ public final class Main {
    * Runs a command and returns its status. Only that command's options are loaded, and a built-in
    * command looks for no others, which speeds up startup.
    */
-  static int execute(String... args) {
+  public static int execute(String... args) {
     return commandLine(args.length > 0 ? args[0] : "").execute(args);
   }
 

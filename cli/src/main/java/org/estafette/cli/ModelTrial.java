@@ -11,6 +11,7 @@ import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.Scorer;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
+import org.estafette.cli.train.DryRun;
 import org.estafette.device.DeviceUse;
 import org.estafette.kernel.KernelCheck.Finding;
 import org.estafette.kernel.KernelCheck.Verdict;

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.estafette.cli.options.TableFlags;
+import org.estafette.cli.train.HyperparameterOptions;
 import org.estafette.training.config.ConfigReader;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;

@@ -3,6 +3,7 @@ package org.estafette.cli;
 import java.io.IOException;
 import org.estafette.actor.gateway.GuestLink;
 import org.estafette.actor.https.Dialer;
+import org.estafette.cli.node.WaitingNode;
 import org.estafette.training.invitation.Invitation;
 import org.estafette.training.invitation.PairedMachines;
 import org.estafette.training.invitation.Pairing;

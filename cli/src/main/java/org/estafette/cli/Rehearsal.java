@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.estafette.cli.process.Failures;
 import org.estafette.kernel.VectorModule;
 
 /**

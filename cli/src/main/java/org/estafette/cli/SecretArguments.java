@@ -2,7 +2,7 @@ package org.estafette.cli;
 
 import java.io.File;
 import java.util.Set;
-import org.estafette.training.config.Secrets;
+import org.estafette.training.config.setting.Secrets;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
 import org.estafette.actor.session.SoftwareVersions;
+import org.estafette.cli.process.ChildJvm;
+import org.estafette.cli.process.ExitStatus;
 import org.estafette.format.tokenizer.TokenizerCheck;
 import org.estafette.kernel.KernelCheck.Verdict;
 import org.estafette.memory.Float32Vector;

@@ -4,9 +4,10 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import org.estafette.cli.process.ExitStatus;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.kernel.KernelCheck.Verdict;
-import org.estafette.training.config.Secrets;
+import org.estafette.training.config.setting.Secrets;
 
 /** Prints the self-test's findings so that they can be published: paths do not name the user. */
 final class SelfTestReport {

@@ -3,6 +3,8 @@ package org.estafette.cli;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import org.estafette.cli.process.ExitStatus;
+import org.estafette.cli.train.TrialLock;
 
 /**
  * The process of one trial of a sweep: a usual command, which does not outlive the sweep even if

@@ -1,7 +1,8 @@
 package org.estafette.cli;
 
 import java.io.PrintWriter;
-import org.estafette.training.config.Secrets;
+import org.estafette.cli.process.ExitStatus;
+import org.estafette.training.config.setting.Secrets;
 import org.estafette.training.invitation.Invitation;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;

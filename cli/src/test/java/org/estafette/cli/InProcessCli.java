@@ -9,19 +9,20 @@ import java.nio.file.Path;
 import java.util.concurrent.Callable;
 
 /** Runs commands in this JVM and captures their output. */
-final class InProcessCli {
-  static final Path ROOT = Path.of(System.getProperty("estafette.root", "..")).toAbsolutePath();
+public final class InProcessCli {
+  public static final Path ROOT =
+      Path.of(System.getProperty("estafette.root", "..")).toAbsolutePath();
 
-  record Result(int status, String out, String err) {}
+  public record Result(int status, String out, String err) {}
 
   private InProcessCli() {}
 
   /** As {@code ESTAFETTE_CLASSPATH=folder ./estafette …}. */
-  static Result call(Path folder, String... command) throws Exception {
+  public static Result call(Path folder, String... command) throws Exception {
     return with(folder, () -> call(command));
   }
 
-  static Result call(String... command) {
+  public static Result call(String... command) {
     PrintStream out = System.out;
     PrintStream err = System.err;
     ByteArrayOutputStream o = new ByteArrayOutputStream();

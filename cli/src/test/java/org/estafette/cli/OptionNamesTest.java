@@ -2,6 +2,7 @@ package org.estafette.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.estafette.cli.train.TrainCommand;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 

@@ -11,16 +11,16 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.estafette.actor.cli.RedactingLayout;
-import org.estafette.training.config.Secrets;
+import org.estafette.training.config.setting.Secrets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** No message quotes a secret that was put in the wrong place. */
-class SecretArgumentsTest {
+public class SecretArgumentsTest {
   /** To 192.168.1.10, so no test may join with it. */
-  static final String INVITATION =
+  public static final String INVITATION =
       "est11O35fx1bJiq3Ng7xahk2IA0vFOzPpfiXo6nLMQYD89sG3qDFiDI2XcU80ujTruNhaNqJ7tB6jam1tOuIYy";
 
   private static final String PIECE = "XcU80ujT";

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.estafette.algorithm.Refusal;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.ConfigReader;
-import org.estafette.training.config.FaultPlanReader;
+import org.estafette.training.config.faultplan.FaultPlanReader;
 import org.estafette.training.process.Python;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;

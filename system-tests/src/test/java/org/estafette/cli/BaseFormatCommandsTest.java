@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
 import java.util.stream.Stream;
+import org.estafette.cli.process.ExitStatus;
 import org.estafette.format.model.FileDigests;
 import org.estafette.format.model.TinyFolders;
 import org.estafette.kernel.WeightFormat;

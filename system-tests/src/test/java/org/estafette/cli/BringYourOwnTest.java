@@ -16,6 +16,7 @@ import org.estafette.algorithm.mailbox.UpdateQueue;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.outer.OuterProvider;
 import org.estafette.algorithm.outer.OuterRule;
+import org.estafette.cli.process.ExitStatus;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.estafette.cli.process.ExitStatus;
 import org.estafette.training.checkpoint.CheckpointStore;
 import org.estafette.training.checkpoint.ServerGenerations;
 import org.estafette.training.run.TinyRuns;

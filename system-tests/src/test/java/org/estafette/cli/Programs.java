@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * Runs the launcher in child processes, and kills those left at the end of the test.
  * dev/system-tests builds it first, so that no test's timeout covers the build.
  */
-final class Programs implements AutoCloseable {
+public final class Programs implements AutoCloseable {
   private static final Pattern SHARED = Pattern.compile("/dev/shm/estafette-[^/\\s]+");
 
   private static final String LAUNCHER = InProcessCli.ROOT.resolve("estafette").toString();
@@ -25,7 +25,7 @@ final class Programs implements AutoCloseable {
   /**
    * @param dir folder for their output
    */
-  Programs(Path dir) {
+  public Programs(Path dir) {
     this.dir = dir;
   }
 
@@ -34,7 +34,7 @@ final class Programs implements AutoCloseable {
    *
    * @param jvm additional JVM flags
    */
-  ProcessBuilder prepare(String name, List<String> jvm, List<String> args) {
+  public ProcessBuilder prepare(String name, List<String> jvm, List<String> args) {
     List<String> command = new ArrayList<>(List.of(LAUNCHER));
     command.addAll(args);
     ProcessBuilder builder =
@@ -48,7 +48,7 @@ final class Programs implements AutoCloseable {
     return builder;
   }
 
-  Process start(ProcessBuilder prepared) throws IOException {
+  public Process start(ProcessBuilder prepared) throws IOException {
     Process p = prepared.start();
     started.add(p);
     return p;
@@ -69,7 +69,7 @@ final class Programs implements AutoCloseable {
     return dir.resolve(name + ".out");
   }
 
-  String output(String name) throws IOException {
+  public String output(String name) throws IOException {
     return Files.readString(printed(name));
   }
 
@@ -82,7 +82,7 @@ final class Programs implements AutoCloseable {
   }
 
   /** SIGINT, or SIGTERM if this process and its children ignore SIGINT, as background jobs do. */
-  static String interrupt() throws IOException {
+  public static String interrupt() throws IOException {
     return unlessIgnored("-INT", 2);
   }
 

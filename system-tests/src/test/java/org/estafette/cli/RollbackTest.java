@@ -13,7 +13,7 @@ import org.estafette.actor.record.Verdict;
 import org.estafette.training.checkpoint.CheckpointStore;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.Settings;
+import org.estafette.training.config.setting.Settings;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.run.TinyRuns;
 import org.junit.jupiter.api.Tag;

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.estafette.actor.session.CheckpointLocator;
 import org.estafette.cli.InProcessCli.Result;
+import org.estafette.cli.process.ExitStatus;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -21,7 +21,7 @@ import org.estafette.fault.Fault;
 import org.estafette.fault.FaultPlan;
 import org.estafette.fault.FaultTracker;
 import org.estafette.fault.VersionTriggers;
-import org.estafette.training.config.FaultFormat;
+import org.estafette.training.config.faultplan.FaultFormat;
 import org.estafette.training.run.PausableClock;
 import org.estafette.training.transport.TensorPort;
 

@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.PortProbe;
 import org.estafette.training.checkpoint.ServerGenerations;
-import org.estafette.training.config.ClusterSection;
+import org.estafette.training.config.section.ClusterSection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -25,7 +25,7 @@ import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
 import org.estafette.platform.SleepInhibitor;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.Setting;
+import org.estafette.training.config.setting.Setting;
 import org.estafette.training.transport.TensorPort;
 import org.estafette.training.wire.UpdateCodec;
 import org.jspecify.annotations.Nullable;

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.estafette.actor.https.Services;
-import org.estafette.training.config.ClusterSection;
+import org.estafette.training.config.section.ClusterSection;
 import org.estafette.training.invitation.GatewayAddress;
 import org.estafette.training.invitation.Invitation;
 import org.estafette.training.invitation.InvitationFile;

@@ -25,7 +25,7 @@ import org.estafette.actor.protocol.RunDescription;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.Settings;
+import org.estafette.training.config.setting.Settings;
 import org.estafette.training.files.FileSource;
 import org.estafette.training.files.FileSurvey;
 import org.estafette.training.plan.EngineKind;

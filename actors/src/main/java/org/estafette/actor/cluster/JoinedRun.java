@@ -13,7 +13,7 @@ import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.worker.ErrorFeedbackFile;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.ConfigReader;
-import org.estafette.training.config.Settings;
+import org.estafette.training.config.setting.Settings;
 import org.estafette.training.files.FileSource;
 import org.estafette.training.files.NodeFiles;
 import org.estafette.training.run.RunParts;

@@ -9,7 +9,7 @@ import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.Settings;
+import org.estafette.training.config.setting.Settings;
 import org.estafette.training.feature.stages.ChainSettings;
 import org.estafette.training.feature.stages.StageParts;
 import org.estafette.training.files.FileSource;

@@ -2,8 +2,8 @@ package org.estafette.actor.cluster;
 
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
-import org.estafette.training.config.GatewaySection;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.section.GatewaySection;
 import org.estafette.training.plan.EngineKind;
 import org.jspecify.annotations.Nullable;
 

@@ -10,7 +10,7 @@ import org.estafette.actor.protocol.RunDescription;
 import org.estafette.channel.ChannelConfig;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.Settings;
+import org.estafette.training.config.setting.Settings;
 import org.estafette.training.invitation.Invitation;
 import org.estafette.training.record.PlainText;
 import org.estafette.training.transport.ChannelSettings;

@@ -9,10 +9,10 @@ import org.estafette.channel.ChannelConfig;
 import org.estafette.channel.Endpoint;
 import org.estafette.channel.PacketProbe;
 import org.estafette.channel.ProbeResponder;
-import org.estafette.training.config.ChannelSection;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.Settings;
+import org.estafette.training.config.section.ChannelSection;
+import org.estafette.training.config.setting.Settings;
 
 /**
  * The largest packet that travels in both directions between a member and the server.

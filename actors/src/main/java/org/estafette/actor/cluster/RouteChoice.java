@@ -12,7 +12,7 @@ import org.estafette.actor.https.NotAdmittedException;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.Settings;
+import org.estafette.training.config.setting.Settings;
 import org.estafette.training.files.Backoff;
 import org.estafette.training.invitation.Invitation;
 import org.estafette.training.invitation.NodeKeys;

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.discovery.HostPort;
-import org.estafette.training.config.SecuritySection;
+import org.estafette.training.config.section.SecuritySection;
 import org.estafette.training.security.KeyFolder;
 import org.estafette.training.security.TlsProbe;
 

@@ -27,7 +27,7 @@ import org.estafette.platform.Platform;
 import org.estafette.platform.SleepInhibitor;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.Settings;
+import org.estafette.training.config.setting.Settings;
 import org.estafette.training.process.Processes;
 import org.jspecify.annotations.Nullable;
 

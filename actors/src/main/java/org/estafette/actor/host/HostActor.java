@@ -16,7 +16,7 @@ import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.protocol.HostMessage;
 import org.estafette.algorithm.Packet;
 import org.estafette.fault.Fault;
-import org.estafette.training.config.FaultFormat;
+import org.estafette.training.config.faultplan.FaultFormat;
 import org.estafette.training.fault.NodeFaults;
 import org.estafette.training.transport.PacketEnd;
 import org.estafette.training.transport.PacketPeer;

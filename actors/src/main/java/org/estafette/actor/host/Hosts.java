@@ -23,7 +23,7 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.channel.Endpoint;
 import org.estafette.fault.Fault;
 import org.estafette.memory.Lease;
-import org.estafette.training.config.FaultFormat;
+import org.estafette.training.config.faultplan.FaultFormat;
 import org.estafette.training.monitor.Newest;
 import org.estafette.training.record.PlainText;
 import org.estafette.training.transport.LinkSpeed;

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.estafette.actor.discovery.MulticastDns;
 import org.estafette.actor.https.DialException.Kind;
 import org.estafette.format.hub.NetworkSettings;
-import org.estafette.training.config.GatewaySection;
+import org.estafette.training.config.section.GatewaySection;
 import org.estafette.training.files.FileManifest;
 import org.estafette.training.files.FileSource;
 import org.estafette.training.invitation.GatewayAddress;

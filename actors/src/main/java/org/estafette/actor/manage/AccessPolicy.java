@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import javax.net.ssl.SSLContext;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.UnicodeText;
-import org.estafette.training.config.ManagementSection;
-import org.estafette.training.config.SecuritySection;
+import org.estafette.training.config.section.ManagementSection;
+import org.estafette.training.config.section.SecuritySection;
 import org.estafette.training.security.KeyFolder;
 import org.jspecify.annotations.Nullable;
 

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.estafette.training.config.ChangedSetting;
 import org.estafette.training.config.ConfigReader;
-import org.estafette.training.config.RedactedConfig;
+import org.estafette.training.config.setting.RedactedConfig;
 import org.estafette.training.monitor.RunView;
 
 /** The endpoints that show a run. */

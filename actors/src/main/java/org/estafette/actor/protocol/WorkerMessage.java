@@ -219,7 +219,7 @@ public sealed interface WorkerMessage {
    * @param id number of the fault in the run
    * @param left remaining seconds
    * @param seed of the fault plan
-   * @param fault in the format of {@link org.estafette.training.config.FaultFormat}
+   * @param fault in the format of {@link org.estafette.training.config.faultplan.FaultFormat}
    */
   record InjectFault(long id, double left, long seed, String fault)
       implements WorkerMessage, ControlMessage {}

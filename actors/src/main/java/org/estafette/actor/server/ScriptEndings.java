@@ -14,7 +14,7 @@ import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.record.Verdict;
 import org.estafette.algorithm.server.ServerState;
-import org.estafette.training.config.WorkersSection;
+import org.estafette.training.config.section.WorkersSection;
 import org.estafette.training.monitor.WorkerMachines;
 import org.estafette.training.process.LoopAnswer;
 import org.jspecify.annotations.Nullable;

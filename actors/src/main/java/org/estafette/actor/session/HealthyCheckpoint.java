@@ -15,7 +15,7 @@ import org.estafette.notice.Notice;
 import org.estafette.training.checkpoint.CheckpointStore;
 import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.Source;
+import org.estafette.training.config.setting.Source;
 import org.estafette.training.monitor.ModelHealth;
 import org.estafette.training.plan.EngineKind;
 import org.estafette.training.record.RunFolder;

@@ -10,7 +10,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.cache.UserCache;
-import org.estafette.format.data.UnreadableDataException;
+import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
 import org.estafette.platform.Platform;

@@ -14,9 +14,9 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.Setting;
-import org.estafette.training.config.Settings;
-import org.estafette.training.config.Source;
+import org.estafette.training.config.setting.Setting;
+import org.estafette.training.config.setting.Settings;
+import org.estafette.training.config.setting.Source;
 
 /**
  * The settings that decide how far a run's steps go, and so whether it diverges.

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.algorithm.stage.LayerPlacement.Share;
-import org.estafette.training.config.StagesSection;
+import org.estafette.training.config.section.StagesSection;
 import org.estafette.training.record.NumberFormats;
 
 /** Tells users who has which layers, and why. */

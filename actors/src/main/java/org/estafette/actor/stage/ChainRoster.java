@@ -15,7 +15,7 @@ import org.estafette.algorithm.stage.LayerPlacement;
 import org.estafette.algorithm.stage.LayerPlacement.Chain;
 import org.estafette.algorithm.stage.LayerPlacement.Host;
 import org.estafette.algorithm.stage.LayerPlacement.Share;
-import org.estafette.training.config.StagesSection;
+import org.estafette.training.config.section.StagesSection;
 import org.estafette.training.record.NumberFormats;
 
 /**

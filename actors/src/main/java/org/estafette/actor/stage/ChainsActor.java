@@ -30,7 +30,7 @@ import org.estafette.algorithm.stage.ChainLostException;
 import org.estafette.algorithm.stage.ChainPlan;
 import org.estafette.algorithm.stage.LayerPlacement;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.StagesSection;
+import org.estafette.training.config.section.StagesSection;
 import org.estafette.training.feature.stages.Boundaries;
 import org.estafette.training.feature.stages.ConfiguredStages;
 import org.estafette.training.record.EventTopic;

@@ -25,7 +25,7 @@ import org.estafette.algorithm.View;
 import org.estafette.algorithm.codec.PersistentMemory;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.server.LocalSgdWorker;
-import org.estafette.algorithm.server.RegionServer;
+import org.estafette.algorithm.server.region.RegionServer;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;

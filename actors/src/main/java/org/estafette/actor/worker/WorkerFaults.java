@@ -10,7 +10,7 @@ import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.PeerId;
 import org.estafette.fault.Fault;
 import org.estafette.memory.FlatVector;
-import org.estafette.training.config.FaultFormat;
+import org.estafette.training.config.faultplan.FaultFormat;
 import org.estafette.training.fault.NodeFaults;
 import org.jspecify.annotations.Nullable;
 

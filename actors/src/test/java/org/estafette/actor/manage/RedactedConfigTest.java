@@ -3,7 +3,7 @@ package org.estafette.actor.manage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigRenderOptions;
-import org.estafette.training.config.RedactedConfig;
+import org.estafette.training.config.setting.RedactedConfig;
 import org.junit.jupiter.api.Test;
 
 /** What is shown of a configuration. */

@@ -9,7 +9,7 @@ import org.estafette.algorithm.stage.ChainPlan;
 import org.estafette.algorithm.stage.LayerPlacement.Chain;
 import org.estafette.algorithm.stage.LayerPlacement.Host;
 import org.estafette.algorithm.stage.LayerPlacement.Share;
-import org.estafette.training.config.StagesSection.Activations;
+import org.estafette.training.config.section.StagesSection.Activations;
 import org.estafette.training.feature.stages.Boundaries;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -10,7 +10,7 @@ import org.estafette.algorithm.model.LayerRange;
 import org.estafette.algorithm.stage.LayerCosts;
 import org.estafette.algorithm.stage.LayerPlacement;
 import org.estafette.training.config.ConfigReader;
-import org.estafette.training.config.StagesSection;
+import org.estafette.training.config.section.StagesSection;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

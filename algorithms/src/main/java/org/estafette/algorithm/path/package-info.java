@@ -5,7 +5,8 @@
  *
  * <p>Paths reach a run through three classes: {@link org.estafette.algorithm.server.SharedModules}
  * is the server's model, and {@link org.estafette.algorithm.path.PathTrainer} and {@link
- * org.estafette.algorithm.server.PathWorker} drop what a worker has kept of its former path.
+ * org.estafette.algorithm.server.partial.PathWorker} drop what a worker has kept of its former
+ * path.
  *
  * <p>Allowed here: models, data, outer optimizers, and what servers and trainers offer. Not
  * allowed: drivers, clocks.

@@ -30,6 +30,7 @@ import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.algorithm.scheduler.LongRoundMomentum;
 import org.estafette.algorithm.scheduler.RoundPlan;
 import org.estafette.algorithm.server.Activity.Voided;
+import org.estafette.algorithm.server.parameters.ParameterSnapshots;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
@@ -38,14 +39,14 @@ import org.jspecify.annotations.Nullable;
  * Common part of the asynchronous and the synchronous server: membership, assignments, refused
  * pushes, and the saved state.
  */
-abstract class AbstractServer implements Server {
+public abstract class AbstractServer implements Server {
   /** If workers share their steps, the round numbers of successive servers are this far apart. */
   private static final long ROUNDS_PER_SERVER = 1_000_000;
 
-  final ServerPlan plan;
-  final SharedModel model;
+  public final ServerPlan plan;
+  public final SharedModel model;
   final KnownWorkers workers;
-  final StepBudget budget;
+  public final StepBudget budget;
   final RoundScheduler scheduler;
   final AdmissionGuard guard;
   final WeighedWorkers scheduled;
@@ -58,7 +59,7 @@ abstract class AbstractServer implements Server {
   long generation;
   long version;
   long tokens;
-  boolean finished;
+  public boolean finished;
   private long sent;
 
   /**

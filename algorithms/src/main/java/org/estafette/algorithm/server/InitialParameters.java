@@ -21,7 +21,7 @@ import org.estafette.memory.Float32Vector;
  */
 public final class InitialParameters {
   /** The base of an answer that is a difference from them. */
-  static final long BASE = -1;
+  public static final long BASE = -1;
 
   private static final String OF_SEED = "initial:";
   private static final String OF_SCRIPT = "script:";
@@ -63,11 +63,11 @@ public final class InitialParameters {
     return prefix.equals(OF_SEED);
   }
 
-  Optional<Float32Vector> values() {
+  public Optional<Float32Vector> values() {
     return values.get();
   }
 
-  Optional<String> offer() {
+  public Optional<String> offer() {
     return Optional.of(digest.get()).filter(known -> !known.isEmpty()).map(prefix::concat);
   }
 
@@ -77,7 +77,7 @@ public final class InitialParameters {
   }
 
   /** Whether a pull has offered just these. Nothing is computed unless it has offered any. */
-  boolean offeredBy(Pull pull) {
+  public boolean offeredBy(Pull pull) {
     return pull.codecs().stream()
         .anyMatch(c -> c.startsWith(prefix) && offer().equals(Optional.of(c)));
   }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.server.parameters.CoverageParts;
 import org.estafette.memory.Coverage;
 import org.jspecify.annotations.Nullable;
 

@@ -356,7 +356,7 @@ public final class ParameterServer extends AbstractServer {
   }
 
   /** Offers the unassigned steps to the workers that wait. */
-  void wake(double at, Effects effects) {
+  public void wake(double at, Effects effects) {
     idle.wake(at, effects);
   }
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * One worker's link under the scheduler of new runs. It times the worker's exchanges for a {@link
  * LinkChoice}, which says how many bits the worker sends, and whether it trains meanwhile.
  */
-final class PlannedLink {
+public final class PlannedLink {
   /** These stand among a pull's codecs, where earlier releases ignore them. */
   private static final String ADAPTS = "link:any-bits";
 
@@ -76,7 +76,7 @@ final class PlannedLink {
   private int sinceJump = ROUNDS_BETWEEN_JUMPS;
 
   /** How a worker with a codec says that it reports its exchanges. */
-  static List<String> offers(boolean adapts, boolean mayOverlap) {
+  public static List<String> offers(boolean adapts, boolean mayOverlap) {
     String codec = adapts ? ADAPTS : KEEPS_CODEC;
     return mayOverlap ? List.of(codec) : List.of(codec, NO_OVERLAP);
   }

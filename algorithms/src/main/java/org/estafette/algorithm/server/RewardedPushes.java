@@ -5,6 +5,8 @@ import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.guard.GuardState;
+import org.estafette.algorithm.guard.HeldBackSteps;
+import org.estafette.algorithm.guard.MissingGradients;
 import org.estafette.algorithm.guard.OpposingPushes;
 import org.estafette.algorithm.guard.Outliers;
 import org.estafette.algorithm.pace.ShardChoice;

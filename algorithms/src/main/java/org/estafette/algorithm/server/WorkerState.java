@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param waiting whether it waits for an answer
  * @param current its current round
  * @param vectors further state, in the worker's own order; none for a {@link LocalSgdWorker}
- * @param codec state of its push codec, by name; see {@link EncodingWorker}
+ * @param codec state of its push codec, by name; see {@code EncodingWorker}
  */
 @API(status = API.Status.STABLE)
 public record WorkerState(

@@ -7,6 +7,6 @@ public final class Schedulers {
   private Schedulers() {}
 
   public static Scheduler of(Server server) {
-    return ((AbstractServer) server).crew.scheduler();
+    return ((AbstractServer) server).scheduled.scheduler();
   }
 }

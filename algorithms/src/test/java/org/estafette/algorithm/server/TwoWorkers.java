@@ -18,14 +18,14 @@ import org.estafette.memory.Precision;
 import org.estafette.testing.ServerRig;
 
 /** A server with two workers, whose rounds have one step. */
-final class TwoWorkers implements AutoCloseable {
+public final class TwoWorkers implements AutoCloseable {
   static final int GOOD = 1;
   static final int BAD = 0;
 
-  final ServerRig rig;
+  public final ServerRig rig;
   private final long[] sequence = {1, 1};
 
-  TwoWorkers(ServerPlan plan, boolean synchronous) {
+  public TwoWorkers(ServerPlan plan, boolean synchronous) {
     Float64Vector x = Float64Vector.zeros(ServerRig.DIMENSION);
     LinearOuter outer = new LinearOuter(new Rules.Sgd(1e-6), x.length(), Precision.FLOAT64);
     rig =
@@ -37,7 +37,7 @@ final class TwoWorkers implements AutoCloseable {
             .start(2);
   }
 
-  static ServerPlan plan(long budget, boolean shared) {
+  public static ServerPlan plan(long budget, boolean shared) {
     return new ServerPlan(
         ServerRig.RUN,
         1,
@@ -53,17 +53,17 @@ final class TwoWorkers implements AutoCloseable {
   }
 
   /** Pushes a vector of that value, and returns why it was refused; null if it was not. */
-  Refusal push(int slot, double value) {
+  public Refusal push(int slot, double value) {
     return give(rig.push(slot, ++sequence[slot], value));
   }
 
   /** The same after a round in which nothing counted. */
-  Refusal pushWithoutGradient(int slot, double value) {
+  public Refusal pushWithoutGradient(int slot, double value) {
     return pushCounting(slot, value, 0);
   }
 
   /** The same after a round of ten tokens, with so many terms in its loss. */
-  Refusal pushCounting(int slot, double value, long counted) {
+  public Refusal pushCounting(int slot, double value, long counted) {
     PseudoGradient push = rig.push(slot, ++sequence[slot], value);
     return give(
         new PseudoGradient(
@@ -84,7 +84,7 @@ final class TwoWorkers implements AutoCloseable {
   }
 
   /** Both push vectors of ones that many times. */
-  void train(int rounds) {
+  public void train(int rounds) {
     for (int i = 0; i < rounds; i++) {
       push(BAD, 1);
       push(GOOD, 1);
@@ -104,7 +104,7 @@ final class TwoWorkers implements AutoCloseable {
     return rig.effects.lastTo(slot).assignment();
   }
 
-  List<Integer> quarantined() {
+  public List<Integer> quarantined() {
     return rig.effects.decisions(Decision.Quarantined.class).stream()
         .map(q -> q.worker().slot())
         .toList();

@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.estafette.cli.ChildJvm;
 import org.estafette.cli.Main;
 import org.estafette.cli.client.ManagementClient;
 import org.estafette.cli.client.ManagementTarget;
+import org.estafette.cli.process.ChildJvm;
 import org.estafette.training.monitor.RunStatus;
 
 /** The tasks of a LoRA fine-tune of stories260K with {@link SleepingSteps}, on loopback. */

@@ -11,7 +11,7 @@ import org.estafette.actor.cluster.WorkerRole;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.ConfigReader;
-import org.estafette.training.config.Settings;
+import org.estafette.training.config.setting.Settings;
 import org.estafette.training.invitation.Invitation;
 import org.estafette.training.invitation.InvitationFile;
 

@@ -12,7 +12,7 @@ import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.Scorer;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
-import org.estafette.cli.DryRun;
+import org.estafette.cli.train.DryRun;
 import org.estafette.kernel.ComputeThreads;
 import org.estafette.memory.Float32Vector;
 import org.estafette.training.config.RunConfig;

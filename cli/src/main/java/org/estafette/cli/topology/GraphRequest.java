@@ -12,8 +12,8 @@ import org.estafette.topology.Graph;
 import org.estafette.topology.MixingMatrix;
 import org.estafette.topology.Topologies;
 import org.estafette.topology.TopologyOptions;
-import org.estafette.training.config.MethodChoice;
-import org.estafette.training.config.MethodKind;
+import org.estafette.training.config.key.MethodChoice;
+import org.estafette.training.config.key.MethodKind;
 
 /**
  * The graph to analyse.

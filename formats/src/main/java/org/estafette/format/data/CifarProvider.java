@@ -11,6 +11,7 @@ import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.ImageDataset;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
+import org.estafette.format.data.file.UnreadableDataException;
 
 /** {@code data.kind = "cifar10"}: CIFAR-10 in its binary version. */
 @AutoService(DatasetProvider.class)

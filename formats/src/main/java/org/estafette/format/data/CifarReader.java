@@ -9,6 +9,9 @@ import java.util.stream.Stream;
 import org.estafette.algorithm.data.Cifar10;
 import org.estafette.algorithm.data.ImageTable;
 import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.format.data.corpus.CorpusReader;
+import org.estafette.format.data.file.StreamReader;
+import org.estafette.format.data.file.UnreadableDataException;
 
 /**
  * Reads the binary version of CIFAR-10: a folder with {@code data_batch_1.bin} … for training (any

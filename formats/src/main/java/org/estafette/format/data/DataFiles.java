@@ -9,6 +9,16 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.estafette.algorithm.data.DatasetProvider;
 import org.estafette.algorithm.data.DatasetRequest;
+import org.estafette.format.data.corpus.TextRequest;
+import org.estafette.format.data.file.DataFile;
+import org.estafette.format.data.file.UnreadableDataException;
+import org.estafette.format.data.folder.DocumentCandidate;
+import org.estafette.format.data.folder.FileOptions;
+import org.estafette.format.data.folder.FolderLayout;
+import org.estafette.format.data.folder.FolderScanner;
+import org.estafette.format.data.folder.SourceNames;
+import org.estafette.format.data.folder.SplitFiles;
+import org.estafette.format.data.folder.SplitUse;
 
 /**
  * Says which files of a folder a run reads. A copy of the folder with only these gives the same

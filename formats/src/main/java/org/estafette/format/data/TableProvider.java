@@ -1,8 +1,8 @@
 package org.estafette.format.data;
 
-import static org.estafette.format.data.Phrases.count;
-import static org.estafette.format.data.Phrases.quoted;
-import static org.estafette.format.data.TableCells.listed;
+import static org.estafette.format.data.file.Phrases.count;
+import static org.estafette.format.data.file.Phrases.quoted;
+import static org.estafette.format.data.table.TableCells.listed;
 
 import com.google.auto.service.AutoService;
 import java.io.IOException;
@@ -27,6 +27,13 @@ import org.estafette.algorithm.data.TableDataset;
 import org.estafette.algorithm.data.UnicodeText;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.OptionValues;
+import org.estafette.format.data.corpus.TextRequest;
+import org.estafette.format.data.file.UnreadableDataException;
+import org.estafette.format.data.folder.DataSetName;
+import org.estafette.format.data.table.LabelledTable;
+import org.estafette.format.data.table.TableCells;
+import org.estafette.format.data.table.TableColumns;
+import org.estafette.format.data.table.TableOptions;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;

@@ -12,6 +12,9 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.estafette.algorithm.data.DatasetProvider;
 import org.estafette.algorithm.data.DatasetRequest;
+import org.estafette.format.data.corpus.CorpusReader;
+import org.estafette.format.data.folder.DocumentCandidate;
+import org.estafette.format.data.folder.ZipScanner;
 import org.jspecify.annotations.Nullable;
 
 /** What a run reads of a zip. A zip with only that gives the same data. */

@@ -16,17 +16,17 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the tests of chats share: a folder for records, and a way to see their examples. */
-abstract class ChatFolder {
-  static final Path CHATS = DataFolder.RESOURCES.resolve("chats");
-  static final String ONE =
+public abstract class ChatFolder {
+  public static final Path CHATS = DataFolder.RESOURCES.resolve("chats");
+  public static final String ONE =
       "{'messages':[{'role':'user','content':'Q'},{'role':'assistant','content':'A'}]}\n";
-  static final String PLAIN = "User:\nQ\n\nAssistant:\n[A</s>]";
+  public static final String PLAIN = "User:\nQ\n\nAssistant:\n[A</s>]";
 
-  DataFolder data;
-  ChatTokenizer tokenizer;
+  public DataFolder data;
+  public ChatTokenizer tokenizer;
 
   /** The value of data.chat-rules, unless a test gives another. */
-  abstract int rules();
+  public abstract int rules();
 
   @BeforeEach
   void open(@TempDir Path scratch) throws IOException {
@@ -35,27 +35,27 @@ abstract class ChatFolder {
         new ChatTokenizer(TokenizerFolder.open(CHATS.resolve("tokenizer")), "", LocalDate.EPOCH);
   }
 
-  static String template(String name) throws IOException {
+  public static String template(String name) throws IOException {
     return Files.readString(CHATS.resolve(name));
   }
 
-  Path json(String name, String singleQuoted) throws IOException {
+  public Path json(String name, String singleQuoted) throws IOException {
     return data.write(name, singleQuoted.replace('\'', '"'));
   }
 
-  Dataset open(Path path, boolean measuring, int context, String... options) {
+  public Dataset open(Path path, boolean measuring, int context, String... options) {
     Stream<String> own =
         Stream.of("tokenizer", CHATS.resolve("tokenizer").toString(), "chat-rules", "" + rules());
     return data.open(
         path, measuring, 1, context, Stream.concat(own, Stream.of(options)).toArray(String[]::new));
   }
 
-  List<Example> measured(Path path, String... options) {
+  public List<Example> measured(Path path, String... options) {
     return ((ExampleDataset) open(path, true, 2000, options)).examples().validation();
   }
 
   /** The text of each example, with what counts in square brackets. */
-  List<String> marked(Path path, String... options) {
+  public List<String> marked(Path path, String... options) {
     List<String> texts = new ArrayList<>();
     for (Example example : measured(path, options)) {
       StringBuilder text = new StringBuilder();

@@ -13,7 +13,7 @@ class ChatFormsTest extends ChatFolder {
   private static final String LIST = ONE.substring("{'messages':".length(), ONE.length() - 2);
 
   @Override
-  int rules() {
+  public int rules() {
     return 2;
   }
 

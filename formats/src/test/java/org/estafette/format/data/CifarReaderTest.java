@@ -17,6 +17,7 @@ import org.estafette.algorithm.data.Cifar10;
 import org.estafette.algorithm.data.ImageDataset;
 import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.format.data.file.UnreadableDataException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

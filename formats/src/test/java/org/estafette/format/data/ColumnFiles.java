@@ -19,11 +19,11 @@ import org.apache.arrow.flatbuf.Type;
 import org.apache.arrow.flatbuf.Utf8;
 
 /** The plainest Parquet and Arrow files with a column "text". Our libraries only read them. */
-final class ColumnFiles {
+public final class ColumnFiles {
   private ColumnFiles() {}
 
   /** One uncompressed page of a required column. */
-  static byte[] parquet(List<String> texts) {
+  public static byte[] parquet(List<String> texts) {
     ByteArrayOutputStream values = new ByteArrayOutputStream();
     for (String text : texts) {
       values.writeBytes(littleEndian(text.getBytes(UTF_8).length));

@@ -18,43 +18,43 @@ import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.method.OptionValues;
 
 /** A folder of data files, opened as a run opens it, with a context of one token. */
-final class DataFolder {
-  static final Path RESOURCES =
+public final class DataFolder {
+  public static final Path RESOURCES =
       Path.of(System.getProperty("estafette.root"), "formats/src/test/resources");
 
-  final Path path;
-  final List<String> notices = new ArrayList<>();
+  public final Path path;
+  public final List<String> notices = new ArrayList<>();
   private final Path runs;
 
-  DataFolder(Path scratch) {
+  public DataFolder(Path scratch) {
     this.path = scratch.resolve("data");
     this.runs = scratch.resolve("runs");
   }
 
-  Path write(String name, String content) throws IOException {
+  public Path write(String name, String content) throws IOException {
     return write(name, content.getBytes(UTF_8));
   }
 
-  Path write(String name, byte[] content) throws IOException {
+  public Path write(String name, byte[] content) throws IOException {
     Files.createDirectories(path.resolve(name).getParent());
     return Files.write(path.resolve(name), content);
   }
 
   /** For training; the options are pairs of a key below {@code data} and its value. */
-  Dataset open(Path data, String... options) {
+  public Dataset open(Path data, String... options) {
     return open(data, false, 1, 1, options);
   }
 
   /** For evaluation. */
-  Dataset measure(Path data, String... options) {
+  public Dataset measure(Path data, String... options) {
     return open(data, true, 1, 1, options);
   }
 
-  Dataset open(Path data, boolean measuring, int shards, int context, String... options) {
+  public Dataset open(Path data, boolean measuring, int shards, int context, String... options) {
     return open(data.toString(), measuring, shards, context, options);
   }
 
-  Dataset open(String data, boolean measuring, int shards, int context, String... options) {
+  public Dataset open(String data, boolean measuring, int shards, int context, String... options) {
     notices.clear();
     Map<String, String> given = new TreeMap<>();
     for (int i = 0; i < options.length; i += 2) {
@@ -75,16 +75,16 @@ final class DataFolder {
             runs.toString()));
   }
 
-  static long validationTokens(Dataset dataset) {
+  public static long validationTokens(Dataset dataset) {
     return ((CountedValidation) dataset).validationSamples() + 1;
   }
 
-  static long tokens(Dataset dataset) {
+  public static long tokens(Dataset dataset) {
     return dataset.shardTokens(0) + validationTokens(dataset);
   }
 
   /** The validation tokens but the first, in the order in which they are measured. */
-  static int[] targets(Dataset dataset) {
+  public static int[] targets(Dataset dataset) {
     Batch.Tokens batch = (Batch.Tokens) dataset.newBatch((int) validationTokens(dataset) - 1);
     dataset.fillValidation(batch, 0);
     return batch.targets();

@@ -37,7 +37,7 @@ class ServedAnswersTest extends ChatFolder {
           + "{% endfor %}{% if add_generation_prompt %}assistant:PROMPT{% endif %}";
 
   @Override
-  int rules() {
+  public int rules() {
     return 2;
   }
 

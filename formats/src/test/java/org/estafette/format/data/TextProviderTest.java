@@ -29,6 +29,7 @@ import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.TokenDataset;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.format.data.token.TokenFolder;
 import org.estafette.format.tokenizer.TokenizerFolder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -21,7 +21,7 @@ import org.estafette.algorithm.data.Dataset;
  * has no validation files. The documents must have their BOS and EOS tokens, and tokens below
  * 32,768.
  */
-enum TokenForms {
+public enum TokenForms {
   NANO_GPT,
   NANO_GPT_WIDE,
   NUMBERED_SHARDS,
@@ -41,7 +41,7 @@ enum TokenForms {
   INPUT_IDS_PADDED;
 
   /** Writes into a folder, which need not exist, and returns the path for {@code --data}. */
-  Path write(Path folder, List<int[]> documents) throws IOException {
+  public Path write(Path folder, List<int[]> documents) throws IOException {
     int[] all = joined(documents);
     switch (this) {
       case NANO_GPT -> {
@@ -128,7 +128,7 @@ enum TokenForms {
   }
 
   /** The tokens that an evaluation reads at a path, in their order. */
-  static int[] read(DataFolder data, Path path, String... options) {
+  public static int[] read(DataFolder data, Path path, String... options) {
     int count = (int) DataFolder.validationTokens(data.measure(path, options));
     Dataset dataset = data.open(path, true, 1, count - 1, options);
     Batch.Tokens window = (Batch.Tokens) dataset.newBatch(1);
@@ -137,12 +137,12 @@ enum TokenForms {
         .toArray();
   }
 
-  static int[] joined(List<int[]> documents) {
+  public static int[] joined(List<int[]> documents) {
     return documents.stream().flatMapToInt(Arrays::stream).toArray();
   }
 
   /** Little-endian numbers without a header. */
-  static byte[] raw(int width, int... tokens) {
+  public static byte[] raw(int width, int... tokens) {
     byte[] bytes = new byte[width * tokens.length];
     for (int i = 0; i < bytes.length; i++) {
       bytes[i] = (byte) ((long) tokens[i / width] >> (8 * (i % width)));
@@ -155,7 +155,7 @@ enum TokenForms {
     return concat(raw(4, Arrays.copyOf(header, 256)), raw(width, tokens));
   }
 
-  static byte[] numpy(int version, String type, String shape, byte[] data) {
+  public static byte[] numpy(int version, String type, String shape, byte[] data) {
     String fields = "{'descr': '" + type + "', 'fortran_order': False, 'shape': " + shape + ", }";
     int lengthBytes = version == 1 ? 2 : 4;
     String header = fields + " ".repeat(128 - 9 - lengthBytes - fields.length()) + "\n";
@@ -166,7 +166,7 @@ enum TokenForms {
         data);
   }
 
-  static void datatrove(Path folder, String name, int width, List<int[]> documents)
+  public static void datatrove(Path folder, String name, int width, List<int[]> documents)
       throws IOException {
     int[] all = joined(documents);
     put(folder, name, raw(width, all));
@@ -178,7 +178,7 @@ enum TokenForms {
   }
 
   /** The code of the type is 1 for uint8, 4 for int32, 7 for float32 or 8 for uint16. */
-  static void megatron(Path folder, String prefix, int code, List<int[]> documents)
+  public static void megatron(Path folder, String prefix, int code, List<int[]> documents)
       throws IOException {
     int width = code == 1 ? 1 : code == 8 ? 2 : 4;
     int count = documents.size();

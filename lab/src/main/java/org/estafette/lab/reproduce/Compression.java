@@ -8,7 +8,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
-import org.estafette.format.data.UnreadableDataException;
+import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.lab.experiment.ClaimsExperiment;
 import org.estafette.lab.experiment.Experiment;
 import org.estafette.lab.experiment.ExperimentResult;
@@ -16,7 +16,7 @@ import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.lab.experiment.ExperimentResult.Figure;
 import org.estafette.lab.experiment.ExperimentResult.Table;
 import org.estafette.lab.experiment.compression.CompressionClaims;
-import org.estafette.training.config.MethodKind;
+import org.estafette.training.config.key.MethodKind;
 
 /**
  * Compares codecs: the same GPT, trained by four workers over slow links. The small variant runs

@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import org.estafette.format.data.UnreadableDataException;
+import org.estafette.format.data.file.UnreadableDataException;
 
 /** Simulated machines, with their speeds relative to the fastest. */
 record Crowd(String name, List<Double> speeds) {

@@ -12,7 +12,7 @@ import org.estafette.algorithm.data.ImageDataset;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.device.Devices;
 import org.estafette.format.data.CifarReader;
-import org.estafette.format.data.UnreadableDataException;
+import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.lab.experiment.ClaimsExperiment;
 import org.estafette.lab.experiment.Experiment;
 import org.estafette.lab.experiment.RelayCifar;

@@ -10,7 +10,7 @@ import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.train.Measurement;
 import org.estafette.algorithm.train.Scorer;
-import org.estafette.format.data.UnreadableDataException;
+import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.memory.Float32Vector;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.monitor.RunMonitor;

@@ -7,7 +7,7 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.Settings;
+import org.estafette.training.config.setting.Settings;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.validation.HeldOutBatches;
 

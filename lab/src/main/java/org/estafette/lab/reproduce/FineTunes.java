@@ -21,7 +21,7 @@ import org.estafette.lab.experiment.Experiment.Progress;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
 import org.estafette.platform.Platform;
-import org.estafette.training.config.Settings;
+import org.estafette.training.config.setting.Settings;
 import org.estafette.training.model.BaseSettings;
 import org.estafette.training.run.RunParts;
 import org.jspecify.annotations.Nullable;

@@ -3,7 +3,7 @@ package org.estafette.lab.reproduce;
 import com.typesafe.config.ConfigUtil;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.estafette.format.data.UnreadableDataException;
+import org.estafette.format.data.file.UnreadableDataException;
 
 /**
  * A byte-level GPT on a text, for comparisons in virtual time.

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.estafette.algorithm.data.ReadProgress;
-import org.estafette.format.data.UnreadableDataException;
+import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.lab.experiment.Experiment;
 import org.estafette.memory.Layout;
 import org.estafette.training.config.ConfigReader;

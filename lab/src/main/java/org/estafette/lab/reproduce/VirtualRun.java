@@ -9,7 +9,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import org.estafette.actor.record.BytesPerToken;
 import org.estafette.algorithm.data.ReadProgress;
-import org.estafette.format.data.UnreadableDataException;
+import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.lab.experiment.ExperimentResult.Series;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;

@@ -11,10 +11,10 @@ import org.estafette.algorithm.peer.GraphView;
 import org.estafette.algorithm.peer.PeerMethod;
 import org.estafette.algorithm.peer.PeerPlan;
 import org.estafette.algorithm.peer.PeerPlan.Pace;
+import org.estafette.algorithm.peer.relay.Fill;
+import org.estafette.algorithm.peer.relay.RelayGrad;
+import org.estafette.algorithm.peer.relay.RelaySgd;
 import org.estafette.memory.Precision;
-import org.estafette.methods.peer.relay.Fill;
-import org.estafette.methods.peer.relay.RelayGrad;
-import org.estafette.methods.peer.relay.RelaySgd;
 import org.estafette.testing.LockStep;
 import org.estafette.topology.RelayTree;
 

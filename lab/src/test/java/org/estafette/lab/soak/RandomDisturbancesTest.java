@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.stream.IntStream;
-import org.estafette.training.config.FaultPlanReader;
+import org.estafette.training.config.faultplan.FaultPlanReader;
 import org.junit.jupiter.api.Test;
 
 /** The seed determines the plan, which contains all required faults. */

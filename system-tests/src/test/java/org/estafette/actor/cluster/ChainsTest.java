@@ -34,7 +34,7 @@ import org.estafette.algorithm.stage.StageWork;
 import org.estafette.notice.Notices;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.Settings;
+import org.estafette.training.config.setting.Settings;
 import org.estafette.training.feed.DataUse;
 import org.estafette.training.history.CombinedHistory;
 import org.estafette.training.invitation.Invitations;

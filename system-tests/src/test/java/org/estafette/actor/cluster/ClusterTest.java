@@ -32,7 +32,7 @@ import org.estafette.memory.FlatVector;
 import org.estafette.notice.Notices;
 import org.estafette.training.checkpoint.CheckpointStore;
 import org.estafette.training.config.ConfigReader;
-import org.estafette.training.config.Settings;
+import org.estafette.training.config.setting.Settings;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.record.Metric;
 import org.estafette.training.run.FailingModel;

@@ -20,7 +20,7 @@ import org.estafette.actor.protocol.RunDescription;
 import org.estafette.channel.Endpoint;
 import org.estafette.channel.ProbeResponder;
 import org.estafette.training.config.ConfigReader;
-import org.estafette.training.config.Settings;
+import org.estafette.training.config.setting.Settings;
 import org.estafette.training.files.FileSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

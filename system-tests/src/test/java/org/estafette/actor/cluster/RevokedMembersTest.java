@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.SecuritySection;
+import org.estafette.training.config.section.SecuritySection;
 import org.estafette.training.invitation.GatewayAddress;
 import org.estafette.training.invitation.Invitations;
 import org.estafette.training.invitation.NodeKeys;

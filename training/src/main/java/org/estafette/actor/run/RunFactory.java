@@ -28,7 +28,7 @@ public final class RunFactory implements AutoCloseable {
     try {
       return new RunFactory(
           RunBuilder.open(config.successor(), progress, Notices.asLines(notices)));
-    } catch (org.estafette.format.data.UnreadableDataException e) {
+    } catch (org.estafette.format.data.file.UnreadableDataException e) {
       throw new UnreadableDataException(e);
     }
   }

@@ -1,11 +1,19 @@
 package org.estafette.training.config;
 
-import static org.estafette.training.config.Settings.ROOT;
+import static org.estafette.training.config.setting.Settings.ROOT;
 
 import com.typesafe.config.Config;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.estafette.training.config.key.MethodKind;
+import org.estafette.training.config.reference.FormerDefaults;
+import org.estafette.training.config.reference.Reference;
+import org.estafette.training.config.rule.Tuning;
+import org.estafette.training.config.setting.RenamedKeys;
+import org.estafette.training.config.setting.Setting;
+import org.estafette.training.config.setting.Settings;
+import org.estafette.training.config.setting.Source;
 
 /**
  * Puts new settings over those of a run that has begun, when it is resumed or joined. The run keeps

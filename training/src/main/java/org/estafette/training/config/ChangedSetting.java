@@ -8,6 +8,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.training.config.reference.FormerDefaults;
+import org.estafette.training.config.reference.Reference;
+import org.estafette.training.config.reference.ShortForms;
+import org.estafette.training.config.rule.Tuning;
+import org.estafette.training.config.setting.HoconFile;
+import org.estafette.training.config.setting.RenamedKeys;
+import org.estafette.training.config.setting.Settings;
+import org.estafette.training.config.setting.Source;
 
 /**
  * A setting of a run that differs from the default.

@@ -1,5 +1,7 @@
 package org.estafette.training.config;
 
+import org.estafette.training.config.section.ChannelSection;
+
 /** Chooses the length of Aeron's terms, which is at most {@code channel.term}. */
 public final class ChannelTerm {
   /** The shortest term that is chosen. It fills 10 Gbit/s if a round trip takes 0.4 ms. */

@@ -11,6 +11,15 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.format.chat.VisibleText;
+import org.estafette.training.config.reference.ChosenMethods;
+import org.estafette.training.config.reference.FormerDefaults;
+import org.estafette.training.config.reference.Reference;
+import org.estafette.training.config.reference.UnknownKeyCheck;
+import org.estafette.training.config.rule.Tuning;
+import org.estafette.training.config.setting.HoconFile;
+import org.estafette.training.config.setting.RenamedKeys;
+import org.estafette.training.config.setting.Settings;
+import org.estafette.training.config.setting.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +45,7 @@ public final class ConfigReader {
     return set(pairs, RenamedKeys.ALL);
   }
 
-  static Settings set(Map<String, String> pairs, RenamedKeys renamed) {
+  public static Settings set(Map<String, String> pairs, RenamedKeys renamed) {
     Settings all = Settings.NONE;
     for (Map.Entry<String, String> e : pairs.entrySet()) {
       String key =
@@ -79,7 +88,7 @@ public final class ConfigReader {
     return file(file, RenamedKeys.ALL);
   }
 
-  static Settings file(Path file, RenamedKeys renamed) {
+  public static Settings file(Path file, RenamedKeys renamed) {
     Config own = HoconFile.parse(file, "configuration", "");
     for (String top : own.root().keySet()) {
       if (!top.equals(ROOT) && !top.equals("akka")) {

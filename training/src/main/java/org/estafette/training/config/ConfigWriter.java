@@ -1,6 +1,6 @@
 package org.estafette.training.config;
 
-import static org.estafette.training.config.Settings.ROOT;
+import static org.estafette.training.config.setting.Settings.ROOT;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -13,6 +13,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.estafette.training.config.reference.FormerDefaults;
+import org.estafette.training.config.reference.Reference;
+import org.estafette.training.config.rule.Tuning;
+import org.estafette.training.config.setting.Reason;
+import org.estafette.training.config.setting.RenamedKeys;
+import org.estafette.training.config.setting.Setting;
+import org.estafette.training.config.setting.Settings;
+import org.estafette.training.config.setting.Source;
 
 /** Writes a configuration as HOCON, for the run's folder and for nodes. */
 public final class ConfigWriter {

@@ -9,6 +9,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.training.config.reference.ChosenMethods;
+import org.estafette.training.config.reference.Reference;
+import org.estafette.training.config.reference.UnknownKeyCheck;
+import org.estafette.training.config.setting.DecimalText;
+import org.estafette.training.config.setting.Reason;
+import org.estafette.training.config.setting.RedactedConfig;
+import org.estafette.training.config.setting.Setting;
+import org.estafette.training.config.setting.Settings;
+import org.estafette.training.config.setting.Source;
 
 /** Tells users what the value of a key is, where it came from and why. */
 public final class Explanation {

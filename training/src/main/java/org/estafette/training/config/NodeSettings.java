@@ -7,6 +7,16 @@ import org.estafette.algorithm.method.Scope;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.data.DataFiles;
 import org.estafette.notice.Notice;
+import org.estafette.training.config.key.MethodKind;
+import org.estafette.training.config.key.SectionReader;
+import org.estafette.training.config.reference.ChosenMethods;
+import org.estafette.training.config.reference.DeclaredKeys;
+import org.estafette.training.config.reference.Reference;
+import org.estafette.training.config.reference.ShortForms;
+import org.estafette.training.config.section.ModelSection;
+import org.estafette.training.config.setting.Setting;
+import org.estafette.training.config.setting.Settings;
+import org.estafette.training.config.setting.Source;
 
 /**
  * Applies the {@linkplain Scope scopes} of the keys on a node that joins a run. A setting that the

@@ -6,6 +6,10 @@ import java.util.EnumSet;
 import java.util.Objects;
 import java.util.Set;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.training.config.rule.Known;
+import org.estafette.training.config.rule.Preset;
+import org.estafette.training.config.rule.Situation;
+import org.estafette.training.config.setting.Settings;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +43,7 @@ public record Request(
     return file == null ? of(given) : of(given).withFile(ConfigReader.file(file));
   }
 
-  Request withFile(Settings other) {
+  public Request withFile(Settings other) {
     return new Request(given, other, begun, presets, known, found);
   }
 
@@ -60,7 +64,7 @@ public record Request(
     return Resolver.checked(file == null ? given : given.over(file));
   }
 
-  Request withBegun(Settings run) {
+  public Request withBegun(Settings run) {
     return new Request(given, file, run, presets, known, found);
   }
 

@@ -7,6 +7,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.training.config.reference.ChosenMethods;
+import org.estafette.training.config.reference.FormerDefaults;
+import org.estafette.training.config.reference.Reference;
+import org.estafette.training.config.reference.UnknownKeyCheck;
+import org.estafette.training.config.rule.AllRules;
+import org.estafette.training.config.rule.Tuning;
+import org.estafette.training.config.setting.RenamedKeys;
+import org.estafette.training.config.setting.Secrets;
+import org.estafette.training.config.setting.Settings;
 
 /**
  * Makes the settings of a run from a {@link Request}. What was found in files overrides the command

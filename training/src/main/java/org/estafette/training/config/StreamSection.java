@@ -3,6 +3,7 @@ package org.estafette.training.config;
 import com.typesafe.config.Config;
 import java.util.List;
 import org.estafette.format.data.DataFiles;
+import org.estafette.training.config.setting.Settings;
 
 /**
  * The keys by which text is read in blocks; see docs/pretraining.md.

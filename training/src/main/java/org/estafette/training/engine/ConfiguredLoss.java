@@ -29,10 +29,10 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.Pages;
 import org.estafette.notice.Notice;
-import org.estafette.training.config.MethodChoice;
-import org.estafette.training.config.MethodKind;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.UserClasses;
+import org.estafette.training.config.key.MethodChoice;
+import org.estafette.training.config.key.MethodKind;
+import org.estafette.training.config.key.UserClasses;
 import org.estafette.training.plan.Objective;
 import org.estafette.training.plan.RunPlan;
 

@@ -11,11 +11,11 @@ import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.ModularModel;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceArena;
-import org.estafette.format.data.PredictionTable;
+import org.estafette.format.data.table.PredictionTable;
 import org.estafette.memory.Float32Vector;
 import org.estafette.training.checkpoint.StoredCheckpoint;
-import org.estafette.training.config.Processors;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.section.Processors;
 import org.estafette.training.machine.WorkerDevices;
 import org.estafette.training.model.ConfiguredModel;
 

@@ -2,8 +2,8 @@ package org.estafette.training.exchange;
 
 import java.util.Set;
 import org.estafette.algorithm.outer.OuterProvider;
-import org.estafette.training.config.MethodKind;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.method.ConfiguredMailbox;
 import org.estafette.training.plan.Refinement;
 import org.estafette.training.plan.Round;

@@ -2,7 +2,7 @@ package org.estafette.training.feed;
 
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.Settings;
+import org.estafette.training.config.setting.Settings;
 
 /** Completes the configuration of a new run, once its data is open. */
 @FunctionalInterface

@@ -1,10 +1,10 @@
 package org.estafette.training.feed;
 
-import org.estafette.format.data.StreamedCorpus;
-import org.estafette.format.data.UnreadableDataException;
+import org.estafette.format.data.file.UnreadableDataException;
+import org.estafette.format.data.stream.StreamedCorpus;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.Settings;
 import org.estafette.training.config.StreamSection;
+import org.estafette.training.config.setting.Settings;
 
 /** What the data is opened for. That decides which settings follow from it. */
 public sealed interface DataUse

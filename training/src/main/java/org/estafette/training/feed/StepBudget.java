@@ -14,9 +14,9 @@ import org.estafette.algorithm.model.ProcessModel;
 import org.estafette.algorithm.pace.BatchSize;
 import org.estafette.algorithm.scheduler.Loop;
 import org.estafette.algorithm.server.ServerState;
-import org.estafette.training.config.Epochs;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.Source;
+import org.estafette.training.config.section.Epochs;
+import org.estafette.training.config.setting.Source;
 import org.jspecify.annotations.Nullable;
 
 /**

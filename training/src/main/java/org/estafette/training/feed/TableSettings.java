@@ -13,13 +13,13 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.ReadProgress;
-import org.estafette.format.data.TableColumns;
 import org.estafette.format.data.TableProvider;
-import org.estafette.format.data.UnreadableDataException;
+import org.estafette.format.data.file.UnreadableDataException;
+import org.estafette.format.data.table.TableColumns;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.Settings;
+import org.estafette.training.config.setting.Settings;
 
 /**
  * The columns of a run on tables. A new run settles them once. Being part of the configuration,

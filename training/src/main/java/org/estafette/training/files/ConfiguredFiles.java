@@ -11,18 +11,18 @@ import org.estafette.algorithm.data.DatasetProvider;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.ReadProgress;
-import org.estafette.format.data.CorpusReader;
 import org.estafette.format.data.DataFiles;
-import org.estafette.format.data.HubData;
-import org.estafette.format.data.SplitUse;
 import org.estafette.format.data.ZipExcerpt;
+import org.estafette.format.data.corpus.CorpusReader;
+import org.estafette.format.data.folder.SplitUse;
+import org.estafette.format.data.hub.HubData;
 import org.estafette.format.hub.Hub;
 import org.estafette.format.hub.HubName;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.format.tokenizer.TokenizerFolder;
-import org.estafette.training.config.MethodKind;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.StreamSection;
+import org.estafette.training.config.key.MethodKind;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the parts of a configuration on this disk. It never uses the network. */

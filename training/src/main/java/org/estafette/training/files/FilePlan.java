@@ -9,11 +9,11 @@ import java.util.function.Consumer;
 import org.estafette.algorithm.data.TextOptions;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.data.DataFiles;
-import org.estafette.format.data.DataSetName;
+import org.estafette.format.data.folder.DataSetName;
 import org.estafette.format.hub.HubName;
 import org.estafette.notice.Notice;
-import org.estafette.training.config.DataSection;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.section.DataSection;
 import org.estafette.training.files.ListedPart.Offer;
 import org.jspecify.annotations.Nullable;
 

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 import org.estafette.cache.UserCache;
 import org.estafette.format.data.DataFiles;
-import org.estafette.training.config.MethodKind;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.Settings;
+import org.estafette.training.config.key.MethodKind;
+import org.estafette.training.config.setting.Settings;
 
 /**
  * Keeps the paths of a coordinator from meaning anything on a node that it has invited. Such a node

@@ -3,7 +3,7 @@ package org.estafette.training.files;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.estafette.training.config.DataSection;
+import org.estafette.training.config.section.DataSection;
 
 /** A file or folder to which a run's configuration points. */
 final class Part {

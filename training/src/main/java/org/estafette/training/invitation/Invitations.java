@@ -16,7 +16,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.training.config.Secrets;
+import org.estafette.training.config.setting.Secrets;
 import org.estafette.training.security.ServerCertificate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

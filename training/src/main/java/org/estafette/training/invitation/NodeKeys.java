@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.training.config.SecuritySection;
+import org.estafette.training.config.section.SecuritySection;
 import org.estafette.training.security.KeyFolder;
 import org.estafette.training.security.KeyFolderGenerator;
 import org.estafette.training.security.SecretFiles;

@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.estafette.training.config.GatewaySection;
+import org.estafette.training.config.section.GatewaySection;
 import org.estafette.training.security.SecretFiles;
 import org.jspecify.annotations.Nullable;
 

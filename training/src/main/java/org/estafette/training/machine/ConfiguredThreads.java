@@ -2,7 +2,7 @@ package org.estafette.training.machine;
 
 import org.estafette.kernel.ComputeThreads;
 import org.estafette.platform.Platform;
-import org.estafette.training.config.Processors;
+import org.estafette.training.config.section.Processors;
 
 /** Divides a machine's cores among its workers. */
 public final class ConfiguredThreads {

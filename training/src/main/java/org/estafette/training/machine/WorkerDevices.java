@@ -16,7 +16,7 @@ import org.estafette.device.DeviceUse;
 import org.estafette.device.Devices;
 import org.estafette.kernel.GemmProviders;
 import org.estafette.notice.Notice;
-import org.estafette.training.config.Processors;
+import org.estafette.training.config.section.Processors;
 import org.jspecify.annotations.Nullable;
 
 /**

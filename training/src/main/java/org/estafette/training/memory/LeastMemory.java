@@ -5,7 +5,7 @@ import java.util.Locale;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.memory.Footprint;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.Setting;
+import org.estafette.training.config.setting.Setting;
 import org.estafette.training.machine.EngineChoice;
 import org.estafette.training.machine.WorkerDevices;
 import org.estafette.training.plan.EngineKind;

@@ -1,9 +1,9 @@
 package org.estafette.training.memory;
 
 import java.util.Optional;
-import org.estafette.training.config.ExchangeSection;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.Settings;
+import org.estafette.training.config.section.ExchangeSection;
+import org.estafette.training.config.setting.Settings;
 import org.estafette.training.machine.WorkerChoice;
 import org.estafette.training.model.RunSize;
 import org.estafette.training.plan.EngineKind;

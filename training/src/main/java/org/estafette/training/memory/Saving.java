@@ -4,7 +4,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.Source;
+import org.estafette.training.config.setting.Source;
 import org.estafette.training.machine.WorkerChoice;
 
 /** A way to need less memory. */

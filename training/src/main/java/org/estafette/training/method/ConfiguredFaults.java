@@ -2,8 +2,8 @@ package org.estafette.training.method;
 
 import java.nio.file.Path;
 import org.estafette.fault.FaultPlan;
-import org.estafette.training.config.FaultPlanReader;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.faultplan.FaultPlanReader;
 
 /** The fault plan of a configured run. */
 public final class ConfiguredFaults {

@@ -16,10 +16,10 @@ import org.estafette.topology.advice.Advisor;
 import org.estafette.topology.advice.GraphRequirements;
 import org.estafette.topology.advice.Plan;
 import org.estafette.topology.spectrum.Spectrum;
-import org.estafette.training.config.MethodChoice;
-import org.estafette.training.config.MethodKind;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.TopologySection;
+import org.estafette.training.config.key.MethodChoice;
+import org.estafette.training.config.key.MethodKind;
+import org.estafette.training.config.section.TopologySection;
 
 /**
  * The graph and the mixing weights of a run without a server, and whether training on them

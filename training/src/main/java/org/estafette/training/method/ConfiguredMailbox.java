@@ -5,9 +5,9 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.mailbox.QueueOptions;
 import org.estafette.algorithm.mailbox.UpdateQueue;
 import org.estafette.algorithm.method.StrategyKind;
-import org.estafette.training.config.MethodKind;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.UserClasses;
+import org.estafette.training.config.key.MethodKind;
+import org.estafette.training.config.key.UserClasses;
 
 /** Creates the mailbox that a configuration names: a registered policy, or a user's class. */
 public final class ConfiguredMailbox {

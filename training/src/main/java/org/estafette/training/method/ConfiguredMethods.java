@@ -26,14 +26,14 @@ import org.estafette.algorithm.train.RoundStages;
 import org.estafette.algorithm.train.ScaledRate;
 import org.estafette.algorithm.train.TrainerOptions;
 import org.estafette.memory.Precision;
-import org.estafette.training.config.InnerSection;
-import org.estafette.training.config.LocalStepsSection;
-import org.estafette.training.config.MethodChoice;
-import org.estafette.training.config.MethodKind;
-import org.estafette.training.config.OuterSection;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.ScheduleSection;
-import org.estafette.training.config.UserClasses;
+import org.estafette.training.config.key.MethodChoice;
+import org.estafette.training.config.key.MethodKind;
+import org.estafette.training.config.key.UserClasses;
+import org.estafette.training.config.section.InnerSection;
+import org.estafette.training.config.section.LocalStepsSection;
+import org.estafette.training.config.section.OuterSection;
+import org.estafette.training.config.section.ScheduleSection;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the methods that a configuration names. */

@@ -21,8 +21,8 @@ import org.estafette.memory.Layout;
 import org.estafette.topology.DoubleTrees;
 import org.estafette.topology.RelayTree;
 import org.estafette.topology.advice.GraphRequirements;
-import org.estafette.training.config.MethodKind;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.key.MethodKind;
 
 /** Creates the parts of a worker without a server from the configuration. */
 public final class ConfiguredPeers {

@@ -27,9 +27,9 @@ import org.estafette.format.model.UntrainedTokens;
 import org.estafette.format.tokenizer.TokenizerFolder;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
-import org.estafette.training.config.ModelSection;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.Settings;
+import org.estafette.training.config.section.ModelSection;
+import org.estafette.training.config.setting.Settings;
 
 /**
  * Settles what a new run's adapter trains outside the blocks: the rows of tokens, the token table

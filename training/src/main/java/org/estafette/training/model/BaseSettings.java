@@ -17,9 +17,9 @@ import org.estafette.format.model.ModelFolder;
 import org.estafette.format.model.StoredAdapter;
 import org.estafette.format.tokenizer.HubTokenizer;
 import org.estafette.platform.Platform;
-import org.estafette.training.config.ModelSection;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.Settings;
+import org.estafette.training.config.section.ModelSection;
+import org.estafette.training.config.setting.Settings;
 
 /**
  * The settings that tie a run to the model it starts from. Being part of the configuration, they

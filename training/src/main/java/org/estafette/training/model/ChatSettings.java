@@ -7,15 +7,15 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.answer.AnswerParser;
 import org.estafette.format.chat.ChatSurvey;
-import org.estafette.format.data.ChatData;
 import org.estafette.format.data.TextProvider;
-import org.estafette.format.data.UnreadableDataException;
+import org.estafette.format.data.chat.ChatData;
+import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.format.model.ModelArchitecture;
 import org.estafette.notice.Notice;
-import org.estafette.training.config.EvaluationSection;
-import org.estafette.training.config.MethodKind;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.Settings;
+import org.estafette.training.config.key.MethodKind;
+import org.estafette.training.config.section.EvaluationSection;
+import org.estafette.training.config.setting.Settings;
 
 /**
  * The settings that a new run takes from its chats. Being part of the configuration, they reach

@@ -33,9 +33,9 @@ import org.estafette.memory.Layout;
 import org.estafette.memory.StoredWeights;
 import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
-import org.estafette.training.config.MethodKind;
-import org.estafette.training.config.ModelSection;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.key.MethodKind;
+import org.estafette.training.config.section.ModelSection;
 import org.estafette.training.feed.TableSettings;
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package org.estafette.training.model;
 
 import java.io.IOException;
-import org.estafette.training.config.Known;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.Settings;
-import org.estafette.training.config.Source;
+import org.estafette.training.config.rule.Known;
+import org.estafette.training.config.setting.Settings;
+import org.estafette.training.config.setting.Source;
 
 /** Looks at a run's model and data, and adds what it finds to the request. */
 public final class FoundSettings {

@@ -23,8 +23,8 @@ import org.estafette.format.model.ModelArchitecture;
 import org.estafette.memory.HiddenWeights;
 import org.estafette.memory.TensorSpec;
 import org.estafette.notice.Notice;
-import org.estafette.training.config.ModelSection;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.section.ModelSection;
 import org.jspecify.annotations.Nullable;
 
 /**

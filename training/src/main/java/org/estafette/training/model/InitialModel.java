@@ -31,8 +31,8 @@ import org.estafette.format.tokenizer.HubTokenizer;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
-import org.estafette.training.config.ModelSection;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.section.ModelSection;
 import org.jspecify.annotations.Nullable;
 
 /** A run's initial parameters: a file, optionally with a config.json next to it, or a folder. */

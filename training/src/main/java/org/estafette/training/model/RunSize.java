@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.estafette.algorithm.model.lora.LoraConfig;
 import org.estafette.kernel.WeightFormat;
-import org.estafette.training.config.ModelSection;
+import org.estafette.training.config.section.ModelSection;
 
 /**
  * The settings that decide how much memory a run needs on a machine.

@@ -7,13 +7,13 @@ import java.util.Optional;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.tokenizer.ChatTurns;
-import org.estafette.format.data.ChatData;
-import org.estafette.format.data.UnreadableDataException;
+import org.estafette.format.data.chat.ChatData;
+import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.format.tokenizer.ChatTokenizer;
 import org.estafette.format.tokenizer.TokenizerFolder;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.Settings;
+import org.estafette.training.config.setting.Settings;
 import org.jspecify.annotations.Nullable;
 
 /** Has a run's model asked in the form that it was trained on, unless the user names a template. */

@@ -4,8 +4,8 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
-import org.estafette.training.config.MethodKind;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.key.MethodKind;
 
 /**
  * Advice at the start of a run about defaults that deserve a deliberate choice, following "A Field

@@ -15,8 +15,8 @@ import static org.estafette.training.plan.Question.ENGINE;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.estafette.training.config.Processors;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.section.Processors;
 
 /** Who computes a step. */
 @SuppressWarnings("ImmutableEnumChecker") // Terms are immutable.

@@ -2,8 +2,8 @@ package org.estafette.training.plan;
 
 import java.util.HashSet;
 import java.util.Set;
-import org.estafette.training.config.MethodChoice;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.key.MethodChoice;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -6,11 +6,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.estafette.algorithm.loss.Dpo;
 import org.estafette.algorithm.privacy.PrivacyAccountant;
-import org.estafette.training.config.CoreSection;
-import org.estafette.training.config.PrivacySection;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.StagesSection;
 import org.estafette.training.config.StreamSection;
+import org.estafette.training.config.section.CoreSection;
+import org.estafette.training.config.section.PrivacySection;
+import org.estafette.training.config.section.StagesSection;
 
 /** What single choices ask of their values, of the data and of the model. */
 final class Limits {

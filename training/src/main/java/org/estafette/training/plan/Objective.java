@@ -8,9 +8,9 @@ import static org.estafette.training.plan.Capability.WHOLE_PASSES;
 import static org.estafette.training.plan.Question.OBJECTIVE;
 
 import org.estafette.algorithm.loss.CrossEntropy;
-import org.estafette.training.config.MethodChoice;
-import org.estafette.training.config.MethodKind;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.key.MethodChoice;
+import org.estafette.training.config.key.MethodKind;
 
 /** What is minimised. */
 @SuppressWarnings("ImmutableEnumChecker") // Terms are immutable.

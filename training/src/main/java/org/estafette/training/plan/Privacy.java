@@ -10,8 +10,8 @@ import static org.estafette.training.plan.Question.PRIVACY;
 
 import java.util.EnumSet;
 import java.util.Set;
-import org.estafette.training.config.PrivacySection;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.section.PrivacySection;
 
 /** What workers keep to themselves. A run may take several of these measures. */
 @SuppressWarnings("ImmutableEnumChecker") // Terms are immutable.

@@ -23,10 +23,10 @@ import java.util.stream.Stream;
 import org.estafette.algorithm.data.Curriculum;
 import org.estafette.algorithm.train.EstimatedGradients;
 import org.estafette.algorithm.train.InnerOptimizer;
-import org.estafette.training.config.ExchangeSection;
-import org.estafette.training.config.MethodKind;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.StreamSection;
+import org.estafette.training.config.key.MethodKind;
+import org.estafette.training.config.section.ExchangeSection;
 import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.method.ConfiguredPeers;
 

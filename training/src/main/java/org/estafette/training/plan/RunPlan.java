@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.estafette.training.config.MethodChoice;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.key.MethodChoice;
 
 /**
  * What kind of run this is: one choice for each {@link Question}, and all of them go together. Only

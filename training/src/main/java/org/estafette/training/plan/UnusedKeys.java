@@ -15,10 +15,10 @@ import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Topic;
 import org.estafette.training.config.ConfigReader;
-import org.estafette.training.config.DeclaredKeys;
-import org.estafette.training.config.MethodKind;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.Setting;
+import org.estafette.training.config.key.MethodKind;
+import org.estafette.training.config.reference.DeclaredKeys;
+import org.estafette.training.config.setting.Setting;
 import org.estafette.training.method.ConfiguredPeers;
 
 /**

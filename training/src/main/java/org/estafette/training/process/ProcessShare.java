@@ -8,7 +8,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.estafette.device.Devices;
-import org.estafette.training.config.Processors;
+import org.estafette.training.config.section.Processors;
 
 /**
  * The cores and GPUs that a node's training processes get.

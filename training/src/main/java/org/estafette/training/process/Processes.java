@@ -16,7 +16,7 @@ import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.platform.Platform;
-import org.estafette.training.config.Secrets;
+import org.estafette.training.config.setting.Secrets;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

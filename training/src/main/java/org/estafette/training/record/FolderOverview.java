@@ -19,7 +19,7 @@ import org.estafette.actor.record.Summary;
 import org.estafette.actor.record.TaskScore;
 import org.estafette.training.config.ChangedSetting;
 import org.estafette.training.config.ConfigReader;
-import org.estafette.training.config.WholeNumber;
+import org.estafette.training.config.setting.WholeNumber;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -6,7 +6,7 @@ import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerWorker;
 import org.estafette.memory.Float32Vector;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.UserClasses;
+import org.estafette.training.config.key.UserClasses;
 import org.estafette.training.exchange.CentralExchange;
 import org.estafette.training.method.ConfiguredMethods;
 import org.jspecify.annotations.Nullable;

@@ -12,7 +12,7 @@ import org.estafette.algorithm.model.TextGenerator.Prompt;
 import org.estafette.format.answer.AnswerParser;
 import org.estafette.format.answer.ParsedAnswer;
 import org.estafette.format.chat.Question;
-import org.estafette.training.config.EvaluationSection;
+import org.estafette.training.config.section.EvaluationSection;
 
 /**
  * Has a model answer questions with its likeliest tokens. An answer that needs more room is

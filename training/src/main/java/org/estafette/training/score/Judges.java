@@ -7,7 +7,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import org.estafette.format.answer.AnswerParser;
 import org.estafette.format.chat.Question;
-import org.estafette.training.config.EvaluationSection;
+import org.estafette.training.config.section.EvaluationSection;
 
 /** Makes the judge for a score's name. */
 record Judges(ToolCalls calls, Set<String> columns, RewardProcess process) {

@@ -18,7 +18,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.channel.FrameKey;
-import org.estafette.training.config.SecuritySection;
+import org.estafette.training.config.section.SecuritySection;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.estafette.algorithm.search.Prior;
 import org.estafette.algorithm.search.RandomSearch;
-import org.estafette.training.config.DeclaredKeys;
+import org.estafette.training.config.reference.DeclaredKeys;
 
 /** Numbers, durations or sizes between two ends. */
 record Interval(String key, Prior prior, Unit unit) implements KeyRange {

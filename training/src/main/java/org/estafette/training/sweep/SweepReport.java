@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.estafette.format.data.PredictionTable;
+import org.estafette.format.data.table.PredictionTable;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.text.Json;
 

@@ -4,7 +4,7 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
-import org.estafette.training.config.WholeNumber;
+import org.estafette.training.config.setting.WholeNumber;
 import org.jspecify.annotations.Nullable;
 
 /** What the ends of an interval measure. */

@@ -3,8 +3,8 @@ package org.estafette.training.transport;
 import java.nio.file.Path;
 import org.estafette.channel.ChannelConfig;
 import org.estafette.channel.FrameKey;
-import org.estafette.training.config.ChannelSection;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.section.ChannelSection;
 import org.estafette.training.security.KeyFolder;
 import org.estafette.training.wire.UpdateCodec;
 

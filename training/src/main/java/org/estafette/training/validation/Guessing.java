@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.estafette.actor.record.FindingKind;
 import org.estafette.actor.record.Verdict;
 import org.estafette.algorithm.data.ExampleDataset;
-import org.estafette.training.config.ModelSection;
+import org.estafette.training.config.section.ModelSection;
 import org.estafette.training.model.BaseSettings;
 import org.estafette.training.plan.Objective;
 import org.estafette.training.run.RunParts;

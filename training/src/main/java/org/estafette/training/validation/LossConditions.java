@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.train.Measurement;
-import org.estafette.training.config.MethodChoice;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.key.MethodChoice;
 import org.estafette.training.plan.Objective;
 import org.estafette.training.run.RunParts;
 

@@ -1,7 +1,7 @@
 package org.estafette.training.validation;
 
-import org.estafette.training.config.EvaluationSection;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.section.EvaluationSection;
 import org.estafette.training.monitor.ValidationWork;
 import org.estafette.training.run.RunParts;
 

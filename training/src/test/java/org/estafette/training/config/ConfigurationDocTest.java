@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeSet;
+import org.estafette.training.config.reference.ConfigurationDoc;
 import org.junit.jupiter.api.Test;
 
 final class ConfigurationDocTest {

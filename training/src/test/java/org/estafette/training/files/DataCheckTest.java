@@ -25,7 +25,7 @@ import org.estafette.platform.Sha256;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.ConfigWriter;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.Settings;
+import org.estafette.training.config.setting.Settings;
 import org.estafette.training.feed.DataUse;
 import org.estafette.training.files.DataCheck.Occasion;
 import org.estafette.training.files.PieceDigests.Range;

@@ -15,7 +15,7 @@ import org.estafette.format.hub.LocalHub;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.ConfigWriter;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.Settings;
+import org.estafette.training.config.setting.Settings;
 import org.estafette.training.feed.Datasets;
 import org.estafette.training.model.BaseSettings;
 import org.junit.jupiter.api.BeforeEach;

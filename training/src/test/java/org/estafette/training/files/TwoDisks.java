@@ -19,9 +19,9 @@ import org.estafette.format.download.Retries;
 import org.estafette.notice.Notices;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.ConfigWriter;
-import org.estafette.training.config.DataSection;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.Settings;
+import org.estafette.training.config.section.DataSection;
+import org.estafette.training.config.setting.Settings;
 import org.estafette.training.feed.RunData;
 
 /** A coordinator's disk in the folder {@code a}, and a node's in {@code b}, with the same paths. */

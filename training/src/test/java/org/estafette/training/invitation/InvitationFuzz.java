@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.training.config.Secrets;
+import org.estafette.training.config.setting.Secrets;
 
 /**
  * Invitations: refused without being quoted, or read into one that can be written, hidden and

@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.training.config.SecuritySection;
+import org.estafette.training.config.section.SecuritySection;
 import org.estafette.training.security.KeyFolder;
 import org.estafette.training.security.KeyFolderGenerator;
 import org.junit.jupiter.api.BeforeEach;

@@ -14,7 +14,7 @@ import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
 import org.estafette.platform.Gpu;
 import org.estafette.training.config.ConfigReader;
-import org.estafette.training.config.Processors;
+import org.estafette.training.config.section.Processors;
 import org.junit.jupiter.api.Test;
 
 class WorkerDevicesTest {

@@ -17,7 +17,7 @@ import org.estafette.format.model.PretrainedModelsTest;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.ConfigWriter;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.Settings;
+import org.estafette.training.config.setting.Settings;
 import org.estafette.training.machine.DeviceCosts;
 import org.estafette.training.machine.WorkerChoice;
 import org.estafette.training.memory.MemoryEstimate;

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
-import org.estafette.training.config.MethodKind;
+import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.record.Metric;
 import org.estafette.training.run.RunParts;

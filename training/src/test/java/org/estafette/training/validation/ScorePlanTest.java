@@ -2,7 +2,7 @@ package org.estafette.training.validation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.estafette.training.config.EvaluationSection;
+import org.estafette.training.config.section.EvaluationSection;
 import org.junit.jupiter.api.Test;
 
 final class ScorePlanTest {

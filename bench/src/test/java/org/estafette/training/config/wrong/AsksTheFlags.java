@@ -1,8 +1,8 @@
 package org.estafette.training.config.wrong;
 
 import java.util.List;
-import org.estafette.training.config.FeatureSections;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.section.FeatureSections;
 
 /** Reads the sections of features instead of asking the plan. */
 final class AsksTheFlags {

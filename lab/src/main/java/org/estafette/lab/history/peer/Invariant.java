@@ -1,6 +1,6 @@
 package org.estafette.lab.history.peer;
 
-import org.estafette.methods.peer.relay.Fill;
+import org.estafette.algorithm.peer.relay.Fill;
 
 /** A property that a method maintains across all workers, however it is implemented. */
 public sealed interface Invariant {

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.peer.relay.Fill;
 import org.estafette.history.Violation.Guarantee;
 import org.estafette.memory.FlatVector;
-import org.estafette.methods.peer.relay.Fill;
 import org.jspecify.annotations.Nullable;
 
 /**

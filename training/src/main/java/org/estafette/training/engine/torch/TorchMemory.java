@@ -15,7 +15,7 @@ import org.estafette.memory.TensorSpec;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Topic;
 import org.estafette.platform.Platform;
-import org.estafette.training.config.EvaluationSection;
+import org.estafette.training.config.section.EvaluationSection;
 import org.estafette.training.engine.Engine;
 import org.estafette.training.model.ConfiguredModel;
 

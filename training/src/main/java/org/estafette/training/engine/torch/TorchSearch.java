@@ -14,7 +14,7 @@ import org.estafette.device.ComputePrecision;
 import org.estafette.notice.Notice;
 import org.estafette.platform.Gpu;
 import org.estafette.training.config.PlainCause;
-import org.estafette.training.config.Processors;
+import org.estafette.training.config.section.Processors;
 import org.estafette.training.machine.EngineChoice;
 import org.estafette.training.machine.WorkerDevices;
 import org.estafette.training.process.ProcessFailure;

@@ -5,8 +5,8 @@ import org.estafette.algorithm.data.Routing;
 import org.estafette.algorithm.path.PathShape;
 import org.estafette.algorithm.path.Router;
 import org.estafette.algorithm.path.RouterFit;
-import org.estafette.training.config.PathsSection;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.section.PathsSection;
 import org.estafette.training.feed.SettledData;
 
 /** Divides a run's data among its paths. */

@@ -11,14 +11,14 @@ import org.estafette.algorithm.privacy.MaskingWorker;
 import org.estafette.algorithm.privacy.PrivateMean;
 import org.estafette.algorithm.random.KeyedNoise;
 import org.estafette.algorithm.robust.Aggregation;
-import org.estafette.algorithm.server.PersonalWorker;
 import org.estafette.algorithm.server.RoundCoordinator;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerWorker;
+import org.estafette.algorithm.server.partial.PersonalWorker;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
-import org.estafette.training.config.PrivacySection;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.section.PrivacySection;
 import org.estafette.training.plan.Privacy;
 import org.estafette.training.plan.RunPlan;
 

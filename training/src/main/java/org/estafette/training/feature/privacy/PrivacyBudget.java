@@ -7,8 +7,8 @@ import org.estafette.actor.record.PrivacySpent;
 import org.estafette.algorithm.privacy.PrivacyAccount;
 import org.estafette.algorithm.privacy.PrivacyAccount.Rounds;
 import org.estafette.algorithm.privacy.PrivateMean;
-import org.estafette.training.config.PrivacySection;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.section.PrivacySection;
 import org.jspecify.annotations.Nullable;
 
 /** A run's budget of differential privacy: what is spent, and the noise for what remains. */

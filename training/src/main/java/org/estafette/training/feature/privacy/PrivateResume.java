@@ -8,8 +8,8 @@ import java.util.Locale;
 import java.util.Map;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.privacy.PrivacyAccount;
-import org.estafette.training.config.PrivacySection;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.section.PrivacySection;
 import org.estafette.training.record.RunFolder;
 
 /** Refuses a resume after which the ε that a run reports would not be true. */

@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.notice.Notice;
-import org.estafette.training.config.RegionsSection;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.section.RegionsSection;
 
 /** Says which region a worker belongs to, and which regions a machine serves. */
 public final class RegionPlacement {

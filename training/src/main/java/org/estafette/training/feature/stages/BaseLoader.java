@@ -15,8 +15,8 @@ import org.estafette.memory.Layout;
 import org.estafette.memory.StoredWeights;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
-import org.estafette.training.config.ModelSection;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.section.ModelSection;
 import org.estafette.training.model.InitialModel;
 import org.jspecify.annotations.Nullable;
 

@@ -7,7 +7,7 @@ import org.estafette.algorithm.stage.ChainPlan;
 import org.estafette.algorithm.stage.EightBits;
 import org.estafette.algorithm.stage.LayerPlacement.Chain;
 import org.estafette.algorithm.stage.LayerPlacement.Share;
-import org.estafette.training.config.StagesSection.Activations;
+import org.estafette.training.config.section.StagesSection.Activations;
 
 /** Chooses the format in which activations cross each boundary of a chain. */
 public final class Boundaries {

@@ -13,7 +13,7 @@ import org.estafette.simulation.Link;
 import org.estafette.simulation.Links;
 import org.estafette.simulation.VirtualChain;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.SimulatedStagesSection;
+import org.estafette.training.config.section.SimulatedStagesSection;
 
 /**
  * The simulated machines of one worker's chain. They are hosts with numbers from 1, and have all

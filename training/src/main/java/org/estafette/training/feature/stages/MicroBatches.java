@@ -8,7 +8,7 @@ import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.StagesSection;
+import org.estafette.training.config.section.StagesSection;
 
 /**
  * How a step is cut for a chain. The step keeps its samples, so a chain learns what one machine

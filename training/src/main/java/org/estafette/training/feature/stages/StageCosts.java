@@ -23,7 +23,7 @@ import org.estafette.memory.Footprint.Place;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.StagesSection.Activations;
+import org.estafette.training.config.section.StagesSection.Activations;
 import org.estafette.training.machine.DeviceCosts;
 import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.model.ConfiguredModel;

@@ -1,0 +1,401 @@
+package org.estafette.algorithm.server.encoding;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.SequencedMap;
+import org.estafette.algorithm.Assignment;
+import org.estafette.algorithm.Decision;
+import org.estafette.algorithm.Effects;
+import org.estafette.algorithm.Event;
+import org.estafette.algorithm.ForwardingEffects;
+import org.estafette.algorithm.GlobalModel;
+import org.estafette.algorithm.Header;
+import org.estafette.algorithm.Message;
+import org.estafette.algorithm.Outcome;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.PseudoGradient;
+import org.estafette.algorithm.Pull;
+import org.estafette.algorithm.PushFormat;
+import org.estafette.algorithm.Refusal;
+import org.estafette.algorithm.codec.EncodedVector;
+import org.estafette.algorithm.codec.PushEncoder;
+import org.estafette.algorithm.codec.PushReturn;
+import org.estafette.algorithm.codec.SentPush;
+import org.estafette.algorithm.server.ForwardingWorker;
+import org.estafette.algorithm.server.InitialParameters;
+import org.estafette.algorithm.server.PlannedLink;
+import org.estafette.algorithm.server.ServerWorker;
+import org.estafette.algorithm.server.WorkerState;
+import org.estafette.memory.FlatVector;
+import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Lease;
+import org.estafette.memory.Pages;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Wraps any worker and encodes its pushes when they are sent. The codec learns what became of each
+ * push as far as the server's answers tell. Answers that are differences become whole parameters
+ * here (see {@link EncodingServer}).
+ */
+public final class EncodingWorker extends ForwardingWorker {
+  private static final String UNANSWERED = "unanswered-";
+  private static final String RECEIVED = "received-";
+
+  /** Stands for a step whose time is not known yet. */
+  private static final double STEP_SECONDS = 1;
+
+  private final PushEncoder encoder;
+  private final double stepAhead;
+  private final boolean mayOverlap;
+
+  /** The parameters that encoded answers build on; null if answers are not encoded. */
+  private final @Nullable LastAnswer received;
+
+  private final @Nullable InitialParameters initial;
+
+  /** The pull whose answer will tell the speed of the link; null if there is none. */
+  private @Nullable Pull measuring;
+
+  private int incarnation;
+
+  /** The parameters of the last answer received, from which the server may send differences. */
+  private static final class LastAnswer {
+    private @Nullable Lease parameters;
+    private boolean kept;
+    private long generation;
+    private long answer;
+
+    /** Sets whether to keep answers: the server encodes them only while pushes are encoded. */
+    void keep(boolean encoded) {
+      kept = encoded;
+      if (!encoded) {
+        drop();
+      }
+    }
+
+    void drop() {
+      if (parameters != null) {
+        parameters.close();
+        parameters = null;
+      }
+    }
+
+    /** Retains the lease: nobody changes an answer once it is complete. */
+    void set(Lease x, long sequence, long ofGeneration) {
+      if (kept) {
+        drop();
+        parameters = x.retain();
+      }
+      answer = sequence;
+      generation = ofGeneration;
+    }
+
+    /** Turns an encoded answer into whole parameters; returns the reason if that is impossible. */
+    @Nullable String complete(GlobalModel model, @Nullable InitialParameters initial) {
+      Header h = model.header();
+      if (h.generation() < generation) {
+        return "epoch=" + h.generation() + " (expected >= " + generation + ")";
+      }
+      Float32Vector start =
+          model.base() == InitialParameters.BASE && initial != null
+              ? initial.values().orElse(null)
+              : null;
+      if (start != null) {
+        model.parameters().vector().axpy(1, start);
+        Pages.release(start);
+      } else if (model.base() != 0) {
+        if (model.base() != answer || parameters == null) {
+          return String.format(
+              Locale.ROOT,
+              "difference from answer %d (expected %s)",
+              model.base(),
+              parameters == null ? "none" : answer + ", the last");
+        }
+        model.parameters().vector().axpy(1, parameters.vector());
+      }
+      set(model.parameters(), h.sequence(), h.generation());
+      return null;
+    }
+  }
+
+  /**
+   * Wraps a worker.
+   *
+   * @param encoder used by this worker only; the worker's next incarnation may take it over
+   */
+  public EncodingWorker(ServerWorker worker, PushEncoder encoder) {
+    this(worker, encoder, 1);
+  }
+
+  /**
+   * Wraps a worker that starts its rounds from x − γe. Its unsent error e estimates the mean error
+   * of all workers but includes its own noise, so with several workers γ below 1 is the better
+   * estimate.
+   *
+   * @param stepAhead γ, from 0 to 1
+   */
+  public EncodingWorker(ServerWorker worker, PushEncoder encoder, double stepAhead) {
+    this(worker, encoder, stepAhead, null, true);
+  }
+
+  /**
+   * The same for a worker that offers the initial parameters if its link is slow.
+   *
+   * @param initial null if it cannot compute them
+   * @param mayOverlap false if its machine has no memory for overlapped rounds
+   */
+  public EncodingWorker(
+      ServerWorker worker,
+      PushEncoder encoder,
+      double stepAhead,
+      @Nullable InitialParameters initial,
+      boolean mayOverlap) {
+    super(worker);
+    this.mayOverlap = mayOverlap;
+    this.initial = initial;
+    this.stepAhead = stepAhead;
+    this.encoder = encoder;
+    this.received = encoder.readsAnswers() ? new LastAnswer() : null;
+  }
+
+  @Override
+  public void on(Event event, Effects effects) {
+    if (event instanceof Event.Received e && e.message() instanceof GlobalModel model) {
+      Pull pull = measuring;
+      if (pull != null && model.answers() == pull.header().sequence()) {
+        measuring = null;
+        if (model.base() == InitialParameters.BASE && isFast(pull)) {
+          // Exact parameters cost little on this link.
+          model.discard();
+          effects.send(PeerId.SERVER, withCodecs(pull));
+          return;
+        }
+      }
+      String problem = received == null ? null : received.complete(model, initial);
+      if (problem != null) {
+        // The worker asks again after its timeout and then receives whole parameters.
+        effects.decided(new Decision.Refused(model.header(), Refusal.UNKNOWN_VERSION, problem));
+        model.discard();
+        return;
+      }
+      answered(model);
+    }
+    super.on(
+        event instanceof Event.RoundTrained e ? encodable(e) : event, new EncodingEffects(effects));
+    encoder.idle(); // The push is in flight and the next round has begun.
+  }
+
+  /** Whether whole parameters are known to arrive within the time of a step. */
+  private boolean isFast(Pull pull) {
+    double step = Double.isNaN(pull.secondsPerStep()) ? STEP_SECONDS : pull.secondsPerStep();
+    return Float.BYTES * encoder.length() / encoder.bytesPerSecond() <= step;
+  }
+
+  /** A link that has not been measured counts as slow until the answer has measured it. */
+  private Pull offering(Pull pull) {
+    measuring = null;
+    String offer = initial == null || isFast(pull) ? null : initial.offer().orElse(null);
+    if (offer == null) {
+      return withCodecs(pull);
+    }
+    measuring = Double.isNaN(encoder.bytesPerSecond()) ? pull : null;
+    return withCodecs(pull, offer);
+  }
+
+  private Pull withCodecs(Pull pull, String... more) {
+    List<String> codecs = new ArrayList<>(List.of(encoder.encoding().toString()));
+    codecs.addAll(PlannedLink.offers(encoder.adapts(), mayOverlap));
+    codecs.addAll(List.of(more));
+    return new Pull(pull.header(), pull.secondsPerStep(), pull.diverged(), codecs);
+  }
+
+  /**
+   * Puts Δ in a lease that also holds the encoded bytes, so that a repeated push sends the same
+   * bytes.
+   */
+  private Event encodable(Event.RoundTrained e) {
+    Assignment round = super.state().current();
+    PushFormat format = round == null ? null : round.format();
+    encoder.round(format == null ? e.round() : format.turn(), e.seconds());
+    encoder.bits(format == null ? 0 : format.bits());
+    encoder.step(e.seconds() / Math.max(1, e.result().steps()), e.overlaps());
+    return new Event.RoundTrained(
+        e.round(), e.result(), e.seconds(), new EncodedVector(e.delta()), e.overlaps(), e.at());
+  }
+
+  private final class EncodingEffects extends ForwardingEffects {
+    private final Effects driver;
+
+    EncodingEffects(Effects driver) {
+      super(driver);
+      this.driver = driver;
+    }
+
+    @Override
+    public void loadShared(Lease parameters) {
+      if (encoder.memory().isEmpty()) {
+        driver.loadShared(parameters);
+      } else {
+        load(parameters.vector());
+      }
+    }
+
+    /** Includes the codec's unsent error in the round's initial parameters. */
+    @Override
+    public void load(FlatVector parameters) {
+      if (encoder.memory().isEmpty()) {
+        super.load(parameters);
+        return;
+      }
+      Lease start = lease();
+      start.vector().copyFrom(parameters);
+      encoder.stepAhead(start.vector(), stepAhead);
+      driver.loadShared(start);
+      start.close();
+    }
+
+    @Override
+    public void send(PeerId to, Message message) {
+      incarnation = message.header().incarnation();
+      if (message instanceof Pull pull && pull.diverged()) {
+        encoder.forget();
+      }
+      super.send(
+          to,
+          switch (message) {
+            case PseudoGradient push -> encoded(push);
+            case Pull pull when received != null -> {
+              received.keep(true);
+              yield offering(pull);
+            }
+            default -> message;
+          });
+    }
+  }
+
+  private PseudoGradient encoded(PseudoGradient push) {
+    Header h = push.header();
+    boolean own = push.delta() instanceof EncodedVector;
+    EncodedVector delta = own ? (EncodedVector) push.delta() : new EncodedVector(push.delta());
+    EncodedVector.Payload kept =
+        encoder.encode(delta, h.sender().slot(), h.incarnation(), h.sequence());
+    if (kept != null) {
+      encoder.sent(new SentPush(h.incarnation(), h.generation(), h.sequence(), kept, null));
+    }
+    if (received != null) {
+      received.keep(EncodedVector.payload(delta) != null);
+    }
+    return own ? push : new PseudoGradient(h, delta, push.report());
+  }
+
+  /**
+   * Reports outcomes to the codec. Only the first answer to a push counts; later ones repeat it.
+   * The answer to a pull says which pushes of the worker the server has, or found in a checkpoint.
+   */
+  private void answered(GlobalModel model) {
+    long generation = model.header().generation();
+    Iterator<SentPush> pushes = encoder.unanswered().iterator();
+    while (pushes.hasNext()) {
+      SentPush push = pushes.next();
+      boolean sameSession = push.generation() == generation && push.incarnation() == incarnation;
+      if (generation < push.generation() || (sameSession && model.answers() < push.sequence())) {
+        return; // An answer to an earlier message, or from a former server.
+      }
+      if (sameSession && model.answers() == push.sequence()) {
+        if (model.outcome() instanceof Outcome.Refused r && mustNotComeAgain(r.reason())) {
+          encoder.forget();
+          return;
+        }
+        pushes.remove();
+        if (applied(push, model.outcome())) {
+          encoder.applied(push);
+        } else {
+          encoder.returned(push, PushReturn.REFUSED);
+        }
+        continue;
+      }
+      pushes.remove();
+      if (model.outcome() instanceof Outcome.Welcome w
+          && w.includes(push.incarnation(), push.sequence())) {
+        encoder.applied(push);
+      } else {
+        encoder.returned(push, sameSession ? PushReturn.SUPERSEDED : PushReturn.LOST);
+      }
+    }
+  }
+
+  /** Rounds in quarantine would pile up in the error, and an expired one would come later still. */
+  private static boolean mustNotComeAgain(Refusal reason) {
+    return reason.badContent() || reason == Refusal.QUARANTINED || reason == Refusal.EXPIRED;
+  }
+
+  private static boolean applied(SentPush push, Outcome outcome) {
+    return switch (outcome) {
+      case Outcome.Applied a -> true;
+      case Outcome.Refused r -> r.reason() == Refusal.DUPLICATE; // The original push was applied.
+      case Outcome.Welcome w -> w.includes(push.incarnation(), push.sequence());
+    };
+  }
+
+  @Override
+  public WorkerState state() {
+    SequencedMap<String, FlatVector> codec = new LinkedHashMap<>(encoder.memory());
+    for (SentPush push : encoder.unanswered()) {
+      codec.put(
+          UNANSWERED + push.sequence() + "@" + push.generation() + "@" + push.incarnation(),
+          encoder.vector(push));
+    }
+    if (received != null && received.parameters != null) {
+      codec.put(
+          RECEIVED + received.answer + "@" + received.generation, received.parameters.vector());
+    }
+    WorkerState wrapped = super.state();
+    codec.putAll(wrapped.codec());
+    return wrapped.with(codec);
+  }
+
+  @Override
+  public void restore(WorkerState state) {
+    super.restore(state);
+    incarnation = state.incarnation();
+    encoder.restore(state.codec());
+    state
+        .codec()
+        .forEach((name, saved) -> {
+          String[] parts = name.split("[-@]");
+          if (name.startsWith(UNANSWERED)) {
+            encoder
+                .unanswered()
+                .add(
+                    new SentPush(
+                        Integer.parseInt(parts[3]),
+                        Long.parseLong(parts[2]),
+                        Long.parseLong(parts[1]),
+                        null,
+                        copyOf(saved)));
+
+          } else if (name.startsWith(RECEIVED) && received != null) {
+            received.keep(true);
+            received.set(
+                Lease.unpooled(copyOf(saved)), Long.parseLong(parts[1]), Long.parseLong(parts[2]));
+          }
+        });
+  }
+
+  private static Float32Vector copyOf(FlatVector saved) {
+    Float32Vector copy = Float32Vector.allocate(saved.length());
+    copy.copyFrom(saved);
+    return copy;
+  }
+
+  @Override
+  public void close() {
+    super.close();
+    if (received != null) {
+      received.drop();
+    }
+  }
+}

@@ -1,0 +1,137 @@
+package org.estafette.cli.manage;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.estafette.cli.process.ExitStatus;
+import org.estafette.cli.process.RunFailedException;
+import org.estafette.history.Violation;
+import org.estafette.training.history.CombinedHistory;
+import org.estafette.training.history.DamagedHistoryException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Commands for recorded histories. */
+@Command(
+    name = "history",
+    description = "Checks the history that a run has recorded (history.record = true).",
+    mixinStandardHelpOptions = true,
+    subcommands = HistoryCommand.Check.class,
+    footer = {"", "Examples:", "  estafette history check runs/async"})
+public final class HistoryCommand implements Callable<Integer> {
+  @Override
+  public Integer call() {
+    picocli.CommandLine.usage(this, System.out);
+    return ExitStatus.USAGE.code();
+  }
+
+  /** {@code history check}: checks a history against Estafette's guarantees. */
+  @Command(
+      name = "check",
+      description = {
+        "Reads the histories of all processes of a run and checks Estafette's invariants:"
+            + " each push applied at most once and unaltered, consecutive versions, one"
+            + " accepting server, and every push accounted for.",
+      },
+      mixinStandardHelpOptions = true,
+      footer = {
+        "",
+        "Examples:",
+        "  estafette history check runs/async",
+        "  estafette history check runs/async runs/async-other-machine",
+      })
+  static final class Check implements Callable<Integer> {
+    @Parameters(
+        arity = "1..*",
+        paramLabel = "RUN",
+        description = "The run's folder, and the folders of nodes that wrote elsewhere.")
+    List<Path> folders = List.of();
+
+    @Option(names = "--json", description = "Print the verdict as JSON.")
+    boolean json;
+
+    @Override
+    public Integer call() throws IOException {
+      CombinedHistory.Verdict v;
+      try {
+        v = CombinedHistory.read(folders).check();
+      } catch (DamagedHistoryException e) {
+        throw new RunFailedException("the history was modified: " + e.getMessage());
+      }
+      print(v, json ? System.err : System.out);
+      if (json) {
+        System.out.println(new ObjectMapper().writeValueAsString(verdict(v)));
+      }
+      if (!v.violations().isEmpty()) {
+        throw new RunFailedException(
+            v.violations().size() + " invariants were violated; see above");
+      }
+      return ExitStatus.OK.code();
+    }
+
+    private static void print(CombinedHistory.Verdict v, PrintStream out) {
+      out.printf(
+          Locale.ROOT,
+          "  files      %,d%s%s%n",
+          v.files(),
+          v.killed() == 0 ? "" : ", of which " + v.killed() + " are unfinished",
+          v.torn() == 0 ? "" : ", and " + v.torn() + " end in a truncated line");
+      out.printf(Locale.ROOT, "  servers    %,d, one after the other%n", v.servers());
+      out.printf(
+          Locale.ROOT,
+          "  pushes     %,d: %,d applied, %,d refused, %,d lost with a reason, %,d in flight%n",
+          v.pushes(),
+          v.applied(),
+          v.refused(),
+          v.lost(),
+          v.inFlight());
+      if (v.inferred() > 0) {
+        out.printf(
+            Locale.ROOT, "             %,d arrived without a record of being sent%n", v.inferred());
+      }
+      if (v.steps().trained() > 0) {
+        out.printf(
+            Locale.ROOT,
+            "  steps      %,d in the model, %,d open between them%n",
+            v.steps().trained(),
+            v.steps().open());
+      }
+      for (Violation violation : v.violations()) {
+        out.println("  broken     " + violation.guarantee() + " " + violation.detail());
+      }
+      out.printf(
+          Locale.ROOT,
+          "  violations %s%n",
+          v.violations().isEmpty() ? "none" : v.violations().size());
+    }
+
+    private static Map<String, Object> verdict(CombinedHistory.Verdict v) {
+      Map<String, Object> o = new LinkedHashMap<>();
+      o.put("files", v.files());
+      o.put("files_without_end", v.killed());
+      o.put("files_torn", v.torn());
+      o.put("servers", v.servers());
+      o.put("pushes", v.pushes());
+      o.put("applied", v.applied());
+      o.put("refused", v.refused());
+      o.put("lost", v.lost());
+      o.put("under_way", v.inFlight());
+      o.put("sendings_inferred", v.inferred());
+      if (v.steps().trained() > 0) {
+        o.put("steps", v.steps().trained());
+        o.put("steps_open", v.steps().open());
+      }
+      o.put(
+          "violations",
+          v.violations().stream().map(x -> x.guarantee() + " " + x.detail()).toList());
+      return o;
+    }
+  }
+}

@@ -1,0 +1,148 @@
+package org.estafette.cli.model;
+
+import com.typesafe.config.ConfigUtil;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import org.estafette.algorithm.model.Score;
+import org.estafette.algorithm.train.Measurement;
+import org.estafette.training.record.NumberFormats;
+
+/**
+ * The result of {@code evaluate}.
+ *
+ * @param model that was measured
+ * @param bytesPerToken bytes of text that a token stands for; 0 for models of other data
+ * @param limited whether the limit on batches was reached
+ * @param ofAverage loss of the running mean of the parameters; NaN if there is none
+ * @param ofPaths what each path measured; empty if the model has none
+ */
+record EvaluationReport(
+    Path model,
+    Measurement measured,
+    double bytesPerToken,
+    boolean limited,
+    double ofAverage,
+    List<Measurement> ofPaths) {
+  private static final double BIT = Math.log(2);
+
+  /** Whether the loss is a mean over tokens, and not over pairs of preferences. */
+  private boolean perToken() {
+    return measured.terms() == measured.counted();
+  }
+
+  String toJson() {
+    Score score = measured.score();
+    StringBuilder json = new StringBuilder();
+    json.append(
+        String.format(
+            Locale.ROOT,
+            "{\"checkpoint\": %s, \"validation_loss\": %.6f,",
+            ConfigUtil.quoteString(model.toString()),
+            score.loss()));
+    if (score.classifies()) {
+      json.append(String.format(Locale.ROOT, " \"validation_accuracy\": %.6f,", score.accuracy()));
+    }
+    if (bytesPerToken > 0 && perToken()) {
+      json.append(
+          String.format(
+              Locale.ROOT,
+              " \"perplexity\": %.6f, \"loss_per_byte\": %.6f,",
+              Math.exp(score.loss()),
+              score.loss() / bytesPerToken));
+    }
+    if (!Double.isNaN(ofAverage)) {
+      json.append(String.format(Locale.ROOT, " \"validation_loss_of_average\": %.6f,", ofAverage));
+    }
+    if (!ofPaths.isEmpty()) {
+      json.append(
+          ofPaths.stream()
+              .map(EvaluationReport::pathAsJson)
+              .collect(Collectors.joining(", ", " \"paths\": [", "],")));
+    }
+    if (bytesPerToken > 0) {
+      json.append(" \"counted_tokens\": ").append(measured.counted()).append(',');
+    }
+    json.append(
+        String.format(
+            Locale.ROOT,
+            " \"tokens\": %d, \"tokens_available\": %d, \"batches\": %d}",
+            measured.tokens(),
+            measured.available(),
+            measured.batches()));
+    return json.toString();
+  }
+
+  private static String pathAsJson(Measurement path) {
+    return String.format(
+        Locale.ROOT,
+        "{\"validation_loss\": %s, \"counted_tokens\": %d}",
+        path.terms() == 0 ? "null" : String.format(Locale.ROOT, "%.6f", path.score().loss()),
+        path.counted());
+  }
+
+  private String linesOfPaths() {
+    StringBuilder lines = new StringBuilder();
+    for (int number = 0; number < ofPaths.size(); number++) {
+      Measurement path = ofPaths.get(number);
+      lines.append(String.format(Locale.ROOT, "%npath %-2d         ", number));
+      lines.append(
+          path.terms() == 0
+              ? "got none of the data"
+              : String.format(
+                  Locale.ROOT, "%.4f nats over %,d tokens", path.score().loss(), path.counted()));
+    }
+    return lines.toString();
+  }
+
+  @Override
+  public String toString() {
+    Score score = measured.score();
+    double loss = score.loss();
+    String text = String.format(Locale.ROOT, "validation loss %.4f nats", loss);
+    if (!perToken()) {
+      text += String.format(Locale.ROOT, " in the mean of %,d pairs", measured.terms());
+    } else if (bytesPerToken > 0 && bytesPerToken != 1) {
+      double perByte = loss / bytesPerToken;
+      text +=
+          String.format(
+              Locale.ROOT, " per token, %.4f nats (%.4f bits) per byte", perByte, perByte / BIT);
+    } else {
+      text += String.format(Locale.ROOT, " (%.4f bits)", loss / BIT);
+    }
+    if (bytesPerToken > 0 && perToken()) {
+      text += String.format(Locale.ROOT, ", perplexity %.4g", Math.exp(loss));
+    }
+    if (score.classifies()) {
+      text += ", " + NumberFormats.percent(score.accuracy()) + " correct";
+    }
+    String unit = bytesPerToken > 0 ? "tokens" : "samples";
+    text +=
+        measured.counted() < measured.tokens()
+            ? String.format(
+                Locale.ROOT,
+                " over %,d counted tokens of %,d, %s",
+                measured.counted(),
+                measured.tokens(),
+                model)
+            : String.format(Locale.ROOT, " over %,d %s, %s", measured.tokens(), unit, model);
+    if (measured.tokens() < measured.available()) {
+      text +=
+          String.format(
+              Locale.ROOT,
+              "%nmeasured only %,d of %,d %s: %s",
+              measured.tokens(),
+              measured.available(),
+              unit,
+              limited
+                  ? "the limit is --batches " + measured.batches()
+                  : "this model reads only full sequences");
+    }
+    text += linesOfPaths();
+    return Double.isNaN(ofAverage)
+        ? text
+        : text
+            + String.format(Locale.ROOT, "%nrunning mean    %.4f nats (outer.average)", ofAverage);
+  }
+}

@@ -1,0 +1,346 @@
+package org.estafette.cli.model;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.session.CheckpointLocator;
+import org.estafette.actor.session.StoredModel;
+import org.estafette.cli.options.BaseOption;
+import org.estafette.cli.print.JoinLines;
+import org.estafette.cli.process.ExitStatus;
+import org.estafette.format.gguf.GgufModel;
+import org.estafette.format.gguf.GgufType;
+import org.estafette.format.gguf.NeedsConverterException;
+import org.estafette.format.hub.Hub;
+import org.estafette.format.hub.HubName;
+import org.estafette.format.model.BaseWeights;
+import org.estafette.format.model.GenerationConfig;
+import org.estafette.format.model.ModelArchitecture;
+import org.estafette.format.model.ModelFolder;
+import org.estafette.format.model.ModelTerms;
+import org.estafette.format.model.ProcessorFiles;
+import org.estafette.format.safetensors.Dtype;
+import org.estafette.format.safetensors.SafetensorsWriter;
+import org.estafette.kernel.ComputeThreads;
+import org.estafette.kernel.WeightFormat;
+import org.estafette.memory.Float32Vector;
+import org.estafette.memory.StoredMatrix;
+import org.estafette.memory.TensorSpec;
+import org.estafette.notice.Notice;
+import org.estafette.training.checkpoint.GgufExport;
+import org.estafette.training.checkpoint.ModelExport;
+import org.estafette.training.checkpoint.StoredCheckpoint;
+import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.machine.ConfiguredThreads;
+import org.estafette.training.model.BaseSettings;
+import org.estafette.training.record.PlainText;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code checkpoint export}: writes a folder or a GGUF file that other programs can load. */
+@Command(
+    name = "export",
+    description =
+        "Writes a language model as a folder for transformers, or as a GGUF file for llama.cpp and"
+            + " Ollama. Adapters are merged into the model.",
+    mixinStandardHelpOptions = true,
+    footer = {
+      "",
+      "Examples:",
+      "  estafette checkpoint export runs/run-20261120-190000 my-model --dtype bfloat16",
+      "  estafette checkpoint export runs/run-20261120-190000 my.gguf --dtype q8_0",
+    })
+public final class ExportCommand implements Callable<Integer> {
+  @Parameters(
+      index = "0",
+      paramLabel = "MODEL",
+      description = "A checkpoint, a run folder for its newest, a model's folder, or org/name.")
+  Path path = Path.of("");
+
+  @Parameters(
+      index = "1",
+      paramLabel = "TARGET",
+      description = "The new folder, or a file that ends in .gguf.")
+  Path target = Path.of("");
+
+  @Mixin BaseOption base = new BaseOption();
+
+  @Option(
+      names = "--dtype",
+      paramLabel = "T",
+      description =
+          "Type of the weights: f32, f16 or bf16 (or float32, float16, bfloat16), and for GGUF also"
+              + " q8_0 or q4_0. Default: f16 for GGUF; for a folder the original model's type, f32"
+              + " for a new one.")
+  @Nullable String dtype;
+
+  @Option(
+      names = "--path",
+      paramLabel = "P",
+      description = "For a run with --paths: the path to write, from 0.")
+  @Nullable Integer chosen;
+
+  @Option(names = "--core", description = "Write only the core of the run's model.")
+  boolean core;
+
+  @Option(
+      names = "--long-context",
+      description =
+          "For GGUF: keep the model's whole context, even where llama.cpp then computes it"
+              + " differently.")
+  boolean longContext;
+
+  private final StoredCore stored = new StoredCore();
+
+  /** Null unless the model has paths. */
+  private @Nullable StoredPaths paths;
+
+  @Override
+  public Integer call() throws Exception {
+    try (var _ = ComputeThreads.use(ConfiguredThreads.processors());
+        StoredPaths found = StoredPaths.find(path, chosen);
+        stored) {
+      paths = found;
+      if (target.toString().toLowerCase(Locale.ROOT).endsWith(".gguf")) {
+        writeGguf();
+      } else if (longContext) {
+        throw new ConfigException(
+            "--long-context with the folder " + target + " (expected a file that ends in .gguf)");
+      } else {
+        writeFolder();
+      }
+    }
+    return ExitStatus.OK.code();
+  }
+
+  /** The model, before its core is taken. */
+  private ModelFolder open() throws IOException {
+    if (paths == null) {
+      return StoredModel.open(path, base.folder);
+    }
+    if (core) {
+      throw StoredCore.none(path);
+    }
+    if (chosen == null) {
+      throw paths.noneChosen();
+    }
+    return paths.open(chosen, base.folder);
+  }
+
+  private ModelCard cardOf(ModelFolder full) throws IOException {
+    String part = core ? "the core" : paths != null ? "path " + chosen : "";
+    return new ModelCard(path, full, part, ExportCommand::caution);
+  }
+
+  private static void caution(String text) {
+    System.err.println(Notice.caution(text).indented());
+  }
+
+  private void writeGguf() throws IOException {
+    GgufType type = dtype == null ? GgufType.F16 : ggufType(dtype);
+    GgufExport export = new GgufExport(target);
+    ModelFolder full = open();
+    ModelFolder folder = core ? stored.of(full) : full;
+    GgufModel model;
+    try {
+      model = GgufModel.of(folder, type, longContext);
+    } catch (NeedsConverterException e) {
+      leaveToConverter(folder, cardOf(full), type, String.valueOf(e.getMessage()));
+      return;
+    }
+    model.cautions().forEach(ExportCommand::caution);
+    ModelCard card = cardOf(full);
+    Map<String, Path> beside = export.write(model, card.text(stem()), card.terms());
+    if (!target.resolveSibling(GgufExport.MODELFILE).equals(beside.get(GgufExport.MODELFILE))) {
+      caution(
+          target.resolveSibling(GgufExport.MODELFILE) + " has other content and was left as it is");
+    }
+    System.out.printf(
+        Locale.ROOT, "  model     %s, %s, %,.1f MB%n", target, type, Files.size(target) / 1e6);
+    beside.forEach((name, file) ->
+        System.out.println(
+            switch (name) {
+              case GgufExport.MODELFILE -> "  ollama    " + file;
+              case ModelTerms.CARD -> "  card      " + file;
+              default -> "  licence   " + file;
+            }));
+  }
+
+  /** The target without its ending. */
+  private Path stem() {
+    return Path.of(target.toString().replaceFirst("(?i)\\.gguf$", ""));
+  }
+
+  /** Writes the folder that llama.cpp's converter takes, and prints the commands for the rest. */
+  private void leaveToConverter(ModelFolder folder, ModelCard card, GgufType type, String reason)
+      throws IOException {
+    caution(
+        PlainText.line(reason, PlainText.REASON)
+            + ", so the export is a folder; for "
+            + target
+            + ", run the command below in a checkout of llama.cpp");
+    writeFolder(folder, card, stem(), originalDtype(folder));
+    // The converter has no q4_0.
+    boolean twice = type == GgufType.Q4_0;
+    String file = JoinLines.quoted(target.toAbsolutePath().toString());
+    String first = twice ? JoinLines.quoted(stem().toAbsolutePath() + "-f16.gguf") : file;
+    System.out.printf(
+        Locale.ROOT,
+        "  convert   python convert_hf_to_gguf.py %s --outtype %s --outfile %s%n",
+        JoinLines.quoted(stem().toAbsolutePath().toString()),
+        twice ? GgufType.F16 : type,
+        first);
+    if (twice) {
+      System.out.println("            llama-quantize " + first + " " + file + " q4_0");
+    }
+  }
+
+  private void writeFolder() throws IOException {
+    if (core && !StoredModel.isExternal(path)) {
+      StoredCheckpoint checkpoint = CheckpointLocator.open(path);
+      if (!ModelFolder.is(checkpoint.folder())) {
+        String type = dtype == null ? "float32" : fullName(dtype);
+        StoredCore.weightsOf(checkpoint).write(target, dtype(type));
+        System.out.println("  model     " + target + ", " + type);
+        return;
+      }
+    }
+    ModelFolder full = open();
+    ModelFolder folder = core ? stored.of(full) : full;
+    writeFolder(
+        folder, cardOf(full), target, dtype == null ? originalDtype(folder) : fullName(dtype));
+  }
+
+  private static void writeFolder(ModelFolder folder, ModelCard card, Path target, String type)
+      throws IOException {
+    ModelArchitecture form = folder.form();
+    Dtype written = dtype(type); // Fail before reading the weights, which can take minutes.
+    Map<String, Object> config = form.content(type);
+    Map<String, byte[]> tokenizer = Map.of();
+    if (folder.hasTokenizer()) {
+      tokenizer = folder.tokenizer().files();
+    } else {
+      System.err.println(
+          Notice.caution(folder.path() + " has no tokenizer, so the export has none").indented());
+    }
+    Map<String, byte[]> files = new TreeMap<>(GenerationConfig.complete(tokenizer, config));
+    files.put(ModelTerms.CARD, card.text(target).getBytes(StandardCharsets.UTF_8));
+    files.putAll(card.terms().files());
+    if (form.isMultimodal()) {
+      files.putAll(processorOf(folder));
+    }
+    // Most tensors of such a model have no adapter, and one may have billions of weights.
+    Map<String, StoredMatrix> copied =
+        form.whyNotBuiltIn().isEmpty()
+            ? Map.of()
+            : BaseWeights.merged(folder, form.layout(), Set.of())
+                .copiedIn(WeightFormat.valueOf(type.toUpperCase(Locale.ROOT)));
+    new ModelExport(
+            form.layout(),
+            tensorsOf(folder, copied.keySet()),
+            copied,
+            form.savedNames(),
+            config,
+            files)
+        .write(target, written);
+    System.out.println("  model     " + target + ", " + type);
+  }
+
+  /** Reads each tensor into the same memory, with its adapter merged into the original weights. */
+  private static SafetensorsWriter.Values tensorsOf(ModelFolder folder, Set<String> copied) {
+    long largest =
+        folder.form().layout().tensors().stream()
+            .filter(t -> !copied.contains(t.name()))
+            .mapToLong(TensorSpec::size)
+            .max()
+            .orElse(1);
+    Float32Vector buffer = Float32Vector.allocate(largest);
+    return tensor -> {
+      folder.readTensor(tensor, buffer);
+      return buffer.view(new TensorSpec(tensor.name(), tensor.shape(), 0));
+    };
+  }
+
+  /** Training leaves them alone, so they are those of the model that it began with. */
+  private static Map<String, byte[]> processorOf(ModelFolder folder) throws IOException {
+    if (folder.adapters() != null) {
+      return processorOf(folder.adapters().base());
+    }
+    Path original = runOf(folder).map(run -> Path.of(run.model().init())).orElse(folder.path());
+    HubName name = HubName.of(original);
+    Path found = name == null ? original : Hub.cachedFolder(name);
+    Map<String, byte[]> files = found == null ? Map.of() : ProcessorFiles.in(found);
+    if (files.isEmpty()) {
+      System.err.println(
+          Notice.caution(
+                  "found no processor_config.json or preprocessor_config.json in "
+                      + original
+                      + "; copy them from the published model if the export is to read more than"
+                      + " text")
+              .indented());
+    }
+    return files;
+  }
+
+  /** The configuration of the run in whose folder a checkpoint is. */
+  private static Optional<RunConfig> runOf(ModelFolder folder) {
+    Path conf = folder.path().toAbsolutePath().normalize().resolve("../../config.conf").normalize();
+    return !StoredModel.isExternal(folder.path()) && Files.isRegularFile(conf)
+        ? Optional.of(ConfigReader.recorded(conf))
+        : Optional.empty();
+  }
+
+  private static String originalDtype(ModelFolder folder) {
+    String type = folder.form().dtype();
+    // The checkpoints of release 1e0611e0 all say float32, but their run knows better.
+    if (type.equals("float32")) {
+      String begun = runOf(folder).map(BaseSettings::architecture).orElse("");
+      type = begun.isEmpty() ? type : ModelArchitecture.parse(begun).dtype();
+    }
+    return type.equals("float16") || type.equals("bfloat16") ? type : "float32";
+  }
+
+  /** The name of a type in transformers, which may be given as in llama.cpp. */
+  private static String fullName(String type) {
+    return type.toLowerCase(Locale.ROOT).replaceFirst("^(b?)f(16|32)$", "$1float$2");
+  }
+
+  private static GgufType ggufType(String name) {
+    for (GgufType type : GgufType.values()) {
+      if (fullName(type.toString()).equals(fullName(name))) {
+        return type;
+      }
+    }
+    throw new ConfigException(
+        "--dtype "
+            + name
+            + " (expected f32, f16, bf16, q8_0 or q4_0); llama-quantize makes the other types from"
+            + " a file in f16");
+  }
+
+  private static Dtype dtype(String name) {
+    return switch (name) {
+      case "float32" -> Dtype.F32;
+      case "float16" -> Dtype.F16;
+      case "bfloat16" -> Dtype.BF16;
+      default ->
+          throw new ConfigException(
+              "--dtype "
+                  + name
+                  + " (expected float32, float16 or bfloat16); only a file that ends in .gguf can"
+                  + " be quantized");
+    };
+  }
+}

@@ -1,0 +1,45 @@
+package org.estafette.cli.model;
+
+import java.util.Locale;
+import java.util.function.LongSupplier;
+
+/** Times one continuation: the prompt up to the first new token, and the tokens after that. */
+final class GenerationSpeed {
+  private final LongSupplier nanos;
+  private final int prompt;
+  private final long began;
+  private long first;
+  private long last;
+  private int tokens;
+
+  /**
+   * @param prompt the tokens that the model reads first
+   */
+  GenerationSpeed(int prompt, LongSupplier nanos) {
+    this.nanos = nanos;
+    this.prompt = prompt;
+    this.began = nanos.getAsLong();
+  }
+
+  /** A token was chosen. */
+  void onToken() {
+    last = nanos.getAsLong();
+    if (tokens++ == 0) {
+      first = last;
+    }
+  }
+
+  /** Both rates, as far as there were tokens to measure them by. */
+  String describe() {
+    if (tokens == 0) {
+      return "no new tokens";
+    }
+    String read = rate("prompt", prompt, first - began);
+    return tokens == 1 ? read : read + "; " + rate("generation", tokens - 1, last - first);
+  }
+
+  private static String rate(String what, int tokens, long nanos) {
+    return String.format(
+        Locale.ROOT, "%s %,.1f tokens/s over %,d", what, tokens * 1e9 / Math.max(1, nanos), tokens);
+  }
+}

@@ -1,0 +1,138 @@
+package org.estafette.cli.model;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.session.StoredModel;
+import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.algorithm.model.Core;
+import org.estafette.format.model.GenerationConfig;
+import org.estafette.format.model.ModelArchitecture;
+import org.estafette.format.model.ModelFolder;
+import org.estafette.format.model.Transformers;
+import org.estafette.format.safetensors.Dtype;
+import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Layout;
+import org.estafette.memory.TensorSpec;
+import org.estafette.platform.Platform;
+import org.estafette.training.checkpoint.ModelExport;
+import org.estafette.training.checkpoint.StoredCheckpoint;
+import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.feature.core.CoreEngine;
+import org.estafette.training.feed.DataUse;
+import org.estafette.training.plan.EngineKind;
+import org.estafette.training.run.RunBuilder;
+import org.estafette.training.run.RunParts;
+import org.estafette.training.run.StateCheckpoints;
+import org.jspecify.annotations.Nullable;
+
+/** The core of a run's language model, as an ordinary model in a temporary folder. */
+final class StoredCore implements AutoCloseable {
+  private @Nullable Path temporary;
+
+  /** The error for {@code --core} with a model that has none. */
+  static ConfigException none(Path model) {
+    return new ConfigException(
+        "--core with "
+            + model
+            + ", which has none (expected a run that was trained with core.width or core.layers,"
+            + " or a checkpoint in its folder)");
+  }
+
+  /** The configuration of a checkpoint's run, which must have a core. */
+  private static RunConfig runOf(Path checkpoint) {
+    Path conf = checkpoint.toAbsolutePath().normalize().resolve("../../config.conf").normalize();
+    if (StoredModel.isExternal(checkpoint) || !Files.isRegularFile(conf)) {
+      throw none(checkpoint);
+    }
+    RunConfig run = ConfigReader.recorded(conf);
+    if (!EngineKind.of(run).hasCore()) {
+      throw none(checkpoint);
+    }
+    return run;
+  }
+
+  /** The core of a model that transformers does not know. Its shape may depend on the data. */
+  static ModelExport weightsOf(StoredCheckpoint checkpoint) throws IOException {
+    try (RunParts parts =
+        RunBuilder.open(
+            runOf(checkpoint.folder()), new DataUse.Measured(false), ReadProgress.NONE, _ -> {})) {
+      Core core = ((CoreEngine) parts.engine()).slices();
+      Float32Vector values = core.cutFrom(StateCheckpoints.parameters(checkpoint, parts.model()));
+      return new ModelExport(
+          core.layout(), values::view, UnaryOperator.identity(), Map.of(), Map.of());
+    }
+  }
+
+  /** The core of a checkpoint, with adapters merged. It can be read until this object is closed. */
+  ModelFolder of(ModelFolder full) throws IOException {
+    ModelArchitecture form = full.form().core(CoreEngine.sizeOf(runOf(full.path())));
+    temporary = Files.createTempDirectory("estafette-core-");
+    Path folder = temporary.resolve("core");
+    Map<String, byte[]> tokenizer = full.hasTokenizer() ? full.tokenizer().files() : Map.of();
+    new ModelExport(
+            form.layout(),
+            new Slices(full)::of,
+            Transformers.names(),
+            form.content(),
+            GenerationConfig.complete(tokenizer, form.content()))
+        .write(folder, Dtype.F32);
+    files(temporary).forEach(file -> file.toFile().deleteOnExit()); // A chat ends with Ctrl+C.
+    return ModelFolder.open(folder);
+  }
+
+  /** Reads one tensor at a time, so that the full model need not fit in memory. */
+  private static final class Slices {
+    private final ModelFolder full;
+    private final Layout layout;
+    private final Float32Vector whole;
+    private final Float32Vector part;
+
+    Slices(ModelFolder full) {
+      this.full = full;
+      this.layout = full.form().layout();
+      long largest = layout.tensors().stream().mapToLong(TensorSpec::size).max().orElse(0);
+      this.whole = Float32Vector.allocate(largest + Layout.ALIGNMENT);
+      this.part = Float32Vector.allocate(largest + Layout.ALIGNMENT);
+    }
+
+    Float32Vector of(TensorSpec tensor) throws IOException {
+      TensorSpec stored = layout.get(tensor.name());
+      full.readTensor(stored, whole);
+      Core slice = Core.of(alone(stored), alone(tensor), full.form().config()::stacked);
+      slice.gather(first(whole, slice.full().length()), first(part, slice.layout().length()));
+      return first(part, tensor.size());
+    }
+
+    private static Layout alone(TensorSpec tensor) {
+      int[] shape = tensor.shape().stream().mapToInt(Integer::intValue).toArray();
+      return Layout.builder().add(tensor.name(), shape).build();
+    }
+
+    private static Float32Vector first(Float32Vector vector, long elements) {
+      return Float32Vector.wrap(vector.segment().asSlice(0, Float.BYTES * elements));
+    }
+  }
+
+  /** Each folder comes before its files. */
+  private static List<Path> files(Path folder) throws IOException {
+    try (Stream<Path> files = Files.walk(folder)) {
+      return files.toList();
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (temporary != null) {
+      for (Path file : files(temporary).reversed()) {
+        Platform.current().files().deleteUnlessInUse(file);
+      }
+    }
+  }
+}

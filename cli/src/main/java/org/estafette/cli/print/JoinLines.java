@@ -1,0 +1,92 @@
+package org.estafette.cli.print;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.estafette.actor.session.GatewayPlan;
+import org.estafette.actor.session.InvitedRun;
+import org.estafette.cli.process.ChildJvm;
+import org.estafette.format.hub.Hub;
+import org.estafette.format.hub.HubName;
+import org.estafette.notice.Notice;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.invitation.Invitation;
+import org.estafette.training.invitation.InvitationFile;
+import org.estafette.training.record.RunFolder;
+
+/** The lines that tell how other machines join a run. They are for the terminal, never a log. */
+public final class JoinLines {
+  private static final String JOIN = "  join      estafette node --join ";
+  private static final String MORE = " ".repeat(12);
+
+  private JoinLines() {}
+
+  /** For a run without a gateway, whose first node is at this address. */
+  public static List<String> of(String address, RunConfig config) {
+    String options =
+        ChildJvm.clusterOptions(config).stream()
+            .map(word -> " " + quoted(word))
+            .collect(Collectors.joining());
+    return config.network().security().keys().isEmpty()
+        ? List.of(JOIN + address + options)
+        : List.of(
+            JOIN + address + options,
+            MORE
+                + "on another machine, --keys names its copy of a folder from `estafette keys"
+                + " add`");
+  }
+
+  /** For a run with a gateway, whose first node is at this address. */
+  public static List<String> of(
+      String address, InvitedRun run, RunFolder folder, RunConfig config) {
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "  cluster   "
+            + address
+            + (run.plan().clusterOnLoopback()
+                ? ", so all nodes on other machines use the gateway"
+                : ", which admits only nodes with its keys"));
+    lines.addAll(of(run.plan()));
+    Invitation invitation = run.invitation();
+    if (invitation == null) {
+      lines.add("  join      with an earlier invitation, or a new one from `estafette invite`");
+    } else {
+      lines.add(of(invitation));
+      lines.add(MORE + "keep it secret; it is also in " + InvitationFile.in(folder.path()));
+    }
+    lines.addAll(terms(config));
+    return lines;
+  }
+
+  /** Those who join get the model from the run, without accepting its terms on the Hub. */
+  public static List<String> terms(RunConfig config) {
+    return Stream.of(config.model().init(), config.model().adapter())
+        .map(location -> HubName.of(Path.of(location)))
+        .filter(name -> name != null && Hub.isGated(name))
+        .map(name ->
+            Notice.caution(
+                    name.repository()
+                        + " is gated, and its terms apply to all who join, since they get a copy"
+                        + " from this run; ask them to accept the terms on its page")
+                .indented())
+        .distinct()
+        .toList();
+  }
+
+  public static List<String> of(GatewayPlan plan) {
+    List<String> lines = new ArrayList<>(List.of("  gateway   " + plan.describe()));
+    plan.notes().forEach(note -> lines.add(MORE + note));
+    return lines;
+  }
+
+  public static String of(Invitation invitation) {
+    return JOIN + invitation.text();
+  }
+
+  /** A word for a shell. */
+  public static String quoted(String word) {
+    return word.matches("[\\w@%+=:,./-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+  }
+}

@@ -1,0 +1,164 @@
+package org.estafette.cli.train;
+
+import java.math.BigDecimal;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.algorithm.model.lora.LoraConfig;
+import org.estafette.cli.options.TypedValues;
+import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.Request;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.section.ModelSection;
+import org.estafette.training.config.setting.Settings;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The settings that most runs change. Each of these options leaves the other choices alone. */
+public final class HyperparameterOptions {
+  public static final String RATE = "inner.rate";
+  public static final String BATCH = "model.batch";
+
+  public static final String CONTEXT = "model.context";
+  public static final String RANK = "model.lora.rank";
+
+  /** AdamW and Muon scale their steps to the rate, so from here on one step ruins any model. */
+  private static final int RUINOUS_RATE = 10;
+
+  @Option(
+      names = "--lr",
+      paramLabel = "RATE",
+      description =
+          "Peak learning rate of the optimizer that the run uses anyway. Default: by the model's"
+              + " width.")
+  @Nullable Double rate;
+
+  @Option(
+      names = "--batch",
+      paramLabel = "N",
+      description =
+          "Sequences, rows or problems in one step of one worker. Short chats are packed, several"
+              + " to a sequence. If memory is short, the step is computed in parts.")
+  @Nullable Integer batch;
+
+  @Option(
+      names = "--context",
+      paramLabel = "N",
+      description =
+          "Tokens in a sequence; longer chats are cut. Default: 128, with --model 512, and up to"
+              + " 2048 if the chats need it.")
+  @Nullable Integer context;
+
+  @Option(names = "--rank", paramLabel = "N", description = "As --lora, with this rank.")
+  @Nullable Integer rank;
+
+  /** The given options as they were typed, by the keys that they set. */
+  Map<String, String> given() {
+    Map<String, String> given = new LinkedHashMap<>();
+    if (rate != null) {
+      String number =
+          Double.isFinite(rate)
+              ? BigDecimal.valueOf(rate).stripTrailingZeros().toPlainString()
+              : rate.toString();
+      given.put(RATE, "--lr " + number);
+    }
+    if (batch != null) {
+      given.put(BATCH, "--batch " + batch);
+    }
+    if (context != null) {
+      given.put(CONTEXT, "--context " + context);
+    }
+    if (rank != null) {
+      given.put(RANK, "--rank " + rank);
+    }
+    return given;
+  }
+
+  /**
+   * Refuses values that no run can have, and a key that is given twice.
+   *
+   * @param typed the keys of {@code --set}
+   */
+  void check(Set<String> typed) {
+    Map<String, String> given = given();
+    if (rate != null && !(rate > 0 && Double.isFinite(rate))) {
+      throw new ConfigException(given.get(RATE) + " (expected a number above 0, such as 2e-4)");
+    }
+    if (batch != null) {
+      TypedValues.atLeast(1, "--batch", batch);
+    }
+    if (context != null) {
+      TypedValues.atLeast(1, "--context", context);
+    }
+    if (rank != null && rank < 1) {
+      throw new ConfigException(
+          given.get(RANK) + " (expected >= 1; without --rank and --lora, all weights are trained)");
+    }
+    for (String key : typed) {
+      String option = given.get(ConfigReader.currentName(key));
+      if (option != null) {
+        throw new ConfigException(
+            option
+                + " and --set "
+                + key
+                + " (expected only one of the two"
+                + (option.startsWith("--batch")
+                    ? "; for gradient accumulation, add --set model.accumulate=PARTS to --batch)"
+                    : ")"));
+      }
+    }
+  }
+
+  Settings settings() {
+    return Settings.NONE
+        .withOption("--lr", RATE, rate)
+        .withOption("--batch", BATCH, batch)
+        .withOption("--context", CONTEXT, context)
+        .withOption("--rank", RANK, rank);
+  }
+
+  /** A rank needs a model or a file with adapters, and cannot change in a run that has begun. */
+  void checkRank(Request request) {
+    if (rank == null) {
+      return;
+    }
+    if (!request.isNew()) {
+      int begun = request.asBegun().model().lora().map(LoraConfig::rank).orElse(0);
+      if (begun != rank) {
+        throw new ConfigException(
+            "--rank "
+                + rank
+                + " for a run that "
+                + (begun == 0 ? "trains all weights" : "began with rank " + begun)
+                + " (expected no --rank with --resume, or a new run)");
+      }
+    } else if (request.known().model() == null) {
+      ModelSection ofFile = request.withGiven(request.given().without(RANK)).resolve().model();
+      if (ofFile.init().isEmpty() || ofFile.lora().isEmpty()) {
+        throw new ConfigException(
+            "--rank " + rank + " without a model to adapt (expected --model MODEL as well)");
+      }
+    }
+  }
+
+  void checkRate(RunConfig config) {
+    double given = Objects.requireNonNullElse(rate, 0.0);
+    String optimizer = config.inner().optimizer().name();
+    if (given >= RUINOUS_RATE && Set.of("adamw", "muon").contains(optimizer)) {
+      int exponent = (int) Math.log10(given);
+      String digits =
+          BigDecimal.valueOf(given).movePointLeft(exponent).stripTrailingZeros().toPlainString();
+      throw new ConfigException(
+          given().get(RATE)
+              + " would ruin the model (expected a rate far below 1 for "
+              + optimizer
+              + "); did you mean --lr "
+              + digits
+              + "e-"
+              + exponent
+              + "?");
+    }
+  }
+}

@@ -1,0 +1,261 @@
+package org.estafette.cli.train;
+
+import com.typesafe.config.ConfigUtil;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
+import org.estafette.cli.process.ChildJvm;
+import org.estafette.cli.process.ExitCause;
+import org.estafette.cli.process.ExitStatus;
+import org.estafette.cli.process.Supervisor;
+import org.estafette.device.Devices;
+import org.estafette.notice.Label;
+import org.estafette.notice.Notice;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.feature.paths.ConfiguredModules;
+import org.estafette.training.feature.regions.RegionPlacement;
+import org.estafette.training.machine.ConfiguredThreads;
+import org.estafette.training.memory.LocalStages;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs one JVM for each worker, or for each stage, and for each module server. A worker that dies
+ * is restarted with the same key, so that its replacement gets its slot. After repeated failures
+ * the delay before a restart grows.
+ */
+final class WorkerChildren implements AutoCloseable {
+  /** Starts in a row that a process must have refused before it counts as unable to start. */
+  private static final int REFUSED_STARTS = 2;
+
+  private final String join;
+  private final RunConfig config;
+  private final Path logs;
+  private final List<String> program;
+  private final Consumer<Notice> notices;
+  private final ObjIntConsumer<String> died;
+  private final Supervisor supervisor = new Supervisor();
+  private final Set<Integer> unable = new HashSet<>();
+  private @Nullable LocalStages stages;
+
+  /** The children from this index on are module servers. */
+  private int firstServer;
+
+  private List<String> shownCause = List.of();
+  private volatile Runnable noneAble = () -> {};
+  private volatile Runnable lastFinished = () -> {};
+
+  /**
+   * @param program the user's training program; empty if workers train in their JVM
+   * @param died called with the key of a worker whose process has died, and its exit status
+   */
+  WorkerChildren(
+      String join,
+      RunConfig config,
+      Path logs,
+      List<String> program,
+      Consumer<Notice> notices,
+      ObjIntConsumer<String> died) {
+    this.died = died;
+    this.join = join;
+    this.config = config;
+    this.logs = logs;
+    this.program = program;
+    this.notices = notices;
+  }
+
+  /**
+   * Calls {@code action} when the last process has exited successfully on its own: a user's program
+   * may run out of data.
+   */
+  void onLastFinished(Runnable action) {
+    lastFinished = action;
+  }
+
+  /** Calls {@code action} when all processes keep failing in a way that no restart will mend. */
+  void onNoneAble(Runnable action) {
+    noneAble = action;
+  }
+
+  /**
+   * @param local the stages that take the place of the run's workers; null if there are none
+   */
+  void start(@Nullable LocalStages local) throws IOException {
+    RegionPlacement.checkLocal(config);
+    stages = local;
+    firstServer = local == null ? config.workers().count() : local.hosts();
+    for (int i = 0; i < firstServer + ConfiguredModules.local(config); i++) {
+      start(i, 0);
+    }
+  }
+
+  private void start(int index, int failures) throws IOException {
+    File output = output(index).toFile();
+    long offset = output.length();
+    supervisor.start(
+        key(index),
+        new ProcessBuilder(command(index))
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(output)),
+        exit -> ended(exit, index, offset, failures));
+  }
+
+  private String key(int index) {
+    return index < firstServer
+        ? "process-" + index
+        : ConfiguredModules.localKey(index - firstServer);
+  }
+
+  private Path output(int index) {
+    return logs.resolve(key(index) + ".out");
+  }
+
+  /**
+   * @param offset where this process began to write to its output file
+   */
+  private void ended(Supervisor.Exit exit, int index, long offset, int failures) {
+    if (supervisor.ending()) {
+      return;
+    }
+    if (exit.status() == 0) {
+      if (supervisor.expected() == 0) {
+        lastFinished.run();
+      }
+      return;
+    }
+    died.accept(exit.name(), exit.status());
+    if (exit.status() == ExitStatus.INTERRUPTED.code()) {
+      notices.accept(Notice.plain(exit.child() + " was asked to end; it is not replaced"));
+      return;
+    }
+    Double downtime = exit.downtime();
+    if (downtime != null) {
+      // A process killed by a fault does not count as a failure.
+      if (Double.isFinite(downtime)) {
+        restart(index, failures, downtime);
+      }
+      return;
+    }
+    // A reward that always hangs takes minutes to fail.
+    int consecutive =
+        config.rewards().enabled() && ExitStatus.isPermanent(exit.status())
+            ? failures + 1
+            : exit.failuresInARow(failures);
+    long backoff = Supervisor.backoffSeconds(consecutive, 2);
+    notices.accept(
+        Notice.plain(exit.describe() + "; its replacement starts " + Supervisor.when(backoff)));
+    showCause(ExitCause.of(exit.status(), output(index), offset), output(index));
+    restart(index, consecutive, (double) backoff);
+    if (consecutive >= REFUSED_STARTS && ExitStatus.isPermanent(exit.status())) {
+      unable.add(index);
+    } else {
+      unable.remove(index);
+    }
+    // Module servers alone train nothing, and the workers wait for them.
+    long workers = Math.max(1, supervisor.expected() - ConfiguredModules.local(config));
+    if (unable.size() >= workers || unable.stream().anyMatch(i -> i >= firstServer)) {
+      noneAble.run();
+    }
+  }
+
+  /** Processes tend to fail alike, so a cause is not repeated. */
+  private void showCause(List<String> cause, Path output) {
+    if (!cause.equals(shownCause)) {
+      shownCause = cause;
+      cause.forEach(line -> notices.accept(Notice.of(Label.CONTINUED, line)));
+      notices.accept(Notice.of(Label.CONTINUED, "all of its output is in " + output));
+    }
+  }
+
+  private void restart(int index, int failures, double seconds) {
+    supervisor.restartAfter(
+        seconds,
+        () -> start(index, failures),
+        e -> notices.accept(Notice.plain(key(index) + " cannot be restarted: " + e.getMessage())));
+  }
+
+  /** Kills a worker's process for an injected fault; see {@link Supervisor#kill}. */
+  boolean kill(String key, double downtime) {
+    return supervisor.kill(key, downtime);
+  }
+
+  /** The run is ending: processes that end from now on are not replaced. */
+  void stopRestarting() {
+    supervisor.stopRestarting();
+  }
+
+  private List<String> command(int index) {
+    List<String> command = ChildJvm.command(logs.resolve(key(index) + ".log"), List.of());
+    command.addAll(
+        List.of(
+            "node",
+            "--join",
+            join,
+            "--key",
+            key(index),
+            "--index",
+            Integer.toString(index),
+            "--parent",
+            Long.toString(ProcessHandle.current().pid()),
+            "--set",
+            "history.folder=" + logs.resolveSibling("history").toAbsolutePath()));
+    command.addAll(ChildJvm.clusterOptions(config));
+    if (index >= firstServer) {
+      // It may have to wait for a large checkpoint, and ends with this process in any case.
+      command.addAll(List.of("--modules", "--set", "cluster.leave-within=1h"));
+      return command;
+    }
+    // A node takes no folder from its coordinator, and these share the run's tokenized text.
+    for (String key : List.of("run.folder", "data.cache")) {
+      String folder = config.source().getString("estafette." + key);
+      command.addAll(List.of("--set", key + "=" + ConfigUtil.quoteString(folder)));
+    }
+    command.addAll(List.of("--set", "files.cache-size=" + config.network().files().cacheSize()));
+    if (stages != null) {
+      new TreeMap<>(stages.settings())
+          .forEach((key, value) -> command.addAll(List.of("--set", key + "=" + value)));
+      List<String> devices = Devices.named(config.device().names());
+      command.addAll(List.of("--device", devices.get(index % devices.size())));
+      return command;
+    }
+    int threads =
+        config.device().threadsOfEach(config.workers().count(), ConfiguredThreads.processors());
+    command.addAll(
+        List.of("--workers", "1", "--stages", "1", "--threads", Integer.toString(threads)));
+    String region = RegionPlacement.ofLocal(config, index);
+    if (!region.isEmpty()) {
+      boolean first = index == 0 || !region.equals(RegionPlacement.ofLocal(config, index - 1));
+      command.addAll(List.of(first ? "--region-server" : "--region", region));
+    }
+    if (config.device().memory() > 0) {
+      // Or a child would refuse what the run may do beyond the available memory.
+      command.addAll(List.of("--set", "compute.memory=" + config.device().memory()));
+    }
+    // A child that opened all devices would count what its siblings have put on them.
+    List<String> devices = config.device().entries();
+    String device =
+        program.isEmpty() ? devices.get(index % devices.size()) : config.device().names();
+    command.addAll(List.of("--device", device));
+    command.addAll(List.of("--engine", config.device().engine().toString()));
+    config.rewards().functions().forEach(function -> command.addAll(List.of("--reward", function)));
+    if (!program.isEmpty()) {
+      command.add("--");
+      command.addAll(program);
+    }
+    return command;
+  }
+
+  /** Ends all processes, by force if necessary. */
+  @Override
+  public void close() {
+    // A node waits for the code after its script's loop, and limits that time itself.
+    long script = program.isEmpty() ? 0 : config.workers().timeout().toNanos() * 31;
+    supervisor.close(() -> TimeUnit.SECONDS.toNanos(10) + script);
+  }
+}

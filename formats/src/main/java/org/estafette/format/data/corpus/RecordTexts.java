@@ -1,0 +1,88 @@
+package org.estafette.format.data.corpus;
+
+import java.io.IOException;
+import org.estafette.format.chat.FieldNames;
+import org.estafette.format.data.file.CsvRecords;
+import org.estafette.format.data.file.Records;
+import org.estafette.format.data.file.UnreadableDataException;
+import org.jspecify.annotations.Nullable;
+
+/** Makes a document of the text field of each record. */
+final class RecordTexts {
+  private final String file;
+  private final String field;
+  private long count;
+  private long withoutText;
+
+  /** Thrown if no record has the text field. */
+  private @Nullable UnreadableDataException missing;
+
+  /**
+   * @param file for messages
+   * @param field name of the text field
+   */
+  RecordTexts(String file, String field) {
+    this.file = file;
+    this.field = field;
+  }
+
+  long recordsWithoutText() {
+    return withoutText;
+  }
+
+  /**
+   * Reads all records.
+   *
+   * @param source of the documents
+   * @return whether more documents are wanted
+   * @throws UnreadableDataException if the file is damaged or no record has a text
+   */
+  boolean read(Records records, String source, StreamedDocument.Sink sink) throws IOException {
+    while (records.next()) {
+      count++;
+      String text = records.text(field);
+      if (text == null) {
+        skip(records);
+      } else if (!text.isEmpty() && !sink.accept(StreamedDocument.of(source, text))) {
+        return false;
+      }
+    }
+    checkTexts();
+    return true;
+  }
+
+  private void skip(Records records) throws UnreadableDataException {
+    if (missing == null) {
+      missing =
+          new UnreadableDataException(
+              file,
+              records.position()
+                  + ": there is no text in \""
+                  + field
+                  + "\" (expected one of "
+                  + records.fields()
+                  + " in data.field)"
+                  + advice(records));
+    }
+    if (++withoutText == Records.MAX_WITHOUT_TEXT) {
+      checkTexts();
+    }
+  }
+
+  private static String advice(Records records) {
+    String chats = FieldNames.advice(records.fields());
+    if (!(records instanceof CsvRecords csv)) {
+      return chats;
+    }
+    return csv.remedy().isEmpty()
+        ? UnreadableDataException.LABEL_ADVICE + chats
+        : "; " + csv.remedy();
+  }
+
+  /** Fails if all records so far lack the text field; it is fine if only some do. */
+  private void checkTexts() throws UnreadableDataException {
+    if (missing != null && withoutText == count) {
+      throw missing;
+    }
+  }
+}

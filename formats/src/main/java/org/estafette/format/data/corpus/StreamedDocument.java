@@ -1,0 +1,101 @@
+package org.estafette.format.data.corpus;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import org.estafette.algorithm.data.UnicodeText;
+import org.estafette.format.data.file.TextKey;
+import org.estafette.format.data.file.UnreadableDataException;
+
+/**
+ * A document that need not fit in memory: it is read piece by piece, in UTF-8.
+ *
+ * @param source where it belongs, such as a folder
+ * @param key hash of its content; decides between training and validation
+ * @param size in bytes
+ * @param pieces reads it from the beginning
+ */
+public record StreamedDocument(String source, long key, long size, Pieces pieces) {
+  /** Maximum bytes per piece. */
+  static final int PIECE = 1 << 20;
+
+  @FunctionalInterface
+  public interface Pieces {
+    void read(Reader reader) throws UnreadableDataException;
+  }
+
+  /** Receives pieces. All but the last end at a line boundary, unless a line is too long. */
+  @FunctionalInterface
+  public interface Reader {
+    /**
+     * @return whether more are wanted
+     */
+    boolean accept(byte[] piece) throws UnreadableDataException;
+  }
+
+  /** Receives documents. */
+  @FunctionalInterface
+  public interface Sink {
+    /**
+     * @return whether more are wanted
+     */
+    boolean accept(StreamedDocument document) throws UnreadableDataException;
+  }
+
+  /** The text of a record, unchanged. */
+  static StreamedDocument of(String source, String text) {
+    return of(source, text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** A document that is in memory. */
+  static StreamedDocument of(String source, byte[] text) {
+    TextKey key = new TextKey();
+    key.add(text);
+    return new StreamedDocument(source, key.value(), text.length, reader -> pieces(text, reader));
+  }
+
+  /** This record in NFC and with line feeds. */
+  StreamedDocument rewritten() throws UnreadableDataException {
+    ByteBuffer text = ByteBuffer.allocate((int) size);
+    pieces.read(piece -> text.put(piece).hasRemaining());
+    return of(source, UnicodeText.composed(UnicodeText.utf8(text.array(), StandardCharsets.UTF_8)));
+  }
+
+  /** The first {@code bytes} bytes of this document, cut at the end of a line. */
+  StreamedDocument first(long bytes) {
+    return new StreamedDocument(
+        source,
+        key,
+        bytes,
+        reader -> {
+          long[] left = {bytes};
+          pieces.read(piece -> {
+            int end = (int) Math.min(left[0], piece.length);
+            while (end > 0 && end < piece.length && piece[end - 1] != '\n') {
+              end--;
+            }
+            left[0] -= piece.length;
+            return reader.accept(end == piece.length ? piece : Arrays.copyOf(piece, end))
+                && left[0] > 0;
+          });
+        });
+  }
+
+  /** Splits long texts too, so that the pieces can be processed in parallel. */
+  private static void pieces(byte[] text, Reader reader) throws UnreadableDataException {
+    if (text.length <= PIECE) {
+      reader.accept(text);
+      return;
+    }
+    PieceReader pieces = PieceReader.verbatim(text, PIECE);
+    try {
+      pieces.forEach(reader);
+    } catch (UnreadableDataException e) {
+      throw e;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e); // Reading from an array cannot fail.
+    }
+  }
+}

@@ -1,0 +1,83 @@
+package org.estafette.format.data.file;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+import java.util.List;
+import java.util.Set;
+import org.estafette.format.chat.FieldNames;
+import org.jspecify.annotations.Nullable;
+
+/** Thrown if data cannot be read; the message names the file, the position and the reason. */
+public class UnreadableDataException extends IOException {
+  private static final long serialVersionUID = 1;
+
+  /** For a table that holds no texts. */
+  public static final String LABEL_ADVICE = "; to predict a column, name it with --label";
+
+  private final String file;
+  private final long offset;
+
+  public UnreadableDataException(
+      String file, long offset, String reason, @Nullable Throwable cause) {
+    super(
+        "cannot read data " + file + (offset > 0 ? " at byte " + offset : "") + ": " + reason,
+        cause);
+    this.file = file;
+    this.offset = offset;
+  }
+
+  /** The same failure, as an instance of a subclass. */
+  protected UnreadableDataException(UnreadableDataException same) {
+    super(same.getMessage(), same.getCause());
+    this.file = same.file;
+    this.offset = same.offset;
+  }
+
+  public UnreadableDataException(String file, String reason) {
+    this(file, 0, reason, null);
+  }
+
+  /** Adds the file and position to a failure, unless it already has them. */
+  public static UnreadableDataException wrap(String file, long offset, IOException cause) {
+    return cause instanceof UnreadableDataException unreadable
+        ? unreadable
+        : new UnreadableDataException(file, offset, reason(cause), cause);
+  }
+
+  /** For a table that has none of the wanted columns. */
+  static UnreadableDataException noColumn(String file, Set<String> wanted, List<String> columns) {
+    return new UnreadableDataException(
+        file,
+        "there is no text column \""
+            + String.join("\" or \"", wanted)
+            + "\" (expected one of "
+            + columns
+            + " in data.field)"
+            + LABEL_ADVICE
+            + FieldNames.advice(columns));
+  }
+
+  /** For a table without rows, whose columns are then beside the point. */
+  public static UnreadableDataException noRows(String file) {
+    return new UnreadableDataException(file, "it has no rows (expected at least one)");
+  }
+
+  public static String reason(IOException e) {
+    return switch (e) {
+      case AccessDeniedException denied -> "permission denied";
+      case NoSuchFileException missing -> "there is no such file or folder";
+      default -> e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
+    };
+  }
+
+  /** The file, or {@code zip!entry} for an entry of a zip. */
+  public String file() {
+    return file;
+  }
+
+  /** Number of bytes read before the failure. */
+  public long offset() {
+    return offset;
+  }
+}

@@ -1,0 +1,36 @@
+package org.estafette.format.data.folder;
+
+import java.text.Normalizer;
+import java.util.List;
+import org.estafette.format.data.file.StreamReader;
+import org.estafette.format.data.file.UnreadableDataException;
+
+/**
+ * A file that may become a document.
+ *
+ * @param name path below the root, with slashes
+ * @param size in bytes, according to the folder or zip
+ * @param changed modification time in milliseconds; for a zip entry, that of the zip
+ * @param content reads the file
+ * @param stream opens the file for streaming
+ */
+public record DocumentCandidate(
+    String name, long size, long changed, Content content, StreamReader.Opener stream) {
+  @FunctionalInterface
+  public interface Content {
+    byte[] read() throws UnreadableDataException;
+  }
+
+  /**
+   * A copy with its name in NFC: names decide which files are read under a size limit, and macOS
+   * encodes accents differently.
+   */
+  public DocumentCandidate composed() {
+    return new DocumentCandidate(
+        Normalizer.normalize(name, Normalizer.Form.NFC), size, changed, content, stream);
+  }
+
+  public static List<String> names(List<DocumentCandidate> files) {
+    return files.stream().map(DocumentCandidate::name).toList();
+  }
+}

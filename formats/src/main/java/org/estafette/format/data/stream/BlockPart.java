@@ -1,0 +1,78 @@
+package org.estafette.format.data.stream;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.HexFormat;
+import java.util.List;
+import org.estafette.format.model.KnownDigests;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A mebibyte of a block's file, which a coordinator serves under a name of its own. A node can
+ * leave its line idle only between two requests, since TCP goes on with an answer that nobody
+ * reads.
+ *
+ * @param block the block's name
+ */
+record BlockPart(String block, int number) {
+  static final int BYTES = 1 << 20;
+
+  /** A name has this, the part's number, and the end of the block's name. */
+  private static final String PREFIX =
+      KnownDigests.ofLines(List.of("a part of a block")).substring(0, 40);
+
+  private static final int BLOCK_AT = PREFIX.length() + 8;
+
+  /** The part that has a byte of a block. */
+  static BlockPart at(String block, long offset) {
+    return new BlockPart(block, (int) (offset / BYTES));
+  }
+
+  /** Null if the name is that of no part. */
+  static @Nullable BlockPart named(String name) {
+    return name.startsWith(PREFIX) && name.matches("[0-9a-f]{64}")
+        ? new BlockPart(
+            CorpusIndex.NAME.substring(0, BLOCK_AT) + name.substring(BLOCK_AT),
+            HexFormat.fromHexDigits(name, PREFIX.length(), BLOCK_AT))
+        : null;
+  }
+
+  String name() {
+    return PREFIX + HexFormat.of().toHexDigits(number) + block.substring(BLOCK_AT);
+  }
+
+  /** Where it ends in the block, unless that ends before. */
+  long end() {
+    return (number + 1L) * BYTES;
+  }
+
+  /**
+   * Ends the stream of the block with this part.
+   *
+   * @param from the offset in the block at which the stream begins
+   */
+  InputStream cut(InputStream block, long from) {
+    return new InputStream() {
+      private long left = Math.max(0, end() - from);
+
+      @Override
+      public int read() throws IOException {
+        byte[] one = new byte[1];
+        return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+      }
+
+      @Override
+      public int read(byte[] into, int at, int length) throws IOException {
+        int count =
+            left == 0 && length > 0 ? -1 : block.read(into, at, (int) Math.min(length, left));
+        left -= Math.max(0, count);
+        return count;
+      }
+
+      @Override
+      public void close() throws IOException {
+        block.close();
+      }
+    };
+  }
+}

@@ -1,0 +1,103 @@
+package org.estafette.format.data.token;
+
+import static org.estafette.format.data.corpus.TextRequest.FIELD;
+import static org.estafette.format.data.corpus.TextRequest.TOKENIZER;
+import static org.estafette.format.data.corpus.TextRequest.byNames;
+import static org.estafette.format.data.corpus.TextRequest.byteLimit;
+import static org.estafette.format.data.corpus.TextRequest.folderOptions;
+import static org.estafette.format.data.corpus.TextRequest.hasCorpusRules;
+import static org.estafette.format.data.corpus.TextRequest.notices;
+import static org.estafette.format.data.corpus.TextRequest.texts;
+import static org.estafette.format.data.corpus.TextRequest.validation;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.estafette.algorithm.data.DatasetRequest;
+import org.estafette.algorithm.data.TokenCorpus;
+import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.format.data.corpus.TextSources;
+import org.estafette.format.data.file.UnreadableDataException;
+import org.estafette.format.data.folder.SplitUse;
+import org.jspecify.annotations.Nullable;
+
+/** Finds and reads the data of a request that is already tokens, in files or in a column. */
+public final class StoredTokens {
+  private StoredTokens() {}
+
+  public static TokenSplits find(
+      DatasetRequest request, Path path, @Nullable Path excluded, SplitUse use) throws IOException {
+    if (hasCorpusRules(request)) {
+      boolean validation = excluded == null && use == SplitUse.MEASURING;
+      Set<Path> others = folderOptions(request, validation).excluded();
+      return TokenLayout.at(path, others, use, !request.get(TOKENIZER).isEmpty());
+    }
+    return byNames(request) ? TokenSplits.at(path, excluded, use) : TokenSplits.byFormerRules(path);
+  }
+
+  /** Whether the token files at a path are the data. Those of a folder need their tokenizer. */
+  public static boolean areRead(TokenSplits tokens, DatasetRequest request, Path path) {
+    return !tokens.all().isEmpty()
+        && (hasCorpusRules(request)
+            || !request.get(TOKENIZER).isEmpty()
+            || tokens.all().equals(List.of(path)));
+  }
+
+  public static TokenCorpus map(
+      DatasetRequest request,
+      Path path,
+      TokenSplits files,
+      @Nullable Path heldOut,
+      Tokenizer tokenizer)
+      throws IOException {
+    TokenSplits all = files;
+    if (heldOut != null) {
+      TokenSplits others = find(request, heldOut, null, SplitUse.MEASURING);
+      if (others.all().isEmpty()) {
+        throw new UnreadableDataException(
+            heldOut.toString(), "it is no token file (expected one, as for training)");
+      }
+      all = files.validatedOn(heldOut, others);
+    }
+    all.notices().forEach(notices(request));
+    if (hasCorpusRules(request)) {
+      List<Path> given = heldOut == null ? List.of(path) : List.of(path, heldOut);
+      return TokenShards.read(all, given, selection(request, tokenizer));
+    }
+    return TokenFiles.read(all, tokenizer, validation(request), byNames(request));
+  }
+
+  /** Whether data.field names a column of tokens, which is then read even beside chats. */
+  public static boolean isNamedColumn(DatasetRequest request, TextSources texts)
+      throws UnreadableDataException {
+    return hasCorpusRules(request)
+        && !request.get(FIELD).equals(FIELD.defaultValue())
+        && TokenColumn.field(texts, request.get(FIELD), false).isPresent();
+  }
+
+  /** The tokens of records that hold tokens in place of text. */
+  public static Optional<TokenCorpus> readColumn(
+      DatasetRequest request, List<Path> paths, @Nullable Path heldOut, Tokenizer tokenizer)
+      throws IOException {
+    if (!hasCorpusRules(request)) {
+      return Optional.empty();
+    }
+    try (TextSources texts = texts(request, paths, heldOut)) {
+      String given = request.get(FIELD);
+      Optional<String> field = TokenColumn.field(texts, given, given.equals(FIELD.defaultValue()));
+      if (field.isEmpty()) {
+        return Optional.empty();
+      }
+      return Optional.of(
+          new TokenColumn(texts, field.get(), selection(request, tokenizer))
+              .read(TokenCache.of(request), request.progress()));
+    }
+  }
+
+  private static TokenSelection.Options selection(DatasetRequest request, Tokenizer tokenizer) {
+    return new TokenSelection.Options(
+        tokenizer, validation(request), byteLimit(request), notices(request));
+  }
+}

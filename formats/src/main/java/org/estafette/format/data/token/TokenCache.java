@@ -1,0 +1,145 @@
+package org.estafette.format.data.token;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.function.Consumer;
+import org.estafette.algorithm.data.DatasetRequest;
+import org.estafette.algorithm.data.TokenCorpus;
+import org.estafette.cache.Cache;
+import org.estafette.cache.CacheEntry;
+import org.estafette.cache.CacheFiles;
+import org.estafette.cache.CacheKind;
+import org.estafette.cache.UserCache;
+import org.estafette.format.data.corpus.TextRequest;
+import org.estafette.format.data.file.UnreadableDataException;
+import org.estafette.notice.Notice;
+import org.estafette.platform.Sha256;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Folders of tokenized text, one for each combination of data, tokenizer and settings. If several
+ * processes need the same one, one creates it while the others wait.
+ */
+public final class TokenCache {
+  private final Path folder;
+  private final @Nullable Cache cache;
+  private final Consumer<Notice> notices;
+
+  /**
+   * @param folder created if it does not exist
+   * @param cache lists and bounds the entries; null if the folder is not its business
+   * @param notices receives lines for the user
+   */
+  TokenCache(Path folder, @Nullable Cache cache, Consumer<Notice> notices) {
+    this.folder = folder;
+    this.cache = cache;
+    this.notices = notices;
+  }
+
+  /** The cache key for these contents. */
+  public static String key(List<byte[]> parts) {
+    MessageDigest digest = Sha256.start();
+    for (byte[] part : parts) {
+      digest.update((part.length + ":").getBytes(StandardCharsets.UTF_8));
+      digest.update(part);
+    }
+    return HexFormat.of().formatHex(digest.digest(), 0, 10);
+  }
+
+  /**
+   * Returns the entry with this key, creating it if necessary.
+   *
+   * @param about what the text is, in a user's words
+   * @param maker writes the tokens into an empty folder
+   * @throws IOException if it cannot be made
+   */
+  public TokenCorpus get(String name, String about, CacheFiles.Writer maker) throws IOException {
+    return get(name, about, maker, TokenFolder::isComplete, TokenFolder::read);
+  }
+
+  /** Maps the files of a complete entry. */
+  @FunctionalInterface
+  public interface Reader<T> {
+    T read(Path folder, Arena arena) throws IOException;
+  }
+
+  /** The same for an entry of any form. */
+  public <T> T get(
+      String name,
+      String about,
+      CacheFiles.Writer maker,
+      CacheFiles.Check complete,
+      Reader<T> reader)
+      throws IOException {
+    Path ready = folder.resolve(name);
+    try {
+      Files.createDirectories(folder);
+    } catch (IOException e) {
+      throw new IOException(
+          "cannot cache tokenized text in "
+              + folder
+              + ": "
+              + UnreadableDataException.reason(e)
+              + "; set data.cache to another folder",
+          e);
+    }
+    Runnable release = reserve(ready, about);
+    try {
+      CacheFiles.makeOnce(
+          ready,
+          complete,
+          () ->
+              notices.accept(
+                  Notice.plain("waiting for another process to finish tokenizing the same text")),
+          _ -> {
+            CacheFiles.writeFolder(ready, complete, maker);
+            trim();
+          });
+      return reader.read(ready, Cache.arenaUntil(release));
+    } catch (IOException | RuntimeException e) {
+      release.run();
+      throw e;
+    }
+  }
+
+  /** The tokens do not lie in the cache's folder, so they can do without it. */
+  private Runnable reserve(Path ready, String about) {
+    Cache.Claim claim = new Cache.Claim(new CacheEntry(CacheKind.TOKENS, ready), 0, about);
+    try {
+      return cache == null ? () -> {} : cache.reserve(List.of(claim), notices);
+    } catch (IOException e) {
+      return () -> {};
+    }
+  }
+
+  private void trim() {
+    if (cache == null) {
+      return;
+    }
+    try {
+      cache.trim(notices);
+    } catch (IOException e) {
+      notices.accept(
+          Notice.note(
+              "the tokens in "
+                  + folder
+                  + " stay until you delete them, because the cache "
+                  + cache.folder()
+                  + " cannot be written: "
+                  + UserCache.reason(e)));
+    }
+  }
+
+  /** The cache that a request names, or else that of its run. */
+  public static TokenCache of(DatasetRequest request) {
+    // A folder that the user names is the user's to clean, and that of fetched text goes with it.
+    Cache bounding = request.get(TextRequest.CACHE).isEmpty() ? UserCache.get() : null;
+    return new TokenCache(TextRequest.cache(request), bounding, TextRequest.notices(request));
+  }
+}

@@ -1,0 +1,142 @@
+package org.estafette.cli.train;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.estafette.actor.record.Summary;
+import org.estafette.cli.InProcessCli;
+import org.estafette.cli.InProcessCli.Result;
+import org.estafette.cli.process.ExitStatus;
+import org.estafette.training.sweep.SweepFolder;
+import org.estafette.training.sweep.Trial;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code estafette sweep}. Signals and real trials are in acceptance/test_sweep.py. */
+@Tag("system")
+final class SweepCommandTest {
+  private static final String CONFIGURATION =
+      """
+      estafette {
+        tokens = 1280
+        local-steps.count = 2
+        inner { optimizer = sgd, clip = 0 }
+        model { kind = mlp, batch = 16, mlp.hidden = [8] }
+        data { kind = mixture, mixture = async-local-sgd-small }
+        evaluation { every = 1, batches = 8 }
+      }
+      """;
+  private static final String RATES = "--range=inner.rate=0.0001,0.3,1e30";
+
+  @TempDir static Path dir;
+  private static Path conf = Path.of("");
+  private static Path done = Path.of("");
+  private static Result first = new Result(-1, "", "");
+
+  @BeforeAll
+  static void search() throws IOException {
+    conf = Files.writeString(dir.resolve("small.conf"), CONFIGURATION);
+    done = dir.resolve("done");
+    first = sweep(done, conf.toString(), RATES, "--time", "1h");
+  }
+
+  private static Result sweep(Path folder, String... more) {
+    List<String> args = new ArrayList<>(List.of("sweep", "--out", folder.toString()));
+    args.addAll(List.of(more));
+    return InProcessCli.call(args.toArray(String[]::new));
+  }
+
+  private static List<Trial> trials() throws IOException {
+    try (SweepFolder folder = SweepFolder.open(done)) {
+      return folder.trials();
+    }
+  }
+
+  private static Trial at(String rate) throws IOException {
+    return trials().stream().filter(t -> t.values().containsValue(rate)).findFirst().orElseThrow();
+  }
+
+  @Test
+  void shouldRecordADivergedTrialAndKeepOnlyTheBestModel() throws IOException {
+    assertThat(first.status()).as(first.err()).isZero();
+    assertThat(at("1e30").state()).isEqualTo(Trial.State.DIVERGED);
+    assertThat(first.out()).contains("trial " + at("0.3").number() + ": inner.rate=0.3");
+    assertThat(done.resolve("trials/" + at("0.3").number() + "/checkpoints")).isNotEmptyDirectory();
+    assertThat(done.resolve("trials/" + at("0.0001").number()).toFile().list())
+        .containsExactlyInAnyOrder("config.conf", "metrics.jsonl", "summary.json");
+    assertThat(done.resolve("trials.csv")).content().contains(",diverged,1e30,,,,");
+    assertThat(done.resolve("report.html")).content().contains("data-figure=1", "no result");
+  }
+
+  @Test
+  void theBestConfigurationShouldGiveTheBestTrialAgain() throws IOException {
+    Path run = dir.resolve("again");
+    Result again =
+        InProcessCli.call(
+            "simulate", done.resolve("best.conf").toString(), "--out", run.toString());
+    assertThat(again.status()).as(again.err()).isZero();
+    // This JVM may have other kernels than a trial's.
+    assertThat(Summary.read(run.resolve("summary.json")).validationLoss())
+        .isCloseTo(at("0.3").validationLoss(), within(1e-4));
+  }
+
+  @Test
+  void aLargerBudgetShouldAddTrialsAndRunNoneTwice() throws IOException {
+    List<Trial> before = trials();
+    Result more = sweep(done, conf.toString(), RATES, "--resume", "--trials", "40", "--json");
+    assertThat(more.status()).as(more.err()).isZero();
+    assertThat(more.out()).contains("\"trials\" : 40", "\"expected_best\"");
+    assertThat(trials()).hasSize(40).startsWith(before.toArray(Trial[]::new));
+    assertThat(trials()).filteredOn(t -> t.realSeconds() > 0).hasSize(3);
+  }
+
+  @Test
+  void shouldRefuseToResumeWithOtherSettings() throws IOException {
+    Path edited =
+        Files.writeString(dir.resolve("edited.conf"), CONFIGURATION.replace("1280", "2560"));
+    for (String change :
+        List.of("--seed=2", "--real", "--range=inner.rate=1,2", edited.toString())) {
+      Result refused = sweep(done, "--resume", change);
+      assertThat(refused.status()).as(change).isEqualTo(ExitStatus.USAGE.code());
+      assertThat(refused.err()).contains("only --trials and --time");
+    }
+    assertThat(sweep(done, RATES).err()).contains("add --resume");
+  }
+
+  @Test
+  void shouldRefuseAFolderThatIsInUse() throws IOException {
+    try (var _ = SweepFolder.open(done)) {
+      assertThat(sweep(done, "--resume").err()).contains("in use by another");
+    }
+  }
+
+  @Test
+  void shouldCheckAllBeforeItMakesAFolder() {
+    Path folder = dir.resolve("never");
+    assertThat(sweep(folder).err()).contains("without --range");
+    assertThat(sweep(folder, "--range=iner.rate=1,2").err()).contains("did you mean");
+    assertThat(sweep(folder, "--range=workers.count=1..4", "--workers=2").err())
+        .contains("either a range or a value");
+    assertThat(sweep(folder, RATES, "--time=soon").err()).contains("--time soon");
+    assertThat(sweep(folder, RATES, "--trials=0").err()).contains("--trials 0");
+    assertThat(sweep(folder, "--resume").err()).contains("no sweep has begun");
+    assertThat(folder).doesNotExist();
+  }
+
+  @Test
+  @Tag("nightly")
+  void missingDataShouldEndTheSweepAndLeaveItsFolderEmpty() {
+    Path folder = dir.resolve("no-data");
+    Result result = sweep(folder, RATES, "--data", dir.resolve("missing.txt").toString());
+    assertThat(result.status()).isEqualTo(ExitStatus.DATA.code());
+    assertThat(result.err()).contains("missing.txt");
+    assertThat(folder).isEmptyDirectory();
+  }
+}

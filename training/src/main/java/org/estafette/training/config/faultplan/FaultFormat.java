@@ -1,0 +1,192 @@
+package org.estafette.training.config.faultplan;
+
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigRenderOptions;
+import com.typesafe.config.ConfigValueFactory;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.algorithm.PeerId;
+import org.estafette.fault.Fault;
+import org.estafette.fault.FaultKind;
+import org.estafette.training.config.setting.HoconFile;
+
+/**
+ * Converts one fault from and to text, as fault plans contain it and nodes send it to each other.
+ */
+public final class FaultFormat {
+  /** Upper bound on a fault's duration in seconds. */
+  static final double LONGEST = 1e6;
+
+  private static final String NEVER = "never";
+  private static final String STAGE = "stage";
+  private static final int LAST_STAGE = 1023;
+
+  private FaultFormat() {}
+
+  /** The keys of that kind of fault, besides {@code kind} and its trigger. */
+  static Set<String> keys(FaultKind kind) {
+    return Set.copyOf(
+        switch (kind) {
+          case KILL -> List.of("who", STAGE, "downtime");
+          case FREEZE -> List.of("who", STAGE, "seconds");
+          case SLOW -> List.of("who", STAGE, "factor", "seconds");
+          case CUT -> List.of("from", "to", "both", "seconds");
+          case PARTITION -> List.of("side", "seconds");
+          case LOSE, DUPLICATE, CORRUPT -> List.of("probability", "seconds");
+          case DELAY -> List.of("most", "seconds");
+          case REORDER -> List.of("probability", "most", "seconds");
+          case POISON -> List.of("who", "venom", "seconds");
+          case FILL_DISK, FILL_SHM -> List.of("seconds");
+          case KILL_DRIVER -> List.of("who");
+          case SKEW_CLOCK -> List.of("who", "offset", "seconds");
+        });
+  }
+
+  /**
+   * Reads the faults of one section: one, or two for a cut in both directions.
+   *
+   * @param path of the section, for messages
+   * @param more keys that are allowed besides the fault's own
+   * @throws ConfigException if a key is unknown or missing, or a value is out of range
+   */
+  static List<Fault> read(String path, ConfigObject section, Set<String> more) {
+    Set<String> first = new TreeSet<>(more);
+    first.add("kind");
+    for (FaultKind kind : FaultKind.values()) {
+      first.addAll(keys(kind));
+    }
+    FaultKind kind = new FaultEntry(path, section, first).oneOf("kind", FaultKind.class);
+    Set<String> known = new TreeSet<>(more);
+    known.add("kind");
+    known.addAll(keys(kind));
+    FaultEntry s = new FaultEntry(path, section, known);
+    List<Fault> faults = read(kind, s);
+    if (!s.has(STAGE)) {
+      return faults;
+    }
+    if (s.who("who").isServer()) {
+      throw s.invalid("who", "a worker, because the server has no stages");
+    }
+    return List.of(new Fault.OfStage((int) s.integer(STAGE, 0, LAST_STAGE), faults.getFirst()));
+  }
+
+  private static List<Fault> read(FaultKind kind, FaultEntry s) {
+    return switch (kind) {
+      case KILL ->
+          List.of(
+              new Fault.Kill(
+                  s.who("who"),
+                  s.has("downtime") && s.text("downtime", "").equals(NEVER)
+                      ? Double.POSITIVE_INFINITY
+                      : s.seconds("downtime", LONGEST, 0)));
+      case FREEZE -> List.of(new Fault.Freeze(s.who("who"), duration(s)));
+      case SLOW -> List.of(new Fault.Slow(s.who("who"), s.within("factor", 1, 1e6), duration(s)));
+      case CUT -> {
+        PeerId from = s.who("from");
+        PeerId to = s.who("to");
+        if (from.equals(to)) {
+          throw s.invalid("to", "a participant other than 'from'");
+        }
+        Fault one = new Fault.Cut(from, to, duration(s));
+        yield s.flag("both", false)
+            ? List.of(one, new Fault.Cut(to, from, duration(s)))
+            : List.of(one);
+      }
+      case PARTITION -> List.of(new Fault.Partition(Set.copyOf(s.all("side")), duration(s)));
+      case LOSE -> List.of(new Fault.Lose(probability(s), duration(s)));
+      case DELAY -> List.of(new Fault.Delay(s.seconds("most", LONGEST), duration(s)));
+      case DUPLICATE -> List.of(new Fault.Duplicate(probability(s), duration(s)));
+      case REORDER ->
+          List.of(new Fault.Reorder(probability(s), s.seconds("most", LONGEST), duration(s)));
+      case CORRUPT -> List.of(new Fault.Corrupt(probability(s), duration(s)));
+      case POISON ->
+          List.of(
+              new Fault.Poison(
+                  s.who("who"), s.oneOf("venom", Fault.Corruption.class), duration(s)));
+      case FILL_DISK -> List.of(new Fault.FillDisk(duration(s)));
+      case FILL_SHM -> List.of(new Fault.FillShm(duration(s)));
+      case KILL_DRIVER -> List.of(new Fault.KillDriver(s.who("who")));
+      case SKEW_CLOCK ->
+          List.of(new Fault.SkewClock(s.who("who"), s.within("offset", -1e9, 1e9), duration(s)));
+    };
+  }
+
+  private static double duration(FaultEntry s) {
+    return s.seconds("seconds", LONGEST);
+  }
+
+  private static double probability(FaultEntry s) {
+    return s.within("probability", 0, 1);
+  }
+
+  /** The fault as JSON, which {@link #parse} reads. */
+  public static String render(Fault fault) {
+    return ConfigValueFactory.fromMap(values(fault)).render(ConfigRenderOptions.concise());
+  }
+
+  private static Map<String, Object> values(Fault fault) {
+    Map<String, Object> m = new LinkedHashMap<>();
+    m.put("kind", FaultKind.of(fault).word());
+    switch (fault) {
+      case Fault.Kill f -> {
+        m.put("who", f.who().toString());
+        m.put("downtime", Double.isInfinite(f.downtime()) ? NEVER : (Object) f.downtime());
+      }
+      case Fault.Freeze f -> m.put("who", f.who().toString());
+      case Fault.Slow f -> {
+        m.put("who", f.who().toString());
+        m.put("factor", f.factor());
+      }
+      case Fault.OfStage f -> {
+        m.putAll(values(f.fault()));
+        m.put(STAGE, f.stage());
+      }
+      case Fault.Cut f -> {
+        m.put("from", f.from().toString());
+        m.put("to", f.to().toString());
+      }
+      case Fault.Partition f -> m.put("side", f.side().stream().map(PeerId::toString).toList());
+      case Fault.Lose f -> m.put("probability", f.probability());
+      case Fault.Delay f -> m.put("most", f.most());
+      case Fault.Duplicate f -> m.put("probability", f.probability());
+      case Fault.Reorder f -> {
+        m.put("probability", f.probability());
+        m.put("most", f.most());
+      }
+      case Fault.Corrupt f -> m.put("probability", f.probability());
+      case Fault.Poison f -> {
+        m.put("who", f.who().toString());
+        m.put("venom", f.venom().name().toLowerCase(Locale.ROOT));
+      }
+      case Fault.FillDisk f -> {}
+      case Fault.FillShm f -> {}
+      case Fault.KillDriver f -> m.put("who", f.who().toString());
+      case Fault.SkewClock f -> {
+        m.put("who", f.who().toString());
+        m.put("offset", f.offset());
+      }
+    }
+    if (keys(FaultKind.of(fault)).contains("seconds")) {
+      m.put("seconds", fault.seconds());
+    }
+    return m;
+  }
+
+  /**
+   * Reads the output of {@link #render}.
+   *
+   * @throws ConfigException if the text is not a fault
+   */
+  public static Fault parse(String text) {
+    try {
+      return read("fault", HoconFile.plain(text, "the fault").root(), Set.of()).getFirst();
+    } catch (com.typesafe.config.ConfigException e) {
+      throw new ConfigException("the fault is not valid HOCON: " + e.getMessage());
+    }
+  }
+}

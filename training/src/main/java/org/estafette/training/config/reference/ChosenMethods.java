@@ -1,0 +1,61 @@
+package org.estafette.training.config.reference;
+
+import com.typesafe.config.Config;
+import java.util.List;
+import org.estafette.algorithm.method.Option;
+import org.estafette.training.config.key.MethodKind;
+import org.estafette.training.config.setting.Setting;
+import org.estafette.training.config.setting.Settings;
+
+/** The options of the methods that a configuration names, before its values are checked. */
+public final class ChosenMethods {
+  private ChosenMethods() {}
+
+  /**
+   * A built-in method also takes its options from the section for users' classes, as in {@code
+   * data.options.cache}. This moves those that have a scope of their own to their keys, so that the
+   * other spelling cannot evade it.
+   *
+   * @param methods says which methods are chosen
+   */
+  public static Settings underOwnNames(Settings given, Config methods) {
+    Settings all = given;
+    for (MethodKind<?> kind : MethodKind.ALL) {
+      for (Option<?> option : options(kind, methods)) {
+        if (option.scope().isPresent()) {
+          String last = option.name().substring(option.name().lastIndexOf('.') + 1);
+          all = moved(all, kind.ownSection() + "." + last, kind.section() + "." + option.name());
+        }
+      }
+    }
+    return namesClass(methods) ? all : moved(all, "data.options.path", "data.path");
+  }
+
+  /** The other spelling of a method's option, which wins. */
+  public static String asOption(String key) {
+    return key.replaceFirst("\\.([^.]+)$", ".options.$1");
+  }
+
+  private static Settings moved(Settings all, String from, String to) {
+    Settings rest = all;
+    for (Setting setting : all.in(from).toList()) {
+      rest =
+          rest.without(from)
+              .with(setting.with(to + setting.key().substring(from.length()), setting.value()));
+    }
+    return rest;
+  }
+
+  /** The options of the method of that kind; none for a class of the user's. */
+  public static List<Option<?>> options(MethodKind<?> kind, Config config) {
+    return kind.methods()
+        .find(Reference.chosen(kind, config))
+        .map(method -> method.methodInfo().options())
+        .orElse(List.of());
+  }
+
+  /** Whether a class of the user's reads the data, which may be each node's own. */
+  public static boolean namesClass(Config config) {
+    return MethodKind.DATA.methods().find(Reference.chosen(MethodKind.DATA, config)).isEmpty();
+  }
+}

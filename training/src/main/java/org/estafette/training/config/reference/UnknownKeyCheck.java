@@ -1,0 +1,147 @@
+package org.estafette.training.config.reference;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigUtil;
+import com.typesafe.config.ConfigValue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.topology.NameSuggestion;
+import org.jspecify.annotations.Nullable;
+
+/** Rejects keys that are not in the reference configuration. */
+public final class UnknownKeyCheck {
+  private UnknownKeyCheck() {}
+
+  /**
+   * Checks all keys.
+   *
+   * @param own as the user wrote it
+   * @throws ConfigException naming each unknown key, where it was set, and the nearest known one
+   */
+  public static void check(Config own) {
+    ConfigObject given = section(own);
+    if (given == null) {
+      return;
+    }
+    Config reference = Reference.CONFIG.getConfig("estafette");
+    Set<String> known = new TreeSet<>();
+    collect("", reference.root(), known);
+    List<String> problems = new ArrayList<>();
+    check("", given, reference, known, problems);
+    if (!problems.isEmpty()) {
+      throw new ConfigException(String.join("\n", problems));
+    }
+  }
+
+  /** Quoted paths of the keys that are not in the reference. */
+  public static List<String> unknown(ConfigObject given, Config reference) {
+    List<String> paths = new ArrayList<>();
+    unknown("", given, reference, paths);
+    return paths;
+  }
+
+  private static void unknown(
+      String prefix, ConfigObject given, Config reference, List<String> into) {
+    for (Map.Entry<String, ConfigValue> e : given.entrySet()) {
+      String path = prefix + ConfigUtil.quoteString(e.getKey());
+      if (!reference.hasPathOrNull(path)) {
+        into.add(path);
+      } else if (e.getValue() instanceof ConfigObject inner && hasKeys(reference.getValue(path))) {
+        unknown(path + ".", inner, reference, into);
+      }
+    }
+  }
+
+  /** Whether it is a section with keys of its own. In an empty one, users choose the keys. */
+  private static boolean hasKeys(ConfigValue reference) {
+    return reference instanceof ConfigObject section && !section.isEmpty();
+  }
+
+  private static void collect(String prefix, ConfigObject object, Set<String> into) {
+    for (Map.Entry<String, ConfigValue> e : object.entrySet()) {
+      String path = prefix + e.getKey();
+      into.add(path);
+      if (e.getValue() instanceof ConfigObject inner) {
+        collect(path + ".", inner, into);
+      }
+    }
+  }
+
+  private static void check(
+      String prefix,
+      ConfigObject given,
+      Config reference,
+      Set<String> known,
+      List<String> problems) {
+    for (Map.Entry<String, ConfigValue> e : given.entrySet()) {
+      String path = prefix + e.getKey();
+      ConfigValue value = e.getValue();
+      if (!known.contains(path)) {
+        problems.add(
+            "unknown key estafette."
+                + path
+                + " ("
+                + value.origin().description()
+                + "); did you mean "
+                + nearest(path, known)
+                + "?");
+      } else if (hasKeys(reference.getValue(path))) {
+        if (value instanceof ConfigObject inner) {
+          check(path + ".", inner, reference, known, problems);
+        } else {
+          problems.add(
+              "estafette."
+                  + path
+                  + " = "
+                  + value.render()
+                  + " ("
+                  + value.origin().description()
+                  + "): this key is a section, not a value");
+        }
+      }
+    }
+  }
+
+  public static String nearest(String path, Set<String> known) {
+    String best = "";
+    int least = Integer.MAX_VALUE;
+    for (String k : known) {
+      int whole = NameSuggestion.distance(path, k);
+      // On a tie, prefer the same section.
+      int d = 2 * Math.min(whole, 1 + NameSuggestion.distance(last(path), last(k)));
+      d -= section(path).equals(section(k)) ? 1 : 0;
+      if (d < least) {
+        least = d;
+        best = k;
+      }
+    }
+    return best;
+  }
+
+  private static String section(String path) {
+    return path.substring(0, path.lastIndexOf('.') + 1);
+  }
+
+  private static String last(String path) {
+    return path.substring(path.lastIndexOf('.') + 1);
+  }
+
+  /** The {@code estafette} section; null if there is none. */
+  public static @Nullable ConfigObject section(Config own) {
+    ConfigValue value = own.root().get("estafette");
+    if (value == null || value instanceof ConfigObject) {
+      return (ConfigObject) value;
+    }
+    throw new ConfigException(
+        "estafette = "
+            + value.render()
+            + " ("
+            + value.origin().description()
+            + "): this key is a section, not a value");
+  }
+}

@@ -1,0 +1,288 @@
+package org.estafette.training.config.rule;
+
+import static org.estafette.training.config.rule.Rule.choose;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.estafette.training.config.key.SectionReader;
+import org.estafette.training.config.section.ModelSection;
+import org.estafette.training.config.section.PathsSection;
+import org.estafette.training.config.section.RegionsSection;
+import org.estafette.training.config.section.RunKeys;
+import org.estafette.training.config.section.ShardsSection;
+import org.estafette.training.config.section.SimulationSection;
+import org.estafette.training.config.section.StagesSection;
+import org.estafette.training.config.section.WorkersSection;
+import org.estafette.training.config.setting.Source;
+
+/**
+ * Tuning's choices for any number of unequal workers: weights by agreement, and what goes with
+ * them. A run whose user has a say in the merging keeps the other {@link TuningRules}.
+ *
+ * <p>The rest is decided while the run goes on, by the package {@code algorithm.scheduler}.
+ *
+ * <p>If more than eight workers, and more than two for each core, share one computer, their
+ * measured times mean nothing. They then count as equal, and exchange after every step.
+ */
+final class CrowdRules {
+  static final String WEIGHT = "outer.weight";
+  static final String BY_AGREEMENT = "by-agreement";
+
+  private static final String ALL_REDUCE = "all-reduce";
+  private static final String COMPRESSES =
+      "this method compresses its updates if the links are slow";
+
+  /** Up to so many workers, a ring or a binary tree does as well, and earlier releases know it. */
+  private static final int FEW_PEERS = 4;
+
+  /** The usual batches were measured with up to so many workers. */
+  private static final int SMALL_CROWD = 8;
+
+  /** A machine with less than this share of the fastest one's speed will probably wait. */
+  private static final double SLOWEST_USEFUL = 0.125;
+
+  /** Times the root of a run's tokens, the most tokens of one step of all workers together. */
+  private static final double CRITICAL_BATCH = 8;
+
+  private static final String TAKE_TURNS =
+      "workers that take turns on a few cores are equal, and wait for a core and not for a link";
+
+  static final List<Rule> ALL =
+      List.of(
+          choose(
+                  WEIGHT,
+                  BY_AGREEMENT,
+                  CrowdRules::suits,
+                  "all updates in flight move the model no farther than one of them")
+              .listed(),
+          choose(
+                  "gossip.method",
+                  ALL_REDUCE,
+                  run -> run.hasStrategy("gossip") && mayCompress(run),
+                  COMPRESSES)
+              .listed(),
+          choose(
+                  "relay.form",
+                  ALL_REDUCE,
+                  run -> run.hasStrategy("relay") && mayCompress(run),
+                  COMPRESSES)
+              .listed(),
+          choose(
+                  "topology.kind",
+                  "elastic",
+                  CrowdRules::needsWiderGraph,
+                  "an update reaches all workers in a few hops, whoever takes part")
+              .listed(),
+          choose(
+                  "topology.kind",
+                  "complete",
+                  run ->
+                      run.hasStrategy("gossip")
+                          && run.workers() == FEW_PEERS
+                          && byAgreement(run)
+                          && !reducesAll(run),
+                  "so few workers can all hear each other")
+              .listed(),
+          choose(
+                  "relay.form",
+                  "sweep",
+                  run -> run.hasStrategy("relay") && needsWiderGraph(run),
+                  "in a large tree, one hop a round would leave most models stale")
+              .listed(),
+          choose(TuningRules.SCHEDULE, "fixed", CrowdRules::takesTurns, TAKE_TURNS).listed(),
+          choose("exchange.overlap", false, CrowdRules::takesTurns, TAKE_TURNS).detail(),
+          choose("exchange.codec", "none", CrowdRules::takesTurns, TAKE_TURNS).detail(),
+          choose(
+                  TuningRules.COUNT,
+                  1,
+                  run -> byAgreement(run) && (hasUsualRounds(run) || takesTurns(run)),
+                  "workers that synchronize often learn more from each step")
+              .detail(),
+          choose(
+                  "shards.choice",
+                  "least-visited",
+                  run ->
+                      (byAgreement(run) || TuningRules.scalesRate(run))
+                          && run.workers() > 1
+                          && run.hasDefault("epochs")
+                          && !(run.hasData() && run.data().examples())
+                          && hasUsualData(run),
+                  "a fast worker would repeat its own part of the data, and never see the rest")
+              .detail(),
+          choose(
+                  ShardsSection.QUEUE.name(),
+                  true,
+                  run -> isScript(run) && byAgreement(run) && run.isOpen("shards.choice"),
+                  "with equal parts of an epoch, the fast workers would wait for the slow ones")
+              .detail(),
+          choose(
+                  "local-steps.use-all",
+                  false,
+                  run -> byAgreement(run) && hasLikeShards(run),
+                  "a worker that would slow down the others' learning waits")
+              .detail());
+
+  /** These come before the rates, which depend on the size of a step. */
+  static final List<Rule> BATCH =
+      List.of(
+          Rule.replace(
+                  "model.batch",
+                  CrowdRules::hasTooFewSteps,
+                  CrowdRules::largestBatch,
+                  "with a larger one, %s workers would use up this run's tokens in too few steps")
+              .naming(Draft::workers));
+
+  private CrowdRules() {}
+
+  private static boolean hasTooFewSteps(Draft run) {
+    return run.isNew()
+        && run.workers() > SMALL_CROWD
+        && !isScript(run)
+        && !run.isFromScratch()
+        && !RewardRules.hasRewards(run)
+        && Tuning.isOn(run)
+        && (run.isOpen("model.batch") || run.source("model.batch") == Source.RULE)
+        && run.hasDefault("model.accumulate")
+        && ((suits(run) && run.isOpen(WEIGHT)) || TuningRules.scalesRate(run))
+        && !isOversubscribed(run)
+        && largestBatch(run) < run.values().get(ModelSection.BATCH);
+  }
+
+  /**
+   * The batch beyond which steps gain little grows with the root of a run's length (arXiv
+   * 2410.21676).
+   */
+  private static int largestBatch(Draft run) {
+    SectionReader v = run.values();
+    double ofWorker = criticalTokens(run) / effectiveWorkers(run);
+    return Math.max(1, (int) (ofWorker / v.get(ModelSection.CONTEXT)));
+  }
+
+  /** The most tokens that one step of all workers together should have. */
+  static double criticalTokens(Draft run) {
+    return CRITICAL_BATCH * Math.sqrt((double) run.values().get(RunKeys.TOKENS));
+  }
+
+  /**
+   * The total speed of those that will not have to wait. Machines that have yet to join may be
+   * worth one or all of them, so they count as the geometric mean.
+   */
+  static double effectiveWorkers(Draft run) {
+    if (run.hasMachine() && run.machine().layout() == Known.Layout.OTHER_NODES) {
+      return Math.sqrt(run.workers());
+    }
+    WorkersSection workers = WorkersSection.read(run.values());
+    return IntStream.range(0, workers.count())
+        .mapToDouble(workers::speed)
+        .filter(speed -> speed > SLOWEST_USEFUL)
+        .sum();
+  }
+
+  private static boolean isOversubscribed(Draft run) {
+    return run.hasMachine() && run.machine().sharing() == Known.Sharing.OVERSUBSCRIBED;
+  }
+
+  static boolean byAgreement(Draft run) {
+    return run.is(WEIGHT, BY_AGREEMENT);
+  }
+
+  /** The others have weights of their own, or pushes that cannot be compared. */
+  static boolean suits(Draft run) {
+    SectionReader v = run.values();
+    return (TuningRules.countsTokens(run) || isScript(run))
+        && (run.hasServer() ? TuningRules.choosesMerging(run) : hasUsualPeers(run))
+        && (run.hasStrategy("async") || hasUsualRounds(run))
+        && run.isOpen("schedule.scaling")
+        && Stream.of("rate", "momentum", "period", "spread")
+            .allMatch(key -> run.isOpen("outer.options." + key))
+        && !RegionsSection.read(v, run.workers()).servers()
+        && !PathsSection.read(v).enabled()
+        && StagesSection.count(v) <= 1
+        && Stream.of("privacy.epsilon", "core.width", "core.layers", "schedule.scope")
+            .allMatch(run::hasDefault);
+  }
+
+  private static boolean isScript(Draft run) {
+    return run.is("model.kind", "process");
+  }
+
+  private static boolean takesTurns(Draft run) {
+    return isOversubscribed(run) && (byAgreement(run) || TuningRules.scalesRate(run));
+  }
+
+  /** Whoever sets the length of common rounds expects their plain mean, as in FedAvg. */
+  private static boolean hasUsualRounds(Draft run) {
+    return !run.meantForDefault(TuningRules.COUNT)
+        && (run.isOpen(TuningRules.SCHEDULE) || run.is(TuningRules.SCHEDULE, "by-cost"));
+  }
+
+  private static boolean hasUsualPeers(Draft run) {
+    return (reducesAll(run) || (run.isOpen("relay.form") && run.hasDefault("gossip.method")))
+        && Stream.of(
+                "topology.kind",
+                "topology.weights",
+                "topology.lazy",
+                "gossip.asynchronous",
+                "gossip.overlap",
+                "relay.asynchronous",
+                "relay.overlap",
+                "relay.trees",
+                "relay.mix",
+                "relay.fill")
+            .allMatch(run::hasDefault);
+  }
+
+  private static boolean needsWiderGraph(Draft run) {
+    return !run.hasServer()
+        && (run.workers() > FEW_PEERS || run.has(Preset.JOB))
+        && byAgreement(run)
+        && !reducesAll(run);
+  }
+
+  /** Whether the user has asked peers for a codec, or their links may turn out slow. */
+  private static boolean mayCompress(Draft run) {
+    boolean mayBeSlow =
+        Membership.of(run).takesOtherMachines()
+            || run.has(Preset.JOB)
+            || SimulationSection.limitsBandwidth(run.values());
+    return run.isNew()
+        && hasUsualPeers(run)
+        && run.hasDefault("mailbox")
+        && (run.isOpen("exchange.codec")
+            ? mayBeSlow && byAgreement(run)
+            : run.text("exchange.codec").matches("auto|[1248]-bit"));
+  }
+
+  /**
+   * Whether a synchronous run leaves its rounds to the scheduler, and its pushes are plain ones.
+   */
+  static boolean mayOverlapRounds(Draft run) {
+    return run.hasStrategy("sync")
+        && byAgreement(run)
+        && run.is("exchange.codec", "auto")
+        && !TuningRules.mayHavePhases(run)
+        && run.hasDefault("privacy.secure-aggregation");
+  }
+
+  /** Whether the run has no server, and its method is the compressed all-reduce. */
+  static boolean reducesAll(Draft run) {
+    return !run.hasServer()
+        && run.is(run.hasStrategy("relay") ? "relay.form" : "gossip.method", ALL_REDUCE);
+  }
+
+  /** Whether several workers are weighed by agreement, now or once they have joined. */
+  static boolean isCrowd(Draft run) {
+    return byAgreement(run)
+        && !(Membership.of(run).isLoneWorker() && run.hasDefault("simulation.nodes"));
+  }
+
+  private static boolean hasLikeShards(Draft run) {
+    return !takesTurns(run) && (isScript(run) ? run.isOpen("shards.choice") : hasUsualData(run));
+  }
+
+  private static boolean hasUsualData(Draft run) {
+    return Stream.of("data.kind", "data.partition", "data.order").allMatch(run::hasDefault)
+        && (run.isOpen("shards.choice") || !run.is("shards.choice", "own"));
+  }
+}

@@ -1,0 +1,174 @@
+package org.estafette.training.config.rule;
+
+import com.typesafe.config.Config;
+import java.util.List;
+import java.util.Objects;
+import org.estafette.algorithm.method.StrategyKind;
+import org.estafette.training.config.key.MethodChoice;
+import org.estafette.training.config.key.MethodKind;
+import org.estafette.training.config.key.SectionReader;
+import org.estafette.training.config.reference.ChosenMethods;
+import org.estafette.training.config.reference.DeclaredKeys;
+import org.estafette.training.config.reference.Reference;
+import org.estafette.training.config.reference.ShortForms;
+import org.estafette.training.config.section.WorkersSection;
+import org.estafette.training.config.setting.Reason;
+import org.estafette.training.config.setting.Settings;
+import org.estafette.training.config.setting.Source;
+
+/**
+ * What a {@link Rule} sees: the settings that were given, those chosen so far, the defaults for the
+ * rest, and the facts. Keys are without {@code estafette.}.
+ */
+final class Draft {
+  private final Situation situation;
+  private final Settings given;
+  private Settings settings;
+  private Config values;
+
+  Draft(Situation situation, Settings given) {
+    this.situation = situation;
+    this.given = given;
+    this.settings = given;
+    this.values = ShortForms.expand(given.tree(), "s").withFallback(Reference.CONFIG);
+  }
+
+  /** Applies the rules in their order, and returns the given settings with what was chosen. */
+  static Settings apply(List<Rule> rules, Situation situation, Settings given) {
+    Draft run = new Draft(situation, given);
+    for (Rule rule : rules) {
+      if (rule.applies().test(run)) {
+        run.choose(rule.key(), rule.value().apply(run), rule.reasonIn(run));
+      }
+    }
+    return run.settings;
+  }
+
+  private void choose(String key, Object value, Reason reason) {
+    settings = settings.withChosen(key, value, reason);
+    values = values.withValue(Settings.ROOT + key, settings.get(key).value());
+  }
+
+  Situation situation() {
+    return situation;
+  }
+
+  /** The settings before any rule. */
+  Settings given() {
+    return given;
+  }
+
+  boolean isNew() {
+    return situation.begun() == null;
+  }
+
+  boolean has(Preset preset) {
+    return situation.presets().contains(preset);
+  }
+
+  boolean hasModel() {
+    return situation.known().model() != null && !has(Preset.FROM_SCRATCH);
+  }
+
+  /** Whether the {@link #model} begins with random weights. */
+  boolean isFromScratch() {
+    return situation.known().model() != null && has(Preset.FROM_SCRATCH);
+  }
+
+  Known.Model model() {
+    return Objects.requireNonNull(situation.known().model());
+  }
+
+  boolean hasData() {
+    return situation.known().data() != null;
+  }
+
+  Known.Data data() {
+    return Objects.requireNonNull(situation.known().data());
+  }
+
+  boolean hasMachine() {
+    return situation.known().machine() != null;
+  }
+
+  Known.Machine machine() {
+    return Objects.requireNonNull(situation.known().machine());
+  }
+
+  /** The source of the key's present value. */
+  Source source(String key) {
+    return settings.has(key) ? settings.get(key).source() : Source.DEFAULT;
+  }
+
+  /** Whether neither the user nor an earlier rule has set the key. */
+  boolean isOpen(String key) {
+    return !settings.has(key);
+  }
+
+  /**
+   * Whether the command line sets the key, also in the form {@code outer.options.momentum}. Only
+   * such keys steer tuning: files were written for releases in which a key merely replaced the
+   * choice for that key.
+   */
+  boolean onCommandLine(String key) {
+    return source(key).isTyped() || source(ChosenMethods.asOption(key)).isTyped();
+  }
+
+  /** Whether the user's file sets the key, or the run has begun with another value than usual. */
+  boolean inFile(String key) {
+    return (source(key) == Source.FILE || source(key) == Source.BEGUN_RUN) && !onCommandLine(key);
+  }
+
+  /** Whether the key is typed for a new run, whose methods can still be chosen to use it. */
+  boolean asksFor(String key) {
+    return isNew() && onCommandLine(key);
+  }
+
+  /**
+   * Whether {@code --set} gives the key to a run that does not ask for tuning by name. Such a run
+   * was not tuned in earlier releases, so its number was meant for the default method.
+   */
+  boolean meantForDefault(String key) {
+    return asksFor(key) && source(key) != Source.OPTION && is("tuning", "auto");
+  }
+
+  boolean is(String key, String value) {
+    return values.hasPath(Settings.ROOT + key) && text(key).equals(value);
+  }
+
+  boolean hasDefault(String key) {
+    return is(key, String.valueOf(Reference.CONFIG.getAnyRef(Settings.ROOT + key)));
+  }
+
+  String text(String key) {
+    return String.valueOf(values.getAnyRef(Settings.ROOT + key));
+  }
+
+  /** Reads values with their checks and messages. */
+  SectionReader values() {
+    return DeclaredKeys.reader(values);
+  }
+
+  int workers() {
+    return values().get(WorkersSection.COUNT);
+  }
+
+  boolean hasStrategy(String name) {
+    return values().text("strategy").equalsIgnoreCase(name);
+  }
+
+  boolean hasServer() {
+    return !hasStrategy("relay") && !hasStrategy("gossip");
+  }
+
+  /** The method of that kind, with its own defaults for the options that are open. */
+  MethodChoice method(MethodKind<?> kind, StrategyKind strategy) {
+    Config all = values;
+    for (var option : Reference.defaults(values).entrySet()) {
+      if (isOpen(option.getKey().substring(Settings.ROOT.length()))) {
+        all = all.withValue(option.getKey(), option.getValue());
+      }
+    }
+    return kind.choose(DeclaredKeys.reader(all), strategy);
+  }
+}

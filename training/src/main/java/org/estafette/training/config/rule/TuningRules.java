@@ -1,0 +1,626 @@
+package org.estafette.training.config.rule;
+
+import static org.estafette.training.config.rule.Rule.choose;
+import static org.estafette.training.config.rule.Rule.compute;
+import static org.estafette.training.config.rule.Rule.keep;
+import static org.estafette.training.config.rule.Rule.replace;
+import static org.estafette.training.config.rule.Rule.twoDigits;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.method.OptionValues;
+import org.estafette.algorithm.method.StrategyKind;
+import org.estafette.algorithm.outer.OuterProvider;
+import org.estafette.algorithm.train.Muon;
+import org.estafette.memory.Precision;
+import org.estafette.training.config.key.MethodChoice;
+import org.estafette.training.config.key.MethodKind;
+import org.estafette.training.config.key.SectionReader;
+import org.estafette.training.config.reference.Reference;
+import org.estafette.training.config.section.DataSection;
+import org.estafette.training.config.section.InnerSection;
+import org.estafette.training.config.section.LocalStepsSection;
+import org.estafette.training.config.section.ModelSection;
+import org.estafette.training.config.section.PathsSection;
+import org.estafette.training.config.section.PrivacySection;
+import org.estafette.training.config.section.RegionsSection;
+import org.estafette.training.config.section.RunKeys;
+import org.estafette.training.config.section.ScheduleSection;
+import org.estafette.training.config.section.StagesSection;
+import org.estafette.training.config.setting.Source;
+
+/**
+ * What tuning chooses: Muon, few local steps, pushes that weigh by speed, and compression where the
+ * link is slow. The first rule that applies to an open key fills it, and later rules see its value.
+ *
+ * <p>A lone chain of stages gets rounds of at least 8 steps, because it fills and drains once a
+ * round. With stashed weights, NAdam replaces AdamW, and a late gradient acts like more momentum.
+ * Muon stays, because it learns much faster than either. Regions that seldom meet end at a higher
+ * loss, so each exchanges about 64 times in a run.
+ */
+final class TuningRules {
+
+  /** The largest rate / (1 − momentum) that does not overshoot in rounds of a few steps. */
+  private static final double GAIN = 2;
+
+  /** The micro-batches for each further stage that keep a chain busy for 8/9 of the time. */
+  private static final int FULL_PIPELINE = 8;
+
+  /** Tokens; with larger steps the usual momentum and decay do better. */
+  static final int SMALL_STEP = 128;
+
+  static final String COUNT = "local-steps.count";
+  static final String SCHEDULE = "local-steps.schedule";
+
+  static final String FASTEST_PRECISION = "a fine-tune takes the fastest precision of each device";
+
+  private static final String FEW_STEPS =
+      "workers that synchronize often learn more from each step";
+  private static final String SHORT_AS_POSSIBLE =
+      "workers learn best if they synchronize as often as the network allows";
+  private static final String STALE_GRADIENTS =
+      "this optimizer corrects for the stale gradients of this stages.schedule";
+  private static final String WHOLE_STEPS = "few steps should be in the pipeline at a time";
+
+  private static final List<Rule> SHORT_ROUNDS =
+      List.of(
+          compute(COUNT, _ -> true, TuningRules::shortRound, FEW_STEPS).detail(),
+          choose(SCHEDULE, "by-cost", _ -> true, SHORT_AS_POSSIBLE).listed());
+
+  /** What {@code local-steps.count = auto} means, with or without tuning. */
+  static final List<Rule> AUTOMATIC_ROUNDS =
+      Rule.when(
+          run -> run.is(COUNT, "auto"),
+          List.of(
+              replace(SCHEDULE, run -> run.is(SCHEDULE, "auto"), _ -> "by-cost", SHORT_AS_POSSIBLE)
+                  .listed(),
+              replace(COUNT, _ -> true, TuningRules::shortRound, FEW_STEPS).detail()));
+
+  private static final List<Rule> OTHER_ROUNDS =
+      List.of(
+          keep(COUNT, TuningRules::isPrivate, "every round adds noise for privacy").listed(),
+          keep(
+                  COUNT,
+                  run -> run.onCommandLine("inner.state") && resets(run),
+                  "an optimizer whose state is reset every round needs this many local steps")
+              .listed(),
+          keep(
+                  COUNT,
+                  run -> run.asksFor("local-steps.least") && isAsync(run),
+                  "the number of local steps needs room above local-steps.least")
+              .listed(),
+          keep(SCHEDULE, TuningRules::isPrivate, "the noise is planned for equal rounds").listed(),
+          keep(
+                  SCHEDULE,
+                  run ->
+                      run.asksFor("local-steps.dynamic")
+                          || (run.asksFor("local-steps.least") && isAsync(run)),
+                  "by-cost would not use what you set in local-steps")
+              .listed(),
+          keep(
+                  SCHEDULE,
+                  run -> run.meantForDefault(COUNT) && !run.onCommandLine("local-steps.share"),
+                  "by-cost would raise your local-steps.count on slow links")
+              .listed());
+
+  private static final List<Rule> OPTIMIZER =
+      List.of(
+          keep(
+                  "inner.optimizer",
+                  run -> run.meantForDefault("inner.rate"),
+                  "an inner.rate without an optimizer is AdamW's; --lr keeps Muon, which needs half"
+                      + " the steps")
+              .listed(),
+          keep(
+                  "inner.optimizer",
+                  TuningRules::resetsTooOftenForMuon,
+                  "Muon needs rounds of inner.period steps if its state is reset")
+              .listed(),
+          choose("inner.optimizer", "muon", run -> true, "Muon needs at most half of AdamW's steps")
+              .listed(),
+          RateRules.MUON,
+          choose(
+                  "inner.momentum",
+                  0.95,
+                  TuningRules::crowdTakesSmallSteps,
+                  "momentum must span more steps if they have so few tokens")
+              .detail(),
+          choose(
+                  "inner.beta1",
+                  0.4,
+                  run -> tunesMuon(run) && CrowdRules.isCrowd(run),
+                  "stale updates act like momentum of their own")
+              .detail(),
+          choose(
+                  "inner.weight-decay",
+                  0.03,
+                  run -> tunesMuon(run) && CrowdRules.isCrowd(run),
+                  "every worker's update decays the weights, and together they would forget too"
+                      + " soon")
+              .detail(),
+          choose(
+                  "inner.momentum",
+                  0.9,
+                  TuningRules::tunesMuon,
+                  "this momentum suits Muon with few local steps")
+              .detail(),
+          choose(
+                  "inner.beta1",
+                  0.7,
+                  TuningRules::tunesMuon,
+                  "AdamW's usual beta1 would have a slow worker follow gradients of many rounds"
+                      + " ago")
+              .detail());
+
+  private static final List<Rule> MERGING =
+      List.of(
+          choose(
+                  "outer.rule",
+                  "fedbuff",
+                  run ->
+                      run.asksFor("outer.aggregation.rule")
+                          && !run.is("outer.aggregation.rule", "mean")
+                          && isAsync(run),
+                  "FedBuff collects the updates that outer.aggregation.rule combines")
+              .listed(),
+          keep(
+                  "outer.rule",
+                  run ->
+                      run.hasServer()
+                          && Stream.of("outer.momentum", "outer.period", "outer.spread")
+                              .anyMatch(run::asksFor),
+                  "sgd would not use what you set in outer")
+              .listed(),
+          choose(
+                  "outer.rule",
+                  "sgd",
+                  Draft::hasServer,
+                  "outer momentum overshoots with so few local steps%s")
+              .naming(
+                  run -> CrowdRules.byAgreement(run) ? "; long rounds get delayed Nesterov" : "")
+              .listed(),
+          compute(
+                  "outer.rate",
+                  run -> outerMomentum(run) > 1 - 1 / GAIN && !run.onCommandLine("outer.weight"),
+                  run -> twoDigits(GAIN * (1 - outerMomentum(run))),
+                  "a higher outer learning rate would overshoot with this much momentum")
+              .listed(),
+          keep(
+                  "outer.weight",
+                  run ->
+                      isAsync(run)
+                          && !run.inFile("outer.rule")
+                          && outerRule(run).map(OuterProvider::averages).orElse(false),
+                  "this outer.rule already takes the mean of the pushes")
+              .listed(),
+          keep("outer.weight", TuningRules::typedOwnStrategy, "your strategy may need a number")
+              .detail(),
+          choose(
+                  "outer.weight",
+                  "by-speed",
+                  TuningRules::answersEachPush,
+                  "the workers' updates are averaged, weighted by their speed")
+              .listed(),
+          keep(
+                  "grace.window",
+                  run -> RewardRules.hasRewards(run) && !CrowdRules.byAgreement(run),
+                  "GRPO steps vary too much in duration for workers to wait for each other")
+              .detail(),
+          choose(
+                  "grace.window",
+                  "auto",
+                  TuningRules::answersEachPush,
+                  "workers that finish together continue from the same model")
+              .listed(),
+          // Averaging whole models of distant workers, which are rounds old, undoes much of a step.
+          choose(
+                  "relay.form",
+                  "mix",
+                  TuningRules::tunesRelay,
+                  "stale models of distant workers slow training less")
+              .listed(),
+          choose(
+                  "relay.mix",
+                  0.8,
+                  run -> tunesRelay(run) && run.is("relay.form", "mix"),
+                  "each worker keeps most of its own model")
+              .detail());
+
+  private static final List<Rule> EXCHANGE =
+      List.of(
+          keep(
+                  "exchange.codec",
+                  run -> !run.isOpen("exchange.bits"),
+                  "exchange.bits chooses the compression")
+              .detail(),
+          keep(
+                  "exchange.codec",
+                  TuningRules::typedOwnStrategy,
+                  "your strategy may not know compressed pushes")
+              .detail(),
+          keep(
+                  "exchange.codec",
+                  run -> run.values().get(PrivacySection.MASKED),
+                  "secure aggregation cannot use compressed updates")
+              .listed(),
+          keep(
+                  "exchange.codec",
+                  TuningRules::mayHavePhases,
+                  "this optimizer's vectors may not be compressed")
+              .detail(),
+          choose(
+                  "exchange.codec",
+                  "auto",
+                  run ->
+                      run.hasServer()
+                          || (CrowdRules.reducesAll(run) && CrowdRules.byAgreement(run)),
+                  "updates are compressed only on slow links")
+              .listed(),
+          keep(
+                  "exchange.overlap",
+                  run ->
+                      isAsync(run)
+                          && run.onCommandLine("staleness.max")
+                          && !run.is("staleness.max", "off")
+                          && !run.is("grace.window", "slack"),
+                  "overlap would make pushes staler, and staleness.max refuse more of them")
+              .listed(),
+          choose(
+                  "exchange.overlap",
+                  "auto",
+                  run -> isAsync(run) || CrowdRules.mayOverlapRounds(run),
+                  "communication overlaps training only on slow links")
+              .detail(),
+          choose(
+                  "local-steps.use-all",
+                  false,
+                  run ->
+                      isFineTuning(run)
+                          && isAsync(run)
+                          && run.is(SCHEDULE, "by-cost")
+                          && !isPrivate(run),
+                  "a worker that would delay the end of a fine-tune may be left out")
+              .detail(),
+          compute(
+                  "exchange.step-ahead",
+                  Draft::hasServer,
+                  TuningRules::stepAhead,
+                  "with more workers, one worker's unsent update predicts the mean update"
+                      + " less well")
+              .detail());
+
+  /** A fine-tune has few steps, so each of them must count, whichever worker takes it. */
+  private static final List<Rule> FINE_TUNING =
+      List.of(
+          choose(
+                  COUNT,
+                  1,
+                  TuningRules::isFineTuning,
+                  "a fine-tune has few steps, so workers synchronize as often as the link"
+                      + " allows")
+              .detail(),
+          choose("compute.precision", "auto", TuningRules::isFineTuning, FASTEST_PRECISION)
+              .detail(),
+          compute(
+                  "schedule.scaling",
+                  run ->
+                      scalesRate(run)
+                          || (isFineTuning(run)
+                              && CrowdRules.byAgreement(run)
+                              && !RewardRules.hasRewards(run)),
+                  run -> Math.round(2 / RateRules.shareOfSmallSteps(run)),
+                  "the learning rate grows with the number of workers, whose updates are"
+                      + " averaged")
+              .listed(),
+          choose(
+                  "outer.weight",
+                  "by-speed",
+                  run -> scalesRate(run) && run.values().get(ScheduleSection.SCALING) > 1,
+                  "updates are averaged, because schedule.scaling raises the learning rate")
+              .detail(),
+          choose(
+                  "outer.weight",
+                  "by-steps",
+                  TuningRules::addsSteps,
+                  "the workers' steps are added up, so that each counts in full")
+              .listed(),
+          choose(
+                  "inner.beta1",
+                  0.4,
+                  run -> isFineTuning(run) && usesAdamW(run),
+                  "a worker's momentum goes stale quickly when other workers update the"
+                      + " model too")
+              .detail(),
+          choose(
+                  "schedule.floor",
+                  0,
+                  run -> isFineTuning(run) && run.is("schedule.kind", "cosine"),
+                  "a fine-tune ends best with the learning rate decayed to 0")
+              .detail());
+
+  private static final Rule OPTIMIZER_OF_SCHEDULE =
+      compute(
+              "inner.optimizer",
+              run -> optimizerOfSchedule(run).isPresent(),
+              run -> optimizerOfSchedule(run).orElseThrow(),
+              STALE_GRADIENTS)
+          .listed();
+
+  /** The same in place of the AdamW that a stored model has brought. */
+  private static final Rule INSTEAD_OF_ADAMW =
+      replace(
+          "inner.optimizer",
+          run ->
+              run.source("inner.optimizer") == Source.RULE && optimizerOfSchedule(run).isPresent(),
+          OPTIMIZER_OF_SCHEDULE.value(),
+          STALE_GRADIENTS);
+
+  /** These rules hold without tuning as well, since no earlier release has stages. */
+  static final List<Rule> WITHOUT_TUNING = List.of(INSTEAD_OF_ADAMW, OPTIMIZER_OF_SCHEDULE);
+
+  private static final List<Rule> STAGES =
+      List.of(
+          // Cutting a small step finer gives small products, and repeats what chats begin with.
+          choose(
+                  "stages.schedule",
+                  "stash",
+                  TuningRules::pipelinesSteps,
+                  "a step has too few micro-batches to fill the pipeline, so steps overlap")
+              .listed(),
+          INSTEAD_OF_ADAMW,
+          choose("stages.micro-batch", 1, TuningRules::stashesSteps, WHOLE_STEPS).detail(),
+          choose("stages.queue", 0, TuningRules::stashesSteps, WHOLE_STEPS).detail(),
+          // Validations and checkpoints come between rounds, so a short run needs several.
+          compute(
+                  COUNT,
+                  TuningRules::stashesSteps,
+                  run -> Math.clamp(steps(run) / 4, FULL_PIPELINE, 32),
+                  "filling and draining the pipeline costs several steps in every round")
+              .listed(),
+          choose(
+                  "inner.beta1",
+                  0.6,
+                  run -> stashesSteps(run) && run.is("inner.optimizer", "nadam"),
+                  "a stale gradient acts like more momentum")
+              .detail(),
+          // It replaces only AdamW, which Muon beats by far more than stale gradients cost.
+          compute(
+                  OPTIMIZER_OF_SCHEDULE.key(),
+                  run ->
+                      OPTIMIZER_OF_SCHEDULE.applies().test(run)
+                          && (run.meantForDefault("inner.rate") || resetsTooOftenForMuon(run)),
+                  OPTIMIZER_OF_SCHEDULE.value(),
+                  STALE_GRADIENTS)
+              .listed(),
+          choose(
+                  COUNT,
+                  8,
+                  run -> hasStages(run) && run.workers() == 1,
+                  "the pipeline fills, drains and synchronizes its parameters once a round")
+              .listed(),
+          choose(
+                  "channel.term",
+                  "4MiB",
+                  TuningRules::hasStages,
+                  "a stage has streams to its neighbours too, and little memory to spare")
+              .detail(),
+          keep(
+                  "exchange.overlap",
+                  TuningRules::hasStages,
+                  "a pipeline cannot train while it synchronizes its parameters")
+              .detail());
+
+  /** After the rules that choose the length of a round. */
+  private static final List<Rule> REGIONS =
+      List.of(
+          compute(
+                  "regions.pushes",
+                  run -> regions(run).servers() && countsTokens(run),
+                  run ->
+                      regions(run).pushesFor(steps(run), run.values().get(LocalStepsSection.COUNT)),
+                  "regions that seldom synchronize end at a higher loss")
+              .listed());
+
+  static final List<Rule> ALL =
+      Stream.of(
+              OTHER_ROUNDS,
+              STAGES,
+              CrowdRules.ALL,
+              FINE_TUNING,
+              SHORT_ROUNDS,
+              OPTIMIZER,
+              MERGING,
+              EXCHANGE,
+              REGIONS)
+          .flatMap(List::stream)
+          .toList();
+
+  /** For runs whose weights are not by agreement, as are all those of earlier releases. */
+  static final List<Rule> WITHOUT_CROWDS =
+      ALL.stream().filter(rule -> !CrowdRules.ALL.contains(rule)).toList();
+
+  private TuningRules() {}
+
+  private static int shortRound(Draft run) {
+    return run.hasServer() ? 3 : 2;
+  }
+
+  private static boolean hasStages(Draft run) {
+    return StagesSection.count(run.values()) > 1;
+  }
+
+  /**
+   * Whether a chain that is alone is better filled with a round's steps than with parts of one
+   * step. Only copies of adapters are small enough to be stashed unasked.
+   */
+  private static boolean pipelinesSteps(Draft run) {
+    SectionReader v = run.values();
+    return hasStages(run)
+        && run.workers() == 1
+        && isFineTuning(run)
+        && v.get(ModelSection.LORA_RANK) > 0
+        && sequences(run) < FULL_PIPELINE * (StagesSection.count(v) - 1)
+        && !run.is(SCHEDULE, "global-batch")
+        && (run.isOpen(COUNT) || v.get(LocalStepsSection.COUNT) >= FULL_PIPELINE);
+  }
+
+  private static boolean stashesSteps(Draft run) {
+    return pipelinesSteps(run) && run.is("stages.schedule", "stash");
+  }
+
+  private static RegionsSection regions(Draft run) {
+    return RegionsSection.read(run.values(), run.workers());
+  }
+
+  /** Other models count rows, whose size only the data tells. */
+  static boolean countsTokens(Draft run) {
+    return Stream.of("gpt", "llama", "pretrained").anyMatch(kind -> run.is("model.kind", kind));
+  }
+
+  /** The steps of all workers together, if their sequences are full. */
+  private static long steps(Draft run) {
+    SectionReader v = run.values();
+    int context = v.get(ModelSection.CONTEXT);
+    int length = Math.min(context, v.get(DataSection.PACK_TOKENS).orElse(context));
+    return v.get(RunKeys.TOKENS) / sequences(run) / length;
+  }
+
+  private static long sequences(Draft run) {
+    return (long) run.values().get(ModelSection.BATCH) * run.values().get(ModelSection.ACCUMULATE);
+  }
+
+  private static Optional<String> optimizerOfSchedule(Draft run) {
+    return StagesSection.optimizer(StagesSection.count(run.values()), run.text("stages.schedule"));
+  }
+
+  static boolean isFineTuning(Draft run) {
+    return run.values().get(ModelSection.FINE_TUNING);
+  }
+
+  private static boolean usesAdamW(Draft run) {
+    return !run.isOpen("inner.optimizer") && run.is("inner.optimizer", "adamw");
+  }
+
+  private static boolean addsSteps(Draft run) {
+    return isFineTuning(run) && choosesMerging(run);
+  }
+
+  /** Not if the user has a say in the outer step, or if it must be a mean. */
+  static boolean choosesMerging(Draft run) {
+    return (isAsync(run) || run.hasStrategy("sync"))
+        && !isPrivate(run)
+        && !run.values().get(PrivacySection.MASKED)
+        && !mayHavePhases(run)
+        && !run.is(SCHEDULE, "global-batch")
+        && Stream.of(
+                "rule", "rate", "momentum", "period", "spread", "averaging", "aggregation.rule")
+            .allMatch(key -> run.isOpen("outer." + key));
+  }
+
+  /**
+   * Rewards, regions and paths have weights of their own, and a script may not follow our schedule.
+   */
+  static boolean scalesRate(Draft run) {
+    return addsSteps(run)
+        && !RewardRules.hasRewards(run)
+        && isAsync(run)
+        && run.isOpen("outer.weight")
+        && run.is("schedule.scope", "run")
+        && !regions(run).servers()
+        && !PathsSection.read(run.values()).enabled()
+        && !run.is("model.kind", "process");
+  }
+
+  private static boolean isAsync(Draft run) {
+    return run.hasStrategy("async");
+  }
+
+  /** Synchronous rounds have neither weights nor a grace window. */
+  private static boolean answersEachPush(Draft run) {
+    return run.hasServer() && !run.hasStrategy("sync");
+  }
+
+  /** A user's server may know neither encoded pushes nor a weight that is not a number. */
+  private static boolean typedOwnStrategy(Draft run) {
+    return run.onCommandLine("strategy") && run.values().text("strategy").contains(".");
+  }
+
+  private static boolean isPrivate(Draft run) {
+    return run.asksFor("privacy.epsilon") && !run.is("privacy.epsilon", "off");
+  }
+
+  private static boolean resets(Draft run) {
+    return run.values().get(InnerSection.RESET);
+  }
+
+  private static boolean resetsTooOftenForMuon(Draft run) {
+    return resets(run)
+        && run.values().get(LocalStepsSection.COUNT)
+            < run.values().get(Muon.Provider.PERIOD.under("inner"));
+  }
+
+  static boolean tunesMuon(Draft run) {
+    return run.is("inner.optimizer", "muon") && !run.inFile("inner.optimizer");
+  }
+
+  private static boolean crowdTakesSmallSteps(Draft run) {
+    return tunesMuon(run) && CrowdRules.isCrowd(run) && stepTokens(run) < SMALL_STEP;
+  }
+
+  static long stepTokens(Draft run) {
+    return sequences(run) * run.values().get(ModelSection.CONTEXT);
+  }
+
+  private static boolean tunesRelay(Draft run) {
+    return run.hasStrategy("relay")
+        && Reference.CONFIG.getObject("estafette.relay").keySet().stream()
+            .noneMatch(key -> run.inFile("relay." + key));
+  }
+
+  /** Such vectors cannot be compressed. A user's class is not loaded to find out. */
+  static boolean mayHavePhases(Draft run) {
+    if (!run.hasStrategy("sync")) {
+      return false;
+    }
+    MethodChoice inner = run.method(MethodKind.INNER, StrategyKind.SYNC);
+    return MethodKind.INNER
+        .methods()
+        .find(inner.name())
+        .map(known -> known.stages(inner.values(), 1, Precision.FLOAT32).isPresent())
+        .orElseGet(() -> run.onCommandLine("inner.optimizer"));
+  }
+
+  private static Optional<OuterProvider> outerRule(Draft run) {
+    return MethodKind.OUTER.methods().find(run.values().text("outer.rule"));
+  }
+
+  /** The momentum that the command line brings to a rule whose steps it lengthens; otherwise 0. */
+  private static double outerMomentum(Draft run) {
+    boolean typed =
+        run.onCommandLine("outer.momentum")
+            || (run.onCommandLine("outer.rule") && run.isOpen("outer.momentum"));
+    if (!typed || !run.hasServer() || outerRule(run).isEmpty()) {
+      return 0;
+    }
+    OptionValues values =
+        run.method(
+                MethodKind.OUTER, run.hasStrategy("sync") ? StrategyKind.SYNC : StrategyKind.ASYNC)
+            .values();
+    Map<String, Object> options = new HashMap<>();
+    for (Option<?> option : outerRule(run).orElseThrow().methodInfo().options()) {
+      options.put(option.name(), values.get(option));
+    }
+    // Adaptive rules normalise their steps, and have a small rate of their own.
+    boolean plain = options.get("rate") instanceof Double rate && rate == 1;
+    return plain && options.get("momentum") instanceof Double momentum ? momentum : 0;
+  }
+
+  /** 1 for one worker, and 0.5 for four or more. */
+  private static double stepAhead(Draft run) {
+    return Math.max(0.5, Math.round(10 / Math.sqrt(run.workers())) / 10.0);
+  }
+}

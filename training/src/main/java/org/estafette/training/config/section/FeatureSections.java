@@ -1,0 +1,12 @@
+package org.estafette.training.config.section;
+
+/**
+ * The sections of the features that have a package of their own. Only that package and the planner
+ * read one.
+ */
+public record FeatureSections(
+    StagesSection stages,
+    PathsSection paths,
+    CoreSection core,
+    RegionsSection regions,
+    PrivacySection privacy) {}

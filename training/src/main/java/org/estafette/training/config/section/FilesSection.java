@@ -1,0 +1,44 @@
+package org.estafette.training.config.section;
+
+import java.util.Optional;
+import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.method.Scope;
+import org.estafette.format.data.TableProvider;
+import org.estafette.training.config.key.Keys;
+import org.estafette.training.config.key.SectionReader;
+
+/**
+ * {@code estafette.files}, with "auto" resolved.
+ *
+ * @param serveData whether nodes may fetch the run's data from its coordinator
+ * @param cacheSize the most bytes that a machine's cache keeps
+ */
+public record FilesSection(boolean serveData, long cacheSize) {
+  private static final Option<Optional<Boolean>> SERVE_DATA =
+      Option.flag(
+              "files.serve-data",
+              true,
+              "Let nodes fetch the run's data. \"auto\": unless it is a table, or the run has"
+                  + " differential privacy or secure aggregation.")
+          .or("auto");
+  private static final Option<Long> CACHE_SIZE =
+      Option.bytes(
+              "files.cache-size",
+              "50GB",
+              "Limit on this machine's cache: fetched files, converted bases, tokens and libraries."
+                  + " [bytes]")
+          .in(Scope.MACHINE);
+
+  public static final Keys KEYS =
+      new Keys()
+          .section("files", "How nodes get the model and the data (docs/files.md).")
+          .add(SERVE_DATA, CACHE_SIZE);
+
+  public static FilesSection read(SectionReader v) {
+    PrivacySection privacy = PrivacySection.read(v);
+    boolean table = v.text("data.kind").equals(TableProvider.KIND);
+    return new FilesSection(
+        v.get(SERVE_DATA).orElse(!table && !privacy.differentiallyPrivate() && !privacy.masked()),
+        v.get(CACHE_SIZE));
+  }
+}

@@ -1,0 +1,88 @@
+package org.estafette.training.config.section;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.estafette.algorithm.mailbox.MailboxProvider;
+import org.estafette.algorithm.mailbox.QueueOptions;
+import org.estafette.algorithm.method.MethodInfo;
+import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.method.Scope;
+import org.estafette.training.config.key.Keys;
+import org.estafette.training.config.key.MethodKind;
+import org.estafette.training.config.key.SectionReader;
+
+/**
+ * {@code estafette.mailbox}.
+ *
+ * @param name a section of {@code estafette.mailboxes} or a registered policy; "auto" for the one
+ *     that fits the strategy
+ * @param sections {@code estafette.mailboxes}, as text
+ */
+public record MailboxSection(String name, Map<String, String> sections) {
+  private static final Option<String> NAME =
+      Option.text(
+              "mailbox",
+              "auto",
+              "Order in which updates are handled. \"auto\": to suit the strategy.\n"
+                  + Keys.summaries(MethodKind.MAILBOXES))
+          .in(Scope.ADJUSTABLE);
+  private static final String SECTIONS = "mailboxes";
+
+  public static final Keys KEYS =
+      new Keys()
+          .add(NAME)
+          .section(SECTIONS, "A section for each mailbox.\n" + policyOptions())
+          .scope(SECTIONS, Scope.ADJUSTABLE);
+
+  /** Only a comment: each policy has a section of its own, in which any key is allowed. */
+  private static String policyOptions() {
+    List<Option<?>> options = new ArrayList<>(List.of(QueueOptions.CAPACITY.under("NAME")));
+    for (MailboxProvider provider : MethodKind.MAILBOXES.all()) {
+      MethodInfo policy = provider.methodInfo();
+      policy.options().forEach(option -> options.add(option.under(policy.name())));
+    }
+    return options.stream()
+        .map(option -> option.name() + " = " + option.literal() + ": " + option.meaning())
+        .collect(Collectors.joining("\n"));
+  }
+
+  public static MailboxSection read(SectionReader v) {
+    String name = v.get(NAME);
+    MailboxSection mailbox = new MailboxSection(name, v.map(SECTIONS));
+    Map<String, String> section = mailbox.section(name);
+    List<String> registered = MethodKind.MAILBOXES.names();
+    if (!name.equals("auto") && !section.containsKey("policy") && !registered.contains(name)) {
+      throw v.invalid(
+          NAME,
+          "auto, one of "
+              + String.join(", ", registered)
+              + ", or the name of a section of estafette.mailboxes that has a 'policy' class");
+    }
+    List<Option<?>> options = new ArrayList<>(List.of(QueueOptions.CAPACITY));
+    if (!section.containsKey("policy")) {
+      MethodKind.MAILBOXES
+          .find(name)
+          .ifPresent(policy -> options.addAll(policy.methodInfo().options()));
+    }
+    for (Option<?> option : options) {
+      if (section.containsKey(option.name())) {
+        v.check(SECTIONS + "." + name + "." + option.name(), option);
+      }
+    }
+    return mailbox;
+  }
+
+  /** The keys of a section; empty if it does not exist. */
+  public Map<String, String> section(String name) {
+    Map<String, String> own = new TreeMap<>();
+    sections.forEach((key, value) -> {
+      if (key.startsWith(name + ".")) {
+        own.put(key.substring(name.length() + 1), value);
+      }
+    });
+    return own;
+  }
+}

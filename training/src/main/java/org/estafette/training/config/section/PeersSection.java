@@ -1,0 +1,90 @@
+package org.estafette.training.config.section;
+
+import java.time.Duration;
+import java.util.List;
+import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.method.Range;
+import org.estafette.algorithm.method.Scope;
+import org.estafette.algorithm.method.StrategyKind;
+import org.estafette.training.config.key.Keys;
+import org.estafette.training.config.key.MethodChoice;
+import org.estafette.training.config.key.MethodKind;
+import org.estafette.training.config.key.SectionReader;
+
+/**
+ * {@code estafette.relay} or {@code estafette.gossip}.
+ *
+ * @param doubleTrees whether half of the parameters are relayed over a second tree
+ * @param timeout after which a round continues without a neighbour's message
+ */
+public record PeersSection(
+    MethodChoice method,
+    boolean asynchronous,
+    boolean overlap,
+    boolean doubleTrees,
+    Duration timeout) {
+  private static final Option<Boolean> RELAY_OVERLAP =
+      Option.flag(
+          "relay.overlap",
+          false,
+          "Use messages one round later, so that they travel during the next steps.");
+  private static final Option<Boolean> RELAY_ASYNCHRONOUS =
+      Option.flag(
+          "relay.asynchronous",
+          false,
+          "Each worker uses the newest message of each edge at its own pace, instead of in"
+              + " rounds.");
+  private static final Option<Boolean> DOUBLE_TREES =
+      Option.choice(
+              "relay.trees",
+              "single",
+              List.of("single", "double"),
+              "\"double\": a second tree for half of the coordinates, which evens out what workers"
+                  + " send.")
+          .map("double"::equals);
+  private static final Option<Duration> RELAY_TIMEOUT =
+      Option.duration(
+              "relay.timeout", "30s", Range.above(0), "How long a round waits for a neighbour.")
+          .in(Scope.ADJUSTABLE);
+
+  private static final Option<Boolean> GOSSIP_ASYNCHRONOUS =
+      Option.flag(
+          "gossip.asynchronous", false, "As for relay; dp-sgd, qg, qg-adam and push-sum only.");
+  private static final Option<Boolean> GOSSIP_OVERLAP =
+      Option.flag(
+          "gossip.overlap",
+          false,
+          "Average the models from the start of the round during its steps; dp-sgd only.");
+  private static final Option<Duration> GOSSIP_TIMEOUT =
+      Option.duration(
+              "gossip.timeout", "30s", Range.above(0), "How long a round waits for a neighbour.")
+          .in(Scope.ADJUSTABLE);
+
+  public static final Keys KEYS =
+      new Keys()
+          .section("relay", "RelaySGD and its variants.")
+          .method(MethodKind.RELAY, "model", "What is relayed.")
+          .add(RELAY_OVERLAP, RELAY_ASYNCHRONOUS, DOUBLE_TREES, RELAY_TIMEOUT)
+          .section("gossip", "docs/gossip.md says what each method does.")
+          .methodNames(MethodKind.GOSSIP, "dp-sgd", "")
+          .add(GOSSIP_ASYNCHRONOUS, GOSSIP_OVERLAP, GOSSIP_TIMEOUT);
+
+  /** The strategy's own section; the other one is only checked. */
+  public static PeersSection read(SectionReader v, StrategyKind strategy) {
+    PeersSection relay =
+        new PeersSection(
+            MethodKind.RELAY.choose(v, StrategyKind.RELAY),
+            v.get(RELAY_ASYNCHRONOUS),
+            v.get(RELAY_OVERLAP),
+            v.get(DOUBLE_TREES),
+            v.get(RELAY_TIMEOUT));
+    PeersSection gossip =
+        new PeersSection(
+            MethodKind.GOSSIP.choose(v, StrategyKind.GOSSIP),
+            v.get(GOSSIP_ASYNCHRONOUS),
+            v.get(GOSSIP_OVERLAP),
+            false,
+            v.get(GOSSIP_TIMEOUT));
+    return strategy == StrategyKind.RELAY ? relay : gossip;
+  }
+}

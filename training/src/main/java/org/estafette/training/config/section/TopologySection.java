@@ -1,0 +1,56 @@
+package org.estafette.training.config.section;
+
+import java.util.List;
+import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.method.Range;
+import org.estafette.algorithm.method.StrategyKind;
+import org.estafette.training.config.key.Keys;
+import org.estafette.training.config.key.MethodChoice;
+import org.estafette.training.config.key.MethodKind;
+import org.estafette.training.config.key.SectionReader;
+
+/**
+ * {@code estafette.topology}, with "auto" resolved.
+ *
+ * @param kind the graph's name as it was written
+ */
+public record TopologySection(
+    String kind, MethodChoice graph, String weights, double edgeWeight, boolean lazy) {
+  private static final Option<String> WEIGHTS =
+      Option.choice(
+          "topology.weights",
+          "metropolis-hastings",
+          List.of("metropolis-hastings", "max-degree", "edge"),
+          "Gossip weights: \"metropolis-hastings\", \"max-degree\" (all equal) or \"edge\" (all"
+              + " edge-weight).");
+  private static final Option<Double> EDGE_WEIGHT =
+      Option.number("topology.edge-weight", 0.3, Range.above(0), "At most 1 / largest degree.");
+  private static final Option<Boolean> LAZY =
+      Option.flag(
+          "topology.lazy",
+          false,
+          "Use (W + I) / 2 instead of W: half as fast, and safe for every method.");
+
+  public static final Keys KEYS =
+      new Keys()
+          .section("topology", "The graph of workers without a server.")
+          .method(
+              MethodKind.GRAPH,
+              "auto",
+              "\"auto\": binary-tree for relay, ring for gossip. A relay uses a spanning tree.")
+          .add(WEIGHTS, EDGE_WEIGHT, LAZY);
+
+  public static TopologySection read(SectionReader v, StrategyKind strategy) {
+    String fitting = strategy == StrategyKind.RELAY ? "binary-tree" : "ring";
+    String written = v.text(MethodKind.GRAPH.key());
+    String kind = written.equals("auto") ? fitting : written;
+    // A run with a server builds no graph, and accepts any name.
+    boolean used = strategy == StrategyKind.RELAY || strategy == StrategyKind.GOSSIP;
+    return new TopologySection(
+        kind,
+        MethodKind.GRAPH.choose(v, strategy, used ? kind : fitting),
+        v.get(WEIGHTS),
+        v.get(EDGE_WEIGHT),
+        v.get(LAZY));
+  }
+}
