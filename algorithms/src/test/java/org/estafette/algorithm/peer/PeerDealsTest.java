@@ -1,0 +1,133 @@
+package org.estafette.algorithm.peer;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.estafette.algorithm.Decision;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.RoundReport;
+import org.estafette.algorithm.ledger.RecordedDeals;
+import org.estafette.algorithm.pace.ShardChoice;
+import org.estafette.algorithm.scheduler.Loop;
+import org.junit.jupiter.api.Test;
+
+/** Peers' deals through reports, losses, loops and restarts; see {@link RecordedDeals}. */
+final class PeerDealsTest implements PeerLedger.Workers {
+  private static final int WORKERS = 3;
+  private static final int EVENTS = 150;
+  private static final PeerPlan PLAN = PeerPlan.of(1, 2, 100);
+  private static final PeerLedger.HandOver HAND_OVER = PeerLedger.HandOver.TO_NEIGHBOUR;
+
+  private final SplittableRandom random = new SplittableRandom(1);
+  private final List<String> lines = new ArrayList<>();
+  private final Map<PeerId, List<DealtRound>> hands = new HashMap<>();
+  private final Map<PeerId, Long> reported = new HashMap<>();
+  private PeerLedger ledger;
+  private Loop loop = new Loop(0, 20, 0);
+
+  @Test
+  void inOrder() throws IOException {
+    ledger = PeerLedger.ofSharedData(PeerProgress.NONE, PLAN, WORKERS, 8, 70, HAND_OVER, this);
+    run("peers-in-order");
+  }
+
+  @Test
+  void inStretches() throws IOException {
+    ShardChoice.InStretches passes = new ShardChoice.InStretches(40);
+    ledger = PeerLedger.ofStretches(PeerProgress.NONE, PLAN, passes, 8, 70, HAND_OVER, this);
+    run("peers-in-stretches");
+  }
+
+  @Test
+  void inLoops() throws IOException {
+    ledger = PeerLedger.ofScripts(PeerProgress.NONE, PLAN, 1000, HAND_OVER, this);
+    run("peers-in-loops");
+  }
+
+  private void run(String name) throws IOException {
+    ledger.open(loop, 0);
+    ledger.joined(
+        IntStream.range(0, WORKERS).mapToObj(s -> member(PeerId.worker(s), false)).toList(),
+        _ -> true,
+        0);
+    for (int at = 1; at <= EVENTS; at++) {
+      PeerId worker = PeerId.worker(random.nextInt(WORKERS));
+      int event = random.nextInt(30);
+      if (!ledger.has(worker)) {
+        ledger.joined(List.of(member(worker, random.nextInt(3) > 0)), _ -> true, at);
+      } else if (event < 3) {
+        lines.add(worker + " is lost");
+        ledger.left(worker, false, at);
+      } else if (event < 6) {
+        mean(worker, at, event == 3);
+      } else if (event == 6 || ledger.batchesDone().orElseThrow() >= loop.end()) {
+        loop = RecordedDeals.after(loop, random);
+        ledger.open(loop, at);
+      } else {
+        report(worker, at);
+      }
+    }
+    RecordedDeals.check(name, lines);
+  }
+
+  private PeerMember member(PeerId id, boolean divides) {
+    PeerMember member = new PeerMember(id, new PeerRoster.Abilities(true, false, divides), false);
+    member.pace = divides ? new RoundPace(3, 1, 1, random.nextInt(1, 9) / 8.0) : null;
+    return member;
+  }
+
+  /** One round ends too late for the mean. If all are then lost, the run goes back to it. */
+  private void mean(PeerId late, int at, boolean allLost) {
+    Map<PeerId, Long> averaged = new HashMap<>(reported);
+    averaged.putIfAbsent(late, 0L);
+    ledger.beginMean();
+    report(late, at);
+    PeerProgress mean = ledger.endMean(averaged);
+    lines.add("mean of " + mean.samples() + " without " + RecordedDeals.text(mean.open()));
+    for (int slot = 0; allLost && slot < WORKERS; slot++) {
+      ledger.left(PeerId.worker(slot), false, at);
+    }
+  }
+
+  private void report(PeerId worker, int at) {
+    if (hands.get(worker).isEmpty()) {
+      ledger.tick(at);
+      return;
+    }
+    DealtRound dealt = hands.get(worker).getFirst();
+    int steps = Math.max(1, dealt.steps() - random.nextInt(4) / 3);
+    reported.put(worker, (long) at);
+    ledger.finished(
+        new Decision.Mixed(worker, new RoundReport(steps, 10, 1, 1, 0), at, 0, 0, 1, 0),
+        new RoundReceipt(dealt.number(), at, Map.of(), new byte[0], null, dealt.share()),
+        at);
+    lines.add(worker + " reports " + steps + ", done " + ledger.samplesDone());
+  }
+
+  @Override
+  public void deal(PeerId worker, List<DealtRound> rounds, boolean reminder) {
+    for (DealtRound r : rounds) {
+      if (!hands.getOrDefault(worker, List.of()).contains(r)) {
+        lines.add(
+            "%s gets %s: %s x %s from %s:%x at %s"
+                .formatted(
+                    worker, r.number(), r.steps(), r.share(), r.shard(), r.start(), r.position()));
+      }
+    }
+    hands.put(worker, rounds);
+  }
+
+  @Override
+  public void release(PeerId worker) {
+    lines.add(worker + " may go");
+  }
+
+  @Override
+  public void goBack(PeerProgress to, List<PeerId> joining) {
+    lines.add("back to " + to.samples());
+  }
+}
