@@ -18,6 +18,8 @@ import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
+import org.estafette.algorithm.ledger.Loop;
+import org.estafette.algorithm.ledger.LoopLedger;
 import org.estafette.algorithm.peer.DealtRound;
 import org.estafette.algorithm.peer.PeerLedger;
 import org.estafette.algorithm.peer.PeerProgress;
@@ -25,8 +27,6 @@ import org.estafette.algorithm.peer.PeerRoster;
 import org.estafette.algorithm.peer.RoundPace;
 import org.estafette.algorithm.peer.RoundReceipt;
 import org.estafette.algorithm.scheduler.ExchangeTimes;
-import org.estafette.algorithm.scheduler.Loop;
-import org.estafette.algorithm.scheduler.LoopLedger;
 import org.estafette.training.monitor.RunMonitor;
 
 /**

@@ -1,6 +1,6 @@
 package org.estafette.algorithm.peer;
 
-import org.estafette.algorithm.scheduler.Samples;
+import org.estafette.algorithm.ledger.Samples;
 import org.estafette.algorithm.scheduler.Work;
 
 /**

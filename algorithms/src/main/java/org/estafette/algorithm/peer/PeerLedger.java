@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
-import org.estafette.algorithm.pace.ShardChoice;
-import org.estafette.algorithm.scheduler.Loop;
+import org.estafette.algorithm.ledger.Loop;
+import org.estafette.algorithm.ledger.SampleLedger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,39 +87,15 @@ public final class PeerLedger {
     return new PeerLedger(start, Optional.empty(), handOver, workers);
   }
 
-  /**
-   * For workers who share the first {@code budget} batches of the data, of {@code batch} samples
-   * each.
-   */
+  /** For workers who share {@code budget} batches of these samples. */
   public static PeerLedger ofSharedData(
       PeerProgress start,
       PeerPlan plan,
-      int shards,
-      int batch,
+      SampleLedger samples,
       long budget,
       HandOver handOver,
       Workers workers) {
-    StepDealer dealer = new StepDealer(plan, new ShardedSteps(shards, batch, budget), workers);
-    return new PeerLedger(start, Optional.of(dealer), handOver, workers);
-  }
-
-  /** The same for workers who each need only their stretches of the data. */
-  public static PeerLedger ofStretches(
-      PeerProgress start,
-      PeerPlan plan,
-      ShardChoice.InStretches choice,
-      int batch,
-      long budget,
-      HandOver handOver,
-      Workers workers) {
-    StepDealer dealer = new StepDealer(plan, new ShardedSteps(batch, budget, choice), workers);
-    return new PeerLedger(start, Optional.of(dealer), handOver, workers);
-  }
-
-  /** The same for users' scripts, which {@link #open} their loops as they go along. */
-  public static PeerLedger ofScripts(
-      PeerProgress start, PeerPlan plan, long budget, HandOver handOver, Workers workers) {
-    StepDealer dealer = new StepDealer(plan, new ShardedSteps(budget), workers);
+    StepDealer dealer = new StepDealer(plan, samples, budget, workers);
     return new PeerLedger(start, Optional.of(dealer), handOver, workers);
   }
 

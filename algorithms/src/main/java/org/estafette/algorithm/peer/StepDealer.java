@@ -8,9 +8,14 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
-import org.estafette.algorithm.scheduler.Loop;
+import org.estafette.algorithm.ledger.Choice;
+import org.estafette.algorithm.ledger.Loop;
+import org.estafette.algorithm.ledger.SampleLedger;
+import org.estafette.algorithm.ledger.Samples;
 import org.estafette.algorithm.scheduler.Work;
+import org.estafette.algorithm.server.OpenSamples;
 import org.estafette.algorithm.server.OpenSteps;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Deals each sample of the shared data once to the workers without a server, a few rounds ahead, so
@@ -51,20 +56,25 @@ final class StepDealer {
   }
 
   private final PeerPlan plan;
-  private final ShardedSteps steps;
+  private final SampleLedger ledger;
   private final PeerLedger.Workers workers;
   private final Map<PeerId, Holdings> holdings = new TreeMap<>();
   private boolean ownShards;
   private double speeds;
   private double longestRound;
   private long irregular;
+  private long roundsDealt;
+
+  /** The whole batches of the run. */
+  private long budget;
 
   /** The samples of the rounds that count. */
   private long done;
 
-  StepDealer(PeerPlan plan, ShardedSteps steps, PeerLedger.Workers workers) {
+  StepDealer(PeerPlan plan, SampleLedger ledger, long budget, PeerLedger.Workers workers) {
     this.plan = plan;
-    this.steps = steps;
+    this.ledger = ledger;
+    this.budget = budget;
     this.workers = workers;
     this.ownShards = plan.pace() != PeerPlan.Pace.ASYNCHRONOUS;
   }
@@ -73,8 +83,8 @@ final class StepDealer {
   void joined(List<PeerMember> joined, double at) {
     joined.forEach(worker -> holdings.put(worker.id, new Holdings(worker)));
     ownShards &=
-        holdings.size() == steps.shards()
-            && joined.stream().allMatch(worker -> worker.id.slot() < steps.shards());
+        holdings.size() == ledger.shards()
+            && joined.stream().allMatch(worker -> worker.id.slot() < ledger.shards());
     joined.forEach(worker -> deal(Objects.requireNonNull(holdings.get(worker.id)), at));
   }
 
@@ -84,7 +94,7 @@ final class StepDealer {
     if (held != null) {
       ownShards = false;
       speeds -= held.speed;
-      held.rounds.forEach(round -> steps.giveBack(round, 0));
+      held.rounds.forEach(round -> giveBack(round, 0));
       dealToIdle(at);
     }
   }
@@ -103,14 +113,14 @@ final class StepDealer {
     }
     held.rounds.remove(round);
     held.since = at;
-    steps.giveBack(round, report.steps());
+    giveBack(round, report.steps());
     if (report.seconds() > 0 && Double.isFinite(report.seconds())) {
       longestRound = Math.max(report.seconds(), longestRound);
       speeds -= held.speed;
       held.speed = round.share() / report.secondsPerStep();
       speeds += held.speed;
     }
-    done += round.first(report.steps()).samples(steps.batch()).count();
+    done += round.first(report.steps()).samples(ledger.batch()).count();
     deal(held, at);
     return List.of(round.first(report.steps()));
   }
@@ -122,16 +132,13 @@ final class StepDealer {
     List<DealtRound> rounds = new ArrayList<>();
     for (int left = count; left > 0; left -= rounds.getLast().steps()) {
       DealtRound round =
-          steps.take(worker.slot(), worker.slot() % steps.shards(), Work.whole(left), false);
-      round =
-          round != null
-              ? round
-              : steps.take(worker.slot(), steps.earliest(false), Work.whole(left), false);
+          take(worker.slot(), worker.slot() % ledger.shards(), Work.whole(left), false);
+      round = round != null ? round : take(worker.slot(), earliest(false), Work.whole(left), false);
       if (round == null) {
         break;
       }
       rounds.add(round);
-      done += round.samples(steps.batch()).count();
+      done += round.samples(ledger.batch()).count();
     }
     return rounds;
   }
@@ -141,15 +148,15 @@ final class StepDealer {
     held.since = held.rounds.isEmpty() ? at : held.since;
     boolean divides = held.worker.divides();
     if (!divides && nobodyCanTakeTheRest()) {
-      done -= steps.completeBatch();
+      int shard = earliest(true);
+      done -= shard < 0 ? 0 : ledger.completeBatch(shard);
     }
     ownShards = ownShards && holdings.values().stream().allMatch(this::takesFirstPace);
     Work work = workOf(held);
     while (held.rounds.isEmpty() || getsAnother(held, work)) {
-      long position = steps.taken();
+      long position = taken();
       DealtRound round =
-          steps.take(
-              worker.slot(), ownShards ? worker.slot() : steps.earliest(divides), work, divides);
+          take(worker.slot(), ownShards ? worker.slot() : earliest(divides), work, divides);
       if (round == null) {
         break;
       }
@@ -158,11 +165,52 @@ final class StepDealer {
     workers.deal(worker, List.copyOf(held.rounds), false);
   }
 
+  /** Consecutive samples for that work, or for less; null if the shard has none left. */
+  private @Nullable DealtRound take(int slot, int shard, Work work, boolean divides) {
+    if (shard < 0 || batchesLeft() == 0) {
+      return null;
+    }
+    long taken = taken();
+    Work most = work.withSteps((int) Math.min(work.steps(), batchesLeft() / work.share()));
+    Samples samples = ledger.take(slot, shard, most, choice(divides));
+    if (samples == null) {
+      return null;
+    }
+    int batch = ledger.batch();
+    long position = ledger.inOrder() ? samples.first() / batch * ledger.shards() : taken;
+    double share = samples.work(batch).share();
+    return new DealtRound(
+        ++roundsDealt, shard, samples.step(batch), samples.steps(), position, share);
+  }
+
+  /** Takes back a round, except for so many first steps. */
+  private void giveBack(DealtRound round, int steps) {
+    ledger.giveBack(round.shard(), round.samples(ledger.batch()).after(steps), false);
+  }
+
+  private Choice choice(boolean divides) {
+    return new Choice(budget * ledger.batch(), !divides, false);
+  }
+
+  private int earliest(boolean divides) {
+    return ledger.earliest(choice(divides));
+  }
+
+  /** The whole batches that have been taken. */
+  private long taken() {
+    return ledger.taken() / ledger.batch();
+  }
+
+  /** The last of them may be a part. */
+  private long batchesLeft() {
+    return Math.max(0, Math.min(budget, ledger.loop().end()) - taken());
+  }
+
   /** Whether at most parts of batches are left, and nobody who could train on them. */
   private boolean nobodyCanTakeTheRest() {
     return holdings.values().stream()
             .allMatch(held -> held.rounds.isEmpty() && !held.worker.divides())
-        && steps.earliest(false) < 0;
+        && earliest(false) < 0;
   }
 
   private boolean takesFirstPace(Holdings held) {
@@ -175,7 +223,7 @@ final class StepDealer {
     if (pace == null || plan.pace() == PeerPlan.Pace.ASYNCHRONOUS) {
       return Work.whole(plan.steps());
     }
-    double own = (steps.taken() + steps.left()) * held.speed / speeds / pace.share();
+    double own = (taken() + batchesLeft()) * held.speed / speeds / pace.share();
     // Before a worker's first round, its share of the run is not known.
     int most = held.speed > 0 ? (int) (own / FEWEST_ROUNDS) : pace.steps();
     return new Work(Math.min(pace.steps(), Math.max(plan.steps(), most)), pace.share());
@@ -190,7 +238,7 @@ final class StepDealer {
     }
     return ahead < MOST_ROUNDS_AHEAD
         && ahead * work.batches() < SECONDS_AHEAD * held.speed
-        && (ownShards || steps.left() * held.speed >= (ahead + 2.0) * work.batches() * speeds);
+        && (ownShards || batchesLeft() * held.speed >= (ahead + 2.0) * work.batches() * speeds);
   }
 
   /** Those that have been overdue come last, or two of them could pass a round back and forth. */
@@ -215,36 +263,36 @@ final class StepDealer {
           && !held.rounds.isEmpty()
           && at - held.since > limit) {
         ownShards = false;
-        held.rounds.forEach(round -> steps.giveBack(round, 0));
+        held.rounds.forEach(round -> giveBack(round, 0));
         held.overdue.addAll(held.rounds);
         held.rounds.clear();
       }
       workers.deal(worker, List.copyOf(held.rounds), true);
     });
-    if (steps.left() > 0) {
+    if (batchesLeft() > 0) {
       idle.forEach(held -> deal(held, at));
     }
   }
 
-  void budget(long budget, double at) {
-    steps.budget(budget);
+  void budget(long batches, double at) {
+    budget = batches;
     dealToIdle(at);
   }
 
-  /** See {@link ShardedSteps#open(Loop)}. */
+  /** See {@link SampleLedger#open}. */
   void open(Loop loop, double at) {
-    done += steps.open(loop);
+    done += ledger.open(loop);
     dealToIdle(at);
   }
 
   /** The samples that count, without those of these rounds. */
   long samplesDone(List<DealtRound> undone) {
-    return done - undone.stream().mapToLong(round -> round.samples(steps.batch()).count()).sum();
+    return done - undone.stream().mapToLong(round -> round.samples(ledger.batch()).count()).sum();
   }
 
   /** The same in whole batches, with all rounds. */
   long batchesDone() {
-    return done / steps.batch();
+    return done / ledger.batch();
   }
 
   /** Steps that were taken twice, or chosen by a worker itself. */
@@ -252,11 +300,15 @@ final class StepDealer {
     return irregular;
   }
 
-  /** See {@link ShardedSteps#open(List)}; the rounds that workers hold are not done either. */
+  /** See {@link SampleLedger#missing}; the rounds that workers hold are not done either. */
   List<OpenSteps> open(List<DealtRound> undone) {
     List<DealtRound> all = new ArrayList<>(undone);
     holdings.values().forEach(held -> all.addAll(held.rounds));
-    return steps.open(all);
+    int batch = ledger.batch();
+    return OpenSamples.of(
+        ledger.missing(shard ->
+            all.stream().filter(r -> r.shard() == shard).map(r -> r.samples(batch)).toList()),
+        batch);
   }
 
   /** Begins anew, without workers. */
@@ -265,8 +317,8 @@ final class StepDealer {
     done = progress.samples();
     speeds = 0;
     irregular = progress.irregularSteps();
-    ownShards &= progress.open().isEmpty() && done % steps.batch() == 0;
-    steps.restore(done, progress.open());
-    done += steps.open(steps.loop());
+    ownShards &= progress.open().isEmpty() && done % ledger.batch() == 0;
+    ledger.restore(done, OpenSamples.ranges(progress.open(), ledger.batch()));
+    done += ledger.open(ledger.loop());
   }
 }

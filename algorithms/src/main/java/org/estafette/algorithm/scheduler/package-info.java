@@ -12,8 +12,8 @@
  *       machine if the others can cut their batches to fit, and a few steps if they cannot, or if
  *       exchanges are slow. The result is a {@link RoundPlan}.
  *   <li>Each machine gets the {@link Work} that fits into that time: fewer steps, or steps on parts
- *       of a batch. A {@link SampleQueue} gives it {@link Samples} that nobody else has, and takes
- *       them back if the round is lost.
+ *       of a batch. The {@code SampleLedger} gives it samples that nobody else has, and takes them
+ *       back if the round is lost.
  *   <li>{@link Weights} scales each update by its samples and by the {@link Agreement} between
  *       machines. If rounds are long, {@link LongRoundMomentum} adds outer momentum.
  * </ol>

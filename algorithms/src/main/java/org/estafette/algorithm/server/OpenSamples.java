@@ -2,8 +2,8 @@ package org.estafette.algorithm.server;
 
 import java.util.List;
 import org.estafette.algorithm.data.StepNumbers;
-import org.estafette.algorithm.scheduler.SampleQueue;
-import org.estafette.algorithm.scheduler.Samples;
+import org.estafette.algorithm.ledger.Range;
+import org.estafette.algorithm.ledger.Samples;
 
 /** Translates between samples and the {@link OpenSteps} in which a checkpoint stores them. */
 public final class OpenSamples {
@@ -19,7 +19,11 @@ public final class OpenSamples {
   }
 
   /** Samples that nobody has. */
-  public static OpenSteps of(SampleQueue.Range range, int batch) {
+  public static List<OpenSteps> of(List<Range> ranges, int batch) {
+    return ranges.stream().map(range -> of(range, batch)).toList();
+  }
+
+  private static OpenSteps of(Range range, int batch) {
     return new OpenSteps(
         StepNumbers.beginningAt(range.from(), batch),
         Math.toIntExact(Math.ceilDiv(range.count(), batch)),
@@ -28,9 +32,13 @@ public final class OpenSamples {
   }
 
   /** The samples of stored steps. */
-  public static SampleQueue.Range range(OpenSteps open, int batch) {
+  public static List<Range> ranges(List<OpenSteps> open, int batch) {
+    return open.stream().map(steps -> range(steps, batch)).toList();
+  }
+
+  static Range range(OpenSteps open, int batch) {
     long first = StepNumbers.firstSample(open.start(), batch);
-    return new SampleQueue.Range(
+    return new Range(
         first, first + (open.samples() > 0 ? open.samples() : (long) open.steps() * batch));
   }
 

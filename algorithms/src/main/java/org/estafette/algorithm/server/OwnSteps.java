@@ -1,9 +1,9 @@
 package org.estafette.algorithm.server;
 
 import java.util.List;
+import org.estafette.algorithm.ledger.Samples;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.scheduler.Round;
-import org.estafette.algorithm.scheduler.Samples;
 import org.estafette.algorithm.scheduler.Work;
 
 /** A budget that only counts: each round goes on where its shard has got to. */

@@ -1,6 +1,7 @@
 package org.estafette.algorithm.server;
 
 import org.estafette.algorithm.guard.GuardPlan;
+import org.estafette.algorithm.ledger.LoopLedger;
 import org.estafette.algorithm.legacy.LegacyScheduler;
 import org.estafette.algorithm.legacy.LegacyScheduler.Waiting;
 import org.estafette.algorithm.outer.PhasedOuter;
@@ -78,13 +79,11 @@ record Policies<S extends StepSharing>(
   }
 
   private static StepBudget budgetOf(ServerPlan plan, KnownWorkers workers) {
-    if (plan.shards().equals(ScriptQueue.CHOICE)) {
+    if (plan.shards().equals(LoopLedger.CHOICE)) {
       return new ScriptSteps(plan, workers);
     }
-    if (plan.shards() instanceof ShardChoice.InStretches passes) {
-      return new StretchedSteps(plan, workers, passes);
-    }
     return plan.shards() instanceof ShardChoice.Shared
+            || plan.shards() instanceof ShardChoice.InStretches
         ? new SharedSteps(plan, workers)
         : new OwnSteps(plan, workers);
   }

@@ -2,25 +2,18 @@ package org.estafette.algorithm.server;
 
 import java.util.Optional;
 import org.estafette.algorithm.PeerId;
-import org.estafette.algorithm.pace.ShardChoice;
-import org.estafette.algorithm.scheduler.Loop;
-import org.estafette.algorithm.scheduler.LoopLedger;
+import org.estafette.algorithm.ledger.Loop;
+import org.estafette.algorithm.ledger.LoopLedger;
 
 /** The outside of a server's {@link ScriptSteps}. Send {@code PeersChanged} after each change. */
 public final class ScriptQueue implements LoopLedger {
-  /**
-   * The choice of a plan with such steps. Each worker keeps its shard as well, for a script that
-   * draws its own batches.
-   */
-  public static final ShardChoice CHOICE = (slot, sizes, _, _) -> slot % sizes.length;
-
   private final ScriptSteps steps;
 
   private ScriptQueue(ScriptSteps steps) {
     this.steps = steps;
   }
 
-  /** The queue of a server; empty unless its plan has the {@link #CHOICE}. */
+  /** The queue of a server; empty unless its plan has the {@link LoopLedger#CHOICE}. */
   public static Optional<LoopLedger> of(Server server) {
     return ForwardingServer.innermost(server) instanceof AbstractServer inner
             && inner.budget instanceof ScriptSteps steps

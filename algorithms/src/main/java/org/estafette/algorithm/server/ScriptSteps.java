@@ -1,11 +1,6 @@
 package org.estafette.algorithm.server;
 
-import org.estafette.algorithm.scheduler.Loop;
-import org.estafette.algorithm.scheduler.LoopSamples;
-import org.estafette.algorithm.scheduler.SampleQueue;
-import org.estafette.algorithm.scheduler.Samples;
-import org.estafette.algorithm.scheduler.Work;
-import org.jspecify.annotations.Nullable;
+import org.estafette.algorithm.ledger.Loop;
 
 /** The shared steps of users' scripts, which tell only as they go along how many there are. */
 final class ScriptSteps extends SharedSteps {
@@ -15,25 +10,13 @@ final class ScriptSteps extends SharedSteps {
   /** That makes rounds of at most a second, so a worker that returns soon gets its share. */
   private static final double MOST_COST_ALONE = 0.15;
 
-  private final LoopSamples samples = new LoopSamples(queue);
-
   ScriptSteps(ServerPlan plan, KnownWorkers workers) {
     super(plan, workers);
   }
 
   void open(Loop loop) {
-    skip(samples.open(loop));
+    skip(ledger.open(loop));
     stopAt(loop.end());
-  }
-
-  @Override
-  SampleQueue.Choice choice(KnownWorker worker, boolean standsBack) {
-    return samples.choice(!workers.divides(worker), standsBack);
-  }
-
-  @Override
-  @Nullable Samples take(KnownWorker worker, Work work, SampleQueue.Choice choice) {
-    return samples.take(worker.id().slot(), work, choice);
   }
 
   /**

@@ -2,16 +2,19 @@ package org.estafette.algorithm.server;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.estafette.algorithm.data.StepNumbers;
+import org.estafette.algorithm.ledger.Choice;
+import org.estafette.algorithm.ledger.Range;
+import org.estafette.algorithm.ledger.SampleLedger;
+import org.estafette.algorithm.ledger.Samples;
 import org.estafette.algorithm.scheduler.Round;
-import org.estafette.algorithm.scheduler.SampleQueue;
-import org.estafette.algorithm.scheduler.Samples;
 import org.estafette.algorithm.scheduler.Work;
 import org.estafette.algorithm.train.TrainOrder;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A budget on one shard that all workers share, each sample of which must enter the model once.
@@ -20,24 +23,30 @@ import org.jspecify.annotations.Nullable;
  * the next million on, so that no worker confuses them with the former server's. A lone worker's
  * long round takes at most half of the remaining steps, so that a joining node finds work.
  */
-sealed class SharedSteps extends StepBudget permits StretchedSteps, ScriptSteps {
-  final SampleQueue queue;
+sealed class SharedSteps extends StepBudget permits ScriptSteps {
+  final SampleLedger ledger;
 
   SharedSteps(ServerPlan plan, KnownWorkers workers) {
     super(plan, workers);
-    this.queue = new SampleQueue(batch);
+    this.ledger = new SampleLedger(plan.shards(), 1, batch);
   }
 
   /** Samples that came back go only to trusted workers. */
-  SampleQueue.Choice choice(KnownWorker worker, boolean standsBack) {
+  private Choice choice(KnownWorker worker, boolean standsBack) {
     // After the budget was lowered, samples may have come back that lie beyond it.
-    long end = Math.max(totalSamples(), queue.fresh());
-    return new SampleQueue.Choice(end, !workers.divides(worker), standsBack);
+    long end = Math.max(totalSamples(), ledger.fresh(0));
+    return new Choice(end, !workers.divides(worker), standsBack);
   }
 
   @Override
   long samplesFor(KnownWorker worker, boolean standsBack) {
-    long left = queue.left(choice(worker, standsBack));
+    if (ledger.endless()) {
+      // A worker that cannot divide a batch takes a whole one for the last samples.
+      return workers.divides(worker)
+          ? Math.max(0, unassignedSamples())
+          : Math.max(0, unassigned()) * batch;
+    }
+    long left = ledger.left(0, choice(worker, standsBack));
     if (left == 0 && !standsBack && needsWholeBatch()) {
       return unassignedSamples();
     }
@@ -65,19 +74,16 @@ sealed class SharedSteps extends StepBudget permits StretchedSteps, ScriptSteps 
 
   @Override
   long nextStep(int shard) {
-    return queue.next() / batch;
+    return ledger.endless() ? position() : ledger.next(0) / batch;
   }
 
   @Override
   Samples take(KnownWorker worker, int shard, Work work, boolean standsBack) {
-    if (queue.left(choice(worker, standsBack)) == 0) {
-      repeat(queue.completeBatch());
+    if (ledger.left(0, choice(worker, standsBack)) == 0) {
+      repeat(ledger.completeBatch(0));
     }
-    return Objects.requireNonNull(take(worker, work, choice(worker, standsBack)));
-  }
-
-  @Nullable Samples take(KnownWorker worker, Work work, SampleQueue.Choice choice) {
-    return queue.take(work, choice);
+    return Objects.requireNonNull(
+        ledger.take(worker.id().slot(), 0, work, choice(worker, standsBack)));
   }
 
   @Override
@@ -92,7 +98,7 @@ sealed class SharedSteps extends StepBudget permits StretchedSteps, ScriptSteps 
 
   @Override
   void putBack(Samples samples, boolean spoiled) {
-    queue.giveBack(samples, spoiled);
+    ledger.giveBack(0, samples, spoiled);
   }
 
   @Override
@@ -111,7 +117,7 @@ sealed class SharedSteps extends StepBudget permits StretchedSteps, ScriptSteps 
   }
 
   private List<OpenSteps> returned() {
-    return queue.returned().stream().map(range -> OpenSamples.of(range, batch)).toList();
+    return OpenSamples.of(ledger.state().returned(), batch);
   }
 
   @Override
@@ -122,28 +128,39 @@ sealed class SharedSteps extends StepBudget permits StretchedSteps, ScriptSteps 
             .filter(w -> w.busySteps() > 0)
             .map(WorkerRecord::slot)
             .collect(Collectors.toSet());
-    queue.restore(samplesDone() + OpenSamples.count(saved.open(), batch));
-    for (OpenSteps open : saved.open()) {
-      if (!holders.contains(open.slot())) {
-        queue.giveBack(OpenSamples.range(open, batch), false);
-      }
-    }
+    List<OpenSteps> missing =
+        saved.open().stream().filter(open -> !holders.contains(open.slot())).toList();
+    long held = OpenSamples.count(saved.open(), batch) - OpenSamples.count(missing, batch);
+    ledger.restore(samplesDone() + held, OpenSamples.ranges(missing, batch));
   }
 
+  /** The places of the workers stand among the returned steps, with their slots. */
   @Override
   ScheduleState.Steps exactState() {
+    List<OpenSteps> all = new ArrayList<>(returned());
+    ledger
+        .state()
+        .places()
+        .forEach((slot, place) ->
+            all.add(new OpenSteps(StepNumbers.beginningAt(place, batch), 1, slot, 0)));
     return new ScheduleState.Steps(
-        super.exactState().shardProgress(),
-        StepNumbers.beginningAt(queue.fresh(), batch),
-        returned());
+        super.exactState().shardProgress(), StepNumbers.beginningAt(ledger.fresh(0), batch), all);
   }
 
   @Override
   void restoreExactly(ScheduleState.Steps saved) {
     super.restoreExactly(saved);
-    queue.restore(StepNumbers.firstSample(saved.fresh(), batch));
-    for (OpenSteps returned : saved.returned()) {
-      queue.giveBack(OpenSamples.range(returned, batch), true);
+    List<Range> returned = new ArrayList<>();
+    Map<Integer, Long> places = new TreeMap<>();
+    for (OpenSteps steps : saved.returned()) {
+      Range range = OpenSamples.range(steps, batch);
+      if (steps.slot() == OpenSteps.NOBODY) {
+        returned.add(range);
+      } else {
+        places.put(steps.slot(), range.from());
+      }
     }
+    ledger.restoreExactly(
+        new SampleLedger.State(StepNumbers.firstSample(saved.fresh(), batch), returned, places));
   }
 }

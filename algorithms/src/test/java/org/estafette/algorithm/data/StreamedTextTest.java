@@ -12,10 +12,10 @@ import java.util.Random;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.data.StreamPosition.Span;
+import org.estafette.algorithm.ledger.Choice;
+import org.estafette.algorithm.ledger.SampleLedger;
+import org.estafette.algorithm.ledger.Samples;
 import org.estafette.algorithm.pace.ShardChoice;
-import org.estafette.algorithm.scheduler.SampleQueue;
-import org.estafette.algorithm.scheduler.Samples;
-import org.estafette.algorithm.scheduler.Stretches;
 import org.estafette.algorithm.scheduler.Work;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.junit.jupiter.api.Test;
@@ -120,22 +120,21 @@ final class StreamedTextTest {
             .mixture()
             .goingOnFrom(StreamPosition.parse(saved.encode()), done, done + samples);
     StreamedText text = open(sizes, weights, length, seed, position);
-    SampleQueue queue = new SampleQueue(1);
-    queue.restore(done);
-    Stretches stretches =
-        new Stretches(
-            queue,
-            1,
+    SampleLedger ledger =
+        new SampleLedger(
             new ShardChoice.InStretches(
                 text.mixture().stepsOfLongestPass(1),
                 text.mixture().endsOfPasses(1),
-                text.mixture().entries(1)));
+                text.mixture().entries(1)),
+            1,
+            1);
+    ledger.restore(done, List.of());
     Random random = new Random(done);
     Batch.Tokens batch = Batch.Tokens.of(1, length);
     List<Span> trained = new ArrayList<>();
     for (long end = done + samples; done < end; ) {
       Work work = Work.whole((int) Math.min(end - done, 1 + random.nextInt(9)));
-      Samples round = stretches.take(random.nextInt(workers), work, true);
+      Samples round = ledger.take(random.nextInt(workers), 0, work, new Choice(end, true, false));
       for (int i = 0; i < round.count(); i++) {
         text.fill(batch, 0, round.first() + i);
         int token = batch.inputs()[0];

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
-import org.estafette.algorithm.scheduler.Loop;
 import org.estafette.algorithm.server.OpenSteps;
 
 /**

@@ -10,9 +10,11 @@ import java.util.stream.IntStream;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
+import org.estafette.algorithm.ledger.Loop;
+import org.estafette.algorithm.ledger.LoopLedger;
 import org.estafette.algorithm.ledger.RecordedDeals;
+import org.estafette.algorithm.ledger.SampleLedger;
 import org.estafette.algorithm.pace.ShardChoice;
-import org.estafette.algorithm.scheduler.Loop;
 import org.junit.jupiter.api.Test;
 
 /** Peers' deals through reports, losses, loops and restarts; see {@link RecordedDeals}. */
@@ -31,24 +33,22 @@ final class PeerDealsTest implements PeerLedger.Workers {
 
   @Test
   void inOrder() throws IOException {
-    ledger = PeerLedger.ofSharedData(PeerProgress.NONE, PLAN, WORKERS, 8, 70, HAND_OVER, this);
-    run("peers-in-order");
+    run("peers-in-order", new ShardChoice.Shared(), 8, 70);
   }
 
   @Test
   void inStretches() throws IOException {
-    ShardChoice.InStretches passes = new ShardChoice.InStretches(40);
-    ledger = PeerLedger.ofStretches(PeerProgress.NONE, PLAN, passes, 8, 70, HAND_OVER, this);
-    run("peers-in-stretches");
+    run("peers-in-stretches", new ShardChoice.InStretches(40), 8, 70);
   }
 
   @Test
   void inLoops() throws IOException {
-    ledger = PeerLedger.ofScripts(PeerProgress.NONE, PLAN, 1000, HAND_OVER, this);
-    run("peers-in-loops");
+    run("peers-in-loops", LoopLedger.CHOICE, Loop.UNITS, 1000);
   }
 
-  private void run(String name) throws IOException {
+  private void run(String name, ShardChoice choice, int batch, long budget) throws IOException {
+    SampleLedger samples = new SampleLedger(choice, WORKERS, batch);
+    ledger = PeerLedger.ofSharedData(PeerProgress.NONE, PLAN, samples, budget, HAND_OVER, this);
     ledger.open(loop, 0);
     ledger.joined(
         IntStream.range(0, WORKERS).mapToObj(s -> member(PeerId.worker(s), false)).toList(),

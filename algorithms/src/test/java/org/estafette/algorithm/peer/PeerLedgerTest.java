@@ -10,7 +10,9 @@ import java.util.Set;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
-import org.estafette.algorithm.scheduler.Samples;
+import org.estafette.algorithm.ledger.SampleLedger;
+import org.estafette.algorithm.ledger.Samples;
+import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.server.OpenSteps;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -26,8 +28,7 @@ final class PeerLedgerTest implements PeerLedger.Workers {
       PeerLedger.ofSharedData(
           PeerProgress.NONE,
           PeerPlan.of(1, 2, 100).withTimeout(10),
-          2,
-          1,
+          new SampleLedger(new ShardChoice.Shared(), 2, 1),
           8,
           PeerLedger.HandOver.TO_NEIGHBOUR,
           this);
@@ -132,8 +133,7 @@ final class PeerLedgerTest implements PeerLedger.Workers {
         PeerLedger.ofSharedData(
             PeerProgress.NONE,
             PeerPlan.of(1, 1, 100),
-            1,
-            batch,
+            new SampleLedger(new ShardChoice.Shared(), 1, batch),
             20,
             PeerLedger.HandOver.TO_NEIGHBOUR,
             this);

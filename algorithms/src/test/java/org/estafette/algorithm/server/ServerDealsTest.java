@@ -8,7 +8,10 @@ import java.util.SplittableRandom;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.guard.GuardPlan;
+import org.estafette.algorithm.ledger.Loop;
+import org.estafette.algorithm.ledger.LoopLedger;
 import org.estafette.algorithm.ledger.RecordedDeals;
+import org.estafette.algorithm.ledger.Samples;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.outer.StalenessPolicy;
@@ -16,9 +19,7 @@ import org.estafette.algorithm.pace.BatchSize;
 import org.estafette.algorithm.pace.GraceWindow;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.pace.ShardChoice;
-import org.estafette.algorithm.scheduler.Loop;
 import org.estafette.algorithm.scheduler.Round;
-import org.estafette.algorithm.scheduler.Samples;
 import org.estafette.algorithm.scheduler.Work;
 import org.estafette.algorithm.train.LearningRate;
 import org.estafette.algorithm.train.StepScale;
@@ -48,7 +49,7 @@ final class ServerDealsTest {
 
   @Test
   void inLoops() throws IOException {
-    run("server-in-loops", ScriptQueue.CHOICE, Loop.UNITS, 1000);
+    run("server-in-loops", LoopLedger.CHOICE, Loop.UNITS, 1000);
   }
 
   private void run(String name, ShardChoice choice, int batch, long budget) throws IOException {

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.function.IntToDoubleFunction;
 import org.estafette.algorithm.guard.GuardState;
+import org.estafette.algorithm.ledger.SampleLedger;
 import org.estafette.algorithm.legacy.LegacyScheduler;
 import org.estafette.algorithm.pace.BatchSize;
 import org.estafette.algorithm.pace.LocalSteps;
@@ -133,26 +134,12 @@ public final class DecentralizedExchange extends Exchange {
     BatchSize batch = feed.budget().batch();
     PeerProgress start = PeerProgress.of(resume, batch);
     PeerLedger.HandOver handOver = ConfiguredPeers.handOver(config);
-    if (feed.queued()) {
-      return PeerLedger.ofScripts(
-          start, ConfiguredPeers.plan(config, 0), feed.budget().steps(), handOver, workers);
-    }
-    if (feed.sharing() instanceof ShardChoice.InStretches choice) {
-      return PeerLedger.ofStretches(
-          start,
-          ConfiguredPeers.plan(config, 0),
-          choice,
-          batch.samples(),
-          feed.budget().steps(),
-          handOver,
-          workers);
-    }
-    return deals()
+    ShardChoice sharing = feed.sharing();
+    return deals() || sharing instanceof ShardChoice.InStretches
         ? PeerLedger.ofSharedData(
             start,
             ConfiguredPeers.plan(config, 0),
-            feed.shards(),
-            batch.samples(),
+            new SampleLedger(sharing, feed.shards(), batch.samples()),
             feed.budget().steps(),
             handOver,
             workers)

@@ -17,10 +17,10 @@ import org.estafette.algorithm.data.SampleBatches;
 import org.estafette.algorithm.data.ShuffledOrder;
 import org.estafette.algorithm.data.StreamedText;
 import org.estafette.algorithm.data.TokenDataset;
+import org.estafette.algorithm.ledger.LoopLedger;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.ProcessModel;
 import org.estafette.algorithm.pace.ShardChoice;
-import org.estafette.algorithm.server.ScriptQueue;
 import org.estafette.algorithm.train.CurriculumBatches;
 import org.estafette.algorithm.train.DataTransform;
 import org.estafette.training.config.MethodChoice;
@@ -186,7 +186,7 @@ public final class Feed {
   /** How the workers divide a shard that is {@link #shared}. */
   public ShardChoice sharing() {
     if (queued) {
-      return ScriptQueue.CHOICE;
+      return LoopLedger.CHOICE;
     }
     int batch = config.model().stepBatch();
     return dataset instanceof StreamedText text

@@ -6,7 +6,7 @@ import java.util.List;
 import org.estafette.algorithm.data.StreamPosition;
 import org.estafette.algorithm.data.StreamPosition.Span;
 import org.estafette.algorithm.data.StreamedText;
-import org.estafette.algorithm.scheduler.SampleQueue;
+import org.estafette.algorithm.ledger.Range;
 import org.estafette.algorithm.server.OpenSamples;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.format.model.KnownDigests;
@@ -27,10 +27,9 @@ public record SavedPlace(String numbering, String position) {
             + OpenSamples.count(state.open(), units);
     List<Span> trained = new ArrayList<>();
     long from = 0;
-    for (SampleQueue.Range open :
-        state.open().stream()
-            .map(steps -> OpenSamples.range(steps, units))
-            .sorted(Comparator.comparingLong(SampleQueue.Range::from))
+    for (Range open :
+        OpenSamples.ranges(state.open(), units).stream()
+            .sorted(Comparator.comparingLong(Range::from))
             .toList()) {
       trained.add(new Span(from * windows, open.from() * windows));
       from = open.to();

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
-import org.estafette.algorithm.scheduler.Loop;
+import org.estafette.algorithm.ledger.Loop;
 import org.estafette.training.monitor.ScriptData;
 
 /**

@@ -1,6 +1,7 @@
-package org.estafette.algorithm.scheduler;
+package org.estafette.algorithm.ledger;
 
 import org.estafette.algorithm.data.StepNumbers;
+import org.estafette.algorithm.scheduler.Work;
 
 /**
  * The consecutive samples of one round.
@@ -19,6 +20,10 @@ public record Samples(long first, int steps, int ofStep) {
   /** Their number. */
   public long count() {
     return (long) steps * ofStep;
+  }
+
+  Range range() {
+    return new Range(first, first + count());
   }
 
   /** The number of the step with which they begin. */

@@ -1,38 +1,18 @@
-package org.estafette.algorithm.scheduler;
+package org.estafette.algorithm.ledger;
 
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.estafette.algorithm.scheduler.Work;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Hands out each sample of a sequence once. Samples that come back, because their round was lost,
  * refused or cut short, are handed out again before any new ones.
  */
-public final class SampleQueue {
-  /** The samples from {@code from} to just before {@code to}. */
-  public record Range(long from, long to) {
-    /** Their number. */
-    public long count() {
-      return to - from;
-    }
-
-    boolean contains(long sample) {
-      return from <= sample && sample < to;
-    }
-
-    /** Its part that begins and ends at multiples of that unit. */
-    Range inUnitsOf(int unit) {
-      long first = Math.ceilDiv(from, unit) * unit;
-      return new Range(first, Math.max(first, to / unit * unit));
-    }
-  }
-
-  /** Which samples a machine can get. */
-  public record Choice(long end, boolean wholeBatches, boolean onlyFresh) {}
-
-  /** So many small ranges may wait for a machine that wants no more, or for the end of the run. */
+final class SampleQueue implements Dealing {
+  /** So many small ranges may wait for a worker that wants no more, or for the end of the run. */
   private static final int MOST_LEFT_OVER = 16;
 
   private final int batch;
@@ -46,26 +26,26 @@ public final class SampleQueue {
   /**
    * @param batch the samples of a whole step
    */
-  public SampleQueue(int batch) {
+  SampleQueue(int batch) {
     this.batch = batch;
   }
 
   /** The earliest sample that nobody has. */
-  public long next() {
+  long next() {
     return returned.isEmpty() ? fresh : returned.firstKey();
   }
 
   /** The first sample that was never handed out. */
-  public long fresh() {
+  long fresh() {
     return fresh;
   }
 
   /** The samples that came back, and wait to be handed out again. */
-  public List<Range> returned() {
+  List<Range> returned() {
     return returned.entrySet().stream().map(e -> new Range(e.getKey(), e.getValue())).toList();
   }
 
-  /** The number of samples that are left for that choice. */
+  @Override
   public long left(Choice choice) {
     long left = usable(fresh, choice.end(), choice).count();
     if (!choice.onlyFresh()) {
@@ -76,11 +56,16 @@ public final class SampleQueue {
     return left;
   }
 
+  @Override
+  public @Nullable Samples take(int worker, Work work, Choice choice) {
+    return take(work, choice);
+  }
+
   /**
    * Takes the earliest consecutive samples for that work, or for less; null if there are none. A
-   * range that is too small for one of its steps is passed over, or the machine would idle.
+   * range that is too small for one of its steps is passed over, or the worker would idle.
    */
-  public @Nullable Samples take(Work work, Choice choice) {
+  @Nullable Samples take(Work work, Choice choice) {
     Range range = usable(fresh, choice.end(), choice);
     if (!choice.onlyFresh()) {
       long wanted = work.samplesOfStep(batch);
@@ -124,13 +109,8 @@ public final class SampleQueue {
     giveBack(new Range(to, range.to()), false);
   }
 
-  /**
-   * Completes the earliest batch of which only parts are left, for a run in which nobody can divide
-   * one any more. No machine may have the rest of it.
-   *
-   * @return the number of samples that will thus be trained twice
-   */
-  public long completeBatch() {
+  /** See {@link SampleLedger#completeBatch}. No worker may have the rest of that batch. */
+  long completeBatch() {
     long from = next() / batch * batch;
     Choice parts = new Choice(from + batch, false, false);
     long again = batch - left(parts);
@@ -142,8 +122,8 @@ public final class SampleQueue {
   }
 
   /** Takes back the samples of a round; see {@link #giveBack(Range, boolean)}. */
-  public void giveBack(Samples samples, boolean apart) {
-    giveBack(new Range(samples.first(), samples.first() + samples.count()), apart);
+  void giveBack(Samples samples, boolean apart) {
+    giveBack(samples.range(), apart);
   }
 
   /**
@@ -151,7 +131,7 @@ public final class SampleQueue {
    *
    * @param apart whether they must stay apart from those that were never handed out
    */
-  public void giveBack(Range range, boolean apart) {
+  void giveBack(Range range, boolean apart) {
     if (range.count() == 0) {
       return;
     }
@@ -184,7 +164,7 @@ public final class SampleQueue {
   }
 
   /** Begins anew, with that many first samples handed out. */
-  public void restore(long handedOut) {
+  void restore(long handedOut) {
     returned.clear();
     fresh = handedOut;
   }

@@ -1,4 +1,4 @@
-package org.estafette.algorithm.scheduler;
+package org.estafette.algorithm.ledger;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +10,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import org.estafette.algorithm.pace.ShardChoice;
+import org.estafette.algorithm.scheduler.Work;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,9 +25,12 @@ final class StretchesTest {
       new Stretches(queue, BATCH, new ShardChoice.InStretches(PASS));
   private final int[] uses = new int[2 * PASS * BATCH];
 
-  private Samples take(int machine, int steps, int ofStep) {
+  private Samples take(int worker, int steps, int ofStep) {
     Samples taken =
-        stretches.take(machine, new Work(steps, (double) ofStep / BATCH), ofStep == BATCH);
+        stretches.take(
+            worker,
+            new Work(steps, (double) ofStep / BATCH),
+            new Choice(0, ofStep == BATCH, false));
     count(taken, 1);
     return taken;
   }
@@ -42,8 +46,8 @@ final class StretchesTest {
   void aPassShouldTakeEachSampleOnceWhoeverJoinsOrFails(int seed) {
     Random random = new Random(seed);
     for (long left = PASS * BATCH; left > 0; ) {
-      int machine = random.nextInt(3) + (int) (left / 5000);
-      Samples taken = take(machine, 1 + random.nextInt(9), 1 + random.nextInt(BATCH - 1));
+      int worker = random.nextInt(3) + (int) (left / 5000);
+      Samples taken = take(worker, 1 + random.nextInt(9), 1 + random.nextInt(BATCH - 1));
       if (random.nextInt(10) == 0) {
         queue.giveBack(taken, false);
         count(taken, -1);
@@ -56,7 +60,7 @@ final class StretchesTest {
   }
 
   @Test
-  void eachOfFourEqualMachinesShouldNeedLittleMoreThanAQuarterOfTheBlocks() {
+  void eachOfFourEqualWorkersShouldNeedLittleMoreThanAQuarterOfTheBlocks() {
     Map<Integer, Set<Long>> blocks = new TreeMap<>();
     for (long done = 0, round = 0; done < PASS * BATCH; round++) {
       Samples taken = take((int) (round % 4), 3, BATCH);

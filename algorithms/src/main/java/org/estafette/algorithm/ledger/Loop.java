@@ -1,4 +1,4 @@
-package org.estafette.algorithm.scheduler;
+package org.estafette.algorithm.ledger;
 
 /**
  * The steps of one loop in a user's script. The steps of all its loops are numbered in a row.

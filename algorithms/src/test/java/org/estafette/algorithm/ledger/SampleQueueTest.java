@@ -1,4 +1,4 @@
-package org.estafette.algorithm.scheduler;
+package org.estafette.algorithm.ledger;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,8 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
-import org.estafette.algorithm.scheduler.SampleQueue.Choice;
-import org.estafette.algorithm.scheduler.SampleQueue.Range;
+import org.estafette.algorithm.scheduler.Work;
 import org.junit.jupiter.api.Test;
 
 final class SampleQueueTest {
@@ -30,7 +29,7 @@ final class SampleQueueTest {
     }
   }
 
-  /** Machines of all kinds take rounds, and finish all, some or none of their steps. */
+  /** Workers of all kinds take rounds, and finish all, some or none of their steps. */
   private static int[] timesTrained(SplittableRandom random) {
     SampleQueue queue = new SampleQueue(BATCH);
     int[] trained = new int[END];
@@ -75,7 +74,7 @@ final class SampleQueueTest {
   }
 
   @Test
-  void whatAWholeBatchSkipsShouldBeLeftForAMachineThatWantsNoMore() {
+  void whatAWholeBatchSkipsShouldBeLeftForAWorkerThatWantsNoMore() {
     queue.take(samples(3), ANY);
 
     assertThat(queue.take(Work.whole(1), WHOLE)).isEqualTo(new Samples(8, 1, BATCH));
@@ -94,7 +93,7 @@ final class SampleQueueTest {
   }
 
   @Test
-  void aBatchWithHolesShouldBeCompletedForMachinesThatCannotDivideIt() {
+  void aBatchWithHolesShouldBeCompletedForWorkersThatCannotDivideIt() {
     queue.take(Work.whole(20), ANY);
     queue.giveBack(new Range(9, 11), false);
     queue.giveBack(new Range(13, 18), false);

@@ -1,4 +1,4 @@
-package org.estafette.algorithm.scheduler;
+package org.estafette.algorithm.ledger;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,11 +6,16 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.estafette.algorithm.scheduler.Work;
 import org.junit.jupiter.api.Test;
 
 final class LoopSamplesTest {
   private final SampleQueue queue = new SampleQueue(Loop.UNITS);
   private final LoopSamples samples = new LoopSamples(queue);
+
+  private static Choice choice(boolean wholeBatches) {
+    return new Choice(Long.MAX_VALUE, wholeBatches, false);
+  }
 
   @Test
   void eachSampleOfEveryLoopShouldBeTakenOnceWhateverIsLost() {
@@ -21,10 +26,10 @@ final class LoopSamplesTest {
       assertThat(samples.open(new Loop(start, end, random.nextInt(12)))).isZero();
       BitSet taken = new BitSet();
       List<Samples> held = new ArrayList<>();
-      while (queue.left(samples.choice(false, false)) > 0 || !held.isEmpty()) {
+      while (samples.left(choice(false)) > 0 || !held.isEmpty()) {
         int worker = random.nextInt(4);
         Work work = new Work(random.nextInt(1, 5), worker == 0 ? 1 : random.nextInt(1, 8) / 7.0);
-        Samples round = samples.take(worker, work, samples.choice(worker == 0, false));
+        Samples round = samples.take(worker, work, choice(worker == 0));
         if (round != null) {
           held.add(round);
         }
@@ -49,12 +54,12 @@ final class LoopSamplesTest {
   @Test
   void theNextLoopShouldSkipWhatIsLeftOfTheOneBefore() {
     samples.open(new Loop(0, 10, 10));
-    samples.take(0, Work.whole(2), samples.choice(true, false));
-    samples.take(1, Work.whole(3), samples.choice(true, false));
+    samples.take(0, Work.whole(2), choice(true));
+    samples.take(1, Work.whole(3), choice(true));
 
     assertThat(samples.open(new Loop(10, 12, 0))).isEqualTo(5 * Loop.UNITS);
-    assertThat(samples.take(0, Work.whole(9), samples.choice(true, false)))
+    assertThat(samples.take(0, Work.whole(9), choice(true)))
         .isEqualTo(new Samples(10 * Loop.UNITS, 2, Loop.UNITS));
-    assertThat(samples.take(1, Work.whole(1), samples.choice(true, false))).isNull();
+    assertThat(samples.take(1, Work.whole(1), choice(true))).isNull();
   }
 }

@@ -1,4 +1,4 @@
-package org.estafette.algorithm.scheduler;
+package org.estafette.algorithm.ledger;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -10,22 +10,22 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.estafette.algorithm.pace.ShardChoice;
-import org.estafette.algorithm.scheduler.SampleQueue.Range;
+import org.estafette.algorithm.scheduler.Work;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands out the samples of a {@link SampleQueue} so that each machine goes through a long stretch
- * of them, and needs only that part of the data. A whole pass is open at once. A machine without a
+ * Hands out the samples of a {@link SampleQueue} so that each worker goes through a long stretch of
+ * them, and needs only that part of the data. A whole pass is open at once. A worker without a
  * stretch takes one that nobody is on, or else the far half of the longest.
  *
- * <p>Which samples a run takes therefore depends on its machines, but it takes none twice before
- * all of a pass have been handed out.
+ * <p>Which samples a run takes therefore depends on its workers, but it takes none twice before all
+ * of a pass have been handed out.
  */
-public final class Stretches {
+final class Stretches implements Dealing {
   /** A checkpoint counts the steps of a stretch with an int. */
   private static final long MOST_STEPS = 1 << 30;
 
-  /** A machine goes back for samples that lie up to so many of its rounds behind it. */
+  /** A worker goes back for samples that lie up to so many of its rounds behind it. */
   private static final int NEAR_ROUNDS = 4;
 
   private final SampleQueue queue;
@@ -44,13 +44,13 @@ public final class Stretches {
   /** The samples at which a stretch best begins. */
   private final TreeSet<Long> entries = new TreeSet<>();
 
-  /** By machine, the sample after its latest round. */
+  /** By worker, the sample after its latest round. */
   private final Map<Integer, Long> places = new TreeMap<>();
 
   /**
    * @param batch the samples of a whole step
    */
-  public Stretches(SampleQueue queue, int batch, ShardChoice.InStretches passes) {
+  Stretches(SampleQueue queue, int batch, ShardChoice.InStretches passes) {
     this(queue, batch, passes.passSteps(), new Range(0, Long.MAX_VALUE));
     passes.ends().forEach(step -> ends.add(step * batch));
     passes.entries().forEach(step -> entries.add(step * batch));
@@ -71,23 +71,30 @@ public final class Stretches {
     this.pass = Math.clamp(passSteps, 1, MOST_STEPS) * batch;
   }
 
-  /**
-   * Takes consecutive samples for that work, or for less.
-   *
-   * @param wholeBatches whether the machine cannot train on a part of a batch
-   */
-  public Samples take(int machine, Work work, boolean wholeBatches) {
-    int unit = wholeBatches ? batch : 1;
+  /** Another pass follows each. */
+  @Override
+  public boolean endless() {
+    return true;
+  }
+
+  @Override
+  public long left(Choice choice) {
+    return Long.MAX_VALUE;
+  }
+
+  @Override
+  public Samples take(int worker, Work work, Choice choice) {
+    int unit = choice.wholeBatches() ? batch : 1;
     long wanted = (long) work.steps() * work.samplesOfStep(batch);
     List<Range> open = open(unit);
-    Long place = places.get(machine);
-    Range own = place == null ? null : onward(open, machine, place, wanted, unit);
+    Long place = places.get(worker);
+    Range own = place == null ? null : onward(open, worker, place, wanted, unit);
     Range range = own != null ? own : another(open, wanted);
     Samples taken = queue.take(work, range);
     long end = taken.first() + taken.count();
-    // Going back for a few samples must not cost a machine its stretch.
+    // Going back for a few samples must not cost a worker its stretch.
     boolean wentBack = place != null && own != null && range.to() < place;
-    places.put(machine, wentBack ? Objects.requireNonNull(place) : end);
+    places.put(worker, wentBack ? Objects.requireNonNull(place) : end);
     return taken;
   }
 
@@ -109,11 +116,11 @@ public final class Stretches {
     return Math.min(end, Objects.requireNonNullElse(ends.ceiling(sample), all.to()));
   }
 
-  /** Null if the machine has come to the end of its stretch. */
-  private @Nullable Range onward(List<Range> open, int machine, long place, long wanted, int unit) {
+  /** Null if the worker has come to the end of its stretch. */
+  private @Nullable Range onward(List<Range> open, int worker, long place, long wanted, int unit) {
     for (Range range : open) {
       boolean near = range.from() <= place && place - range.from() <= NEAR_ROUNDS * wanted;
-      if (near && holders(range).allMatch(other -> other == machine)) {
+      if (near && holders(range).allMatch(other -> other == worker)) {
         return range;
       }
       if (range.contains(place)) {
@@ -142,7 +149,7 @@ public final class Stretches {
     return new Range(Math.max(best.from(), begin), best.to());
   }
 
-  /** How much of a range a further machine would get. */
+  /** How much of a range a further worker would get. */
   private long share(Range range) {
     return holders(range).findAny().isEmpty() ? range.count() : range.count() / 2;
   }
@@ -153,12 +160,12 @@ public final class Stretches {
         .map(Map.Entry::getKey);
   }
 
-  /** Where each machine stands, by its number. */
+  @Override
   public Map<Integer, Long> places() {
     return Collections.unmodifiableMap(places);
   }
 
-  /** Begins anew with the machines at these places. */
+  @Override
   public void restore(Map<Integer, Long> saved) {
     places.clear();
     places.putAll(saved);
