@@ -12,8 +12,8 @@
  *       worker if the others can cut their batches to fit, and a few steps if they cannot, or if
  *       exchanges are slow. The result is a {@link RoundPlan}.
  *   <li>Each worker gets the {@link Work} that fits into that time: fewer steps, or steps on parts
- *       of a batch. A {@link SampleQueue} gives it {@link Samples} that nobody else has, and takes
- *       them back if the round is lost.
+ *       of a batch. The {@code SampleLedger} gives it samples that nobody else has, and takes them
+ *       back if the round is lost.
  *   <li>{@link Weights} scales each update by its samples and by the {@link Agreement} between
  *       workers. If rounds are long, {@link LongRoundMomentum} adds outer momentum.
  * </ol>
@@ -23,9 +23,12 @@
  * one update of each other worker. Work by speed keeps the waiting short, though it never fits a
  * round exactly.
  *
- * <p>From the time that each {@link Transfer} took, {@link LinkChoice} makes a {@link LinkPlan}:
- * the bits to send, and whether to train meanwhile. A server has one for each worker, and peers
- * have one for all. A round then lasts long enough to hide the exchange.
+ * <h2>Links</h2>
+ *
+ * From the time that each {@link Transfer} took, {@link LinkChoice} makes a {@link LinkPlan}: the
+ * bits to send, and whether to train meanwhile. A round then lasts long enough to hide the exchange.
+ * A server has a plan for each worker's {@link Link}, which {@link PlannedLinks} follows. Peers have
+ * one for all, and {@link SteadyPaces} changes their work together, once a round.
  *
  * <h2>A worker that does not fit</h2>
  *
@@ -46,9 +49,15 @@
  * <h2>Where to begin</h2>
  *
  * {@link Scheduler} is what servers and peers call, and {@link SampleScheduler} joins the parts
- * above. An asynchronous server shows it its workers as a {@link ScheduledWorkers} of {@link
- * ScheduledWorker}s, and a synchronous round is a list of {@link Contribution}s. The deadline
- * itself is kept by the server's {@code CommonRound}.
+ * above. The package {@code legacy} has the other implementation, so no caller asks which kind of
+ * run it serves. A server shows the scheduler its {@link ScheduledWorkers}, and a synchronous round
+ * is a list of {@link Contribution}s.
+ *
+ * <p>Some rules of a default run lie with the callers. A server keeps the deadline in {@code
+ * CommonRound}, times links in {@code Timings} and {@code PlannedLink}, tries waiting workers in
+ * {@code SlowWorkers}, and shares out the last steps in {@code FinishTogether}. Among peers, {@code
+ * PeerLines} judges links by their probes, and {@code PeerRoster} leaves workers out and calls them
+ * back.
  *
  * <p>Allowed here: messages, pace. Not allowed: servers, peers, models, clocks.
  */

@@ -31,6 +31,9 @@ final class Resolver {
     if (request.isNew() && Tuning.isOffUnasked(all)) {
       Tuning.offer(all, chosen(request.withFound(Tuning.FOR_COMPARISON))).ifPresent(notes::add);
     }
+    if (request.isNew()) {
+      SchedulerNote.of(request, all, Resolver::chosen).ifPresent(notes::add);
+    }
     ChangedRun.keptDespiteFile(request, all).ifPresent(notes::add);
     return RunConfig.read(all, List.copyOf(notes));
   }

@@ -1,0 +1,61 @@
+package org.estafette.training.config;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.training.config.setting.Setting;
+import org.estafette.training.config.setting.Settings;
+
+/** Tells users if what they have typed costs a new run the scheduler. */
+final class SchedulerNote {
+  private static final String WEIGHT = "outer.weight";
+
+  /** The sections with keys that the scheduler would decide, or that it cannot serve. */
+  private static final Set<String> SECTIONS =
+      Set.of(
+          "outer", "aggregation", "staleness", "grace", "local-steps", "schedule", "topology",
+          "gossip", "relay", "privacy", "regions", "paths", "core", "stages");
+
+  private SchedulerNote() {}
+
+  /**
+   * @param all the settings that the request has got
+   * @param rules give the settings of any request
+   */
+  static Optional<String> of(Request request, Settings all, Function<Request, Settings> rules) {
+    List<Setting> typed = request.given().all().filter(SchedulerNote::mayDecide).toList();
+    Settings others = request.given().filter(setting -> !mayDecide(setting));
+    if (typed.isEmpty() || isScheduled(all) || !isScheduled(request.withGiven(others), rules)) {
+      return Optional.empty();
+    }
+    List<Setting> alone =
+        typed.stream()
+            .filter(setting -> !isScheduled(request.withGiven(others.with(setting)), rules))
+            .toList();
+    return Optional.of(
+        "with "
+            + (alone.isEmpty() ? typed : alone)
+                .stream().map(Setting::toString).collect(Collectors.joining(", "))
+            + ", the run does without the scheduler, so slow workers take whole batches; see"
+            + " docs/tuning.md");
+  }
+
+  private static boolean mayDecide(Setting setting) {
+    return setting.source().isTyped() && SECTIONS.contains(setting.key().split("\\.", 2)[0]);
+  }
+
+  private static boolean isScheduled(Request request, Function<Request, Settings> rules) {
+    try {
+      return isScheduled(rules.apply(request));
+    } catch (ConfigException e) {
+      return false; // Some keys are refused without those that go with them.
+    }
+  }
+
+  private static boolean isScheduled(Settings settings) {
+    return settings.has(WEIGHT) && "by-agreement".equals(settings.get(WEIGHT).value().unwrapped());
+  }
+}
