@@ -26,9 +26,9 @@
  * <h2>Links</h2>
  *
  * From the time that each {@link Transfer} took, {@link LinkChoice} makes a {@link LinkPlan}: the
- * bits to send, and whether to train meanwhile. A round then lasts long enough to hide the exchange.
- * A server has a plan for each worker's {@link Link}, which {@link PlannedLinks} follows. Peers have
- * one for all, and {@link SteadyPaces} changes their work together, once a round.
+ * bits to send, and whether to train meanwhile. A round then lasts long enough to hide the
+ * exchange. A server has a plan for each worker's {@link Link}, which {@link PlannedLinks} follows.
+ * Peers have one for all, and {@link SteadyPaces} changes their work together, once a round.
  *
  * <h2>A worker that does not fit</h2>
  *

@@ -16,8 +16,20 @@ final class SchedulerNote {
   /** The sections with keys that the scheduler would decide, or that it cannot serve. */
   private static final Set<String> SECTIONS =
       Set.of(
-          "outer", "aggregation", "staleness", "grace", "local-steps", "schedule", "topology",
-          "gossip", "relay", "privacy", "regions", "paths", "core", "stages");
+          "outer",
+          "aggregation",
+          "staleness",
+          "grace",
+          "local-steps",
+          "schedule",
+          "topology",
+          "gossip",
+          "relay",
+          "privacy",
+          "regions",
+          "paths",
+          "core",
+          "stages");
 
   private SchedulerNote() {}
 

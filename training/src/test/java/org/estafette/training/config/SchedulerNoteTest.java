@@ -27,7 +27,10 @@ final class SchedulerNoteTest {
     "strategy=gossip topology.kind=torus, topology.kind = torus"
   })
   void theKeyThatSwitchesTheSchedulerOffShouldBeNamed(String settings, String named) {
-    assertThat(notes(settings)).singleElement().asString().startsWith("with " + named + ", the run");
+    assertThat(notes(settings))
+        .singleElement()
+        .asString()
+        .startsWith("with " + named + ", the run");
   }
 
   @ParameterizedTest
