@@ -39,14 +39,14 @@ import org.jspecify.annotations.Nullable;
  * Common part of the asynchronous and the synchronous server: membership, assignments, refused
  * pushes, and the saved state.
  */
-public abstract class AbstractServer implements Server {
+abstract class AbstractServer implements Server {
   /** If workers share their steps, the round numbers of successive servers are this far apart. */
   private static final long ROUNDS_PER_SERVER = 1_000_000;
 
-  public final ServerPlan plan;
-  public final SharedModel model;
+  final ServerPlan plan;
+  final SharedModel model;
   final KnownWorkers workers;
-  public final StepBudget budget;
+  final StepBudget budget;
   final RoundScheduler scheduler;
   final AdmissionGuard guard;
   final WeighedWorkers scheduled;
@@ -59,7 +59,7 @@ public abstract class AbstractServer implements Server {
   long generation;
   long version;
   long tokens;
-  public boolean finished;
+  boolean finished;
   private long sent;
 
   /**

@@ -15,7 +15,7 @@ import org.estafette.algorithm.train.TrainOrder;
  * here, so that the accounts and the worker's state change together. The subclasses say where in
  * the data a round's samples lie.
  */
-public abstract sealed class StepBudget permits OwnSteps, SharedSteps {
+abstract sealed class StepBudget permits OwnSteps, SharedSteps {
   final KnownWorkers workers;
 
   /** The samples of a whole step; 1 if the data is only counted in steps. */
@@ -83,7 +83,7 @@ public abstract sealed class StepBudget permits OwnSteps, SharedSteps {
   abstract List<OpenSteps> openSteps();
 
   /** The steps that are in the model, whatever their size. */
-  public final long done() {
+  final long done() {
     return doneSteps;
   }
 
@@ -132,7 +132,7 @@ public abstract sealed class StepBudget permits OwnSteps, SharedSteps {
   }
 
   /** Whether unassigned samples are left. */
-  public final boolean available() {
+  final boolean available() {
     return unassignedSamples() > 0;
   }
 
@@ -191,7 +191,7 @@ public abstract sealed class StepBudget permits OwnSteps, SharedSteps {
   }
 
   /** Cuts the budget down to what is assigned already. */
-  public final void end() {
+  final void end() {
     totalSamples -= unassignedSamples();
     runSamples = totalSamples;
     cutShort = true;

@@ -25,22 +25,22 @@ import org.estafette.training.config.key.MethodKind;
  * @param typed those that were given on the command line, for a user's graph that declares them
  * @param weights metropolis-hastings, max-degree, lazy, or a number: the same weight for every edge
  */
-public record GraphRequest(
+record GraphRequest(
     String kind, int n, TopologyOptions options, Map<String, String> typed, String weights) {
   static final String DOUBLE_TREES = "double-binary-trees";
   static final String ONE_PEER = "time-varying-exponential";
 
   /** The default weights. */
-  public static final String METROPOLIS = "metropolis-hastings";
+  static final String METROPOLIS = "metropolis-hastings";
 
   /** Replaces an alias of the kind by its own name. */
-  public GraphRequest {
+  GraphRequest {
     String name = MethodKind.GRAPH.registeredName(kind);
     kind = MethodKind.GRAPH.knows(name) ? name : Topologies.canonical(kind);
   }
 
   /** All kinds that can be analysed. */
-  public static List<String> kinds() {
+  static List<String> kinds() {
     List<String> all = new ArrayList<>(Topologies.kinds());
     all.add(DOUBLE_TREES);
     all.add(ONE_PEER);
@@ -58,7 +58,7 @@ public record GraphRequest(
   }
 
   /** The graph; the union of both trees, or of all edges of a time-varying graph. */
-  public Graph graph() {
+  Graph graph() {
     if (isOnePeer()) {
       return Topologies.named("exponential", n, options);
     }

@@ -33,7 +33,7 @@ import org.estafette.topology.spectrum.ToyProblem;
 import org.jspecify.annotations.Nullable;
 
 /** Computes the properties of a graph that matter for averaging. */
-public final class TopologyAnalysis {
+final class TopologyAnalysis {
   /** Eigenvalues take O(n³) operations: some seconds for this size. */
   private static final int MAX_SPECTRUM_NODES = 1_000;
 
@@ -67,7 +67,7 @@ public final class TopologyAnalysis {
    *
    * @throws IllegalArgumentException if there is no such graph
    */
-  public static TopologyReport of(GraphRequest request) {
+  static TopologyReport of(GraphRequest request) {
     return new TopologyAnalysis(request).report();
   }
 

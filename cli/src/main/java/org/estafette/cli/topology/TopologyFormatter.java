@@ -13,13 +13,13 @@ import org.estafette.cli.topology.TopologyReport.Shape;
 import org.jspecify.annotations.Nullable;
 
 /** Formats a report as text: one line per value, with its meaning. */
-public final class TopologyFormatter {
+final class TopologyFormatter {
   private final List<String> lines = new ArrayList<>();
 
   private TopologyFormatter() {}
 
   /** The lines of text. */
-  public static List<String> of(TopologyReport report) {
+  static List<String> of(TopologyReport report) {
     TopologyFormatter text = new TopologyFormatter();
     text.shape(report);
     Averaging averaging = report.averaging();

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param advice an assessment of each method
  * @param edges each as two numbers
  */
-public record TopologyReport(
+record TopologyReport(
     String kind,
     int n,
     Shape shape,
@@ -41,7 +41,7 @@ public record TopologyReport(
    * @param meanDistance mean number of hops over all ordered pairs, including a node and itself
    * @param tree whether it is a tree
    */
-  public record Shape(
+  record Shape(
       int edges,
       int minDegree,
       int maxDegree,
@@ -61,7 +61,7 @@ public record TopologyReport(
    * @param effectiveNeighbours n_W by γ
    * @param toy the noisy quadratic
    */
-  public record Averaging(
+  record Averaging(
       String weights,
       int period,
       @Nullable Double lambda2,
@@ -71,13 +71,13 @@ public record TopologyReport(
       Toy toy) {}
 
   /** n_W: the mean over all nodes, and the worst node's. */
-  public record Neighbours(double mean, double worst) {}
+  record Neighbours(double mean, double worst) {}
 
   /**
    * The best convergence rate on random quadratics with noise ζ, compared with a single node and
    * with a complete graph.
    */
-  public record Toy(
+  record Toy(
       double zeta, double bestStepSize, double bestRate, double alone, double complete) {}
 
   /**
@@ -91,7 +91,7 @@ public record TopologyReport(
    * @param correctionOverlapped κ, overlapped
    * @param mixing m and p of the delay matrix; null for large trees
    */
-  public record Relay(
+  record Relay(
       String over,
       int root,
       int tauMax,
@@ -101,10 +101,10 @@ public record TopologyReport(
       @Nullable Mixing mixing) {}
 
   /** Every m rounds, deviations shrink by the share p; convergence rates depend on m / p. */
-  public record Mixing(int m, double p, double ratio) {}
+  record Mixing(int m, double p, double ratio) {}
 
   /** ok, warning or refused; the latter two with reason and remedy. */
-  public record Assessment(String verdict, @Nullable String reason, @Nullable String remedy) {}
+  record Assessment(String verdict, @Nullable String reason, @Nullable String remedy) {}
 
   private static final JsonMapper MAPPER =
       JsonMapper.builder()
@@ -115,7 +115,7 @@ public record TopologyReport(
           .build();
 
   /** The report as JSON, with names in snake_case and without null values. */
-  public String toJson() {
+  String toJson() {
     try {
       return MAPPER.writeValueAsString(this);
     } catch (JsonProcessingException e) {

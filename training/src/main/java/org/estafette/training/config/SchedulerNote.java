@@ -17,7 +17,6 @@ final class SchedulerNote {
   private static final Set<String> SECTIONS =
       Set.of(
           "outer",
-          "aggregation",
           "staleness",
           "grace",
           "local-steps",

@@ -2,6 +2,7 @@ package org.estafette.training.run;
 
 import java.util.List;
 import java.util.Optional;
+import org.estafette.training.config.section.StagesSection;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.reward.RewardTask;
 import org.estafette.memory.Footprint;
@@ -92,7 +93,7 @@ public final class MachinePlanner {
    */
   boolean lacksRoomForStash() {
     RunConfig config = plan.config();
-    if (!asksForStages() || !config.features().stages().isStashChosen(config.settings())) {
+    if (!asksForStages() || !StagesSection.isStashChosen(config.settings())) {
       return false;
     }
     return plan.othersCanJoin()

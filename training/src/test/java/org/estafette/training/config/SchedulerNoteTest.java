@@ -23,7 +23,7 @@ final class SchedulerNoteTest {
   @ParameterizedTest
   @CsvSource({
     "outer.rule=nesterov schedule.warmup=0.1, outer.rule = nesterov",
-    "strategy=sync local-steps.count=8, local-steps.count = 8",
+    "strategy=sync local-steps.schedule=fixed, local-steps.schedule = fixed",
     "strategy=gossip topology.kind=torus, topology.kind = torus"
   })
   void theKeyThatSwitchesTheSchedulerOffShouldBeNamed(String settings, String named) {

@@ -13,6 +13,7 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.pace.LocalSteps;
+import org.estafette.algorithm.server.InnerServer;
 import org.estafette.algorithm.server.ParameterServer;
 import org.estafette.algorithm.server.ServerPlan;
 import org.estafette.algorithm.server.ServerWorker;
@@ -42,6 +43,7 @@ public final class RegionServer implements ServerWorker {
 
   private final ServerWorker upstream;
   private final ParameterServer region;
+  private final InnerServer inner;
   private final Plan plan;
   private final FlatVector base;
   private final List<Message> early = new ArrayList<>();
@@ -175,12 +177,13 @@ public final class RegionServer implements ServerWorker {
    *     no limit
    */
   public RegionServer(ServerWorker upstream, ParameterServer region, Plan plan) {
-    if (plan.shards().length != region.plan.shardSizes().length) {
+    this.inner = new InnerServer(region);
+    if (plan.shards().length != inner.plan().shardSizes().length) {
       throw new IllegalArgumentException(
           "region: shards="
               + plan.shards().length
               + " (expected "
-              + region.plan.shardSizes().length
+              + inner.plan().shardSizes().length
               + ", as in its server's plan)");
     }
     this.upstream = upstream;
@@ -261,11 +264,10 @@ public final class RegionServer implements ServerWorker {
       return;
     }
     if (order == null) {
-      region.budget.end(); // The whole budget is assigned.
-    } else if (!region.budget.available()) {
-      region.budget(Long.MAX_VALUE);
-      region.finished = false;
-    }
+      inner.endWork(); // The whole budget is assigned.
+    } else {
+inner.resumeWork();
+}
     boolean first = !begun;
     begun = true;
     Effects toWorkers = new RegionEffects(effects);
@@ -308,7 +310,7 @@ public final class RegionServer implements ServerWorker {
       x.copyFrom(global);
     }
     base.copyFrom(x);
-    region.model.dropCopies();
+    inner.parametersChanged();
     pushes = 0;
   }
 
@@ -341,7 +343,7 @@ public final class RegionServer implements ServerWorker {
       }
       scheduleStep = assigned.scheduleStep();
       scheduleStride = assigned.scheduleStride();
-      stepsAtMerge = region.budget.done();
+      stepsAtMerge = inner.stepsDone();
     }
 
     /** A region always keeps training while its push is in flight. */
@@ -406,7 +408,7 @@ public final class RegionServer implements ServerWorker {
   }
 
   private TrainOrder toGlobal(TrainOrder own) {
-    boolean perShard = region.plan.schedule() == ServerPlan.ScheduleScope.SHARD;
+    boolean perShard = inner.plan().schedule() == ServerPlan.ScheduleScope.SHARD;
     return new TrainOrder(
         own.steps(),
         plan.shards()[own.shard()],

@@ -3,6 +3,7 @@ package org.estafette.training.config.section;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.estafette.training.config.setting.Setting;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.method.Scope;
@@ -135,9 +136,9 @@ public record StagesSection(
   }
 
   /** Whether tuning has chosen the schedule {@code stash}, so that it may give way. */
-  public boolean isStashChosen(Settings settings) {
-    return schedule.name().equals("stash")
-        && settings.get("stages.schedule").source() == Source.RULE;
+  public static boolean isStashChosen(Settings settings) {
+    Setting schedule = settings.get("stages.schedule");
+    return schedule.source() == Source.RULE && "stash".equals(schedule.value().unwrapped());
   }
 
   /** Whether the size of a micro-batch is tuning's choice, also in a run that is resumed. */
