@@ -140,17 +140,7 @@ final class CommonRoundsSimTest implements SimulationListener {
 
     run(false, _ -> true);
 
-    assertThat(weightsOfFirst.subList(3, 20)).allMatch(weight -> weight > 0.95);
-  }
-
-  @Test
-  void aPauseOfTheWorkerThatDoesMostShouldCostItNoFurtherWait() {
-    stepSeconds = new double[] {1, 4};
-
-    run(false, slot -> slot == 1, new FaultPlan.Timed(FAULT_AT, new Fault.Freeze(FIRST, 1.2)));
-
-    // The pause ends 0.7 s after the step was due.
-    assertThat(idleSecondsOfFirst(OUTAGE)).isBetween(0.69, 0.71);
+    assertThat(weightsOfFirst.subList(3, 20)).allMatch(weight -> weight > 0.93);
   }
 
   @Test

@@ -28,11 +28,8 @@ public final class PeerLines {
   /** A return makes all wait for a whole model, so a line must be so much better than needed. */
   private static final double MARGIN = 2;
 
-  /** Until an exchange confirms a probe, it may be too slow by this factor. */
-  private static final double DOUBT = 1.5;
-
   /** The exchanges after a join carry the whole model, so the quickest of a few counts. */
-  private static final int REMEMBERED = 4;
+  private static final int REMEMBERED = 3;
 
   private final double bits;
   private final double bytes;
@@ -110,8 +107,7 @@ public final class PeerLines {
   }
 
   private boolean hasSlowLine(PeerMember worker) {
-    double factor =
-        worker.place == PeerMember.Place.SLOW ? MARGIN : overruns.isEmpty() ? 1 / DOUBT : 1;
+    double factor = worker.place == PeerMember.Place.SLOW ? MARGIN : 1;
     return factor * exchange(worker).seconds() > longest;
   }
 

@@ -18,15 +18,12 @@ public final class Agreement {
   /** The fewest cosines that the estimate averages. */
   private static final int LEAST_MEMORY = 16;
 
-  /** The first guess counts as so many cosines, so that a short run is soon rid of it. */
-  private static final double PRIOR = 0.25;
-
   /** What a simulation saves. The sketch is in Base64. */
   public record State(double cosines, double pairs, int slot, double claim, String sketch) {}
 
   // Workers are taken to agree until they are seen not to.
-  private double cosines = PRIOR;
-  private double pairs = PRIOR;
+  private double cosines = 1;
+  private double pairs = 1;
   private int lastSlot;
   private double lastWeight;
   private byte[] last = {};

@@ -21,29 +21,20 @@ public final class LinkChoice {
   private static final List<Level> LEVELS =
       List.of(
           new Level(Float.SIZE, 0.1),
-          new Level(8, 1),
+          new Level(8, 1.5),
           new Level(4, 1.5),
           new Level(2, 1.5),
           new Level(1, 3),
           new Level(Transfer.FEWEST_BITS, Double.POSITIVE_INFINITY));
 
-  /** No round is shorter than a step, so even the shortest run can give one bit that long. */
-  private static final double LEAST_SCALE = 1 / 3.0;
-
   /** Measured times vary, so the present choice has limits that are so much wider. */
-  private static final double INERTIA = 1.25;
-
-  /** Twice the bits are tried once if so many steps of latency would explain an exchange. */
-  private static final double HOPEFUL_LATENCY = 3;
+  private static final double INERTIA = 1.2;
 
   /** One slow exchange may be a pause, so the median of so many counts. */
   private static final int REMEMBERED = 3;
 
   /** More bits that are given up within so many exchanges were a mistake. */
   private static final int BRIEF = 8;
-
-  /** The exchanges until they are tried again, which double with each further mistake. */
-  private static final int FIRST_PAUSE = 64;
 
   /**
    * How the bits have changed. Lines let short bursts through at once, so that small exchanges can
@@ -63,7 +54,7 @@ public final class LinkChoice {
         return new Changes(true, 0, pause, from.seconds());
       }
       return new Changes(
-          false, 0, rose && since < BRIEF ? Math.max(FIRST_PAUSE, 2 * pause) : 0, promise);
+          false, 0, rose && since < BRIEF ? BRIEF * Math.max(BRIEF, pause) : 0, promise);
     }
 
     boolean mayRise(Transfer now) {
@@ -143,17 +134,16 @@ public final class LinkChoice {
     if (known == null || !(step > 0)) {
       return;
     }
-    double scale = Math.max(run.scaledStep(), LEAST_SCALE * step);
     for (int i = 0; i < levels.size(); i++) {
       Level level = levels.get(i);
       if (level.bits() > known.bits() && !changes.mayRise(known) && i + 1 < levels.size()) {
         continue;
       }
       boolean isNext = i + 1 == levels.size() || levels.get(i + 1).bits() <= known.bits();
-      boolean doubles = level.bits() == 2 * known.bits();
-      double fixed = latencyIn(known, doubles ? HOPEFUL_LATENCY * step : isNext ? step : 0);
+      double fixed = latencyIn(known, isNext ? step : 0);
       double bytes = (known.seconds() - fixed) * level.bits() / known.bits();
-      if (!(bytes > level.steps() * scale * (level.bits() == known.bits() ? INERTIA : 1))) {
+      double most = Math.max(level.steps() * run.scaledStep(), level.bits() == 1 ? step : 0);
+      if (!(bytes > most * (level.bits() == known.bits() ? INERTIA : 1))) {
         double stall = longestStall * step / (plan != null && plan.overlaps() ? INERTIA : 1);
         plan = new LinkPlan(level.bits(), fixed + bytes, fixed + bytes > stall);
         return;

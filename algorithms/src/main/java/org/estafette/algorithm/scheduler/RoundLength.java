@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RoundLength {
   /** No round is made longer than so many of the fastest worker's steps, except by a link. */
-  static final int MOST_STEPS = 8;
+  static final int MOST_STEPS = 10;
 
   /** The limit for the sake of a worker that the run cannot do without. */
   private static final int MOST_STEPS_FOR_ALL = 100;
@@ -37,13 +37,13 @@ final class RoundLength {
   private static final double WORTH_IF_LATE = 0.5;
 
   /** No two workers are alike, so the fastest may idle for up to these parts of a step. */
-  private static final double[] SLACKS = {0, 0.1, 0.25};
+  private static final double[] SLACKS = {0, 0.125, 0.25};
 
   /** Chance makes a measured step differ from the usual one by up to this factor. */
   private static final double CHANCE = 1.25;
 
   /** Workers rather wait for this part of a step than take one more to hide an exchange. */
-  private static final double IDLE_STEPS = 0.1;
+  private static final double IDLE_STEPS = 0.25;
 
   /** Measured times vary, so another length must be this much better than the present one. */
   private static final double INERTIA = 1.05;

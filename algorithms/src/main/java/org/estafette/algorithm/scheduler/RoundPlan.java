@@ -41,10 +41,10 @@ public record RoundPlan(
   private static final double USUAL_RUN = 1000;
 
   /** In a usual run, a small GPT gains nothing from workers whose exchanges take more steps. */
-  private static final double MOST_EXCHANGE_STEPS = 10;
+  private static final double MOST_EXCHANGE_STEPS = 8;
 
   /** An exchange that takes up to this factor longer is on a link of the same kind. */
-  private static final double LIKE_LINK = 1.5;
+  private static final double LIKE_LINK = 1.25 * 1.25;
 
   /** Keeps rounding errors from deciding who waits. */
   static final double TIE = 1 + 1e-6;

@@ -2,6 +2,7 @@ package org.estafette.algorithm.scheduler;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
@@ -60,6 +61,11 @@ public final class SampleScheduler implements Scheduler {
 
   @Override
   public void replan(Supplier<List<Pace>> paces, long batches) {
+    replan(paces, batches, _ -> {});
+  }
+
+  @Override
+  public void replan(Supplier<List<Pace>> paces, long batches, Consumer<RoundPlan> ownLinks) {
     List<Pace> all = paces.get();
     double share = choosesWork && leastShare < 1 ? shareOfFastest(all, batches) : 1;
     long smaller = (long) (batches / share);
@@ -67,7 +73,8 @@ public final class SampleScheduler implements Scheduler {
     // Whoever has chosen the rounds expects them to be synchronous.
     links.replan(
         RoundPlan.free(usual, smaller), choosesWork ? LONGEST_STALL : Double.POSITIVE_INFINITY);
-    usual = usual.stream().map(this::overLink).toList();
+    ownLinks.accept(RoundPlan.free(usual, smaller));
+    usual = paces.get().stream().map(pace -> overLink(pace.withBatch(share))).toList();
     plan = length.plan(usual, smaller, plan).withShare(share);
   }
 
@@ -75,11 +82,6 @@ public final class SampleScheduler implements Scheduler {
   private Pace overLink(Pace pace) {
     LinkPlan link = links.plan();
     return link == null ? pace : pace.withExchange(link.stall(), link.hidden());
-  }
-
-  @Override
-  public void replan(Link link, double longestStall) {
-    link.replan(plan, longestStall);
   }
 
   @Override
@@ -227,7 +229,7 @@ public final class SampleScheduler implements Scheduler {
 
   @Override
   public void accepted(PseudoGradient push, ScheduledWorker sender, ScheduledWorkers workers) {
-    weights.accepted(push, sender.inFlight(), workers.count());
+    weights.accepted(push, sender, workers.count());
   }
 
   @Override

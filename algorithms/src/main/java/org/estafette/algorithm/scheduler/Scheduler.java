@@ -1,6 +1,7 @@
 package org.estafette.algorithm.scheduler;
 
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
@@ -25,6 +26,11 @@ public interface Scheduler {
    * @param batches of the whole run
    */
   void replan(Supplier<List<Pace>> paces, long batches);
+
+  /** The same for a server, whose links are planned in between. */
+  default void replan(Supplier<List<Pace>> paces, long batches, Consumer<RoundPlan> links) {
+    replan(paces, batches);
+  }
 
   /** The latest plan. */
   RoundPlan plan();
@@ -51,9 +57,6 @@ public interface Scheduler {
   }
 
   // Links.
-
-  /** Plans a server's link to one worker anew, by the latest {@link #plan}. */
-  default void replan(Link link, double longestStall) {}
 
   /** New rules for the links of a server. */
   LinkRules linkRules(LinkRules.Terms terms, ScheduledWorkers all);

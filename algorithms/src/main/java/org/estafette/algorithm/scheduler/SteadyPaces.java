@@ -6,14 +6,11 @@ import org.estafette.algorithm.RoundReport;
 
 /** Changes all paces together, once a round, and does not follow chance. */
 final class SteadyPaces implements PaceRules {
-  /** Factors are rounded down to powers of this, so that they seldom change. */
-  private static final double GRID = 1.05;
-
   /**
    * When paces change, one worker arrives late and measures no exchange at all, so the median of so
    * many rounds counts.
    */
-  private static final int REMEMBERED_EXCHANGES = 5;
+  private static final int REMEMBERED_EXCHANGES = 3;
 
   /**
    * New paces wait for a worker's first report only for so many rounds of the others, because it
@@ -59,12 +56,12 @@ final class SteadyPaces implements PaceRules {
     if (exchanges.size() > REMEMBERED_EXCHANGES) {
       exchanges.remove();
     }
-    return exchanges.stream().sorted().toList().get(exchanges.size() / 2);
+    return exchanges.stream().sorted().toList().get((exchanges.size() - 1) / 2);
   }
 
   @Override
   public double rounded(double factor) {
-    return Math.pow(GRID, Math.floor(Math.log(factor) / Math.log(GRID)));
+    return factor;
   }
 
   @Override

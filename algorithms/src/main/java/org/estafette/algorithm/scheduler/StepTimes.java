@@ -12,7 +12,7 @@ public final class StepTimes {
   private static final double USUAL_FACTOR = 3;
 
   /** Batches must differ by this factor for their times to tell the fixed cost. */
-  private static final double OTHER_SIZE = 1.3;
+  private static final double OTHER_SIZE = 1.25;
 
   /** Whole batches say nothing about the fixed cost, so it fades until a part is tried again. */
   private static final double FADING = 0.98;

@@ -61,7 +61,7 @@ final class Weights {
    */
   static double relative(double pace, double share) {
     double steps = Math.clamp(pace, 1e-3, 1);
-    return steps * Math.pow(freshness(steps), 1.5) * Math.sqrt(share);
+    return steps * freshness(steps) * Math.sqrt(share);
   }
 
   /** What a sample is worth in steps of that pace, from 0 to 1. */
@@ -119,7 +119,8 @@ final class Weights {
   }
 
   /** Measures the agreement by a push that a server will apply. */
-  void accepted(PseudoGradient push, InFlight flight, int count) {
+  void accepted(PseudoGradient push, ScheduledWorker sender, int count) {
+    InFlight flight = sender.inFlight();
     FlatVector delta = push.delta().vector();
     if (sketcher == null) {
       sketcher = new Sketcher(delta.length());
@@ -128,8 +129,9 @@ final class Weights {
       flight.set(1, Math.max(1, count), Math.max(1, count));
     }
     agreement.add(push.header().sender().slot(), sketcher.of(delta), flight.own(), count);
-    // Overlapped updates are a round late already, and momentum would make them overshoot.
-    boolean late = push.report().headStart() > 0;
+    // Overlapped updates and fragments are late already, and momentum would make them overshoot.
+    LinkPlan link = sender.link().plan();
+    boolean late = push.report().headStart() > 0 || (link != null && link.bits() < 1);
     momentum.pushed(late ? 0 : push.report().steps(), flight.own() / flight.sum());
   }
 

@@ -103,22 +103,11 @@ final class CommonRound {
   }
 
   /**
-   * Whether a worker that has missed this round does more than all others together. A new round
-   * then begins at once, because they lose less by missing that one than it would by waiting.
-   */
-  boolean yieldsTo(KnownWorker worker) {
-    return !isMember(worker) && worker.batchesOfAll() < 2 && includes(worker);
-  }
-
-  /**
    * Whether a worker that has just pushed is answered only when the round is over. One that has
-   * missed the round before catches up if more than half of this one is left.
+   * missed the round before catches up if any work fits into the rest of this one.
    */
   boolean holds(KnownWorker worker, double now) {
-    RoundPlan plan = scheduler.plan();
-    return isMember(worker)
-        || (includes(worker)
-            && (2 * (deadline - now) < plan.seconds() || workFor(worker, now) == null));
+    return isMember(worker) || (includes(worker) && workFor(worker, now) == null);
   }
 
   /** Null if no round has begun. */

@@ -2,7 +2,6 @@ package org.estafette.algorithm.server;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
@@ -47,11 +46,7 @@ final class HeldAnswers {
   }
 
   boolean has(KnownWorker worker) {
-    return any(other -> other == worker);
-  }
-
-  boolean any(Predicate<KnownWorker> test) {
-    return held.stream().map(Answer::worker).anyMatch(test);
+    return held.stream().anyMatch(answer -> answer.worker() == worker);
   }
 
   void forget(KnownWorker worker) {
@@ -114,7 +109,7 @@ final class HeldAnswers {
       if (overlapped == null || !timings.speedKnown()) {
         return 0;
       }
-      double used = at - timings.pushedAt() + timings.overlap.seconds();
+      double used = at - timings.pushedAt() + timings.overlapped();
       window =
           Math.min(window, grace.slackSeconds(overlapped.steps(), timings.secondsPerStep(), used));
     }

@@ -39,6 +39,9 @@ final class KnownWorkers {
   /** The number of workers that cover only some of the parameters. */
   private int partial;
 
+  boolean planned;
+  boolean synchronous;
+
   final ActiveWorkers active = new ActiveWorkers(bySlot);
   private final Timings.Estimate estimate;
   private final boolean ownShards;
@@ -58,6 +61,8 @@ final class KnownWorkers {
   /** Adds a worker that has yet to join. */
   KnownWorker add(PeerId id) {
     KnownWorker worker = new KnownWorker(id, this, estimate);
+    worker.timings.planned = planned;
+    worker.timings.link.synchronous = synchronous;
     bySlot.add(-1 - Collections.binarySearch(bySlot, worker, BY_SLOT), worker);
     index.put(id.slot(), worker);
     return worker;

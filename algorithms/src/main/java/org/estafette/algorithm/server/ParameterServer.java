@@ -217,7 +217,7 @@ public final class ParameterServer extends AbstractServer {
       if (held.updateWindow(version, at, effects)) {
         closeWindow(at, effects);
       }
-    } else if (!common.isOver(at) && !held.any(common::yieldsTo)) {
+    } else if (!common.isOver(at)) {
       for (HeldAnswers.Answer due : held.keepUntilEnd(common, at, effects)) {
         reply(due.worker(), due.sequence(), due.outcome(), at, effects);
       }

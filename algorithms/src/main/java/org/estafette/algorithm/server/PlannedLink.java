@@ -72,6 +72,7 @@ public final class PlannedLink {
   private boolean waited;
 
   private double shortestOverlap;
+  boolean synchronous;
   private long turn;
   private int sinceJump = ROUNDS_BETWEEN_JUMPS;
 
@@ -131,12 +132,14 @@ public final class PlannedLink {
 
   /** See {@link LinkChoice#replan}. */
   void replan(RoundPlan run, double longestStall) {
-    choice.replan(run, neverOverlaps ? Double.POSITIVE_INFINITY : longestStall);
+    choice.replan(
+        run,
+        neverOverlaps || (earlierRelease && synchronous) ? Double.POSITIVE_INFINITY : longestStall);
   }
 
   /** Null until the link is measured, and for a worker of an earlier release. */
   @Nullable LinkPlan plan() {
-    return earlierRelease ? null : choice.plan();
+    return choice.plan();
   }
 
   /**

@@ -33,6 +33,7 @@ record Policies<S extends StepSharing>(
     StepBudget budget = budgetOf(plan, workers);
     boolean sharesData = budget instanceof SharedSteps || plan.favoursTheFast();
     boolean waits = sharesData && !plan.localSteps().usesAll();
+    workers.planned = plan.byAgreement();
     Waiting rule = budget instanceof SharedSteps ? Waiting.ADDS_LITTLE : Waiting.STALE;
     Scheduler scheduler = asynchronousScheduler(plan, waits ? rule : Waiting.NOBODY);
     SlowWorkers slow = new SlowWorkers(plan, workers, budget, scheduler, waits);
@@ -55,6 +56,8 @@ record Policies<S extends StepSharing>(
     StepBudget budget = budgetOf(plan, workers);
     Scheduler scheduler =
         plan.byAgreement() ? bySamples(plan, Timing.SYNCHRONOUS) : legacy(plan, Waiting.NOBODY);
+    workers.planned = plan.byAgreement();
+    workers.synchronous = true;
     boolean waits = plan.byAgreement() && !plan.localSteps().usesAll();
     SlowWorkers slow = new SlowWorkers(plan, workers, budget, scheduler, waits);
     return new Policies<>(

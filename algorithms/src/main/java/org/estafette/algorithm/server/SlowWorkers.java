@@ -28,7 +28,7 @@ final class SlowWorkers {
   private static final double NOTABLE_SECONDS = 30;
 
   /** A link that is only just fast enough would come and go, so it must be faster to return. */
-  private static final double LINK_MARGIN = 1.25;
+  private static final double LINK_MARGIN = 1.2;
 
   /** An exchange that takes longer proves a slow link, even while the code is being compiled. */
   private static final double COLD_EXCHANGE_SECONDS = 4;
@@ -99,6 +99,12 @@ final class SlowWorkers {
     return pace(worker, worker.training() ? leastStep(worker, now) : 0);
   }
 
+  private Pace withMargin(KnownWorker worker, Pace pace) {
+    return workers.planned && worker.participation.aside()
+        ? pace.withStep(LINK_MARGIN * pace.step())
+        : pace;
+  }
+
   private static double leastStep(KnownWorker worker, double now) {
     Round round = worker.round();
     return worker.timings.steps.wholeStep(
@@ -107,16 +113,14 @@ final class SlowWorkers {
 
   /** Has the scheduler plan anew, for the workers whose updates are usable. */
   void replan(double now) {
-    for (KnownWorker w : workers.all()) {
-      scheduler.replan(w.link(), overlapAbove);
-    }
     scheduler.replan(
         () ->
             workers.all().stream()
                 .filter(w -> w.live() && !w.distrusted())
                 .map(w -> paceToPlan(w, now))
                 .toList(),
-        budget.total());
+        budget.total(),
+        run -> workers.all().forEach(w -> w.link().replan(run, overlapAbove)));
   }
 
   /** A fast worker whose pushes are of no use must not displace the sound ones. */
@@ -128,7 +132,7 @@ final class SlowWorkers {
       return pace(worker).withStep(Double.NaN);
     }
     return worker.timings.speedKnown()
-        ? paceAt(worker, now)
+        ? withMargin(worker, paceAt(worker, now))
         : pace(worker)
             .withStepOfAtLeast(
                 worker.training() ? leastStep(worker, now) : Double.POSITIVE_INFINITY);
@@ -153,13 +157,14 @@ final class SlowWorkers {
 
   /** One slow step of the fastest worker must not end a wait, so it lasts for a step longer. */
   private boolean isTooSlow(KnownWorker worker, double now) {
-    Pace pace = paceAt(worker, now);
+    Pace pace = withMargin(worker, paceAt(worker, now));
     RoundPlan plan = scheduler.plan();
     if (plan.waits(pace)) {
       worker.rating.slowAt = now;
       return true;
     }
-    return worker.participation.aside()
+    return !workers.planned
+        && worker.participation.aside()
         && pace.step() > 2 * plan.fastestStep()
         && now < worker.rating.slowAt + pace.seconds(pace.smallest());
   }
@@ -242,8 +247,9 @@ final class SlowWorkers {
       return "";
     }
     RoundPlan plan = scheduler.plan();
-    if (worker.participation.aside() && (!worker.training() || plan.waits(pace(worker)))) {
-      return plan.waits(pace(worker)) ? plan.whyWaits(pace(worker)) : "";
+    boolean slow = plan.waits(withMargin(worker, pace(worker)));
+    if (worker.participation.aside() && (!worker.training() || slow)) {
+      return slow ? plan.whyWaits(pace(worker)) : "";
     }
     if (worker.participation.aside()) {
       return roundSeconds(worker, reviewedAt) < 1

@@ -38,6 +38,7 @@ final class Timings implements Link {
   /** How long the latest push had been here when it was answered. */
   private double held;
 
+  boolean planned;
   private boolean predictable;
   private boolean warmingUp;
 
@@ -106,7 +107,11 @@ final class Timings implements Link {
     overlap.measured(cycle, training, round.overlaps());
     overhead = round.overlaps() ? cycle - training : beyondSteps;
     if (round.prefetched()) {
-      exchange = OverlapEstimator.waited(cycle, training) ? cycle : Math.min(exchange, cycle);
+      if (!planned) {
+        exchange = OverlapEstimator.waited(cycle, training) ? cycle : Math.min(exchange, cycle);
+      } else if (!Double.isNaN(hiddenExchange(report))) {
+        exchange = Math.max(0, hiddenExchange(report));
+      }
     } else {
       exchange = beyondSteps;
     }
@@ -156,7 +161,7 @@ final class Timings implements Link {
 
   @Override
   public double overlapped() {
-    return overlap.seconds();
+    return planned ? (plan() == null ? 0 : plan().seconds()) : overlap.seconds();
   }
 
   @Override
@@ -176,7 +181,8 @@ final class Timings implements Link {
 
   @Override
   public double usualOverhead() {
-    return Math.min(overhead, overlap.seconds());
+    LinkPlan plan = plan();
+    return plan == null ? 0 : plan.seconds();
   }
 
   /** What an exchange adds to a round that does not hide it. */

@@ -43,7 +43,7 @@ final class LinkChoiceTest {
     "20, 2, true, 2",
     "64, 1, true, 2",
     "240, 0.25, true, 2",
-    "1000, 0.25, true, 8"
+    "1500, 0.25, true, 12"
   })
   void aSlowerLinkShouldGetFewerBitsAndRoundsThatHideIt(
       double cost, double expected, boolean overlaps, int round) {
@@ -55,7 +55,7 @@ final class LinkChoiceTest {
 
   @Test
   void latencyAloneShouldCauseOverlapButNoCompression() {
-    LinkPlan plan = after(6, 0.01, 3);
+    LinkPlan plan = after(6, 0.01, 1);
     assertThat(plan.bits()).isEqualTo(32);
     assertThat(plan.overlaps()).isTrue();
   }

@@ -103,11 +103,10 @@ final class PlannedLinkTest {
   }
 
   @Test
-  void aWorkerOfAnEarlierReleaseShouldGetNoPlan() {
+  void aWorkerOfAnEarlierReleaseShouldChooseItsOwnBits() {
     pull(List.of());
     exchange(6, 240);
 
-    assertThat(link.plan()).isNull();
     assertThat(link.format()).isNull();
   }
 

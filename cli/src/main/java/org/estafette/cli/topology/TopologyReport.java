@@ -77,8 +77,7 @@ record TopologyReport(
    * The best convergence rate on random quadratics with noise ζ, compared with a single node and
    * with a complete graph.
    */
-  record Toy(
-      double zeta, double bestStepSize, double bestRate, double alone, double complete) {}
+  record Toy(double zeta, double bestStepSize, double bestRate, double alone, double complete) {}
 
   /**
    * A relay tree.

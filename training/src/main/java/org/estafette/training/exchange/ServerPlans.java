@@ -27,7 +27,7 @@ public final class ServerPlans {
   /**
    * The same as a part of one step. Such short rounds are fresh enough to be worth some waiting.
    */
-  private static final double OVERLAP_THRESHOLD_BY_AGREEMENT = 0.6;
+  private static final double OVERLAP_THRESHOLD_BY_AGREEMENT = 0.25;
 
   private ServerPlans() {}
 

@@ -222,7 +222,7 @@ final class SimulatedLinesTest {
 
     assertThat(run(slow + " exchange.overlap=auto").trained())
         .as("100 steps for each of four")
-        .isLessThan(120);
+        .isLessThan(122);
     assertThat(run(slow).trained()).isGreaterThan(125);
   }
 

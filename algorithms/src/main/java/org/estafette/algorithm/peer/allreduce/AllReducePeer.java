@@ -63,13 +63,10 @@ final class AllReducePeer implements Peer {
   private static final double PATIENCE_AFTER_JOIN = 4;
 
   /**
-   * The share of its last update from which an overlapping worker goes on. Part of that is noise,
-   * which the others' updates cancel, and its next steps would undo it a second time.
+   * The share of its unsent updates from which an overlapping worker goes on. Part of that is
+   * noise, which the others' updates cancel, and its next steps would undo it a second time.
    */
   private static final double STEP_AHEAD = 0.8;
-
-  /** The same for its earlier updates whose fragments have not had their turn. */
-  private static final double STEP_AHEAD_OF_WAITING = 0.5;
 
   /**
    * @param length see {@link RoundPace#length}
@@ -384,11 +381,10 @@ final class AllReducePeer implements Peer {
           && workers.size() > 1
           && model.isComplete()
           && roundInProgress() < plan.rounds()) {
-        double earlier = waiting == null ? 0 : STEP_AHEAD_OF_WAITING;
-        delta.scale(earlier - STEP_AHEAD);
         if (waiting != null) {
-          delta.axpy(-earlier, waiting);
+          delta.copyFrom(waiting); // That includes the last update.
         }
+        delta.scale(-STEP_AHEAD);
         delta.axpy(1, model.parameters());
         train(delta, effects);
       }

@@ -266,8 +266,8 @@ public final class RegionServer implements ServerWorker {
     if (order == null) {
       inner.endWork(); // The whole budget is assigned.
     } else {
-inner.resumeWork();
-}
+      inner.resumeWork();
+    }
     boolean first = !begun;
     begun = true;
     Effects toWorkers = new RegionEffects(effects);

@@ -3,7 +3,6 @@ package org.estafette.training.config.section;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.estafette.training.config.setting.Setting;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.method.Scope;
@@ -14,6 +13,7 @@ import org.estafette.training.config.key.Keys;
 import org.estafette.training.config.key.MethodChoice;
 import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.config.key.SectionReader;
+import org.estafette.training.config.setting.Setting;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.config.setting.Source;
 
