@@ -1,12 +1,14 @@
 package org.estafette.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.estafette.algorithm.scheduler.Constants.MOST_WEIGHT;
 
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -14,7 +16,7 @@ import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.guard.GuardPlan;
-import org.estafette.algorithm.legacy.LegacyScheduler;
+import org.estafette.algorithm.legacy.FormerRoster;
 import org.estafette.algorithm.mailbox.FifoQueue;
 import org.estafette.algorithm.mailbox.QueueOptions;
 import org.estafette.algorithm.method.OptionValues;
@@ -31,22 +33,21 @@ import org.estafette.algorithm.peer.DealtRound;
 import org.estafette.algorithm.peer.GraphView;
 import org.estafette.algorithm.peer.Peer;
 import org.estafette.algorithm.peer.PeerLedger;
+import org.estafette.algorithm.peer.PeerMembership;
 import org.estafette.algorithm.peer.PeerMethod;
 import org.estafette.algorithm.peer.PeerPaces;
 import org.estafette.algorithm.peer.PeerPlan;
 import org.estafette.algorithm.peer.PeerProgress;
 import org.estafette.algorithm.peer.PeerProvider;
-import org.estafette.algorithm.peer.PeerRoster;
 import org.estafette.algorithm.peer.PeerWorker;
 import org.estafette.algorithm.peer.RoundPace;
 import org.estafette.algorithm.peer.RoundReceipt;
 import org.estafette.algorithm.peer.gossip.DpSgd;
 import org.estafette.algorithm.peer.relay.RelaySweep;
-import org.estafette.algorithm.scheduler.Agreement;
 import org.estafette.algorithm.scheduler.OptimizerLimits;
-import org.estafette.algorithm.scheduler.SampleScheduler;
 import org.estafette.algorithm.scheduler.Scheduler;
-import org.estafette.algorithm.scheduler.Timing;
+import org.estafette.algorithm.scheduler.Weighting;
+import org.estafette.algorithm.scheduler.Weights;
 import org.estafette.algorithm.server.LocalSgdWorker;
 import org.estafette.algorithm.server.ParameterServer;
 import org.estafette.algorithm.server.RoundCoordinator;
@@ -137,7 +138,7 @@ final class StableCrowdsTest {
       Load highest = run.highest();
 
       assertThat(highest.squaredLength()).as("seed %d", seed).isLessThan(1 + ROUNDING);
-      assertThat(highest.weight()).as("seed %d", seed).isLessThan(Agreement.MOST_WEIGHT + ROUNDING);
+      assertThat(highest.weight()).as("seed %d", seed).isLessThan(MOST_WEIGHT + ROUNDING);
       assertThat(run.finished).as("finished, seed %d", seed).isTrue();
       assertThat(run.distance).as("share of the distance left, seed %d", seed).isLessThan(0.5);
       mostWeight = Math.max(mostWeight, highest.weight());
@@ -221,8 +222,8 @@ final class StableCrowdsTest {
     }
 
     /** The old weights know no agreement, and get the value that asks least of them. */
-    static double agreementOf(Scheduler scheduler) {
-      return scheduler instanceof SampleScheduler measuring ? measuring.agreement() : 0;
+    static double agreementOf(Weighting weighting) {
+      return weighting instanceof Weights measuring ? measuring.agreement() : 0;
     }
 
     /** The highest values at any moment. */
@@ -327,7 +328,7 @@ final class StableCrowdsTest {
                 Objects.requireNonNull(assigned.get(a.header().sender())).decision(),
                 decisions,
                 a.weight(),
-                agreementOf(Schedulers.of(server))));
+                agreementOf(Schedulers.weighting(server))));
       }
     }
   }
@@ -337,7 +338,8 @@ final class StableCrowdsTest {
    * is exact only for each set of weights that the coordinator gives them. That they converge shows
    * that the delay does no harm.
    */
-  private static final class PeerRun extends Run implements PeerLedger.Workers, PeerRoster.Workers {
+  private static final class PeerRun extends Run
+      implements PeerLedger.Workers, PeerMembership.Workers {
     private static final int ROUNDS = 100;
     private static final PeerPlan PLAN = PeerPlan.of(1, 1, Long.MAX_VALUE).withTimeout(1e4);
 
@@ -345,7 +347,7 @@ final class StableCrowdsTest {
     private final Scheduler scheduler;
     private final PeerLedger ledger =
         PeerLedger.ofOwnShards(PeerProgress.NONE, PeerLedger.HandOver.TO_NEIGHBOUR, this);
-    private final PeerRoster roster;
+    private final PeerMembership membership;
     private final PeerSimulator simulator;
     private final Map<PeerId, CoordinatedPeer> peers = new TreeMap<>();
     private final Map<PeerId, Double> lengths = new HashMap<>();
@@ -359,25 +361,22 @@ final class StableCrowdsTest {
       this.relay = relay;
       scheduler =
           byAgreement
-              ? new SampleScheduler(
-                  Timing.SYNCHRONOUS,
+              ? Scheduler.ofPeers(
                   SCHEDULE,
-                  new OptimizerLimits(Double.NaN, Agreement.MOST_WEIGHT),
-                  1)
-              : LegacyScheduler.bySpeed(SCHEDULE, LegacyScheduler.Waiting.NOBODY);
+                  new BatchSize(BATCH, 1),
+                  new OptimizerLimits(Double.NaN, MOST_WEIGHT),
+                  0,
+                  OptionalInt.empty(),
+                  workers)
+              : FormerRoster.ofPeers(SCHEDULE);
       PeerPaces.Limits limits =
           new PeerPaces.Limits(
-              _ -> relay ? Double.POSITIVE_INFINITY : 8,
-              Agreement.MOST_WEIGHT,
-              100_000,
-              BATCH,
-              false);
-      roster =
-          new PeerRoster(
+              _ -> relay ? Double.POSITIVE_INFINITY : 8, MOST_WEIGHT, 100_000, false);
+      membership =
+          new PeerMembership(
               ledger,
               new PeerPaces(scheduler, true, byAgreement ? limits : PeerPaces.Limits.NONE),
               false,
-              workers,
               GuardPlan.STANDARD.withoutComparing(),
               this);
       // If all were gone, the run would go back to its last mean.
@@ -385,7 +384,7 @@ final class StableCrowdsTest {
       try (simulator) {
         simulator.start();
         started = true;
-        roster.start(0);
+        membership.start(0);
         recordWeights();
         simulator.run(1e7, () -> finished);
       }
@@ -410,10 +409,10 @@ final class StableCrowdsTest {
               new Reports(id));
       peers.put(id, peer);
       double seconds = stepSeconds(slot);
-      roster.joined(
-          id, new PeerRoster.Abilities(true, false, random.nextBoolean()), claimed(seconds));
+      membership.joined(
+          id, new PeerMembership.Abilities(true, false, random.nextBoolean()), claimed(seconds));
       if (started) {
-        roster.enter(List.of(id), _ -> false, simulator.now());
+        membership.enter(List.of(id), _ -> false, simulator.now());
       }
       return new SimulatedWorkerParts<>(
           peer, method.delivery(PLAN.pace()).newMailbox(1024), trainer(), jumping(seconds));
@@ -432,7 +431,7 @@ final class StableCrowdsTest {
       if (paced) {
         paced = false;
         decisions++;
-        double rho = agreementOf(scheduler);
+        double rho = agreementOf(scheduler.weighting());
         for (double length : lengths.values()) {
           flights.add(new Flight(decisions, decisions + 1, length / lengths.size(), rho));
         }
@@ -468,7 +467,7 @@ final class StableCrowdsTest {
     public void died(double at, PeerId who) {
       lengths.remove(who);
       peers.remove(who);
-      roster.left(who, false, at);
+      membership.left(who, false, at);
     }
 
     @Override
@@ -497,7 +496,7 @@ final class StableCrowdsTest {
 
       @Override
       public void finished(Decision.Mixed round, RoundReceipt receipt) {
-        roster.finished(round.withShare(receipt.share()), receipt, simulator.now());
+        membership.finished(round.withShare(receipt.share()), receipt, simulator.now());
         recordWeights();
         // Peers that silent ones keep apart get no weights, so the count begins with the first.
         unweighed = flights.isEmpty() ? Math.max(unweighed, round.round()) : unweighed;
@@ -511,7 +510,7 @@ final class StableCrowdsTest {
 
       @Override
       public void tried(double secondsPerStep, boolean sound) {
-        roster.tried(worker, secondsPerStep, sound);
+        membership.tried(worker, secondsPerStep, sound);
       }
 
       @Override

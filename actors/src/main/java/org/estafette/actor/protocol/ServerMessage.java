@@ -258,7 +258,7 @@ public sealed interface ServerMessage {
   /** A worker of an all-reduce has received its first parameters, and is ready to begin. */
   record HasParameters(int slot, int incarnation) implements ServerMessage, ControlMessage {}
 
-  /** See {@link org.estafette.algorithm.peer.PeerRoster#tried}. */
+  /** See {@link org.estafette.algorithm.peer.PeerMembership#tried}. */
   record Tried(int slot, int incarnation, double secondsPerStep, boolean sound)
       implements ServerMessage, ControlMessage {}
 

@@ -22,16 +22,16 @@ import org.estafette.algorithm.ledger.Loop;
 import org.estafette.algorithm.ledger.LoopLedger;
 import org.estafette.algorithm.peer.DealtRound;
 import org.estafette.algorithm.peer.PeerLedger;
+import org.estafette.algorithm.peer.PeerMembership;
 import org.estafette.algorithm.peer.PeerProgress;
-import org.estafette.algorithm.peer.PeerRoster;
 import org.estafette.algorithm.peer.RoundPace;
 import org.estafette.algorithm.peer.RoundReceipt;
 import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.training.monitor.RunMonitor;
 
 /**
- * Connects the {@link PeerLedger} and the {@link PeerRoster} to the worker actors: it passes the
- * workers' reports in, and the decisions out. Used by the actor's thread.
+ * Connects the {@link PeerLedger} and the {@link PeerMembership} to the worker actors: it passes
+ * the workers' reports in, and the decisions out. Used by the actor's thread.
  */
 final class PeerCoordinator {
   private final RunActor.Setup setup;
@@ -40,14 +40,14 @@ final class PeerCoordinator {
   private final ModuleDriver.Run run;
   private final Runnable backAtMean;
   private final PeerLedger ledger;
-  private final PeerRoster roster;
+  private final PeerMembership membership;
   private final PeerGroup group;
   private final Set<PeerId> withOwnData = new HashSet<>();
   private final Set<PeerId> dividing = new HashSet<>();
 
   /**
    * Workers that must join again to get the last mean. They wait here because the ledger and the
-   * roster must not be called back while they decide.
+   * membership must not be called back while they decide.
    */
   private final Deque<RegisteredWorker> rejoining = new ArrayDeque<>();
 
@@ -71,7 +71,7 @@ final class PeerCoordinator {
     this.run = run;
     this.backAtMean = backAtMean;
     this.ledger = setup.parts().peers().newLedger(setup.start().resume(), new ToWorkers());
-    this.roster = setup.parts().peers().newRoster(ledger, new ToWorkers());
+    this.membership = setup.parts().peers().newMembership(ledger, new ToWorkers());
     this.group =
         new PeerGroup(
             context,
@@ -85,7 +85,7 @@ final class PeerCoordinator {
             setup.start().resume(),
             workers,
             ledger,
-            roster,
+            membership,
             setup.parts().peers());
     this.budgetSteps = setup.budget().steps();
     // A run that was killed during its last validation has no steps left to deal.
@@ -103,7 +103,7 @@ final class PeerCoordinator {
     group.remind();
     // A worker that is left out is told so again, because the message may have been lost.
     workers.all().stream()
-        .filter(w -> roster.isLeftOut(w.id()))
+        .filter(w -> membership.isLeftOut(w.id()))
         .forEach(PeerCoordinator::tellLeftOut);
   }
 
@@ -129,9 +129,9 @@ final class PeerCoordinator {
 
   void joined(RegisteredWorker worker) {
     PeerId id = worker.id();
-    roster.joined(
+    membership.joined(
         id,
-        new PeerRoster.Abilities(
+        new PeerMembership.Abilities(
             workers.takesDeals(worker), withOwnData.contains(id), dividing.contains(id)),
         Double.NaN);
     group.joined(worker);
@@ -159,7 +159,7 @@ final class PeerCoordinator {
 
   void left(RegisteredWorker worker, boolean orderly) {
     group.left(worker);
-    roster.left(worker.id(), orderly, now());
+    membership.left(worker.id(), orderly, now());
   }
 
   /** Has the workers that need the last mean register again. */
@@ -173,28 +173,28 @@ final class PeerCoordinator {
 
   /** Whether the worker is in the run, but not in the graph. */
   boolean isLeftOut(PeerId worker) {
-    return roster.isLeftOut(worker);
+    return membership.isLeftOut(worker);
   }
 
   /** Why the worker is too slow to take part, and what would help; otherwise empty. */
   String whyUnused(PeerId worker) {
-    return roster.whyUnused(worker);
+    return membership.whyUnused(worker);
   }
 
   ExchangeTimes exchangeTimes() {
-    return roster.exchangeTimes();
+    return membership.exchangeTimes();
   }
 
   void probed(PeerId worker, double bytesPerSecond) {
-    roster.probed(worker, bytesPerSecond);
+    membership.probed(worker, bytesPerSecond);
   }
 
   // Reports.
 
-  /** Offers a round to the roster; returns whether it counts. */
+  /** Offers a round to the membership; returns whether it counts. */
   boolean count(ServerMessage.Mixed m) {
     monitor.superseded(m.superseded());
-    if (!roster.finished(round(m), m.receipt(), now())) {
+    if (!membership.finished(round(m), m.receipt(), now())) {
       return false;
     }
     finished = stepsDone() >= budgetSteps;
@@ -202,8 +202,8 @@ final class PeerCoordinator {
   }
 
   /**
-   * Offers a round that ended after the run did; returns whether it counts. It bypasses the roster,
-   * because no worker needs a new pace or place any more.
+   * Offers a round that ended after the run did; returns whether it counts. It bypasses the
+   * membership, because no worker needs a new pace or place any more.
    */
   boolean countLate(ServerMessage.Mixed m) {
     monitor.superseded(m.superseded());
@@ -235,7 +235,7 @@ final class PeerCoordinator {
   void onTried(ServerMessage.Tried m) {
     PeerId worker = PeerId.worker(m.slot());
     if (m.secondsPerStep() > 0 && workers.holds(worker, m.incarnation())) {
-      roster.tried(worker, m.secondsPerStep(), m.sound());
+      membership.tried(worker, m.secondsPerStep(), m.sound());
     }
   }
 
@@ -354,7 +354,7 @@ final class PeerCoordinator {
 
     @Override
     public void parts(PeerId worker, int parts) {
-      roster.parts(worker, parts);
+      membership.parts(worker, parts);
     }
 
     @Override
@@ -369,7 +369,7 @@ final class PeerCoordinator {
     }
   }
 
-  private final class ToWorkers implements PeerLedger.Workers, PeerRoster.Workers {
+  private final class ToWorkers implements PeerLedger.Workers, PeerMembership.Workers {
     @Override
     public void leaveOut(PeerId id) {
       RegisteredWorker worker = Objects.requireNonNull(workers.find(id));

@@ -24,7 +24,7 @@ import org.estafette.algorithm.Header;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.peer.PeerLedger;
-import org.estafette.algorithm.peer.PeerRoster;
+import org.estafette.algorithm.peer.PeerMembership;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.Lease;
 import org.estafette.training.config.RunConfig;
@@ -54,7 +54,7 @@ final class PeerGroup {
   private final RunMonitor monitor;
   private final WorkerRegistry workers;
   private final PeerLedger ledger;
-  private final PeerRoster roster;
+  private final PeerMembership membership;
   private final DecentralizedExchange exchange;
   private final Map<Integer, WorkerMessage.PeerRegistered> welcomes = new HashMap<>();
   private final Map<Address, List<ActorRef<WorkerMessage>>> unreachable = new HashMap<>();
@@ -86,7 +86,7 @@ final class PeerGroup {
       @Nullable ServerState resume,
       WorkerRegistry workers,
       PeerLedger ledger,
-      PeerRoster roster,
+      PeerMembership membership,
       DecentralizedExchange exchange) {
     this.context = context;
     this.timers = timers;
@@ -98,7 +98,7 @@ final class PeerGroup {
     this.monitor = monitor;
     this.workers = workers;
     this.ledger = ledger;
-    this.roster = roster;
+    this.membership = membership;
     this.exchange = exchange;
     if (resume != null) {
       generation = resume.generation();
@@ -171,7 +171,7 @@ final class PeerGroup {
   }
 
   private void enter(Collection<RegisteredWorker> joined) {
-    roster.enter(
+    membership.enter(
         joined.stream().map(RegisteredWorker::id).toList(), this::hasModel, clock.getAsDouble());
   }
 
@@ -258,7 +258,7 @@ final class PeerGroup {
   void left(RegisteredWorker worker) {
     int stepsLost = ledger.has(worker.id()) ? config.localSteps().count() : 0;
     record(new Decision.Left(worker.id(), worker.incarnation(), stepsLost));
-    if (started && !roster.isLeftOut(worker.id())) {
+    if (started && !membership.isLeftOut(worker.id())) {
       publish(true);
     }
     if (downloading.remove(worker)) {
@@ -289,7 +289,7 @@ final class PeerGroup {
     return new WorkerMessage.LiveWorkers(
         generation,
         workers.all().stream()
-            .filter(w -> !roster.isLeftOut(w.id()))
+            .filter(w -> !membership.isLeftOut(w.id()))
             .map(w ->
                 new WorkerMessage.Address(
                     w.id().slot(), w.incarnation(), w.actor(), w.endpoint(), !workers.isOlder(w)))

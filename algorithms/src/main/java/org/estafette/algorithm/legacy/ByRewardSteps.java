@@ -26,8 +26,8 @@ final class ByRewardSteps extends BySpeed {
   /** Beyond this age, the weight falls in proportion. */
   private static final double FULL_WEIGHT_AGE = MOST_AGE / 2;
 
-  ByRewardSteps(LocalSteps schedule, Waiting waiting) {
-    super(schedule, waiting);
+  ByRewardSteps(LocalSteps schedule) {
+    super(schedule);
   }
 
   @Override
@@ -44,7 +44,7 @@ final class ByRewardSteps extends BySpeed {
     // A prompt push is not lost because another's long round has arrived just before it.
     double meanwhile = (at - sender.round().assignedAt()) * workers.fastestSpeed();
     double age = Math.min(age(push, sender, workers), meanwhile / push.report().steps());
-    return age > MOST_AGE && waits() && !sender.ownData()
+    return age > MOST_AGE && sender.mayWait() && !sender.ownData()
         ? new Outcome.Refused(
             Refusal.EXPIRED,
             String.format(

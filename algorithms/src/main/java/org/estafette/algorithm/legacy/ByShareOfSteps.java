@@ -1,8 +1,9 @@
 package org.estafette.algorithm.legacy;
 
+import static org.estafette.algorithm.scheduler.Constants.MOST_WEIGHT;
+
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.pace.LocalSteps;
-import org.estafette.algorithm.scheduler.Agreement;
 import org.estafette.algorithm.scheduler.InFlight;
 import org.estafette.algorithm.scheduler.Round;
 import org.estafette.algorithm.scheduler.ScheduledWorker;
@@ -17,10 +18,15 @@ import org.estafette.algorithm.train.ScaledRate;
  * that it really had, so the weight falls without a jump.
  */
 final class ByShareOfSteps extends BySpeed {
-  private final ScaledRate rate;
+  /** The factor by which a round may be late without counting as stale: pushes come in bursts. */
+  private static final double TOLERATED_DELAY = 4;
 
-  ByShareOfSteps(LocalSteps schedule, Waiting waiting, ScaledRate rate) {
-    super(schedule, waiting);
+  private final ScaledRate rate;
+  private final boolean slowOnesWait;
+
+  ByShareOfSteps(LocalSteps schedule, ScaledRate rate, boolean slowOnesWait) {
+    super(schedule);
+    this.slowOnesWait = slowOnesWait;
     this.rate = rate;
   }
 
@@ -39,9 +45,7 @@ final class ByShareOfSteps extends BySpeed {
     }
     double weight = 1 / Math.max(stride, lateStride(round, push.report().steps(), workers));
     InFlight flight = sender.inFlight();
-    return flight.known()
-        ? Math.min(weight, Agreement.MOST_WEIGHT * flight.own() / flight.sum())
-        : weight;
+    return flight.known() ? Math.min(weight, MOST_WEIGHT * flight.own() / flight.sum()) : weight;
   }
 
   @Override
@@ -54,7 +58,7 @@ final class ByShareOfSteps extends BySpeed {
   public boolean isAbsent(ScheduledWorker worker, ScheduledWorkers workers) {
     Round round = worker.round();
     return worker.distrusted()
-        || (!waits()
+        || (!slowOnesWait
             && worker.training()
             && lateStride(round, round.steps(), workers) > plannedStride(worker));
   }

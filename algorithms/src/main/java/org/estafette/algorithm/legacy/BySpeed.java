@@ -12,9 +12,9 @@ import org.estafette.algorithm.scheduler.ScheduledWorkers;
  * Every push weighs the fastest worker's share of the total speed. Each local step then counts
  * equally, and a round moves the model as far as the fastest worker alone would.
  */
-class BySpeed extends LegacyScheduler {
-  BySpeed(LocalSteps schedule, Waiting waiting) {
-    super(schedule, waiting);
+class BySpeed extends FormerWeights {
+  BySpeed(LocalSteps schedule) {
+    super(schedule);
   }
 
   @Override

@@ -16,9 +16,9 @@ import org.estafette.algorithm.scheduler.ScheduledWorkers;
  * batch larger. Their sum moves it as far as one worker would in K times the time, but overshoots
  * if the workers take many steps without seeing each other's.
  */
-final class BySteps extends LegacyScheduler {
-  BySteps(LocalSteps schedule, Waiting waiting) {
-    super(schedule, waiting);
+final class BySteps extends FormerWeights {
+  BySteps(LocalSteps schedule) {
+    super(schedule);
   }
 
   @Override

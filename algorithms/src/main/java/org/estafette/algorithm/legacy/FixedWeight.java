@@ -8,11 +8,11 @@ import org.estafette.algorithm.scheduler.ScheduledWorker;
 import org.estafette.algorithm.scheduler.ScheduledWorkers;
 
 /** Every asynchronous push has the same weight, and a synchronous round takes the mean. */
-final class FixedWeight extends LegacyScheduler {
+final class FixedWeight extends FormerWeights {
   private final double weight;
 
-  FixedWeight(LocalSteps schedule, Waiting waiting, double weight) {
-    super(schedule, waiting);
+  FixedWeight(LocalSteps schedule, double weight) {
+    super(schedule);
     this.weight = weight;
   }
 

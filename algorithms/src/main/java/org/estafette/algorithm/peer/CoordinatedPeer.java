@@ -1,5 +1,7 @@
 package org.estafette.algorithm.peer;
 
+import static org.estafette.algorithm.scheduler.Constants.STEPS_BETWEEN_TRIALS;
+
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -32,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * with empty rounds, which last as long as its last real one and are not reported.
  *
  * <p>It discards an update that is too large to be sound before any neighbour gets it. Once the
- * {@link PeerRoster} has left it out, it only takes a trial step now and then.
+ * {@link PeerMembership} has left it out, it only takes a trial step now and then.
  */
 public final class CoordinatedPeer implements Peer {
   private static final String EMPTY_ROUND = "empty-round";
@@ -42,7 +44,6 @@ public final class CoordinatedPeer implements Peer {
   private static final double ADAMS_LONGEST_STEP = 10;
 
   private static final String TRIAL = "trial";
-  private static final double STEPS_BETWEEN_TRIALS = 10;
   private static final double SHORTEST_PAUSE_SECONDS = 1;
 
   /** Takes the worker's messages to the ledger. */
@@ -53,7 +54,7 @@ public final class CoordinatedPeer implements Peer {
     /** See {@link PeerLedger#leaving}. */
     void leaving(boolean idle, long sequence);
 
-    /** See {@link PeerRoster#tried}. */
+    /** See {@link PeerMembership#tried}. */
     void tried(double secondsPerStep, boolean sound);
   }
 

@@ -109,8 +109,8 @@ public final class PeerLedger {
     dealer.ifPresent(d -> d.restore(inMean));
   }
 
-  /** See {@link PeerRoster#enter}. */
-  void joined(List<PeerMember> joined, Predicate<PeerId> hasModel, double at) {
+  /** See {@link PeerMembership#enter}. */
+  void joined(List<KnownPeer> joined, Predicate<PeerId> hasModel, double at) {
     joined.forEach(m -> members.add(m.id));
     joined.stream().map(m -> m.id).filter(hasModel).forEach(holders::add);
     dealer.ifPresent(

@@ -1,5 +1,7 @@
 package org.estafette.algorithm.peer;
 
+import static org.estafette.algorithm.scheduler.Constants.FEWEST_ROUNDS;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -31,15 +33,12 @@ final class StepDealer {
 
   private static final int MOST_ROUNDS_AHEAD = 16;
 
-  /** However slow the link, workers must merge a few times. */
-  private static final int FEWEST_ROUNDS = 8;
-
   /** A worker is overdue after two timeouts and so many of the longest rounds. */
   private static final int OVERDUE_ROUNDS = 10;
 
   /** The rounds that one worker has been dealt. */
   private static final class Holdings {
-    final PeerMember worker;
+    final KnownPeer worker;
     final List<DealtRound> rounds = new ArrayList<>();
 
     /** Rounds that others have got because it was overdue. */
@@ -50,7 +49,7 @@ final class StepDealer {
 
     double since;
 
-    Holdings(PeerMember worker) {
+    Holdings(KnownPeer worker) {
       this.worker = worker;
     }
   }
@@ -80,7 +79,7 @@ final class StepDealer {
   }
 
   /** These workers have joined together. */
-  void joined(List<PeerMember> joined, double at) {
+  void joined(List<KnownPeer> joined, double at) {
     joined.forEach(worker -> holdings.put(worker.id, new Holdings(worker)));
     ownShards &=
         holdings.size() == ledger.shards()

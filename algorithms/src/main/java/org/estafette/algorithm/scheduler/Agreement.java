@@ -1,5 +1,7 @@
 package org.estafette.algorithm.scheduler;
 
+import static org.estafette.algorithm.scheduler.Constants.LEAST_COSINES;
+
 import java.util.Base64;
 
 /**
@@ -12,12 +14,6 @@ import java.util.Base64;
  * fall.
  */
 public final class Agreement {
-  /** The most that all updates in flight ever weigh together. A lower ρ cannot be measured. */
-  public static final double MOST_WEIGHT = 8;
-
-  /** The fewest cosines that the estimate averages. */
-  private static final int LEAST_MEMORY = 16;
-
   /** What a simulation saves. The sketch is in Base64. */
   public record State(double cosines, double pairs, int slot, double claim, String sketch) {}
 
@@ -46,7 +42,7 @@ public final class Agreement {
     if (sketch.length != last.length) {
       last = new byte[sketch.length];
     } else if (slot != lastSlot) {
-      double kept = 1 - 1.0 / Math.max(LEAST_MEMORY, workers);
+      double kept = 1 - 1.0 / Math.max(LEAST_COSINES, workers);
       double weight = Math.sqrt(relative * lastWeight);
       cosines = kept * cosines + weight * cosine(sketch, last);
       pairs = kept * pairs + weight;

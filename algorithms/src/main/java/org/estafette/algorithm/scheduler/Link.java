@@ -1,31 +1,210 @@
 package org.estafette.algorithm.scheduler;
 
-import org.estafette.algorithm.PushFormat;
+import static org.estafette.algorithm.scheduler.Constants.BRIEF_RISE;
+import static org.estafette.algorithm.scheduler.Constants.COMPRESSED_STEPS;
+import static org.estafette.algorithm.scheduler.Constants.MARGIN;
+import static org.estafette.algorithm.scheduler.Constants.ONE_BIT_STEPS;
+import static org.estafette.algorithm.scheduler.Constants.PLAIN_STEPS;
+
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What a server has measured of one worker's link. All times are in seconds. */
-public interface Link {
-  /** A hidden exchange costs fresh gradients rather than time, so it may take about a round. */
-  double COST_OF_HIDDEN = 0.25;
+/**
+ * Chooses a {@link LinkPlan} from the times of a link, and follows a link that changes. Fewer bits
+ * allow shorter rounds, but hold more of each update back for the next one. So it takes the most
+ * bits whose exchange is short for a run of this length.
+ */
+public final class Link {
+  /** When a worker can train during an exchange. */
+  public enum Overlap {
+    ALWAYS,
+    /** Workers of earlier releases expect none in synchronous rounds. */
+    IF_ASYNCHRONOUS,
+    /** The worker's machine has no memory for it. */
+    NEVER
+  }
 
-  /** What the latest round took beyond its steps; negative if the worker began it early. */
-  double overhead();
+  /**
+   * @param steps that the bytes of an exchange may take in a {@linkplain RoundPlan#scaled usual
+   *     run}
+   */
+  private record Level(double bits, double steps) {}
 
-  /** The same, but a single slow exchange does not count. */
-  double usualOverhead();
+  private static final List<Level> LEVELS =
+      List.of(
+          new Level(Float.SIZE, PLAIN_STEPS),
+          new Level(8, COMPRESSED_STEPS),
+          new Level(4, COMPRESSED_STEPS),
+          new Level(2, COMPRESSED_STEPS),
+          new Level(1, ONE_BIT_STEPS),
+          new Level(Transfer.FEWEST_BITS, Double.POSITIVE_INFINITY));
 
-  /** The time of an exchange during which the worker trains on. */
-  double overlapped();
+  /** A worker that compresses its pushes owes its error, so float32 is ruled out. */
+  private static final List<Level> COMPRESSED = LEVELS.subList(1, LEVELS.size());
 
-  /** Whether speed and link are measured, and no whole model holds the round up. */
-  boolean predictable();
+  /**
+   * How the bits have changed. Lines let short bursts through at once, so that small exchanges can
+   * promise more than large ones keep.
+   *
+   * @param rose whether the latest change was to more bits
+   * @param since the exchanges after it
+   * @param pause so many must pass before the bits may rise, unless the link gets much faster
+   * @param promise the seconds of an exchange before the latest rise
+   */
+  public record Changes(boolean rose, long since, long pause, double promise) {
+    Changes after(Transfer from, double to) {
+      if (from.bits() == to) {
+        return new Changes(rose, since + 1, pause, promise);
+      }
+      if (to > from.bits()) {
+        return new Changes(true, 0, pause, from.seconds());
+      }
+      return new Changes(
+          false,
+          0,
+          rose && since < BRIEF_RISE ? BRIEF_RISE * Math.max(BRIEF_RISE, pause) : 0,
+          promise);
+    }
 
-  /** Chooses the bits and the overlap anew; see {@link LinkChoice#replan}. */
-  void replan(RoundPlan run, double longestStall);
+    boolean mayRise(Transfer now) {
+      return rose || since >= pause || 2 * now.seconds() < promise;
+    }
+  }
 
-  /** Null until the link is measured and planned, and for a worker of an earlier release. */
-  @Nullable LinkPlan plan();
+  /** What a simulation saves. */
+  public record State(
+      List<Double> recent,
+      @Nullable Transfer measured,
+      double latency,
+      Changes changes,
+      @Nullable LinkPlan plan) {}
 
-  /** How the worker is to encode its next push; null unless it is known to compress. */
-  @Nullable PushFormat format();
+  private static final State NEW =
+      new State(List.of(), null, Double.NaN, new Changes(false, 0, 0, 0), null);
+
+  public final LinkTimes times;
+  private List<Level> levels = only(Float.SIZE);
+  private Changes changes = NEW.changes();
+  private @Nullable LinkPlan plan;
+  private Overlap overlap = Overlap.ALWAYS;
+  private double shortestOverlap;
+
+  /** The link of a worker whose bits stay as they are until it {@link #adapts}. */
+  public Link(LinkTimes times) {
+    this.times = times;
+  }
+
+  static Link withAnyBits() {
+    return among(LEVELS);
+  }
+
+  static Link withBits(double bits) {
+    return among(only(bits));
+  }
+
+  private static Link among(List<Level> levels) {
+    Link link = new Link(new LinkTimes());
+    link.levels = levels;
+    return link;
+  }
+
+  private static List<Level> only(double bits) {
+    return List.of(new Level(bits, Double.POSITIVE_INFINITY));
+  }
+
+  /** Whether the worker has begun to send the bits that it is asked for. */
+  public boolean adapts() {
+    return levels.equals(COMPRESSED);
+  }
+
+  /** Forgets the exchanges so far, and says whether the worker {@link #adapts} from now on. */
+  public void restart(boolean adapts) {
+    levels = adapts ? COMPRESSED : only(Float.SIZE);
+    restore(NEW);
+  }
+
+  /** Records when the worker can overlap. */
+  public void allow(Overlap when) {
+    overlap = when;
+  }
+
+  /** Whether the worker can overlap in rounds of that kind. */
+  public boolean mayOverlap(boolean synchronous) {
+    return overlap == Overlap.ALWAYS || (overlap == Overlap.IF_ASYNCHRONOUS && !synchronous);
+  }
+
+  /** The seconds that an overlapped round needs for the sake of the worker's copies. */
+  public double shortestOverlap() {
+    return shortestOverlap;
+  }
+
+  public void shortestOverlap(double seconds) {
+    shortestOverlap = seconds;
+  }
+
+  /** See {@link Pace#hidden}. */
+  double hidden() {
+    return plan != null && plan.overlaps() ? Math.max(plan.seconds(), shortestOverlap) : 0;
+  }
+
+  /** Takes in an exchange during which nobody waited for another's steps. */
+  public void record(Transfer exchange) {
+    if (exchange.isPlausible()) {
+      changes = changes.after(Objects.requireNonNullElse(times.usual, exchange), exchange.bits());
+      times.record(exchange);
+    }
+  }
+
+  /**
+   * Chooses anew for the steps of that run.
+   *
+   * @param longestStall the steps for which workers rather wait than train on a stale model
+   */
+  public void replan(RoundPlan run, double longestStall) {
+    Transfer known = times.usual;
+    double step = run.fastestStep();
+    if (known == null || !(step > 0)) {
+      return;
+    }
+    for (int i = 0; i < levels.size(); i++) {
+      Level level = levels.get(i);
+      if (level.bits() > known.bits() && !changes.mayRise(known) && i + 1 < levels.size()) {
+        continue;
+      }
+      // A guess of a step's latency makes the worker try the next level, which costs little and
+      // shows the truth. Beyond that level, a wrong guess could cost much.
+      boolean isNext = i + 1 == levels.size() || levels.get(i + 1).bits() <= known.bits();
+      double latency = Double.isNaN(times.latency) ? step : times.latency;
+      double fixed = isNext ? Math.min(known.seconds(), latency) : 0;
+      double bytes = (known.seconds() - fixed) * level.bits() / known.bits();
+      // No round is shorter than a step, so even the shortest run can give one bit that long.
+      double most = Math.max(run.scaled(level.steps()), level.bits() == 1 ? step : 0);
+      if (!(bytes > most * (level.bits() == known.bits() ? MARGIN : 1))) {
+        double stall = longestStall * step / (plan != null && plan.overlaps() ? MARGIN : 1);
+        plan = new LinkPlan(level.bits(), fixed + bytes, fixed + bytes > stall);
+        return;
+      }
+    }
+  }
+
+  /** Null until an exchange and a step have been measured. */
+  public @Nullable LinkPlan plan() {
+    return plan;
+  }
+
+  /** The state to save. */
+  public State state() {
+    return new State(List.copyOf(times.recent), times.usual, times.latency, changes, plan);
+  }
+
+  /** Goes on from a saved state. */
+  public void restore(State saved) {
+    times.recent.clear();
+    times.recent.addAll(saved.recent());
+    times.usual = saved.measured();
+    times.latency = saved.latency();
+    changes = saved.changes();
+    plan = saved.plan();
+  }
 }

@@ -1,5 +1,9 @@
 package org.estafette.algorithm.scheduler;
 
+import static org.estafette.algorithm.scheduler.Constants.LEAST_OTHERS;
+import static org.estafette.algorithm.scheduler.Constants.LONG_ROUND;
+import static org.estafette.algorithm.scheduler.Constants.MOMENTUM;
+
 import java.util.Map;
 import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
@@ -12,13 +16,8 @@ import org.jspecify.annotations.Nullable;
  * so it is refreshed after each turn, in which the pushes' shares of all weights add up to 1.
  */
 public final class LongRoundMomentum {
-  private static final String MOMENTUM = "long-round-momentum";
+  private static final String VECTOR = "long-round-momentum";
   private static final String START = "long-round-start";
-
-  /** The local steps from which momentum gains more than it overshoots. */
-  private static final double LONG_ROUND = 4;
-
-  private static final double DECAY = 0.7;
 
   /** Keeps rounding errors from prolonging a turn. */
   private static final double WHOLE = 1 - 1e-6;
@@ -65,7 +64,7 @@ public final class LongRoundMomentum {
     // The mean of one or two workers is too noisy to be worth following.
     double others = 1 - squares / shares;
     boolean paused = decay == 0;
-    decay = steps >= LONG_ROUND * shares && others > 0.6 ? DECAY * others : 0;
+    decay = steps >= LONG_ROUND * shares && others > LEAST_OTHERS ? MOMENTUM * others : 0;
     shares = 0;
     steps = 0;
     squares = 0;
@@ -82,20 +81,20 @@ public final class LongRoundMomentum {
 
   /** Whether a state may have a vector of this name or lack it. */
   public static boolean owns(String name) {
-    return name.equals(MOMENTUM) || name.equals(START);
+    return name.equals(VECTOR) || name.equals(START);
   }
 
   /** Adds the vectors that are in use. */
   public void addTo(Map<String, FlatVector> vectors) {
     if (decay > 0 && momentum != null && start != null) {
-      vectors.put(MOMENTUM, momentum);
+      vectors.put(VECTOR, momentum);
       vectors.put(START, start);
     }
   }
 
   /** Takes copies of the vectors that were saved. */
   public void restore(Map<String, FlatVector> vectors) {
-    momentum = copy(vectors.get(MOMENTUM));
+    momentum = copy(vectors.get(VECTOR));
     start = copy(vectors.get(START));
   }
 

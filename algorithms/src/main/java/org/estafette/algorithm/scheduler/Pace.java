@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param parts into which the worker can divide a batch; 1 if it takes only whole ones
  * @param exchange what sending an update and receiving the answer add to a round
  * @param punctual whether its update arrives when it is expected. That is not so if its steps vary
- *     widely, or if nobody measures the exchanges that it overlaps
+ *     widely
  * @param mayWait whether the run can do without it, and its speed is measured well enough to say so
  * @param leastStep if the step is not known, the least that it can take now that its first round
  *     has been out for a while; infinite if no help can be expected from the worker
@@ -109,7 +109,7 @@ public record Pace(
   }
 
   /** The same worker if the run can do without it, however little is known of its steps. */
-  public Pace dispensable() {
+  Pace dispensable() {
     return new Pace(step, fixedShare, parts, exchange, punctual, true, leastStep, hidden);
   }
 
@@ -120,7 +120,7 @@ public record Pace(
   }
 
   /** The same worker if all that is known of its step is that it takes at least so long. */
-  public Pace withStepOfAtLeast(double seconds) {
+  Pace withStepOfAtLeast(double seconds) {
     return new Pace(Double.NaN, fixedShare, parts, exchange, punctual, mayWait, seconds, hidden);
   }
 }

@@ -1,16 +1,7 @@
 package org.estafette.algorithm.scheduler;
 
-import org.estafette.algorithm.RoundReport;
-
-/** Decides how the paces of workers without a server follow their reports. */
+/** Decides when the workers of a run without a server are told their new paces. */
 public interface PaceRules {
-  /**
-   * Takes a worker's round into the estimate of its steps.
-   *
-   * @param share of a batch that each step had
-   */
-  void stepped(StepTimes times, RoundReport report, double share);
-
   /**
    * Says after each report whether it is time for new paces.
    *
@@ -22,12 +13,6 @@ public interface PaceRules {
 
   /** A worker has left the graph, so the others need new paces after the next report. */
   void changeSoon();
-
-  /** The seconds to expect of an exchange, after the latest has taken so many. */
-  double exchange(double latest);
-
-  /** The factor that a worker gets for its updates, in place of the exact one. */
-  double rounded(double factor);
 
   /** Whether workers that announce their speeds get their paces before any round is reported. */
   boolean trustsAnnouncedSpeeds();

@@ -1,5 +1,15 @@
 package org.estafette.algorithm.scheduler;
 
+import static org.estafette.algorithm.scheduler.Constants.CHANCE;
+import static org.estafette.algorithm.scheduler.Constants.COST_OF_LENGTH;
+import static org.estafette.algorithm.scheduler.Constants.CRITICAL_CROWD;
+import static org.estafette.algorithm.scheduler.Constants.FEWEST_ROUNDS;
+import static org.estafette.algorithm.scheduler.Constants.INERTIA;
+import static org.estafette.algorithm.scheduler.Constants.MOST_STEPS;
+import static org.estafette.algorithm.scheduler.Constants.MOST_STEPS_FOR_ALL;
+import static org.estafette.algorithm.scheduler.Constants.SLACK;
+import static org.estafette.algorithm.scheduler.Constants.WORTH_IF_LATE;
+
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -14,39 +24,8 @@ import org.jspecify.annotations.Nullable;
  * few lengths that are worth trying, and takes the one in which the run learns fastest.
  */
 final class RoundLength {
-  /** No round is made longer than so many of the fastest worker's steps, except by a link. */
-  static final int MOST_STEPS = 10;
-
-  /** The limit for the sake of a worker that the run cannot do without. */
-  private static final int MOST_STEPS_FOR_ALL = 100;
-
-  /**
-   * A sample's worth falls with this power of the round's steps, so by 11 % if they double. Small
-   * GPTs lost 7 to 12 % with Muon, and less with AdamW.
-   */
-  private static final double COST_OF_LENGTH = 1.0 / 6;
-
-  /**
-   * In rounds of several steps, the gain levels off at about so many workers, because their updates
-   * repeat each other (arXiv 1812.06162). A large crowd therefore does better with shorter rounds
-   * than with further workers.
-   */
-  private static final double CRITICAL_CROWD = 6;
-
-  /** The worth of a sample whose update misses the round in which it began. */
-  private static final double WORTH_IF_LATE = 0.5;
-
   /** No two workers are alike, so the fastest may idle for up to these parts of a step. */
-  private static final double[] SLACKS = {0, 0.125, 0.25};
-
-  /** Chance makes a measured step differ from the usual one by up to this factor. */
-  private static final double CHANCE = 1.25;
-
-  /** Workers rather wait for this part of a step than take one more to hide an exchange. */
-  private static final double IDLE_STEPS = 0.25;
-
-  /** Measured times vary, so another length must be this much better than the present one. */
-  private static final double INERTIA = 1.05;
+  private static final double[] SLACKS = {0, SLACK / 2, SLACK};
 
   /** A length, and how fast the run learns with it. */
   private record Candidate(int steps, double seconds, double worth) {}
@@ -116,16 +95,14 @@ final class RoundLength {
 
   private static int stepsToHide(Pace pace, Pace fastest, double runSteps) {
     // Workers must merge a few times in a run, even if they then have to wait.
-    double steps = Math.min(pace.hidden() / fastest.step(), runSteps / RoundPlan.FEWEST_ROUNDS);
-    return (int) Math.ceil(steps - IDLE_STEPS);
+    double steps = Math.min(pace.hidden() / fastest.step(), runSteps / FEWEST_ROUNDS);
+    return (int) Math.ceil(steps - SLACK);
   }
 
   private Set<Integer> stepsToTry(List<Pace> paces, Pace fastest, double runSteps) {
     int fewest = Math.max(stepsForLink(fastest, fastest), stepsToHide(fastest, fastest, runSteps));
     Set<Integer> steps = new TreeSet<>(List.of(fewest));
-    for (int more = fewest + 1;
-        more <= Math.min(MOST_STEPS, runSteps / RoundPlan.FEWEST_ROUNDS);
-        more++) {
+    for (int more = fewest + 1; more <= Math.min(MOST_STEPS, runSteps / FEWEST_ROUNDS); more++) {
       steps.add(more);
     }
     paces.forEach(pace -> steps.add(Math.max(fewest, stepsToHide(pace, fastest, runSteps))));
@@ -138,7 +115,7 @@ final class RoundLength {
               .mapToDouble(pace -> pace.seconds(pace.smallest()) / fastest.step())
               .max()
               .orElse(0);
-      steps.add(Math.max(fewest, (int) Math.min(needed + 0.75, MOST_STEPS_FOR_ALL)));
+      steps.add(Math.max(fewest, (int) Math.min(needed + 1 - SLACK, MOST_STEPS_FOR_ALL)));
     }
     return steps;
   }

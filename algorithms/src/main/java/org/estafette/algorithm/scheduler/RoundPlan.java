@@ -1,7 +1,13 @@
 package org.estafette.algorithm.scheduler;
 
+import static org.estafette.algorithm.scheduler.Constants.CHANCE;
+import static org.estafette.algorithm.scheduler.Constants.FEWEST_ROUNDS;
+import static org.estafette.algorithm.scheduler.Constants.FRESH_STEPS;
+import static org.estafette.algorithm.scheduler.Constants.MOST_EXCHANGE_STEPS;
+import static org.estafette.algorithm.scheduler.Constants.MOST_STEPS;
+import static org.estafette.algorithm.scheduler.Constants.USUAL_RUN;
+
 import java.util.List;
-import java.util.Locale;
 
 /**
  * The round that workers share, and who is too slow for the run.
@@ -31,21 +37,6 @@ public record RoundPlan(
   public static final RoundPlan NONE =
       new RoundPlan(Timing.FREE, 0, 0, Double.NaN, Double.POSITIVE_INFINITY, Double.NaN, 0, 1, 0);
 
-  /** A step that outlasts more of the fastest worker's teaches next to nothing. */
-  private static final double MOST_LATE_STEPS = 10;
-
-  /** Even a slow worker should see so many models in a run, or it only uses up samples. */
-  static final double FEWEST_ROUNDS = 8;
-
-  /** In steps of the fastest worker. */
-  private static final double USUAL_RUN = 1000;
-
-  /** In a usual run, a small GPT gains nothing from workers whose exchanges take more steps. */
-  private static final double MOST_EXCHANGE_STEPS = 8;
-
-  /** An exchange that takes up to this factor longer is on a link of the same kind. */
-  private static final double LIKE_LINK = 1.25 * 1.25;
-
   /** Keeps rounding errors from deciding who waits. */
   static final double TIE = 1 + 1e-6;
 
@@ -60,7 +51,7 @@ public record RoundPlan(
       }
     }
     double runSteps = batches / (speeds * fastest);
-    double late = Math.clamp(runSteps / FEWEST_ROUNDS, Weights.FRESH_STEPS, MOST_LATE_STEPS);
+    double late = Math.clamp(runSteps / FEWEST_ROUNDS, FRESH_STEPS, MOST_STEPS);
     return new RoundPlan(
         Timing.FREE,
         0,
@@ -82,9 +73,8 @@ public record RoundPlan(
             .min()
             .orElse(Double.NaN);
     double ofRun =
-        Math.max(
-            Weights.FRESH_STEPS * fastestStep, MOST_EXCHANGE_STEPS * scaled(fastestStep, runSteps));
-    double most = Math.max(LIKE_LINK * own, ofRun);
+        Math.max(FRESH_STEPS * fastestStep, MOST_EXCHANGE_STEPS * scale(fastestStep, runSteps));
+    double most = Math.max(CHANCE * CHANCE * own, ofRun);
     return most > 0 ? most : 0;
   }
 
@@ -128,53 +118,24 @@ public record RoundPlan(
   }
 
   /** Whether the worker's exchanges take so long that its updates would come too late. */
-  public boolean isTooFar(Pace pace) {
+  boolean isTooFar(Pace pace) {
     return longestExchange > 0 && pace.link() > longestExchange;
   }
 
-  /** Tells a worker that {@link #waits} why it does, and what would help. */
-  public String whyWaits(Pace pace) {
-    if (isTooFar(pace)) {
-      return whyTooFar(pace.link() / fastestStep, longestExchange / fastestStep);
-    }
-    double late = shortest(pace) / fastestStep;
-    return String.format(
-        Locale.ROOT,
-        "its step takes %.1f times as long as the fastest worker's (expected at most %.1f), which"
-            + " would slow down the others' learning; %s%s would help",
-        late,
-        limit / fastestStep,
-        runSteps < FEWEST_ROUNDS * late && late <= MOST_LATE_STEPS ? "a longer run or " : "",
-        shortest(pace) > 2 * pace.seconds(pace.smallest())
-            ? "a faster link"
-            : "a GPU or more free cores");
-  }
-
-  /** The same for a worker whose exchange takes so many of the fastest one's steps. */
-  public static String whyTooFar(double steps, double most) {
-    return String.format(
-        Locale.ROOT,
-        "an exchange over its line takes as long as %.0f steps of the fastest worker (expected at"
-            + " most %.0f), so its updates would come too late to help; a faster line, fewer"
-            + " trained parameters or a longer run would help",
-        steps,
-        most);
-  }
-
   /**
-   * The seconds that stand for one step in a limit that was measured in a usual run. Such limits
-   * grow with the root of a run's length, as its critical batch does.
+   * The seconds of a limit that was measured as so many steps in a usual run. Such limits grow with
+   * the root of a run's length, as its critical batch does.
    */
-  public double scaledStep() {
-    return scaled(fastestStep, runSteps);
+  double scaled(double usualSteps) {
+    return usualSteps * scale(fastestStep, runSteps);
   }
 
-  private static double scaled(double step, double runSteps) {
+  private static double scale(double step, double runSteps) {
     return step * Math.sqrt(runSteps / USUAL_RUN);
   }
 
   /** A worker with rounds of its own makes them long enough for its link. */
-  private double shortest(Pace pace) {
+  double shortest(Pace pace) {
     Work least = pace.smallest();
     return timing == Timing.SYNCHRONOUS ? pace.roundSeconds(least) : pace.seconds(least);
   }

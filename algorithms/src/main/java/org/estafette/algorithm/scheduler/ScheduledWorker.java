@@ -1,16 +1,7 @@
 package org.estafette.algorithm.scheduler;
 
 /** A worker of a server, as far as its rounds and the weight of its push depend on it. */
-public interface ScheduledWorker {
-  /** Its steps on whole batches per second; NaN if that is not known. */
-  double speed();
-
-  /** What has been measured of its steps. */
-  StepTimes steps();
-
-  /** What has been measured of its link. */
-  Link link();
-
+public interface ScheduledWorker extends TimedWorker {
   /** Its current round, or else its latest. */
   Round round();
 
@@ -26,8 +17,8 @@ public interface ScheduledWorker {
   /** Whether it is in quarantine, or has sent only bad pushes. */
   boolean distrusted();
 
-  /** Whether it is in quarantine, or its latest push was bad. */
-  boolean suspect();
+  /** Whether speed and link are measured, and no whole model holds the round up. */
+  boolean predictable();
 
   /** Whether nobody else has its data. */
   boolean ownData();

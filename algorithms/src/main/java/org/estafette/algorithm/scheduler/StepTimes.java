@@ -1,39 +1,22 @@
 package org.estafette.algorithm.scheduler;
 
+import static org.estafette.algorithm.scheduler.Constants.BRIEF_STEP;
+import static org.estafette.algorithm.scheduler.Constants.CHANCE;
+import static org.estafette.algorithm.scheduler.Constants.COLD_ROUNDS;
+import static org.estafette.algorithm.scheduler.Constants.COLD_SECONDS;
+import static org.estafette.algorithm.scheduler.Constants.FADING;
+import static org.estafette.algorithm.scheduler.Constants.PUNCTUAL;
+import static org.estafette.algorithm.scheduler.Constants.REMEMBERED_STEPS;
+import static org.estafette.algorithm.scheduler.Constants.ROUGHLY;
+import static org.estafette.algorithm.scheduler.Constants.USUAL_FACTOR;
+
+import org.estafette.algorithm.RoundReport;
+
 /**
  * Estimates from a worker's past rounds how long its next step will take, on a batch of any size. A
  * step has a fixed cost and a cost for each sample.
  */
 public final class StepTimes {
-  /** The earlier rounds together count as so many steps. */
-  private static final double REMEMBERED_STEPS = 4;
-
-  /** A larger change is a cold start or a pause, and replaces the estimate. */
-  private static final double USUAL_FACTOR = 3;
-
-  /** Batches must differ by this factor for their times to tell the fixed cost. */
-  private static final double OTHER_SIZE = 1.25;
-
-  /** Whole batches say nothing about the fixed cost, so it fades until a part is tried again. */
-  private static final double FADING = 0.98;
-
-  /**
-   * If a worker's rounds are usually off by more than this share, waiting for it costs more than
-   * the tenth that a common round gains.
-   */
-  private static final double PUNCTUAL = 0.125;
-
-  /** The error in the fixed share that does no harm. */
-  private static final double ROUGHLY = 0.2;
-
-  /** A shorter step may only have waited for a core, so it does not prove a worker slow. */
-  private static final double BRIEF_SECONDS = 0.1;
-
-  /** A step may take this long in the first rounds, while the worker's code is compiled. */
-  private static final double COLD_SECONDS = 4;
-
-  private static final int COLD_ROUNDS = 3;
-
   /** What a simulation saves besides {@link #step}. */
   public record State(double fixedShare, double error, double lastShare, double lastSeconds) {}
 
@@ -73,12 +56,22 @@ public final class StepTimes {
   }
 
   /** Takes in a round whose steps took so many seconds together. */
-  public void record(Work work, double total) {
+  void record(Work work, double total) {
     record(work, total, 0);
   }
 
-  /** The same if its update was also held up for so many seconds, such as by a bad link. */
-  public void record(Work work, double total, double delay) {
+  /**
+   * Takes in a reported round, whose steps had that share of a batch.
+   *
+   * @param delay the seconds for which its update was held up, such as by a bad link
+   */
+  public void record(RoundReport report, double share, double delay) {
+    if (share == 1 || report.tokens() > 0) { // The last part of an epoch may be empty.
+      record(new Work(report.steps(), share), report.seconds(), delay);
+    }
+  }
+
+  void record(Work work, double total, double delay) {
     double seconds = total / work.steps();
     if (!(seconds > 0 && Double.isFinite(seconds))) {
       return;
@@ -109,7 +102,7 @@ public final class StepTimes {
       double doubt = error * Math.max(share, lastShare) / Math.abs(share - lastShare) / ROUGHLY;
       fixedShare += (measured - fixedShare) / (2 + doubt * doubt);
     } else if (share == 1) {
-      fixedShare *= FADING;
+      fixedShare *= FADING; // Whole batches say nothing about the fixed cost.
     }
     if (otherSize || share == lastShare || lastSeconds == 0) {
       lastShare = share;
@@ -118,41 +111,33 @@ public final class StepTimes {
   }
 
   private boolean isOtherSize(double share) {
-    return share > OTHER_SIZE * lastShare || lastShare > OTHER_SIZE * share;
+    return share > CHANCE * lastShare || lastShare > CHANCE * share;
   }
 
   /**
-   * The worker's pace. Until its steps prove it slow, it keeps whole batches and does not wait.
+   * The worker's pace without its link. Until its steps prove it slow, it keeps whole batches and
+   * does not wait.
    *
-   * @param terms what the run knows of the worker besides its times
+   * @param mostParts into which it can divide a batch
+   * @param mayWait whether the others can take its samples
    * @param rounds that it has begun so far
    * @param leastStep what a whole step must take, since its round is not back yet; otherwise 0
    */
-  public Pace pace(Terms terms, long rounds, double leastStep) {
+  public Pace pace(int mostParts, boolean mayWait, long rounds, double leastStep) {
     double whole = leastStep > 0 && !(step > leastStep) ? leastStep : step;
-    int parts = Double.isNaN(whole) || provesSlow(whole, rounds) ? terms.parts() : 1;
+    int parts = Double.isNaN(whole) || provesSlow(whole, rounds) ? mostParts : 1;
     return new Pace(
         whole,
         fixedShare,
         parts,
-        terms.exchange(),
-        !terms.overlaps() && error < PUNCTUAL,
-        terms.dispensable() && provesSlow(whole * timeShare(1.0 / parts), rounds));
+        0,
+        error < PUNCTUAL,
+        mayWait && provesSlow(whole * timeShare(1.0 / parts), rounds));
   }
-
-  /**
-   * The conditions under which a worker works.
-   *
-   * @param parts into which its trainer can divide a batch
-   * @param exchange seconds that an exchange adds to its round
-   * @param overlaps whether it trains while its update travels
-   * @param dispensable whether the others can take its samples
-   */
-  public record Terms(int parts, double exchange, boolean overlaps, boolean dispensable) {}
 
   /** Whether a step of so many seconds, after so many rounds, is proof that its worker is slow. */
   private static boolean provesSlow(double seconds, long rounds) {
-    return seconds > (rounds < COLD_ROUNDS ? COLD_SECONDS : BRIEF_SECONDS);
+    return seconds > (rounds < COLD_ROUNDS ? COLD_SECONDS : BRIEF_STEP);
   }
 
   /** The state to save. */

@@ -1,6 +1,14 @@
 package org.estafette.algorithm.scheduler;
 
+import static org.estafette.algorithm.scheduler.Constants.FIRST_DELAY;
+import static org.estafette.algorithm.scheduler.Constants.FRESH_STEPS;
+import static org.estafette.algorithm.scheduler.Constants.LEAST_OUTER_RATE;
+import static org.estafette.algorithm.scheduler.Constants.RATE_OF_NOISE;
+import static org.estafette.algorithm.scheduler.Constants.UNKNOWN_PACE;
+import static org.estafette.algorithm.scheduler.Constants.USUAL_STEP_TOKENS;
+
 import java.util.List;
+import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.memory.FlatVector;
@@ -18,35 +26,16 @@ import org.jspecify.annotations.Nullable;
  *       learning rate.
  * </ol>
  */
-final class Weights {
-  /** A step is stale if the fastest worker takes more steps meanwhile. */
-  static final double FRESH_STEPS = 4;
-
-  /** A first round may be so many times as long as planned, since it begins with a download. */
-  private static final double FIRST_DELAY = 2;
-
-  /** Workers that have yet to prove useful must not throttle the others. */
-  private static final double UNKNOWN_PACE = 0.125;
-
-  /**
-   * Times √(tokens of a round / rounds of the run), this is about the best rate for steps like
-   * Adam's. The square roots are those of arXiv 2205.10287; the factor was measured on small GPTs.
-   */
-  private static final double RATE_OF_NOISE = 0.03;
-
-  /** The smallest step for which the default learning rates are meant. */
-  private static final double USUAL_STEP_TOKENS = 256;
-
-  /** In long runs, the best rate of small GPTs falls more slowly than those roots say. */
-  private static final double LEAST_OUTER_RATE = 1 / 3.0;
-
-  final Agreement agreement;
-  final LongRoundMomentum momentum = new LongRoundMomentum();
+public final class Weights implements Weighting {
+  private final Roster roster;
+  private final Agreement agreement;
+  private final LongRoundMomentum momentum = new LongRoundMomentum();
 
   private final double peakRate;
   private @Nullable Sketcher sketcher;
 
-  Weights(OptimizerLimits optimizer) {
+  Weights(OptimizerLimits optimizer, Roster roster) {
+    this.roster = roster;
     this.peakRate = optimizer.peakRate();
     this.agreement = new Agreement(optimizer.mostWeight());
   }
@@ -70,7 +59,9 @@ final class Weights {
   }
 
   /** Gives the round that a worker has just begun its relative weight. */
-  static void assigned(ScheduledWorker worker, ScheduledWorkers workers, RoundPlan plan) {
+  @Override
+  public void assigned(ScheduledWorker worker, ScheduledWorkers workers) {
+    RoundPlan plan = roster.plan();
     for (ScheduledWorker other : workers.all()) {
       if (other.training() && other != worker) {
         discountIfLate(other, workers, plan, worker.round().assignedAt());
@@ -101,7 +92,7 @@ final class Weights {
     if (worker.ownData()) {
       return;
     }
-    double pace = Scheduler.TOLERATED_DELAY * round.steps() / age;
+    double pace = FRESH_STEPS * round.steps() / age;
     if (Double.isNaN(worker.speed()) && age >= FIRST_DELAY * round.steps()) {
       // It was taken for as fast as any only because nothing was known when the run began.
       pace = Math.min(pace, UNKNOWN_PACE);
@@ -111,15 +102,27 @@ final class Weights {
     }
   }
 
+  /** The learning rate may grow with this number, which must therefore match the weights. */
+  @Override
+  public double batchesOfAll(ScheduledWorker worker, ScheduledWorkers workers) {
+    double all = worker.batchesOfAll();
+    for (ScheduledWorker other : workers.all()) {
+      all -= other != worker && other.active() && isUnproven(other) ? 1 : 0;
+    }
+    return Math.max(1, all);
+  }
+
   /** Whether the worker has never delivered, and the others no longer leave room for it. */
-  static boolean isUnproven(ScheduledWorker worker) {
+  private static boolean isUnproven(ScheduledWorker worker) {
     return Double.isNaN(worker.speed())
         && worker.training()
         && worker.inFlight().own() <= relative(UNKNOWN_PACE, 1);
   }
 
   /** Measures the agreement by a push that a server will apply. */
-  void accepted(PseudoGradient push, ScheduledWorker sender, int count) {
+  @Override
+  public void accepted(PseudoGradient push, ScheduledWorker sender, ScheduledWorkers workers) {
+    int count = workers.count();
     InFlight flight = sender.inFlight();
     FlatVector delta = push.delta().vector();
     if (sketcher == null) {
@@ -135,13 +138,16 @@ final class Weights {
     momentum.pushed(late ? 0 : push.report().steps(), flight.own() / flight.sum());
   }
 
-  /** The weight of an asynchronous push. */
-  double ofPush(
-      RoundReport report,
-      ScheduledWorker sender,
-      ScheduledWorkers workers,
-      RoundPlan plan,
-      double now) {
+  @Override
+  public void sketched(PeerId worker, byte[] sketch, double weight) {
+    agreement.add(worker.slot(), sketch, weight, roster.plan().machines());
+  }
+
+  @Override
+  public double weigh(
+      PseudoGradient push, ScheduledWorker sender, ScheduledWorkers workers, double now) {
+    RoundPlan plan = roster.plan();
+    RoundReport report = push.report();
     Round round = sender.round();
     discountIfLate(sender, workers, plan, now);
     int longest = 1;
@@ -158,8 +164,8 @@ final class Weights {
         * outerRate(squares * tokensOfStep, longest, plan);
   }
 
-  /** The weights of the updates of a synchronous round. */
-  double[] ofRound(List<Contribution> round, RoundPlan plan) {
+  @Override
+  public double[] weigh(List<Contribution> round) {
     int most = round.stream().mapToInt(part -> part.work().steps()).max().orElseThrow();
     double[] weights = new double[round.size()];
     double sum = 0;
@@ -175,7 +181,7 @@ final class Weights {
       tokens += part.tokens();
       batches += work.batches();
     }
-    double rate = outerRate(squares * tokens / batches, most, plan);
+    double rate = outerRate(squares * tokens / batches, most, roster.plan());
     for (int j = 0; j < weights.length; j++) {
       weights[j] = rate * agreement.weight(weights[j], sum, squares);
     }
@@ -200,5 +206,46 @@ final class Weights {
     // The steps of a long round have already undone part of each other's noise.
     double rate = Math.min(byLength, Math.sqrt(stepTokens * Math.sqrt(steps) / USUAL_STEP_TOKENS));
     return momentum.rate() * (rate > 0 ? Math.max(rate, LEAST_OUTER_RATE) : 1);
+  }
+
+  @Override
+  public boolean passesOverWorkers() {
+    return true;
+  }
+
+  @Override
+  public boolean isAbsent(ScheduledWorker worker, ScheduledWorkers workers) {
+    return worker.suspect();
+  }
+
+  @Override
+  public LongRoundMomentum momentum() {
+    return momentum;
+  }
+
+  /** The agreement that has been measured, from 1/64 to 1. */
+  public double agreement() {
+    return agreement.value();
+  }
+
+  @Override
+  public State state(ScheduledWorkers workers) {
+    List<List<Double>> flights =
+        workers.all().stream()
+            .map(ScheduledWorker::inFlight)
+            .map(flight -> List.of(flight.own(), flight.sum(), flight.squares()))
+            .toList();
+    return new State(agreement.state(), momentum.state(), flights);
+  }
+
+  @Override
+  public void restore(State saved, ScheduledWorkers workers) {
+    agreement.restore(saved.agreement());
+    momentum.restore(saved.turn());
+    int next = 0;
+    for (ScheduledWorker worker : workers.all()) {
+      List<Double> flight = saved.claims().get(next++);
+      worker.inFlight().set(flight.get(0), flight.get(1), flight.get(2));
+    }
   }
 }

@@ -54,10 +54,10 @@
  * is a list of {@link Contribution}s.
  *
  * <p>Some rules of a default run lie with the callers. A server keeps the deadline in {@code
- * CommonRound}, times links in {@code Timings} and {@code PlannedLink}, tries waiting workers in
+ * CommonRound}, times links in {@code Timings} and {@code WorkerCodec}, tries waiting workers in
  * {@code SlowWorkers}, and shares out the last steps in {@code FinishTogether}. Among peers, {@code
- * PeerLines} judges links by their probes, and {@code PeerRoster} leaves workers out and calls them
- * back.
+ * PeerLines} judges links by their probes, and {@code PeerMembership} leaves workers out and calls
+ * them back.
  *
  * <p>Allowed here: messages, pace. Not allowed: servers, peers, models, clocks.
  */

@@ -3,9 +3,11 @@ package org.estafette.algorithm.server;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.Decision;
@@ -27,8 +29,10 @@ import org.estafette.algorithm.View;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.outer.PhasedOuter;
 import org.estafette.algorithm.scheduler.ExchangeTimes;
+import org.estafette.algorithm.scheduler.LinkPlan;
 import org.estafette.algorithm.scheduler.LongRoundMomentum;
 import org.estafette.algorithm.scheduler.RoundPlan;
+import org.estafette.algorithm.scheduler.Transfer;
 import org.estafette.algorithm.server.Activity.Voided;
 import org.estafette.algorithm.server.parameters.ParameterSnapshots;
 import org.estafette.memory.FlatVector;
@@ -74,8 +78,8 @@ abstract class AbstractServer implements Server {
     this.workers = policies.workers();
     this.budget = policies.budget();
     this.sharing = policies.sharing();
-    this.scheduled = new WeighedWorkers(workers, budget, policies.scheduler());
-    this.common = new CommonRound(policies.scheduler(), sharing.slowWorkers, plan.grace().share());
+    this.scheduled = new WeighedWorkers(workers, budget, policies.weighting());
+    this.common = new CommonRound(workers.roster, sharing.slowWorkers, plan.grace().share());
     this.model = model.apply(scheduled);
     this.phased = phased;
     this.scheduler = new RoundScheduler(plan, policies, scheduled, this.model, common);
@@ -246,7 +250,7 @@ abstract class AbstractServer implements Server {
         new Header(plan.run(), PeerId.SERVER, 0, ++sent, generation, version, worker.roundNumber());
     if (assignment == null) {
       worker.startWaiting();
-      worker.timings.link.waits();
+      worker.timings.codec.waits();
     } else {
       assignment = phased == null ? assignment : assignment.atStage(phased.phase());
       effects.decided(new Decision.Assigned(worker.id(), assignment, version));
@@ -368,7 +372,7 @@ abstract class AbstractServer implements Server {
   @Override
   public final ServerState exactState() {
     ServerState state = state();
-    LongRoundMomentum momentum = scheduled.scheduler().momentum();
+    LongRoundMomentum momentum = scheduled.weighting().momentum();
     if (momentum == null) {
       return state;
     }
@@ -387,8 +391,8 @@ abstract class AbstractServer implements Server {
         watchesLateRounds,
         budget.exactState(),
         new SavedWorkers(workers).details(common),
-        scheduled.scheduler().state(scheduled),
-        scheduled.scheduler().plan(),
+        scheduled.weighting().state(scheduled),
+        workers.roster.plan(),
         common.deadline(),
         common.turnToSave());
   }
@@ -398,9 +402,9 @@ abstract class AbstractServer implements Server {
     new SavedWorkers(workers).restoreDetails(state.workers());
     budget.restoreExactly(state.steps());
     if (state.weights() != null) {
-      scheduled.scheduler().restore(state.weights(), scheduled);
+      scheduled.weighting().restore(state.weights(), scheduled);
     }
-    scheduled.scheduler().restore(Objects.requireNonNullElse(state.plan(), RoundPlan.NONE));
+    workers.roster.restore(Objects.requireNonNullElse(state.plan(), RoundPlan.NONE));
     common.restore(state, workers);
   }
 
@@ -428,7 +432,14 @@ abstract class AbstractServer implements Server {
 
   @Override
   public final ExchangeTimes exchangeTimes() {
-    return sharing.slowWorkers.exchangeTimes();
+    Map<PeerId, Transfer> times = new TreeMap<>();
+    for (KnownWorker w : workers.all()) {
+      LinkPlan link = workers.roster.link(w);
+      if (w.live() && link != null) {
+        times.put(w.id(), w.timings.codec.exchange(link));
+      }
+    }
+    return new ExchangeTimes(workers.roster.plan().fastestStep(), times);
   }
 
   /** Learns the speeds of the sender's steps and link from a push. */

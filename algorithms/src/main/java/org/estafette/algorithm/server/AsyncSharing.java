@@ -1,5 +1,7 @@
 package org.estafette.algorithm.server;
 
+import static org.estafette.algorithm.scheduler.Constants.PATIENCE;
+
 import java.util.List;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.pace.GraceWindow;
@@ -12,9 +14,6 @@ import org.estafette.algorithm.scheduler.Work;
  */
 abstract sealed class AsyncSharing extends StepSharing
     permits FirstComeFirstServed, FinishTogether {
-  /** Seconds that any round is allowed on top, so that a hiccup wastes no work. */
-  static final double PATIENCE = 5;
-
   private final GraceWindow grace;
 
   /** False for runs that began when a window was as long as its slowest worker liked. */

@@ -5,8 +5,8 @@ import java.util.Objects;
 import java.util.Set;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.scheduler.Pace;
+import org.estafette.algorithm.scheduler.Roster;
 import org.estafette.algorithm.scheduler.RoundPlan;
-import org.estafette.algorithm.scheduler.Scheduler;
 import org.estafette.algorithm.scheduler.Work;
 import org.estafette.algorithm.train.TrainOrder;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * up on those that are late, and so a worker that fails costs the others a part of one round.
  */
 final class CommonRound {
-  private final Scheduler scheduler;
+  private final Roster roster;
   private final SlowWorkers slowWorkers;
 
   /** The share of a round for which a late push is awaited. */
@@ -30,8 +30,8 @@ final class CommonRound {
   /** Whether a worker has got this turn. */
   private boolean taken;
 
-  CommonRound(Scheduler scheduler, SlowWorkers slowWorkers, double patience) {
-    this.scheduler = scheduler;
+  CommonRound(Roster roster, SlowWorkers slowWorkers, double patience) {
+    this.roster = roster;
     this.slowWorkers = slowWorkers;
     this.patience = patience;
   }
@@ -42,7 +42,7 @@ final class CommonRound {
     members.clear();
     turn += taken ? 1 : 0;
     taken = false;
-    RoundPlan plan = scheduler.plan();
+    RoundPlan plan = roster.plan();
     deadline = plan.common() ? now + plan.seconds() : Double.NaN;
   }
 
@@ -51,19 +51,14 @@ final class CommonRound {
     return !Double.isNaN(deadline);
   }
 
-  /** The work with which the worker can join the round now; null if it cannot. */
-  @Nullable Work workFor(KnownWorker worker, double now) {
-    return exists() ? scheduler.sharedWork(slowWorkers.pace(worker), deadline - now) : null;
-  }
-
-  /** The worker's work in the round after this one; null if it has no part in that. */
-  @Nullable Work nextWorkFor(KnownWorker worker) {
-    return scheduler.sharedWork(slowWorkers.pace(worker), scheduler.plan().seconds());
+  /** The seconds until the deadline; NaN if no round has begun. */
+  double left(double now) {
+    return deadline - now;
   }
 
   /** Whether the worker is meant to take part. */
   boolean includes(KnownWorker worker) {
-    return scheduler.plan().includes(slowWorkers.pace(worker));
+    return roster.plan().includes(roster.pace(worker));
   }
 
   /** Gives a worker the {@linkplain org.estafette.algorithm.PushFormat#turn turn} of this round. */
@@ -74,9 +69,9 @@ final class CommonRound {
 
   /** Whether the push of an overlapped round, whose base is sent now, belongs to this round. */
   boolean isInTime(KnownWorker worker, TrainOrder order, double now) {
-    Pace pace = slowWorkers.pace(worker);
+    Pace pace = roster.pace(worker);
     double steps = pace.seconds(new Work(order.steps(), order.share()));
-    return scheduler.plan().includes(pace) && now + Math.max(steps, pace.hidden()) <= end();
+    return roster.plan().includes(pace) && now + Math.max(steps, pace.hidden()) <= end();
   }
 
   /** Records whether the work that a worker has just begun belongs to this round. */
@@ -94,7 +89,7 @@ final class CommonRound {
 
   /** The time after which nobody is awaited. */
   double end() {
-    return deadline + patience * scheduler.plan().seconds();
+    return deadline + patience * roster.plan().seconds();
   }
 
   /** Whether no further push is awaited. */
@@ -107,7 +102,8 @@ final class CommonRound {
    * missed the round before catches up if any work fits into the rest of this one.
    */
   boolean holds(KnownWorker worker, double now) {
-    return isMember(worker) || (includes(worker) && workFor(worker, now) == null);
+    return isMember(worker)
+        || (includes(worker) && roster.sharedWork(roster.pace(worker), left(now)) == null);
   }
 
   /** Null if no round has begun. */

@@ -1,5 +1,8 @@
 package org.estafette.algorithm.server;
 
+import static org.estafette.algorithm.scheduler.Constants.CHANCE;
+import static org.estafette.algorithm.scheduler.Constants.PATIENCE;
+
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -13,9 +16,6 @@ import org.estafette.algorithm.scheduler.Work;
  * seen to be quicker.
  */
 final class FinishTogether extends AsyncSharing {
-  /** Measured times vary, so a repetition must promise to be that much quicker. */
-  private static final double MARGIN = 1.25;
-
   private static final double SHORTEST_TIMER = 0.01;
 
   private final Deliveries deliveries;
@@ -113,7 +113,8 @@ final class FinishTogether extends AsyncSharing {
     if (!budget.racesRounds()) {
       return overdueAt(round, backup, backup.timings, holder.timings);
     }
-    double again = MARGIN * backup.timings.roundSeconds(round.work(), false);
+    // Measured times vary, so a repetition must promise to be clearly quicker.
+    double again = CHANCE * backup.timings.roundSeconds(round.work(), false);
     if (now + again < Deliveries.due(holder)) {
       return now;
     }
@@ -127,7 +128,7 @@ final class FinishTogether extends AsyncSharing {
   double rank(KnownWorker worker) {
     return worker.participation.aside() || worker.standing.suspect()
         ? Double.NaN
-        : worker.timings.roundSeconds(slowWorkers.pace(worker).smallest(), false);
+        : worker.timings.roundSeconds(workers.roster.pace(worker).smallest(), false);
   }
 
   @Override

@@ -1,5 +1,7 @@
 package org.estafette.algorithm.server;
 
+import static org.estafette.algorithm.scheduler.Constants.PATIENCE;
+
 import java.util.List;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.scheduler.Work;

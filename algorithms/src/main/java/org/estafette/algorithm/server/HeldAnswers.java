@@ -109,7 +109,7 @@ final class HeldAnswers {
       if (overlapped == null || !timings.speedKnown()) {
         return 0;
       }
-      double used = at - timings.pushedAt() + timings.overlapped();
+      double used = at - timings.pushedAt() + timings.link.times.usualSeconds();
       window =
           Math.min(window, grace.slackSeconds(overlapped.steps(), timings.secondsPerStep(), used));
     }

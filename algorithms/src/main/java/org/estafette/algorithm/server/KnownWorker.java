@@ -7,6 +7,7 @@ import org.estafette.algorithm.scheduler.Link;
 import org.estafette.algorithm.scheduler.Round;
 import org.estafette.algorithm.scheduler.ScheduledWorker;
 import org.estafette.algorithm.scheduler.StepTimes;
+import org.estafette.algorithm.scheduler.Wait;
 import org.estafette.algorithm.server.Activity.Gone;
 import org.estafette.algorithm.server.Activity.Race;
 import org.estafette.algorithm.server.Activity.Training;
@@ -37,11 +38,11 @@ final class KnownWorker implements Workers.Worker, ScheduledWorker {
   private Round round = Round.NONE;
   private long roundNumber;
 
-  KnownWorker(PeerId id, KnownWorkers all, Timings.Estimate estimate) {
+  KnownWorker(PeerId id, KnownWorkers all) {
     this.all = all;
     this.id = id;
     this.participation = all.active.entryFor(this);
-    this.timings = new Timings(estimate, participation::speedChanged);
+    this.timings = new Timings(this, all.roster);
   }
 
   /** Gone → Unanswered, or back to a void round. A worker that is in the run keeps its state. */
@@ -236,8 +237,43 @@ final class KnownWorker implements Workers.Worker, ScheduledWorker {
   }
 
   @Override
-  public double speed() {
-    return timings.speed();
+  public long rounds() {
+    return roundNumber;
+  }
+
+  @Override
+  public int parts() {
+    return all.parts(this);
+  }
+
+  @Override
+  public boolean mayWait() {
+    return all.mayWait && !all.hasOwnData(this);
+  }
+
+  @Override
+  public boolean usable() {
+    return live() && !distrusted();
+  }
+
+  @Override
+  public @Nullable Wait setAside() {
+    return participation.aside() ? rating.wait : null;
+  }
+
+  @Override
+  public @Nullable Round out() {
+    return training() ? round : null;
+  }
+
+  @Override
+  public boolean overtaken() {
+    return activity == Voided.OVERTAKEN;
+  }
+
+  @Override
+  public boolean predictable() {
+    return timings.predictable();
   }
 
   @Override
@@ -247,7 +283,7 @@ final class KnownWorker implements Workers.Worker, ScheduledWorker {
 
   @Override
   public Link link() {
-    return timings;
+    return timings.link;
   }
 
   @Override

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.scheduler.Roster;
 import org.estafette.algorithm.server.parameters.CoverageParts;
 import org.estafette.memory.Coverage;
 import org.jspecify.annotations.Nullable;
@@ -39,18 +40,20 @@ final class KnownWorkers {
   /** The number of workers that cover only some of the parameters. */
   private int partial;
 
-  boolean planned;
-  boolean synchronous;
-
   final ActiveWorkers active = new ActiveWorkers(bySlot);
-  private final Timings.Estimate estimate;
+  final Roster roster;
+
+  /** Whether the run can do without a worker that is too slow. */
+  final boolean mayWait;
+
   private final boolean ownShards;
 
   /**
    * @param ownShards whether each worker stays on data that the others do not see
    */
-  KnownWorkers(Timings.Estimate estimate, boolean ownShards) {
-    this.estimate = estimate;
+  KnownWorkers(Roster roster, boolean mayWait, boolean ownShards) {
+    this.roster = roster;
+    this.mayWait = mayWait;
     this.ownShards = ownShards;
   }
 
@@ -60,9 +63,7 @@ final class KnownWorkers {
 
   /** Adds a worker that has yet to join. */
   KnownWorker add(PeerId id) {
-    KnownWorker worker = new KnownWorker(id, this, estimate);
-    worker.timings.planned = planned;
-    worker.timings.link.synchronous = synchronous;
+    KnownWorker worker = new KnownWorker(id, this);
     bySlot.add(-1 - Collections.binarySearch(bySlot, worker, BY_SLOT), worker);
     index.put(id.slot(), worker);
     return worker;

@@ -15,7 +15,7 @@ import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.outer.PhasedOuter;
 import org.estafette.algorithm.path.PathModel;
-import org.estafette.algorithm.scheduler.Scheduler;
+import org.estafette.algorithm.scheduler.Weighting;
 import org.estafette.algorithm.server.Activity.Voided;
 import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * when a worker pushes Δ, computed from version v:
  *     refuse Δ if it is unusable                     AdmissionGuard
- *     w ← weight · staleness(version − v) · clip     Scheduler
+ *     w ← weight · staleness(version − v) · clip     Weighting
  *     x ← outer(x, w·Δ);  version ← version + 1      SharedModel
  *     hold the answer                                HeldAnswers
  * when the common round or the grace window ends, or at once without them:
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 @API(status = API.Status.STABLE)
 public final class ParameterServer extends AbstractServer {
-  private final Scheduler rules;
+  private final Weighting weighting;
   private final AsyncSharing sharing;
   private final HeldAnswers held;
   private final IdleWorkers idle;
@@ -91,7 +91,7 @@ public final class ParameterServer extends AbstractServer {
       Policies<AsyncSharing> policies,
       Function<WeighedWorkers, SharedModel> model) {
     super(plan, policies, model, null);
-    this.rules = policies.scheduler();
+    this.weighting = policies.weighting();
     this.sharing = policies.sharing();
     this.held = new HeldAnswers(plan.grace(), workers, sharing);
     this.idle = new IdleWorkers(this, sharing);
@@ -137,8 +137,8 @@ public final class ParameterServer extends AbstractServer {
       KnownWorker sender = scheduled.sender(push);
       sender.receipts.recordSeen(push.header());
       overtook |= overtakeRival(sender);
-      rules.accepted(push, sender, scheduled);
-      double weight = model.commonWeight(rules.weigh(push, sender, scheduled, at));
+      weighting.accepted(push, sender, scheduled);
+      double weight = model.commonWeight(weighting.weigh(push, sender, scheduled, at));
       weights[admitted.size()] =
           weight
               * discount
@@ -164,7 +164,7 @@ public final class ParameterServer extends AbstractServer {
       return new Outcome.Refused(Refusal.RUN_OVER, "version=" + version);
     }
     KnownWorker sender = scheduled.sender(push);
-    Outcome.Refused expired = rules.expired(push, sender, scheduled, at);
+    Outcome.Refused expired = weighting.expired(push, sender, scheduled, at);
     if (expired != null) {
       measure(sender, push, at); // Or its next round would expire too.
     }
@@ -333,14 +333,14 @@ public final class ParameterServer extends AbstractServer {
     if (reviewsWorkers()) {
       sharing.slowWorkers.review(at);
       for (KnownWorker w : workers.all()) {
-        w.participation.passOver(sharing.isAbsent(w) || rules.isAbsent(w, scheduled));
+        w.participation.passOver(sharing.isAbsent(w) || weighting.isAbsent(w, scheduled));
       }
     }
   }
 
   /** A pass over thousands of workers at each event is worth saving if no policy needs it. */
   private boolean reviewsWorkers() {
-    return sharing.passesOverWorkers() || rules.passesOverWorkers();
+    return sharing.passesOverWorkers() || weighting.passesOverWorkers();
   }
 
   @Override

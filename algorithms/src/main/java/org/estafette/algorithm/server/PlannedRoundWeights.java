@@ -20,7 +20,7 @@ record PlannedRoundWeights(
   public double[] of(List<PseudoGradient> pushes) {
     return pushes.isEmpty()
         ? new double[0]
-        : scheduled.scheduler().weigh(pushes.stream().map(this::contribution).toList());
+        : scheduled.weighting().weigh(pushes.stream().map(this::contribution).toList());
   }
 
   private Contribution contribution(PseudoGradient push) {

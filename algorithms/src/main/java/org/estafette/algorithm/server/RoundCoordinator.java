@@ -282,7 +282,7 @@ public final class RoundCoordinator extends AbstractServer {
     KnownWorker worker = scheduled.sender(push);
     guard.recordAndWeigh(push, checked, worker, effects);
     worker.receipts.recordSeen(h);
-    scheduled.scheduler().accepted(push, worker, scheduled);
+    scheduled.weighting().accepted(push, worker, scheduled);
     measure(worker, push, at);
     budget.complete(worker, push.report());
     if (!worker.holdsSteps()) {
@@ -498,7 +498,7 @@ public final class RoundCoordinator extends AbstractServer {
 
   @Override
   @Nullable ScheduleState schedule() {
-    return scheduled.scheduler().state(scheduled) == null ? null : schedule(0, false);
+    return scheduled.weighting().state(scheduled) == null ? null : schedule(0, false);
   }
 
   @Override

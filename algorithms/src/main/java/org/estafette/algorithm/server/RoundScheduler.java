@@ -1,32 +1,33 @@
 package org.estafette.algorithm.server;
 
+import static org.estafette.algorithm.scheduler.Constants.COST_OF_HIDDEN;
+import static org.estafette.algorithm.scheduler.Constants.EXCHANGES_OF_A_CUT_ROUND;
+
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import org.estafette.algorithm.Assignment;
+import org.estafette.algorithm.PushFormat;
 import org.estafette.algorithm.data.StepNumbers;
 import org.estafette.algorithm.ledger.Samples;
 import org.estafette.algorithm.pace.LocalSteps;
-import org.estafette.algorithm.scheduler.Link;
-import org.estafette.algorithm.scheduler.LinkRules;
+import org.estafette.algorithm.scheduler.LinkTerms;
+import org.estafette.algorithm.scheduler.Offer;
+import org.estafette.algorithm.scheduler.Roster;
 import org.estafette.algorithm.scheduler.Round;
 import org.estafette.algorithm.scheduler.Work;
-import org.estafette.algorithm.train.ScaledRate;
 import org.estafette.algorithm.train.StepScale;
 import org.estafette.algorithm.train.TrainOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the work that the {@link Scheduler} chooses into orders: samples, shard, and position in
- * the learning-rate schedule. Every round begins here, and ends in the {@link StepBudget}.
+ * Turns the work that the {@link Roster} chooses into orders: samples, shard, and position in the
+ * learning-rate schedule. Every round begins here, and ends in the {@link StepBudget}.
  */
 final class RoundScheduler {
   private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
   /** Steps of a round from which its mean learning rate is estimated. */
   private static final int RATE_SAMPLES = 8;
-
-  /** So many exchanges last longer than a round at their usual share, which is thus never cut. */
-  private static final double EXCHANGES_OF_A_CUT_ROUND = 7;
 
   /** How a worker comes by a round. */
   private enum Origin {
@@ -43,8 +44,8 @@ final class RoundScheduler {
   private final StepSharing sharing;
   private final SharedModel model;
   private final CommonRound common;
-  private final LinkRules.Terms linkTerms;
-  private final LinkRules links;
+  private final LinkTerms linkTerms;
+  private final Roster roster;
 
   /** Whether the size of the workers' steps follows the plan's learning rate. */
   private boolean knowsRate;
@@ -57,14 +58,14 @@ final class RoundScheduler {
       CommonRound common) {
     this.common = common;
     this.linkTerms =
-        new LinkRules.Terms(
+        new LinkTerms(
             plan.localSteps(),
             plan.overlapAbove(),
             policies.sharing() instanceof SyncSharing,
-            plan.rate() instanceof ScaledRate || plan.guard().rewards() != null,
             plan.budget(),
-            model.parameters().length());
-    this.links = policies.scheduler().linkRules(linkTerms, scheduled);
+            model.parameters().length(),
+            scheduled);
+    this.roster = policies.workers().roster;
     this.plan = plan;
     this.scheduled = scheduled;
     this.active = policies.workers().active;
@@ -86,24 +87,15 @@ final class RoundScheduler {
       return null;
     }
     int shard = chooseShard(worker);
-    // One step shows whether a slow worker has become faster.
-    boolean trial = worker.participation.aside();
-    Work shared = trial ? null : common.workFor(worker, at);
-    Work wanted =
-        trial
-            ? sharing.slowWorkers.pace(worker).smallest()
-            : shared != null ? shared : ownWork(worker, shard, at);
-    wanted = wanted.withSteps(sharing.untilExchange(wanted.steps()));
+    Offer offer = offer(worker, shard, common.left(at), at);
+    Work wanted = offer.work().withSteps(sharing.untilExchange(offer.work().steps()));
     int steps = sharing.grant(worker, wanted, at);
     if (steps == 0) {
       return null;
     }
-    String reason =
-        steps < wanted.steps()
-            ? "the rest of the budget"
-            : plan.localSteps().reason(worker.timings.speedKnown());
+    String reason = steps < wanted.steps() ? "the rest of the budget" : offer.reason();
     TrainOrder order = reserve(worker, shard, wanted.withSteps(steps));
-    return assign(worker, order, shared != null ? Origin.COMMON : Origin.OWN, reason, at);
+    return assign(worker, order, offer.shared() ? Origin.COMMON : Origin.OWN, reason, at);
   }
 
   private TrainOrder reserve(KnownWorker worker, int shard, Work work) {
@@ -140,18 +132,14 @@ final class RoundScheduler {
       order = order(worker, round.work(), round.shard(), budget.startOfResent(round), 0);
     }
     return new Assignment(
-        worker.roundNumber(),
-        order,
-        "the same round again",
-        worker.overlapped(),
-        links.format(worker));
+        worker.roundNumber(), order, "the same round again", worker.overlapped(), format(worker));
   }
 
   private Assignment assign(
       KnownWorker worker, TrainOrder order, Origin origin, String reason, double at) {
     SlowWorkers.getsRound(worker);
-    worker.participation.passOver(scheduled.scheduler().isAbsent(worker, scheduled));
-    boolean overlaps = links.overlaps(worker, order.steps());
+    worker.participation.passOver(scheduled.weighting().isAbsent(worker, scheduled));
+    boolean overlaps = roster.overlaps(worker, order.steps(), linkTerms);
     common.assigned(
         worker,
         origin == Origin.PREFETCHED
@@ -172,15 +160,13 @@ final class RoundScheduler {
             overlaps || origin == Origin.BACKUP ? order : null));
     boolean shared =
         origin == Origin.COMMON || (origin == Origin.PREFETCHED && common.includes(worker));
-    worker.timings.link.begins(
-        shared ? OptionalLong.of(common.takeTurn()) : OptionalLong.empty(),
-        linkTerms.shortestOverlap(scheduled));
-    scheduled.scheduler().assigned(worker, scheduled);
+    worker.timings.codec.begins(shared ? OptionalLong.of(common.takeTurn()) : OptionalLong.empty());
+    worker.link().shortestOverlap(linkTerms.shortestOverlap());
+    scheduled.weighting().assigned(worker, scheduled);
     if (overlaps) {
       prefetch(worker, at);
     }
-    return new Assignment(
-        worker.roundNumber(), order, reason, worker.overlapped(), links.format(worker));
+    return new Assignment(worker.roundNumber(), order, reason, worker.overlapped(), format(worker));
   }
 
   /** Adds the overlapped round, which follows the current one, if there are steps for it. */
@@ -192,8 +178,7 @@ final class RoundScheduler {
     if (worker.standing.quarantined() || worker.participation.aside()) {
       return; // Its current round is only a trial.
     }
-    Work shared = common.nextWorkFor(worker);
-    Work wanted = shared != null ? shared : ownWork(worker, shard, at);
+    Work wanted = offer(worker, shard, roster.plan().seconds(), at).work();
     int steps = sharing.grantOverlapped(worker, wanted, at);
     if (steps != 0) {
       worker.prefetch(reserve(worker, shard, wanted.withSteps(steps)));
@@ -231,7 +216,7 @@ final class RoundScheduler {
             work.steps(), shard, start, (double) batches, work.share(), 0, work.share());
       }
       case RUN -> {
-        double ofAll = scheduled.scheduler().batchesOfAll(worker, scheduled);
+        double ofAll = scheduled.weighting().batchesOfAll(worker, scheduled);
         double stride = Math.max(1, ofAll * work.share());
         yield new TrainOrder(
             work.steps(),
@@ -245,22 +230,33 @@ final class RoundScheduler {
     };
   }
 
-  /** The work of a round that the worker does not share with others. */
-  private Work ownWork(KnownWorker worker, int shard, double at) {
+  /** The roster's choice, if so many seconds are left of the common round. */
+  private Offer offer(KnownWorker worker, int shard, double seconds, double at) {
+    Offer offer = roster.next(worker, seconds, () -> situation(worker, shard));
+    int most = offer.shared() ? Integer.MAX_VALUE : mostSteps(worker, at);
+    return offer.work().steps() <= most
+        ? offer
+        : new Offer(offer.work().withSteps(most), false, offer.reason());
+  }
+
+  /** What the length of a worker's own round depends on. */
+  private LocalSteps.Situation situation(KnownWorker worker, int shard) {
     TrainOrder first =
         order(worker, Work.whole(1), shard, budget.nextStep(shard), heldBatches(worker));
-    LocalSteps.Situation situation =
-        new LocalSteps.Situation(
-            worker.timings.speed(),
-            active.fastestSpeed(),
-            sharing.pace(),
-            budget.assignedShare(),
-            budget.exchangeCost(links.cost(worker)),
-            () -> active.shareOf(worker),
-            step -> plan.rate().at(first, step),
-            Math.ceilDiv(Math.max(0, budget.unassigned()), Math.max(1, sharing.takers())));
-    Work work = scheduled.scheduler().ownWork(sharing.slowWorkers.pace(worker), situation);
-    return work.withSteps(Math.min(work.steps(), mostSteps(worker, at)));
+    return new LocalSteps.Situation(
+        worker.timings.speed(),
+        active.fastestSpeed(),
+        sharing.pace(),
+        budget.assignedShare(),
+        budget.exchangeCost(roster.cost(worker, linkTerms)),
+        () -> active.shareOf(worker),
+        step -> plan.rate().at(first, step),
+        Math.ceilDiv(Math.max(0, budget.unassigned()), Math.max(1, sharing.takers())));
+  }
+
+  private @Nullable PushFormat format(KnownWorker worker) {
+    OptionalLong turn = worker.timings.codec.turn();
+    return turn.isPresent() ? roster.format(worker, turn.getAsLong()) : null;
   }
 
   /** Cuts a lone worker's round for the sake of checkpoints and newcomers. */
@@ -276,7 +272,8 @@ final class RoundScheduler {
         longest = Math.min(longest, at - other.round().assignedAt());
       }
     }
-    double exchange = Math.max(timings.exchange(), Link.COST_OF_HIDDEN * timings.overlapped());
+    double exchange =
+        Math.max(timings.exchange(), COST_OF_HIDDEN * timings.link.times.usualSeconds());
     double seconds = Math.max(longest, EXCHANGES_OF_A_CUT_ROUND * exchange);
     return Math.max(plan.localSteps().fastest(), (int) (seconds * timings.speed()));
   }

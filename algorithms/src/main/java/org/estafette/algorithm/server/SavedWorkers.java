@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.scheduler.Round;
+import org.estafette.algorithm.scheduler.Wait;
 import org.estafette.algorithm.server.Activity.Gone;
 import org.estafette.algorithm.server.Activity.Training;
 import org.estafette.algorithm.server.Activity.Unanswered;
@@ -117,13 +118,13 @@ final class SavedWorkers {
         rival == null ? OpenSteps.NOBODY : rival.id().slot(),
         w.participation.aside(),
         w.participation.passedOver(),
-        w.timings.overlap.last(),
-        w.timings.overlap.seconds(),
+        w.link().times.state().lastOverlap(),
+        w.link().times.state().overlapSeconds(),
         w.timings.exchange(),
         w.timings.predictable(),
         w.rating.tried,
         w.rating.unused,
-        w.rating.slowAt,
+        w.rating.wait.at(),
         w.assignedSteps(),
         round.start(),
         round.stride(),
@@ -139,7 +140,7 @@ final class SavedWorkers {
         round.share() == 1 ? null : round.share(),
         w.timings.steps.state(),
         common.isMember(w),
-        w.timings.link.state());
+        w.timings.codec.state());
   }
 
   /** Completes the workers that were just restored. */
@@ -165,7 +166,7 @@ final class SavedWorkers {
       worker.timings.restore(d);
       worker.rating.tried = d.tried();
       worker.rating.unused = d.unused();
-      worker.rating.slowAt = d.slowAt();
+      worker.rating.wait = Wait.since(d.slowAt());
     }
     for (ScheduleState.Worker d : details) {
       if (d.repeats()) {

@@ -2,8 +2,8 @@ package org.estafette.algorithm.server;
 
 import java.util.List;
 import org.estafette.algorithm.scheduler.RoundPlan;
-import org.estafette.algorithm.scheduler.Scheduler;
 import org.estafette.algorithm.scheduler.StepTimes;
+import org.estafette.algorithm.scheduler.Weighting;
 import org.estafette.algorithm.train.TrainOrder;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +28,7 @@ public record ScheduleState(
     boolean watchesLateRounds,
     Steps steps,
     List<Worker> workers,
-    Scheduler.@Nullable State weights,
+    Weighting.@Nullable State weights,
     @Nullable RoundPlan plan,
     @Nullable Double deadline,
     @Nullable Turn turn) {
@@ -78,5 +78,5 @@ public record ScheduleState(
       @Nullable Double share,
       StepTimes.@Nullable State times,
       boolean inCommonRound,
-      PlannedLink.@Nullable State link) {}
+      WorkerCodec.@Nullable State link) {}
 }

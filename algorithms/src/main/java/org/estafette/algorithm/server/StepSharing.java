@@ -64,7 +64,7 @@ abstract sealed class StepSharing permits AsyncSharing, SyncSharing {
 
   /** Called when a new incarnation has taken the worker's slot. */
   void onRestart(KnownWorker worker) {
-    if (slowWorkers.enabled) {
+    if (workers.mayWait) {
       slowWorkers.startsAnew(worker);
     }
   }

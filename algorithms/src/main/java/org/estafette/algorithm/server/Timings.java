@@ -1,36 +1,27 @@
 package org.estafette.algorithm.server;
 
-import java.util.function.DoubleConsumer;
 import org.estafette.algorithm.Pull;
-import org.estafette.algorithm.PushFormat;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.codec.Encoding;
 import org.estafette.algorithm.scheduler.Link;
-import org.estafette.algorithm.scheduler.LinkPlan;
+import org.estafette.algorithm.scheduler.LinkTimes;
+import org.estafette.algorithm.scheduler.Roster;
 import org.estafette.algorithm.scheduler.Round;
-import org.estafette.algorithm.scheduler.RoundPlan;
 import org.estafette.algorithm.scheduler.StepTimes;
 import org.estafette.algorithm.scheduler.Work;
 import org.jspecify.annotations.Nullable;
 
-/** What a server has measured of one worker's steps and link. All times are in seconds. */
-final class Timings implements Link {
-  /** How the time of a worker's next step is expected from those before. */
-  enum Estimate {
-    /** It is that of the latest round, as in the published schedules. */
-    LATEST,
-    /** It is a mean, so that work and weights do not jump with each measurement. */
-    SMOOTHED
-  }
-
-  final OverlapEstimator overlap = new OverlapEstimator();
+/**
+ * The stopwatch of one worker's rounds. It hands its readings to the roster, and forecasts from
+ * them when the worker's push arrives. All times are in seconds.
+ */
+final class Timings {
   final StepTimes steps = new StepTimes();
-  final PlannedLink link = new PlannedLink();
+  final Link link;
+  final WorkerCodec codec;
 
-  private final Estimate estimate;
-  private final DoubleConsumer speedChanged;
-  private double overhead;
-  private double exchange;
+  private final KnownWorker worker;
+  private final Roster roster;
   private double sentAt;
   private double sentBefore;
   private double pushedAt;
@@ -38,25 +29,23 @@ final class Timings implements Link {
   /** How long the latest push had been here when it was answered. */
   private double held;
 
-  boolean planned;
   private boolean predictable;
   private boolean warmingUp;
 
-  /**
-   * @param speedChanged is given the former speed after each change
-   */
-  Timings(Estimate estimate, DoubleConsumer speedChanged) {
-    this.estimate = estimate;
-    this.speedChanged = speedChanged;
+  Timings(KnownWorker worker, Roster roster) {
+    this.worker = worker;
+    this.roster = roster;
+    this.link = roster.newLink();
+    this.codec = new WorkerCodec(link);
   }
 
   /** Records a pull. The speed that it claims counts only until one is known. */
   void pulled(Pull pull) {
-    if (!speedKnown()) {
-      measuredStep(pull.secondsPerStep());
+    if (!speedKnown() && pull.secondsPerStep() > 0) {
+      changeStep(pull.secondsPerStep());
     }
     warmingUp = !pull.codecs().isEmpty();
-    link.pulled(pull);
+    codec.pulled(pull);
     getsWholeModel();
   }
 
@@ -75,14 +64,11 @@ final class Timings implements Link {
   /** Records a sound push, whose steps had that share of a batch. */
   void pushed(RoundReport report, double share, double at) {
     pushedAt = at;
-    if (estimate == Estimate.LATEST) {
-      measuredStep(report.secondsPerStep());
-    } else if (share == 1 || report.tokens() > 0) { // The last part of an epoch may be empty.
-      double before = speed();
-      double delay =
-          predictable && report.headStart() == 0 ? cycle() - report.seconds() - usualOverhead() : 0;
-      steps.record(new Work(report.steps(), share), report.seconds(), delay);
-      speedChanged.accept(before);
+    double before = speed();
+    boolean timed = predictable && report.headStart() == 0;
+    roster.stepped(worker, report, share, timed ? cycle() - report.seconds() : 0);
+    if (speed() != before) {
+      worker.participation.speedChanged(before);
     }
   }
 
@@ -95,49 +81,28 @@ final class Timings implements Link {
 
   /** Measures the link by the round that was just pushed, which came in that encoding. */
   void measureLink(Round round, RoundReport report, @Nullable Encoding encoding) {
-    double training = report.seconds();
-    link.pushed(
-        encoding, Math.max(0, round.prefetched() ? hiddenExchange(report) : cycle() - training));
-    if (warmingUp) {
-      warmingUp = false;
-      return;
+    double exchange =
+        Math.max(0, round.prefetched() ? hiddenExchange(report) : cycle() - report.seconds());
+    codec.pushed(encoding, exchange);
+    if (!warmingUp) {
+      link.times.measured(round, cycle(), report.seconds(), exchange);
+      predictable = true;
     }
-    double cycle = cycle();
-    double beyondSteps = Math.max(0, cycle - training);
-    overlap.measured(cycle, training, round.overlaps());
-    overhead = round.overlaps() ? cycle - training : beyondSteps;
-    if (round.prefetched()) {
-      if (!planned) {
-        exchange = OverlapEstimator.waited(cycle, training) ? cycle : Math.min(exchange, cycle);
-      } else if (!Double.isNaN(hiddenExchange(report))) {
-        exchange = Math.max(0, hiddenExchange(report));
-      }
-    } else {
-      exchange = beyondSteps;
-    }
-    predictable = true;
+    warmingUp = false;
   }
 
-  /** Forgets the speeds of steps and link. */
+  /** Forgets the speeds of steps and link, because another machine has taken this one's place. */
   void forget() {
     changeStep(Double.NaN);
     steps.forget();
-    overhead = 0;
-    exchange = 0;
-    overlap.restore(0, 0);
-    link.forget();
-  }
-
-  private void measuredStep(double seconds) {
-    if (seconds > 0 && seconds != steps.step()) {
-      changeStep(seconds);
-    }
+    link.times.restore(new LinkTimes.Latest(0, 0, 0), 0);
+    link.restart(false);
   }
 
   private void changeStep(double seconds) {
     double before = speed();
     steps.set(seconds);
-    speedChanged.accept(before);
+    worker.participation.speedChanged(before);
   }
 
   boolean speedKnown() {
@@ -154,40 +119,14 @@ final class Timings implements Link {
     return 1 / steps.step();
   }
 
-  @Override
-  public double overhead() {
-    return overhead;
-  }
-
-  @Override
-  public double overlapped() {
-    return planned ? (plan() == null ? 0 : plan().seconds()) : overlap.seconds();
-  }
-
-  @Override
-  public void replan(RoundPlan run, double longestStall) {
-    link.replan(run, longestStall);
-  }
-
-  @Override
-  public @Nullable LinkPlan plan() {
-    return link.plan();
-  }
-
-  @Override
-  public @Nullable PushFormat format() {
-    return link.format();
-  }
-
-  @Override
-  public double usualOverhead() {
-    LinkPlan plan = plan();
-    return plan == null ? 0 : plan.seconds();
+  /** See {@link LinkTimes#overhead}. */
+  double overhead() {
+    return link.times.overhead();
   }
 
   /** What an exchange adds to a round that does not hide it. */
   double exchange() {
-    return exchange;
+    return link.times.latest();
   }
 
   double sentAt() {
@@ -203,8 +142,8 @@ final class Timings implements Link {
     return pushedAt - sentAt;
   }
 
-  @Override
-  public boolean predictable() {
+  /** See {@link KnownWorker#predictable}. */
+  boolean predictable() {
     return predictable;
   }
 
@@ -218,7 +157,7 @@ final class Timings implements Link {
 
   /** When the push of the round that was last sent should arrive. */
   double expectedArrival(Round round) {
-    return sentAt + round.steps() * steps.step(round.share()) + overhead;
+    return sentAt + round.steps() * steps.step(round.share()) + overhead();
   }
 
   /** The time from the assignment of so many steps to their push, with a wait for the exchange. */
@@ -228,25 +167,25 @@ final class Timings implements Link {
 
   double roundSeconds(Work work, boolean overlapping) {
     double training = work.steps() * steps.step(work.share());
-    return overlapping ? Math.max(training, exchange) : training + exchange;
+    return overlapping ? Math.max(training, exchange()) : training + exchange();
   }
 
   void restore(WorkerRecord saved) {
     changeStep(saved.secondsPerStep());
-    overhead = saved.overhead();
-    exchange = Math.max(0, saved.overhead());
+    link.times.restore(new LinkTimes.Latest(Math.max(0, saved.overhead()), 0, 0), saved.overhead());
     sentAt = saved.assignedAt();
     warmingUp = saved.begins();
     predictable = saved.applied() != 0 && !saved.begins();
   }
 
   void restore(ScheduleState.Worker saved) {
-    overlap.restore(saved.lastOverlap(), saved.overlapSeconds());
-    exchange = saved.exchange();
+    link.times.restore(
+        new LinkTimes.Latest(saved.exchange(), saved.lastOverlap(), saved.overlapSeconds()),
+        overhead());
     pushedAt = saved.pushedAt();
     predictable = saved.predictable();
     if (saved.link() != null) {
-      link.restore(saved.link());
+      codec.restore(saved.link());
     }
     if (saved.times() != null) {
       steps.restore(saved.times());

@@ -5,10 +5,10 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.scheduler.ScheduledWorkers;
-import org.estafette.algorithm.scheduler.Scheduler;
+import org.estafette.algorithm.scheduler.Weighting;
 
-/** A server's workers, as its scheduler and its shared model see them. */
-record WeighedWorkers(KnownWorkers known, StepBudget budget, Scheduler scheduler)
+/** A server's workers, as its weighting and its shared model see them. */
+record WeighedWorkers(KnownWorkers known, StepBudget budget, Weighting weighting)
     implements Workers, ScheduledWorkers {
 
   @Override
@@ -23,7 +23,7 @@ record WeighedWorkers(KnownWorkers known, StepBudget budget, Scheduler scheduler
 
   @Override
   public double weightAmong(Predicate<Worker> group, PseudoGradient push) {
-    return scheduler.weighAmong(known.all().stream().filter(group).toList(), push, sender(push));
+    return weighting.weighAmong(known.all().stream().filter(group).toList(), push, sender(push));
   }
 
   @Override

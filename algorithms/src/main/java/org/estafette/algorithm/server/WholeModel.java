@@ -54,7 +54,7 @@ final class WholeModel implements SharedModel {
     this.scheduled = scheduled;
     this.parameters = new GlobalParameters(parameters);
     this.outer = outer;
-    this.momentum = scheduled.scheduler().momentum();
+    this.momentum = scheduled.weighting().momentum();
     this.aggregation = aggregation;
     this.parts = new CoverageParts(parameters.length());
     this.snapshots =
@@ -202,7 +202,7 @@ final class WholeModel implements SharedModel {
         parts.of(live.stream().flatMap(w -> Stream.ofNullable(known.coverage(w))).toList())) {
       if (CoverageParts.has(own, part)) {
         List<KnownWorker> covering = live.stream().filter(w -> known.mayCover(w, part)).toList();
-        double factor = scheduled.scheduler().boost(covering, live, push, sender);
+        double factor = scheduled.weighting().boost(covering, live, push, sender);
         CoverageParts.weightedSum(part, weighed, delta, new double[] {factor});
       }
     }

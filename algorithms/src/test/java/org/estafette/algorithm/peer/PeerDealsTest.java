@@ -15,6 +15,8 @@ import org.estafette.algorithm.ledger.LoopLedger;
 import org.estafette.algorithm.ledger.RecordedDeals;
 import org.estafette.algorithm.ledger.SampleLedger;
 import org.estafette.algorithm.pace.ShardChoice;
+import org.estafette.algorithm.scheduler.Link;
+import org.estafette.algorithm.scheduler.LinkTimes;
 import org.junit.jupiter.api.Test;
 
 /** Peers' deals through reports, losses, loops and restarts; see {@link RecordedDeals}. */
@@ -74,8 +76,13 @@ final class PeerDealsTest implements PeerLedger.Workers {
     RecordedDeals.check(name, lines);
   }
 
-  private PeerMember member(PeerId id, boolean divides) {
-    PeerMember member = new PeerMember(id, new PeerRoster.Abilities(true, false, divides), false);
+  private KnownPeer member(PeerId id, boolean divides) {
+    KnownPeer member =
+        new KnownPeer(
+            id,
+            new PeerMembership.Abilities(true, false, divides),
+            false,
+            new Link(new LinkTimes()));
     member.pace = divides ? new RoundPace(3, 1, 1, random.nextInt(1, 9) / 8.0) : null;
     return member;
   }

@@ -13,6 +13,8 @@ import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.ledger.SampleLedger;
 import org.estafette.algorithm.ledger.Samples;
 import org.estafette.algorithm.pace.ShardChoice;
+import org.estafette.algorithm.scheduler.Link;
+import org.estafette.algorithm.scheduler.LinkTimes;
 import org.estafette.algorithm.server.OpenSteps;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -48,8 +50,12 @@ final class PeerLedgerTest implements PeerLedger.Workers {
     told.add("back to " + to.steps() + " " + joining);
   }
 
-  private static PeerMember member(PeerId id, boolean coordinated, boolean divides) {
-    return new PeerMember(id, new PeerRoster.Abilities(coordinated, false, divides), false);
+  private static KnownPeer member(PeerId id, boolean coordinated, boolean divides) {
+    return new KnownPeer(
+        id,
+        new PeerMembership.Abilities(coordinated, false, divides),
+        false,
+        new Link(new LinkTimes()));
   }
 
   private void start(boolean secondHasModel, boolean secondIsCoordinated) {
@@ -137,7 +143,7 @@ final class PeerLedgerTest implements PeerLedger.Workers {
             20,
             PeerLedger.HandOver.TO_NEIGHBOUR,
             this);
-    PeerMember dividing = member(A, true, true);
+    KnownPeer dividing = member(A, true, true);
     dividing.pace = new RoundPace(1, 1, 1, 3.0 / batch);
     mixed.joined(List.of(dividing, member(B, true, false)), _ -> true, 0);
     int[] trained = new int[20 * batch];

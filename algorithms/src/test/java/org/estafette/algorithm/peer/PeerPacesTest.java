@@ -8,8 +8,10 @@ import java.util.List;
 import java.util.Map;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
-import org.estafette.algorithm.legacy.LegacyScheduler;
+import org.estafette.algorithm.legacy.FormerRoster;
 import org.estafette.algorithm.pace.LocalSteps;
+import org.estafette.algorithm.scheduler.Link;
+import org.estafette.algorithm.scheduler.LinkTimes;
 import org.estafette.algorithm.train.TrainOrder;
 import org.junit.jupiter.api.Test;
 
@@ -17,27 +19,25 @@ class PeerPacesTest {
   private static final PeerId FAST = PeerId.worker(0);
   private static final PeerId SLOW = PeerId.worker(1);
 
-  private final List<PeerMember> members = List.of(member(FAST), member(SLOW));
+  private final List<KnownPeer> members = List.of(member(FAST), member(SLOW));
 
   private static RoundReport report(int steps, double seconds) {
     return new RoundReport(steps, 10, seconds, 1, 0);
   }
 
-  private static PeerMember member(PeerId id) {
-    return new PeerMember(id, new PeerRoster.Abilities(true, false, false), false);
+  private static KnownPeer member(PeerId id) {
+    return new KnownPeer(
+        id, new PeerMembership.Abilities(true, false, false), false, new Link(new LinkTimes()));
   }
 
   private static PeerPaces bySpeed(LocalSteps schedule) {
-    return new PeerPaces(
-        LegacyScheduler.bySpeed(schedule, LegacyScheduler.Waiting.NOBODY),
-        true,
-        PeerPaces.Limits.NONE);
+    return new PeerPaces(FormerRoster.ofPeers(schedule), true, PeerPaces.Limits.NONE);
   }
 
   private Map<PeerId, RoundPace> finished(
       PeerPaces paces, PeerId worker, RoundReport report, int live, double at) {
     paces.finished(members.get(worker.slot()), report, 1, at);
-    List<PeerMember> heard = members.stream().limit(live).filter(m -> m.rounds > 0).toList();
+    List<KnownPeer> heard = members.stream().limit(live).filter(m -> m.rounds > 0).toList();
     Map<PeerId, RoundPace> told = new HashMap<>();
     if (paces.isDue(heard, live, false)) {
       paces.change(heard, told::put);

@@ -74,7 +74,7 @@ final class RoundLengthTest {
 
       RoundPlan plan = plan(timing, paces);
 
-      assertThat(plan.steps()).as("%s", paces).isBetween(1, RoundLength.MOST_STEPS);
+      assertThat(plan.steps()).as("%s", paces).isBetween(1, Constants.MOST_STEPS);
       assertThat(plan.seconds() - plan.steps()).as("%s", paces).isBetween(0.0, 0.25 + 1e-5);
       assertThat(plan.includes(paces.getFirst())).isTrue();
       assertThat(plan.waits(paces.getFirst())).isFalse();

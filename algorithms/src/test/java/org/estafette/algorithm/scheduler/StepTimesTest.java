@@ -9,13 +9,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class StepTimesTest {
-  private static final StepTimes.Terms TERMS = new StepTimes.Terms(32, 0, false, true);
   private static final int WARM = 100;
 
   private final StepTimes times = new StepTimes();
 
   private Pace pace() {
-    return times.pace(TERMS, WARM, 0);
+    return times.pace(32, true, WARM, 0);
   }
 
   private void steps(int rounds, double... seconds) {
@@ -114,9 +113,6 @@ final class StepTimesTest {
 
     steps(20, 1);
     assertThat(pace().punctual()).isTrue();
-    assertThat(times.pace(new StepTimes.Terms(32, 0, true, true), WARM, 0).punctual())
-        .as("with overlap")
-        .isFalse();
   }
 
   @Test
@@ -135,20 +131,20 @@ final class StepTimesTest {
     assertThat(pace()).extracting(Pace::parts, Pace::mayWait).containsExactly(1, false);
 
     times.set(3.9);
-    assertThat(times.pace(TERMS, 0, 0))
+    assertThat(times.pace(32, true, 0, 0))
         .extracting(Pace::parts, Pace::mayWait)
         .containsExactly(1, false);
     assertThat(pace()).extracting(Pace::parts, Pace::mayWait).containsExactly(32, true);
-    assertThat(times.pace(new StepTimes.Terms(32, 0, false, false), WARM, 0).mayWait()).isFalse();
+    assertThat(times.pace(32, false, WARM, 0).mayWait()).isFalse();
   }
 
   @Test
   void aRoundThatIsStillOutShouldOnlyEverMakeAMachineSlower() {
-    assertThat(times.pace(TERMS, WARM, 5).step()).isEqualTo(5);
+    assertThat(times.pace(32, true, WARM, 5).step()).isEqualTo(5);
     steps(1, 2);
 
-    assertThat(times.pace(TERMS, WARM, 1).step()).isEqualTo(2);
-    assertThat(times.pace(TERMS, WARM, 5).step()).isEqualTo(5);
+    assertThat(times.pace(32, true, WARM, 1).step()).isEqualTo(2);
+    assertThat(times.pace(32, true, WARM, 5).step()).isEqualTo(5);
   }
 
   @Test
@@ -161,7 +157,7 @@ final class StepTimesTest {
 
     times.record(new Work(1, 0.25), 0.6);
     restored.record(new Work(1, 0.25), 0.6);
-    assertThat(restored.pace(TERMS, WARM, 0)).isEqualTo(pace());
+    assertThat(restored.pace(32, true, WARM, 0)).isEqualTo(pace());
 
     times.forget();
     assertThat(times.step()).isNaN();

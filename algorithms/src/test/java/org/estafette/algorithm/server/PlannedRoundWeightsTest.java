@@ -18,7 +18,7 @@ class PlannedRoundWeightsTest {
   private final RoundWeights weights =
       new PlannedRoundWeights(
           plan,
-          new WeighedWorkers(policies.workers(), policies.budget(), policies.scheduler()),
+          new WeighedWorkers(policies.workers(), policies.budget(), policies.weighting()),
           RoundCoordinator.Averaging.UNIFORM,
           _ -> 1);
 

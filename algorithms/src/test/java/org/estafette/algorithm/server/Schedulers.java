@@ -1,12 +1,12 @@
 package org.estafette.algorithm.server;
 
-import org.estafette.algorithm.scheduler.Scheduler;
+import org.estafette.algorithm.scheduler.Weighting;
 
 /** Lets tests in other packages see what a server's scheduler has measured. */
 public final class Schedulers {
   private Schedulers() {}
 
-  public static Scheduler of(Server server) {
-    return ((AbstractServer) server).scheduled.scheduler();
+  public static Weighting weighting(Server server) {
+    return ((AbstractServer) server).scheduled.weighting();
   }
 }

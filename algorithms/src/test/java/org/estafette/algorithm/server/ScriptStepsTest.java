@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 final class ScriptStepsTest {
   private static final double QUICK = 0.0078125;
 
-  private final KnownWorkers workers = new KnownWorkers(Timings.Estimate.LATEST, false);
+  private final KnownWorkers workers = Policies.asynchronous(TwoWorkers.plan(1000, true)).workers();
   private final ScriptSteps steps = new ScriptSteps(TwoWorkers.plan(1000, false), workers);
 
   private KnownWorker join(int slot) {

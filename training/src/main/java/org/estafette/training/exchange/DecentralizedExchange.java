@@ -1,30 +1,26 @@
 package org.estafette.training.exchange;
 
+import static org.estafette.algorithm.scheduler.Constants.MOST_WEIGHT;
+
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.function.IntToDoubleFunction;
 import org.estafette.algorithm.guard.GuardState;
 import org.estafette.algorithm.ledger.SampleLedger;
-import org.estafette.algorithm.legacy.LegacyScheduler;
+import org.estafette.algorithm.legacy.FormerRoster;
 import org.estafette.algorithm.pace.BatchSize;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.peer.CoordinatedPeer;
 import org.estafette.algorithm.peer.PeerLedger;
-import org.estafette.algorithm.peer.PeerLines;
+import org.estafette.algorithm.peer.PeerMembership;
 import org.estafette.algorithm.peer.PeerPaces;
 import org.estafette.algorithm.peer.PeerProgress;
-import org.estafette.algorithm.peer.PeerRoster;
 import org.estafette.algorithm.random.CounterRandom;
-import org.estafette.algorithm.scheduler.Agreement;
-import org.estafette.algorithm.scheduler.LinkChoice;
 import org.estafette.algorithm.scheduler.OptimizerLimits;
-import org.estafette.algorithm.scheduler.SampleScheduler;
-import org.estafette.algorithm.scheduler.Timing;
-import org.estafette.algorithm.scheduler.Transfer;
+import org.estafette.algorithm.scheduler.Scheduler;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.server.WorkerRecord;
 import org.estafette.algorithm.train.TrainOrder;
@@ -216,7 +212,7 @@ public final class DecentralizedExchange extends Exchange {
         .orElseGet(() -> setup().feed().budget().wholeSteps(steps, tokens, 0));
   }
 
-  private PeerPaces newPaces() {
+  private PeerPaces newPaces(int places) {
     LocalSteps schedule = ConfiguredMethods.localSteps(config);
     boolean runWide = !config.schedule().perShard();
     if (!config.server().outer().byAgreement()) {
@@ -225,10 +221,7 @@ public final class DecentralizedExchange extends Exchange {
           setup().plan().feed() == FeedKind.EPOCHS
               ? new LocalSteps.Fixed(ConfiguredPeers.plan(config, 0).steps())
               : schedule;
-      return new PeerPaces(
-          LegacyScheduler.bySpeed(steps, LegacyScheduler.Waiting.NOBODY),
-          runWide,
-          PeerPaces.Limits.NONE);
+      return new PeerPaces(FormerRoster.ofPeers(steps), runWide, PeerPaces.Limits.NONE);
     }
     int neighbours = ConfiguredPeers.maxNeighbours(config);
     IntToDoubleFunction longest =
@@ -239,24 +232,21 @@ public final class DecentralizedExchange extends Exchange {
                     SMALL_GRAPH,
                     1 + Math.max(neighbours, isElastic() ? elasticNeighbours(workers) : 0));
     // A scaled rate has taken most of the gain, and peers learn of an overshoot rounds later.
-    double together = config.hasDefault("schedule.scaling") ? Agreement.MOST_WEIGHT : 1.5;
+    double together = config.hasDefault("schedule.scaling") ? MOST_WEIGHT : 1.5;
     StepBudget budget = setup().feed().budget();
     BatchSize batch = budget.batch();
     // A step with rewards reports the tokens of its problems, but learns from their answers.
     double peakRate = config.rewards().enabled() ? Double.NaN : peakRate();
-    OptionalInt bits = ConfiguredPeers.bits(config);
     return new PeerPaces(
-        new SampleScheduler(
-            Timing.SYNCHRONOUS,
+        Scheduler.ofPeers(
             schedule,
-            new OptimizerLimits(peakRate, Agreement.MOST_WEIGHT),
-            batch.leastShare(),
-            bits.isPresent() ? LinkChoice.withBits(bits.getAsInt()) : LinkChoice.free()),
-        runWide,
-        new PeerPaces.Limits(longest, together, budget.steps(), batch.samples(), hasUnlikeShards()),
-        new PeerLines(
+            batch,
+            new OptimizerLimits(peakRate, MOST_WEIGHT),
             ConfiguredPeers.compresses(config) ? setup().model().trained().length() : 0,
-            bits.isPresent() ? bits.getAsInt() : Transfer.FEWEST_BITS));
+            ConfiguredPeers.bits(config),
+            places),
+        runWide,
+        new PeerPaces.Limits(longest, together, budget.steps(), hasUnlikeShards()));
   }
 
   private boolean hasUnlikeShards() {
@@ -273,8 +263,7 @@ public final class DecentralizedExchange extends Exchange {
   }
 
   /** Chooses who takes part, and at what pace. */
-  public PeerRoster newRoster(PeerLedger ledger, PeerRoster.Workers workers) {
-
+  public PeerMembership newMembership(PeerLedger ledger, PeerMembership.Workers workers) {
     boolean needsAll =
         ConfiguredMethods.localSteps(config).usesAll()
             || hasUnlikeShards()
@@ -282,7 +271,7 @@ public final class DecentralizedExchange extends Exchange {
             || ConfiguredPeers.asynchronous(config);
     boolean smallGraph = !needsAll && !isElastic() && config.workers().count() <= SMALL_GRAPH;
     int places = smallGraph ? PLACES_OF_SMALL_GRAPH : Integer.MAX_VALUE;
-    return new PeerRoster(ledger, newPaces(), needsAll, places, config.server().guard(), workers);
+    return new PeerMembership(ledger, newPaces(places), needsAll, config.server().guard(), workers);
   }
 
   /**

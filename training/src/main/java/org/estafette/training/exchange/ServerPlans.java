@@ -1,5 +1,7 @@
 package org.estafette.training.exchange;
 
+import static org.estafette.algorithm.scheduler.Constants.SLACK;
+
 import java.util.Arrays;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.outer.StalenessPolicy;
@@ -23,11 +25,6 @@ import org.estafette.training.plan.SharedModelKind;
 public final class ServerPlans {
   /** Fraction of a round that an exchange must take for {@code overlap = auto} to overlap it. */
   private static final double OVERLAP_THRESHOLD = 0.1;
-
-  /**
-   * The same as a part of one step. Such short rounds are fresh enough to be worth some waiting.
-   */
-  private static final double OVERLAP_THRESHOLD_BY_AGREEMENT = 0.25;
 
   private ServerPlans() {}
 
@@ -91,10 +88,7 @@ public final class ServerPlans {
         guard(plan),
         switch (config.exchange().overlap()) {
           case OFF -> Double.POSITIVE_INFINITY;
-          case AUTO ->
-              config.server().outer().byAgreement()
-                  ? OVERLAP_THRESHOLD_BY_AGREEMENT
-                  : OVERLAP_THRESHOLD;
+          case AUTO -> config.server().outer().byAgreement() ? SLACK : OVERLAP_THRESHOLD;
           case ON -> 0;
         },
         ConfiguredMethods.rate(config, budget),

@@ -1,6 +1,7 @@
 package org.estafette.training.process;
 
-import org.estafette.algorithm.scheduler.Agreement;
+import static org.estafette.algorithm.scheduler.Constants.MOST_WEIGHT;
+
 import org.estafette.algorithm.train.TrainOrder;
 
 /**
@@ -34,7 +35,7 @@ public enum BufferDamping {
   FOR_ANY_CROWD {
     @Override
     double factor(TrainOrder order) {
-      return 1 / Agreement.MOST_WEIGHT;
+      return 1 / MOST_WEIGHT;
     }
   };
 

@@ -17,8 +17,8 @@ import org.estafette.algorithm.peer.DealtRound;
 import org.estafette.algorithm.peer.ModelTraffic;
 import org.estafette.algorithm.peer.Peer;
 import org.estafette.algorithm.peer.PeerLedger;
+import org.estafette.algorithm.peer.PeerMembership;
 import org.estafette.algorithm.peer.PeerProgress;
-import org.estafette.algorithm.peer.PeerRoster;
 import org.estafette.algorithm.peer.RoundPace;
 import org.estafette.algorithm.peer.RoundReceipt;
 import org.estafette.algorithm.scheduler.ExchangeTimes;
@@ -39,13 +39,14 @@ import org.jspecify.annotations.Nullable;
  * The coordinator of a simulated run without a server. Its messages take no time. The models that
  * it gets and sends load the lines, but only the final ones are waited for.
  */
-final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, PeerRoster.Workers {
+final class SimulatedPeers
+    implements SimulationListener, PeerLedger.Workers, PeerMembership.Workers {
   private final RunParts parts;
   private final RunMonitor monitor;
   private final Supplier<PeerSimulator> simulator;
   private final PeerLedger ledger;
 
-  private final PeerRoster roster;
+  private final PeerMembership membership;
   private final Consensus consensus;
   private final Float32Vector mean;
   private final Map<PeerId, CoordinatedPeer> peers = new TreeMap<>();
@@ -77,7 +78,7 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, Pe
     this.monitor = monitor;
     this.simulator = simulator;
     this.ledger = parts.peers().newLedger(resume, this);
-    this.roster = parts.peers().newRoster(ledger, this);
+    this.membership = parts.peers().newMembership(ledger, this);
 
     this.mean = parts.model().initialParameters();
     this.consensus = new Consensus(mean);
@@ -90,7 +91,7 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, Pe
   /** A worker that is about to start, and whose speed is unknown if it is NaN. */
   Peer newPeer(int slot, double secondsPerStep, Line line) {
     PeerId id = PeerId.worker(slot);
-    roster.probed(id, line.bytesPerSecond());
+    membership.probed(id, line.bytesPerSecond());
     boolean fetches = ledger.hasHolder();
     if (!fetches) {
       stepsBefore = parts.peers().stepsBefore(ledger.inMean());
@@ -113,10 +114,10 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, Pe
                 new Reports(id));
     peers.put(id, peer);
     monitor.present(id);
-    roster.joined(
-        id, new PeerRoster.Abilities(true, false, parts.engine().divides()), secondsPerStep);
+    membership.joined(
+        id, new PeerMembership.Abilities(true, false, parts.engine().divides()), secondsPerStep);
     if (started) {
-      roster.enter(List.of(id), _ -> !fetches, now());
+      membership.enter(List.of(id), _ -> !fetches, now());
       keepTicking();
     }
     return peer;
@@ -125,7 +126,7 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, Pe
   /** The first workers have all started. */
   void started() {
     started = true;
-    roster.start(now());
+    membership.start(now());
     keepTicking();
   }
 
@@ -212,11 +213,11 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, Pe
   }
 
   ExchangeTimes exchangeTimes() {
-    return roster.exchangeTimes();
+    return membership.exchangeTimes();
   }
 
   String whyUnused(PeerId worker) {
-    return roster.whyUnused(worker);
+    return membership.whyUnused(worker);
   }
 
   @Override
@@ -230,7 +231,7 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, Pe
   public void died(double at, PeerId who) {
     peers.remove(who);
     leaving.remove(who);
-    roster.left(who, false, at);
+    membership.left(who, false, at);
     settle();
   }
 
@@ -259,7 +260,9 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, Pe
 
   private boolean sparesLines() {
     var lines = parts.config().simulation().lines();
-    return lines != null && !lines.firstBeside() && traffic.rests(now(), roster.exchangeTimes());
+    return lines != null
+        && !lines.firstBeside()
+        && traffic.rests(now(), membership.exchangeTimes());
   }
 
   /** Loads the lines if a real run would save a checkpoint now. */
@@ -358,12 +361,12 @@ final class SimulatedPeers implements SimulationListener, PeerLedger.Workers, Pe
 
     @Override
     public void finished(Decision.Mixed round, RoundReceipt receipt) {
-      roster.finished(round.withShare(receipt.share()), receipt, now());
+      membership.finished(round.withShare(receipt.share()), receipt, now());
     }
 
     @Override
     public void tried(double secondsPerStep, boolean sound) {
-      roster.tried(worker, secondsPerStep, sound);
+      membership.tried(worker, secondsPerStep, sound);
     }
 
     @Override

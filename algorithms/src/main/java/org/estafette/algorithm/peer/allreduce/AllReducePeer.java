@@ -1,5 +1,7 @@
 package org.estafette.algorithm.peer.allreduce;
 
+import static org.estafette.algorithm.scheduler.Constants.STEP_AHEAD;
+
 import java.lang.foreign.MemorySegment;
 import java.util.HashSet;
 import java.util.List;
@@ -61,12 +63,6 @@ final class AllReducePeer implements Peer {
 
   /** The first two exchanges after a join carry the whole model. */
   private static final double PATIENCE_AFTER_JOIN = 4;
-
-  /**
-   * The share of its unsent updates from which an overlapping worker goes on. Part of that is
-   * noise, which the others' updates cancel, and its next steps would undo it a second time.
-   */
-  private static final double STEP_AHEAD = 0.8;
 
   /**
    * @param length see {@link RoundPace#length}
@@ -384,6 +380,7 @@ final class AllReducePeer implements Peer {
         if (waiting != null) {
           delta.copyFrom(waiting); // That includes the last update.
         }
+        // Part of an update is noise, which the next steps would undo a second time.
         delta.scale(-STEP_AHEAD);
         delta.axpy(1, model.parameters());
         train(delta, effects);

@@ -26,8 +26,8 @@ import org.estafette.algorithm.codec.PushReturn;
 import org.estafette.algorithm.codec.SentPush;
 import org.estafette.algorithm.server.ForwardingWorker;
 import org.estafette.algorithm.server.InitialParameters;
-import org.estafette.algorithm.server.PlannedLink;
 import org.estafette.algorithm.server.ServerWorker;
+import org.estafette.algorithm.server.WorkerCodec;
 import org.estafette.algorithm.server.WorkerState;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
@@ -207,7 +207,7 @@ public final class EncodingWorker extends ForwardingWorker {
 
   private Pull withCodecs(Pull pull, String... more) {
     List<String> codecs = new ArrayList<>(List.of(encoder.encoding().toString()));
-    codecs.addAll(PlannedLink.offers(encoder.adapts(), mayOverlap));
+    codecs.addAll(WorkerCodec.offers(encoder.adapts(), mayOverlap));
     codecs.addAll(List.of(more));
     return new Pull(pull.header(), pull.secondsPerStep(), pull.diverged(), codecs);
   }

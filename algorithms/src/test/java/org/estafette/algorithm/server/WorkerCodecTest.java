@@ -12,20 +12,21 @@ import java.util.stream.Stream;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Pull;
-import org.estafette.algorithm.PushFormat;
 import org.estafette.algorithm.codec.CodecProvider;
 import org.estafette.algorithm.codec.EightBitProvider;
 import org.estafette.algorithm.codec.FourBitProvider;
 import org.estafette.algorithm.codec.FragmentsProvider;
 import org.estafette.algorithm.codec.OneBitProvider;
 import org.estafette.algorithm.codec.TwoBitProvider;
+import org.estafette.algorithm.scheduler.Link;
 import org.estafette.algorithm.scheduler.LinkPlan;
+import org.estafette.algorithm.scheduler.LinkTimes;
 import org.estafette.algorithm.scheduler.Pace;
 import org.estafette.algorithm.scheduler.RoundPlan;
 import org.junit.jupiter.api.Test;
 
 /** One worker with the codec auto, in a run of 1,000 steps of a second. */
-final class PlannedLinkTest {
+final class WorkerCodecTest {
   private static final RoundPlan RUN =
       RoundPlan.free(List.of(new Pace(1, 0, 1, 0, true, true)), 1000);
   private static final Map<Double, CodecProvider> CODECS =
@@ -41,12 +42,13 @@ final class PlannedLinkTest {
           0.25,
           new FragmentsProvider());
 
-  private final PlannedLink link = new PlannedLink();
+  private final Link link = new Link(new LinkTimes());
+  private final WorkerCodec codec = new WorkerCodec(link);
   private double bits = 1;
 
   private void pull(List<String> offers) {
     List<String> codecs = Stream.concat(Stream.of("auto"), offers.stream()).toList();
-    link.pulled(new Pull(new Header(1, PeerId.worker(0), 1, 1, 1, 0, 0), 1, false, codecs));
+    codec.pulled(new Pull(new Header(1, PeerId.worker(0), 1, 1, 1, 0, 0), 1, false, codecs));
   }
 
   /** Pushes in the bits that were asked for, over a link on which float32 takes that long. */
@@ -57,10 +59,9 @@ final class PlannedLinkTest {
   }
 
   private void push(double seconds) {
-    link.pushed(Objects.requireNonNull(CODECS.get(bits)).encoding(), seconds);
-    link.replan(RUN, 0.6);
-    PushFormat format = link.format();
-    bits = format == null || format.bits() == 0 ? bits : format.bits();
+    codec.pushed(Objects.requireNonNull(CODECS.get(bits)).encoding(), seconds);
+    link.replan(RUN, link.mayOverlap(false) ? 0.6 : Double.POSITIVE_INFINITY);
+    bits = link.adapts() && link.plan() != null ? plan().bits() : bits;
   }
 
   private LinkPlan plan() {
@@ -69,7 +70,7 @@ final class PlannedLinkTest {
 
   @Test
   void aLinkThatChangesShouldBeFollowedInBothDirections() {
-    pull(PlannedLink.offers(true, true));
+    pull(WorkerCodec.offers(true, true));
     exchange(12, 2);
     assertThat(plan()).isEqualTo(new LinkPlan(8, 0.5, false));
 
@@ -82,12 +83,12 @@ final class PlannedLinkTest {
 
   @Test
   void theWholeModelAfterAWaitShouldNotMakeTheLinkLookSlower() {
-    pull(PlannedLink.offers(true, true));
+    pull(WorkerCodec.offers(true, true));
     exchange(8, 2400);
 
     for (int trial = 0; trial < 3; trial++) {
-      link.waits();
-      pull(PlannedLink.offers(true, true));
+      codec.waits();
+      pull(WorkerCodec.offers(true, true));
       push(240 / 2.0 * (1 + bits / Float.SIZE));
     }
 
@@ -96,10 +97,18 @@ final class PlannedLinkTest {
 
   @Test
   void aWorkerWithoutMemoryForOverlapShouldOnlyCompress() {
-    pull(PlannedLink.offers(true, false));
+    pull(WorkerCodec.offers(true, false));
     exchange(8, 240);
 
     assertThat(plan()).isEqualTo(new LinkPlan(0.25, 1.875, false));
+  }
+
+  @Test
+  void aWorkerOfAnEarlierReleaseShouldNotOverlapSynchronousRounds() {
+    pull(List.of());
+
+    assertThat(link.mayOverlap(false)).isTrue();
+    assertThat(link.mayOverlap(true)).isFalse();
   }
 
   @Test
@@ -107,18 +116,19 @@ final class PlannedLinkTest {
     pull(List.of());
     exchange(6, 240);
 
-    assertThat(link.format()).isNull();
+    assertThat(codec.turn()).isEmpty();
+    assertThat(link.adapts()).isFalse();
   }
 
   @Test
   void aWorkerShouldTakeTheTurnOfTheOthersButStillSendEveryFragment() {
-    pull(PlannedLink.offers(true, true));
+    pull(WorkerCodec.offers(true, true));
     exchange(3, 240);
 
     List<Long> turns = new ArrayList<>();
     for (long common = 100; common < 140; common += 4) {
-      link.begins(OptionalLong.of(common), 0);
-      turns.add(Objects.requireNonNull(link.format()).turn());
+      codec.begins(OptionalLong.of(common));
+      turns.add(codec.turn().orElseThrow());
     }
 
     assertThat(turns).containsExactly(100L, 101L, 102L, 103L, 104L, 105L, 106L, 107L, 132L, 133L);

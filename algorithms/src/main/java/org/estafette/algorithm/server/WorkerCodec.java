@@ -1,22 +1,23 @@
 package org.estafette.algorithm.server;
 
+import static org.estafette.algorithm.scheduler.Constants.ROUNDS_BETWEEN_JUMPS;
+
 import java.util.List;
 import java.util.OptionalLong;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.PushFormat;
 import org.estafette.algorithm.codec.AutoProvider;
 import org.estafette.algorithm.codec.Encoding;
-import org.estafette.algorithm.scheduler.LinkChoice;
+import org.estafette.algorithm.scheduler.Link;
 import org.estafette.algorithm.scheduler.LinkPlan;
-import org.estafette.algorithm.scheduler.RoundPlan;
 import org.estafette.algorithm.scheduler.Transfer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One worker's link under the scheduler of new runs. It times the worker's exchanges for a {@link
- * LinkChoice}, which says how many bits the worker sends, and whether it trains meanwhile.
+ * What a server knows of one worker's codec: how many bits each exchange had, without which its
+ * time says nothing about the {@link Link}, and whose turn it is among the fragments.
  */
-public final class PlannedLink {
+public final class WorkerCodec {
   /** These stand among a pull's codecs, where earlier releases ignore them. */
   private static final String ADAPTS = "link:any-bits";
 
@@ -25,9 +26,6 @@ public final class PlannedLink {
 
   /** Those with which a server that encodes sends all that a worker has missed. */
   private static final int BITS_OF_LONG_GAP = 4;
-
-  /** A worker that kept jumping to the others' turn might never send some of the fragments. */
-  private static final int ROUNDS_BETWEEN_JUMPS = 8;
 
   /** What a simulation saves. */
   public record State(
@@ -41,21 +39,15 @@ public final class PlannedLink {
       double shortestOverlap,
       long turn,
       int sinceJump,
-      LinkChoice.State choice) {}
+      Link.State choice) {}
 
-  private LinkChoice choice = LinkChoice.withBits(Float.SIZE);
+  private final Link link;
 
   /** Whether the worker sends the bits that it is asked for, once it compresses at all. */
   private boolean adapts;
 
-  /** Whether it has begun to do so. */
-  private boolean chooses;
-
-  /** Such a worker does not time its overlapped exchanges, so it keeps the released rules. */
+  /** Such a worker chooses its bits itself. */
   private boolean earlierRelease;
-
-  /** Its machine has no memory for that. No simulated one lacks it, so this is not saved. */
-  private boolean neverOverlaps;
 
   /** Whether its latest push was encoded, and it understands a {@link PushFormat}. */
   private boolean compresses;
@@ -71,10 +63,12 @@ public final class PlannedLink {
   /** Whether it has been answered without a round since its latest push. */
   private boolean waited;
 
-  private double shortestOverlap;
-  boolean synchronous;
   private long turn;
   private int sinceJump = ROUNDS_BETWEEN_JUMPS;
+
+  WorkerCodec(Link link) {
+    this.link = link;
+  }
 
   /** How a worker with a codec says that it reports its exchanges. */
   public static List<String> offers(boolean adapts, boolean mayOverlap) {
@@ -85,8 +79,11 @@ public final class PlannedLink {
   void pulled(Pull pull) {
     List<String> codecs = pull.codecs();
     adapts = codecs.contains(ADAPTS);
-    neverOverlaps = codecs.contains(NO_OVERLAP);
     earlierRelease = !codecs.isEmpty() && !adapts && !codecs.contains(KEEPS_CODEC);
+    link.allow(
+        codecs.contains(NO_OVERLAP)
+            ? Link.Overlap.NEVER
+            : earlierRelease ? Link.Overlap.IF_ASYNCHRONOUS : Link.Overlap.ALWAYS);
     if (!waited) { // A worker that waits asks again after each timeout.
       pushBits = Double.NaN;
     }
@@ -112,17 +109,16 @@ public final class PlannedLink {
     // A codec that never changes needs no true size.
     double bits = adapts && encoding != null ? AutoProvider.bitsOf(encoding) : Float.SIZE;
     compresses = encoding != null && !earlierRelease;
-    if (chooses != bits < Float.SIZE) {
-      chooses = !chooses;
-      choice = chooses ? LinkChoice.ofPushes() : LinkChoice.withBits(Float.SIZE);
+    if (link.adapts() != bits < Float.SIZE) {
+      link.restart(bits < Float.SIZE);
     }
     if (waited && encoding != null) {
       // Only such trials can show that the link of a worker that waits has become faster.
       double known = AutoProvider.bitsOf(encoding);
       double sent = Double.isNaN(known) ? Transfer.FEWEST_BITS : known;
-      choice.record(new Transfer(bits, seconds * 2 * sent / (sent + wholeBits)));
+      link.record(new Transfer(bits, seconds * 2 * sent / (sent + wholeBits)));
     } else if (bits == answerBits) {
-      choice.record(new Transfer(bits, seconds));
+      link.record(new Transfer(bits, seconds));
     }
     waited = false;
     // An answer is encoded as its push was, but the first after float32 is whole.
@@ -130,26 +126,12 @@ public final class PlannedLink {
     pushBits = bits;
   }
 
-  /** See {@link LinkChoice#replan}. */
-  void replan(RoundPlan run, double longestStall) {
-    choice.replan(
-        run,
-        neverOverlaps || (earlierRelease && synchronous) ? Double.POSITIVE_INFINITY : longestStall);
-  }
-
-  /** Null until the link is measured, and for a worker of an earlier release. */
-  @Nullable LinkPlan plan() {
-    return choice.plan();
-  }
-
   /**
    * Records that the worker begins a round.
    *
    * @param common the turn of the round that it shares with others; empty for one of its own
-   * @param shortest the seconds that an overlapped round needs for the sake of the worker's copies
    */
-  void begins(OptionalLong common, double shortest) {
-    shortestOverlap = shortest;
+  void begins(OptionalLong common) {
     turn++;
     sinceJump = Math.min(sinceJump + 1, ROUNDS_BETWEEN_JUMPS);
     if (sinceJump == ROUNDS_BETWEEN_JUMPS && common.orElse(turn) != turn) {
@@ -158,54 +140,33 @@ public final class PlannedLink {
     }
   }
 
-  /** For the push of the current round; null unless the worker is known to compress. */
-  @Nullable PushFormat format() {
-    LinkPlan plan = choice.plan();
-    return compresses ? new PushFormat(chooses && plan != null ? plan.bits() : 0, turn) : null;
+  /** That of the current round; empty unless the worker is known to compress. */
+  OptionalLong turn() {
+    return compresses ? OptionalLong.of(turn) : OptionalLong.empty();
   }
 
-  boolean isMeasured() {
-    return choice.plan() != null;
-  }
-
-  /** See {@link org.estafette.algorithm.scheduler.Pace#hidden}. */
-  double hidden() {
-    LinkPlan plan = plan();
-    return plan != null && plan.overlaps() ? Math.max(plan.seconds(), shortestOverlap) : 0;
-  }
-
-  /** The exchange that is planned, with its true bits as far as they are known; null for none. */
-  @Nullable Transfer exchange() {
-    LinkPlan plan = choice.plan();
-    return plan == null
-        ? null
-        : new Transfer(compresses && !chooses ? Double.NaN : plan.bits(), plan.seconds());
-  }
-
-  /** Forgets the measurements, because another machine has taken this one's place. */
-  void forget() {
-    chooses = false;
-    choice = LinkChoice.withBits(Float.SIZE);
+  /** The planned exchange, with its true bits as far as they are known. */
+  Transfer exchange(LinkPlan plan) {
+    return new Transfer(compresses && !link.adapts() ? Double.NaN : plan.bits(), plan.seconds());
   }
 
   State state() {
     return new State(
         adapts,
-        chooses,
+        link.adapts(),
         compresses,
         pushBits,
         answerBits,
         wholeBits,
         waited,
-        shortestOverlap,
+        link.shortestOverlap(),
         turn,
         sinceJump,
-        choice.state());
+        link.state());
   }
 
   void restore(State saved) {
     adapts = saved.adapts();
-    chooses = saved.chooses();
     compresses = saved.compresses();
     turn = saved.turn();
     sinceJump = saved.sinceJump();
@@ -213,8 +174,8 @@ public final class PlannedLink {
     answerBits = saved.answerBits();
     wholeBits = saved.wholeBits();
     waited = saved.waited();
-    shortestOverlap = saved.shortestOverlap();
-    choice = chooses ? LinkChoice.ofPushes() : LinkChoice.withBits(Float.SIZE);
-    choice.restore(saved.choice());
+    link.shortestOverlap(saved.shortestOverlap());
+    link.restart(saved.chooses());
+    link.restore(saved.choice());
   }
 }

@@ -1,43 +1,45 @@
 package org.estafette.algorithm.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.estafette.algorithm.scheduler.Constants.MOST_WEIGHT;
 
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.guard.GuardPlan;
+import org.estafette.algorithm.pace.BatchSize;
 import org.estafette.algorithm.pace.LocalSteps;
-import org.estafette.algorithm.scheduler.Agreement;
 import org.estafette.algorithm.scheduler.OptimizerLimits;
-import org.estafette.algorithm.scheduler.SampleScheduler;
-import org.estafette.algorithm.scheduler.Timing;
+import org.estafette.algorithm.scheduler.Scheduler;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** When the coordinator gives the peers their work and weights. */
-final class PeerRosterTest implements PeerLedger.Workers, PeerRoster.Workers {
+final class PeerMembershipTest implements PeerLedger.Workers, PeerMembership.Workers {
   private static final PeerId FAST = PeerId.worker(0);
   private static final PeerId SLOW = PeerId.worker(1);
 
   private final Map<PeerId, RoundPace> paces = new HashMap<>();
-  private final PeerRoster roster =
-      new PeerRoster(
+  private final PeerMembership membership =
+      new PeerMembership(
           PeerLedger.ofOwnShards(PeerProgress.NONE, PeerLedger.HandOver.TO_NEIGHBOUR, this),
           new PeerPaces(
-              new SampleScheduler(
-                  Timing.SYNCHRONOUS,
+              Scheduler.ofPeers(
                   new LocalSteps.ByCost(1, 0.3),
-                  new OptimizerLimits(Double.NaN, Agreement.MOST_WEIGHT),
-                  1),
+                  BatchSize.INDIVISIBLE,
+                  new OptimizerLimits(Double.NaN, MOST_WEIGHT),
+                  0,
+                  OptionalInt.empty(),
+                  Integer.MAX_VALUE),
               true,
-              new PeerPaces.Limits(_ -> 8, Agreement.MOST_WEIGHT, 10_000, 1, false)),
+              new PeerPaces.Limits(_ -> 8, MOST_WEIGHT, 10_000, false)),
           false,
-          Integer.MAX_VALUE,
           GuardPlan.STANDARD,
           this);
   private long rounds;
@@ -46,14 +48,14 @@ final class PeerRosterTest implements PeerLedger.Workers, PeerRoster.Workers {
   private void join(int firstSlot, int count, boolean hasModel, double secondsPerStep) {
     List<PeerId> ids =
         IntStream.range(firstSlot, firstSlot + count).mapToObj(PeerId::worker).toList();
-    PeerRoster.Abilities abilities = new PeerRoster.Abilities(true, false, false);
-    ids.forEach(id -> roster.joined(id, abilities, secondsPerStep));
-    roster.enter(ids, _ -> hasModel, 0);
+    PeerMembership.Abilities abilities = new PeerMembership.Abilities(true, false, false);
+    ids.forEach(id -> membership.joined(id, abilities, secondsPerStep));
+    membership.enter(ids, _ -> hasModel, 0);
   }
 
   private void report(PeerId worker, double seconds) {
     RoundReport report = new RoundReport(1, 100, seconds, 1, 0);
-    roster.finished(
+    membership.finished(
         new Decision.Mixed(worker, report, rounds, neighboursHeard, 0, 1, 0), null, 2 * rounds);
   }
 

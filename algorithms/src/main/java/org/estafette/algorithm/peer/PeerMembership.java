@@ -1,39 +1,39 @@
 package org.estafette.algorithm.peer;
 
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.function.ToDoubleFunction;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.guard.Outliers;
-import org.estafette.algorithm.peer.PeerMember.Place;
+import org.estafette.algorithm.peer.KnownPeer.Place;
 import org.estafette.algorithm.scheduler.ExchangeTimes;
+import org.estafette.algorithm.scheduler.Link;
+import org.estafette.algorithm.scheduler.LinkPlan;
 import org.estafette.algorithm.scheduler.Sketcher;
+import org.estafette.algorithm.scheduler.Transfer;
+import org.estafette.algorithm.scheduler.Wait;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Precision;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides who takes part in a run without a server. A worker is left out of the graph if its
- * updates are unusable, or if it or its line is too slow for the scheduler's rounds. Its trial
- * steps and the probes of its line show when it can return.
+ * Keeps track of who takes part in a run without a server. A worker is left out of the graph if its
+ * updates are unusable, or if the {@link Roster} has it wait. Its trial steps and the probes of its
+ * line show when it can return.
  */
-public final class PeerRoster {
+public final class PeerMembership {
   /**
    * So many rounds in a row decide on NaN, which may be bad luck, and on the end of a quarantine.
    */
   private static final int IN_A_ROW = 3;
 
-  /** Carries the decisions out, and must not call the roster back. */
+  /** Carries the decisions out, and must not call back. */
   public interface Workers {
     /** Takes the worker out of the graph; see {@link CoordinatedPeer#leaveOut}. */
     void leaveOut(PeerId worker);
@@ -60,31 +60,20 @@ public final class PeerRoster {
   private final PeerLedger ledger;
   private final PeerPaces paces;
   private final boolean usesAll;
-  private final int places;
   private final GuardPlan guard;
   private final Outliers outliers = new Outliers(Sketcher.MOST_COORDINATES, 0);
   private final FlatVector direction = Precision.FLOAT64.zeros(Sketcher.MOST_COORDINATES);
   private final Workers workers;
-  private final Map<PeerId, PeerMember> members = new TreeMap<>();
+  private final Map<PeerId, KnownPeer> peers = new TreeMap<>();
 
-  /** The workers for which the graph has no place. */
-  private Set<PeerMember> surplus = Set.of();
-
-  /** The workers whose lines are too slow. */
-  private Set<PeerMember> far = Set.of();
+  /** By slot, so that a worker that joins anew has the probes of its line at once. */
+  private final Map<PeerId, Link> links = new HashMap<>();
 
   /**
    * @param usesAll whether no worker is too slow
-   * @param places the most workers that the graph mixes well
    */
-  public PeerRoster(
-      PeerLedger ledger,
-      PeerPaces paces,
-      boolean usesAll,
-      int places,
-      GuardPlan guard,
-      Workers workers) {
-    this.places = places;
+  public PeerMembership(
+      PeerLedger ledger, PeerPaces paces, boolean usesAll, GuardPlan guard, Workers workers) {
     this.guard = guard;
     this.ledger = ledger;
     this.paces = paces;
@@ -95,18 +84,18 @@ public final class PeerRoster {
   /** A worker has joined; the time of its step is NaN if it is unknown. */
   public void joined(PeerId worker, Abilities abilities, double secondsPerStep) {
     boolean mayWait = !usesAll && abilities.coordinated() && !abilities.ownData();
-    PeerMember member = new PeerMember(worker, abilities, mayWait);
-    member.times.set(secondsPerStep);
-    if (members.put(worker, member) != null) {
+    KnownPeer peer = new KnownPeer(worker, abilities, mayWait, link(worker));
+    peer.times.set(secondsPerStep);
+    if (peers.put(worker, peer) != null) {
       paces.changeSoon();
     }
   }
 
   /** Says into how many parts a worker that has joined can divide a batch. */
   public void parts(PeerId worker, int parts) {
-    PeerMember member = members.get(worker);
-    if (member != null) {
-      member.parts = parts;
+    KnownPeer peer = peers.get(worker);
+    if (peer != null) {
+      peer.parts = parts;
     }
   }
 
@@ -116,7 +105,7 @@ public final class PeerRoster {
    * @param hasModel false for a worker that fetches the model from a neighbour
    */
   public void enter(List<PeerId> joined, Predicate<PeerId> hasModel, double at) {
-    ledger.joined(joined.stream().map(members::get).toList(), hasModel, at);
+    ledger.joined(joined.stream().map(peers::get).toList(), hasModel, at);
   }
 
   /**
@@ -125,18 +114,18 @@ public final class PeerRoster {
    */
   public void start(double at) {
     review();
-    List<PeerMember> staying = those(member -> member.place == Place.IN && !mustWait(member));
+    List<KnownPeer> staying = those(peer -> peer.place == Place.IN && paces.review(peer) == null);
     if (paces.knowsSpeeds(staying)) {
       paces.change(staying, workers::pace);
     }
-    enter(List.copyOf(members.keySet()), _ -> true, at);
-    members.values().forEach(member -> leaveOutIfSlow(member, at));
+    enter(List.copyOf(peers.keySet()), _ -> true, at);
+    peers.values().forEach(peer -> leaveOutIfSlow(peer, at));
   }
 
   /** A worker is gone, so slower ones may be needed. */
   public void left(PeerId worker, boolean orderly, double at) {
     ledger.left(worker, orderly, at);
-    if (members.remove(worker) != null) {
+    if (peers.remove(worker) != null) {
       paces.changeSoon();
     }
     outliers.gone(worker.slot());
@@ -145,51 +134,47 @@ public final class PeerRoster {
 
   /** Hands a round to {@link PeerLedger#finished}, unless it has cost its worker its place. */
   public boolean finished(Decision.Mixed round, @Nullable RoundReceipt receipt, double at) {
-    PeerMember member = members.get(round.worker());
-    if (member == null || !ledger.has(member.id)) {
+    KnownPeer peer = peers.get(round.worker());
+    if (peer == null || !ledger.has(peer.id)) {
       return false;
     }
     Refusal fault = receipt == null ? null : receipt.fault();
-    member.inARow = fault == null ? 0 : member.inARow + 1;
-    if (fault != null && quarantines(round, member, fault, at)) {
+    peer.inARow = fault == null ? 0 : peer.inARow + 1;
+    if (fault != null && quarantines(round, peer, fault, at)) {
       return false;
     }
     double share = receipt == null ? 1 : receipt.share();
-    if (ledger.isNewcomer(member.id)) {
+    if (ledger.isNewcomer(peer.id)) {
       // Once a round counts, the others would have to wait for it.
-      member.times.set(round.report().secondsPerStep() / share);
+      peer.times.set(round.report().secondsPerStep() / share);
       review();
-      leaveOutIfSlow(member, at);
+      leaveOutIfSlow(peer, at);
     }
     if (!ledger.finished(round, receipt, at)) {
       return false;
     }
     workers.decided(round);
     if (receipt != null && fault == null) {
-      paces.sketched(member, receipt.sketch());
-      compare(member.id, receipt.sketch());
+      paces.sketched(peer, receipt.sketch());
+      compare(peer.id, receipt.sketch());
     }
-    member.transfer = receipt == null ? null : receipt.transfer();
-    paces.finished(member, round.report(), share, at);
-    List<PeerMember> heard = those(m -> m.place == Place.IN && m.rounds > 0);
+    peer.transfer = receipt == null ? null : receipt.transfer();
+    paces.finished(peer, round.report(), share, at);
+    List<KnownPeer> heard = those(p -> p.place == Place.IN && p.rounds > 0);
     if (paces.isDue(heard, ledger.size(), round.fresh() == 0)) {
       review();
       // The averages lack those who are not heard yet, so they must have no share in the weights.
       paces.change(heard, workers::pace);
     }
-    leaveOutIfSlow(member, at);
+    leaveOutIfSlow(peer, at);
     if (receipt != null) { // It may have been the first to get a slow neighbour's last round.
-      those(m -> receipt.averaged().containsKey(m.id.slot())).forEach(m -> leaveOutIfSlow(m, at));
+      those(p -> receipt.averaged().containsKey(p.id.slot())).forEach(p -> leaveOutIfSlow(p, at));
     }
     return true;
   }
 
-  private List<PeerMember> those(Predicate<PeerMember> condition) {
-    return members.values().stream().filter(condition).toList();
-  }
-
-  private boolean mustWait(PeerMember member) {
-    return paces.isTooSlow(member) || surplus.contains(member) || far.contains(member);
+  private List<KnownPeer> those(Predicate<KnownPeer> condition) {
+    return peers.values().stream().filter(condition).toList();
   }
 
   /** A worker that opposes the others is only named, as by a server: its data may just differ. */
@@ -206,7 +191,7 @@ public final class PeerRoster {
     }
   }
 
-  private boolean quarantines(Decision.Mixed round, PeerMember member, Refusal fault, double at) {
+  private boolean quarantines(Decision.Mixed round, KnownPeer peer, Refusal fault, double at) {
     PeerId worker = round.worker();
     boolean diverged = fault == Refusal.DIVERGED;
     String detail =
@@ -219,103 +204,101 @@ public final class PeerRoster {
           new Decision.Refused(new Header(0, worker, 0, 0, 0, 0, round.round()), fault, detail));
     }
     boolean othersPass =
-        members.values().stream().anyMatch(m -> m.place == Place.IN && m.inARow == 0);
+        peers.values().stream().anyMatch(p -> p.place == Place.IN && p.inARow == 0);
     if (guard.refusals() == 0
         || !othersPass
-        || (diverged && member.inARow < IN_A_ROW)
+        || (diverged && peer.inARow < IN_A_ROW)
         || !ledger.hasHolderBesides(List.of(worker))) {
       return false;
     }
-    workers.decided(new Decision.Quarantined(worker, member.inARow, fault, detail));
-    leaveOut(member, Place.QUARANTINED, at);
+    workers.decided(new Decision.Quarantined(worker, peer.inARow, fault, detail));
+    leaveOut(peer, Place.QUARANTINED, at);
     review();
     return true;
   }
 
-  private void leaveOutIfSlow(PeerMember member, double at) {
-    if (member.place == Place.IN
-        && member.mayWait
-        && mustWait(member)
-        && ledger.canSpare(member.id)) {
-      leaveOut(member, Place.SLOW, at);
+  private void leaveOutIfSlow(KnownPeer peer, double at) {
+    Wait wait = peer.place == Place.IN && peer.mayWait() ? paces.review(peer) : null;
+    if (wait != null && ledger.canSpare(peer.id)) {
+      peer.wait = wait;
+      leaveOut(peer, Place.SLOW, at);
     }
   }
 
-  private void leaveOut(PeerMember member, Place place, double at) {
-    member.place = place;
-    member.inARow = 0;
+  private void leaveOut(KnownPeer peer, Place place, double at) {
+    peer.place = place;
+    peer.inARow = 0;
     paces.changeSoon();
-    outliers.gone(member.id.slot());
-    workers.leaveOut(member.id);
-    ledger.left(member.id, true, at);
+    outliers.gone(peer.id.slot());
+    workers.leaveOut(peer.id);
+    ledger.left(peer.id, true, at);
   }
 
   /** A worker that is left out has taken a trial step. */
   public void tried(PeerId worker, double secondsPerStep, boolean sound) {
-    PeerMember member = members.get(worker);
-    if (member == null || member.place == Place.IN) {
+    KnownPeer peer = peers.get(worker);
+    if (peer == null || peer.place == Place.IN) {
       return;
     }
-    member.times.set(secondsPerStep);
-    member.inARow = sound ? member.inARow + 1 : 0;
-    if (member.place == Place.QUARANTINED && member.inARow >= IN_A_ROW) {
+    peer.times.set(secondsPerStep);
+    peer.inARow = sound ? peer.inARow + 1 : 0;
+    if (peer.place == Place.QUARANTINED && peer.inARow >= IN_A_ROW) {
       workers.decided(new Decision.Released(worker, IN_A_ROW, ""));
-      callBack(member);
+      callBack(peer);
     }
     review();
   }
 
   /** The coordinator has measured the line between a worker and itself. */
   public void probed(PeerId worker, double bytesPerSecond) {
-    paces.lines.probed(worker, bytesPerSecond);
+    link(worker).times.probed(bytesPerSecond);
   }
 
-  /** What the workers' exchanges take, or would take. */
+  private Link link(PeerId worker) {
+    return links.computeIfAbsent(worker, _ -> paces.roster.newLink());
+  }
+
+  /** What the workers' exchanges take, or would take if their lines did not keep them out. */
   public ExchangeTimes exchangeTimes() {
-    return paces.exchangeTimes(those(member -> member.place == Place.IN), far);
+    Map<PeerId, Transfer> times = new TreeMap<>();
+    boolean exchanges = those(peer -> peer.place == Place.IN).size() > 1;
+    for (KnownPeer peer : peers.values()) {
+      Wait wait = paces.review(peer);
+      LinkPlan link = paces.roster.link(peer);
+      if (wait != null && wait.exchange() != null) {
+        times.put(peer.id, wait.exchange());
+      } else if (exchanges && peer.place == Place.IN && link != null) {
+        times.put(peer.id, new Transfer(link.bits(), link.seconds()));
+      }
+    }
+    return new ExchangeTimes(paces.roster.plan().fastestStep(), times);
   }
 
   /** Plans anew, and calls those back that the plan has use for. */
   private void review() {
-    // A fast worker whose updates are unusable must not displace the sound ones.
-    List<PeerMember> sound =
-        those(m -> m.place == Place.CALLED_BACK || (m.place == Place.IN && m.inARow == 0));
-    List<PeerMember> slow = those(m -> m.place == Place.SLOW);
-    List<PeerMember> usable = Stream.concat(sound.stream(), slow.stream()).toList();
-    ToDoubleFunction<PeerMember> merit = member -> member.speed() / PeerPaces.margin(member);
-    surplus =
-        usable.stream()
-            .filter(member -> member.speed() > 0)
-            .sorted(Comparator.comparingDouble(merit).reversed())
-            .skip(places)
-            .collect(Collectors.toSet());
-    List<PeerMember> placed = usable.stream().filter(member -> !surplus.contains(member)).toList();
-    far = paces.tooFar(placed);
-    paces.replan(placed, far);
-    slow.stream().filter(member -> !mustWait(member)).forEach(this::callBack);
+    paces.replan(peers.values());
+    for (KnownPeer peer : those(p -> p.place == Place.SLOW)) {
+      peer.wait = paces.review(peer);
+      if (peer.wait == null) {
+        callBack(peer);
+      }
+    }
   }
 
-  private void callBack(PeerMember member) {
-    member.place = Place.CALLED_BACK;
-    workers.callBack(member.id);
+  private void callBack(KnownPeer peer) {
+    peer.place = Place.CALLED_BACK;
+    workers.callBack(peer.id);
   }
 
   /** Whether the worker is in the run, but not in the graph. */
   public boolean isLeftOut(PeerId worker) {
-    PeerMember member = members.get(worker);
-    return member != null && member.place != Place.IN;
+    KnownPeer peer = peers.get(worker);
+    return peer != null && peer.place != Place.IN;
   }
 
   /** Why the worker is too slow to take part, and what would help; otherwise empty. */
   public String whyUnused(PeerId worker) {
-    PeerMember member = members.get(worker);
-    if (member == null || member.place != Place.SLOW) {
-      return "";
-    }
-    return surplus.contains(member)
-        ? "the run's graph was chosen for a few workers, and takes only the "
-            + places
-            + " fastest; start it with --job, or with --nodes-only and the number of --workers"
-        : far.contains(member) ? paces.lines.why(member) : paces.whyTooSlow(member);
+    KnownPeer peer = peers.get(worker);
+    return peer == null || peer.wait == null ? "" : peer.wait.reason();
   }
 }

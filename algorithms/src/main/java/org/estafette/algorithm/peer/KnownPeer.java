@@ -1,12 +1,15 @@
 package org.estafette.algorithm.peer;
 
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.scheduler.Link;
 import org.estafette.algorithm.scheduler.StepTimes;
+import org.estafette.algorithm.scheduler.TimedWorker;
 import org.estafette.algorithm.scheduler.Transfer;
+import org.estafette.algorithm.scheduler.Wait;
 import org.jspecify.annotations.Nullable;
 
-/** What the coordinator knows of one worker. A worker that joins anew is a new member. */
-final class PeerMember {
+/** What the coordinator knows of one worker. It begins anew when the worker joins again. */
+final class KnownPeer implements TimedWorker {
   enum Place {
     IN,
     SLOW,
@@ -15,13 +18,16 @@ final class PeerMember {
   }
 
   final PeerId id;
-  final PeerRoster.Abilities abilities;
+  final PeerMembership.Abilities abilities;
 
-  /** Whether the others can take its samples. */
-  final boolean mayWait;
+  private final boolean mayWait;
+  private final Link link;
 
   final StepTimes times = new StepTimes();
   Place place = Place.IN;
+
+  /** Why it is too slow; null unless that is its place. */
+  @Nullable Wait wait;
 
   /** The most parts into which it can divide a batch. A script tells that only after joining. */
   int parts;
@@ -43,7 +49,8 @@ final class PeerMember {
   /** Null until it has been given one. */
   @Nullable RoundPace pace;
 
-  PeerMember(PeerId id, PeerRoster.Abilities abilities, boolean mayWait) {
+  KnownPeer(PeerId id, PeerMembership.Abilities abilities, boolean mayWait, Link link) {
+    this.link = link;
     this.id = id;
     this.abilities = abilities;
     this.mayWait = mayWait;
@@ -54,8 +61,39 @@ final class PeerMember {
     return parts > 1;
   }
 
-  /** The whole batches that it trains in a second; NaN if that is unknown. */
-  double speed() {
-    return 1 / times.step();
+  @Override
+  public StepTimes steps() {
+    return times;
+  }
+
+  @Override
+  public Link link() {
+    return link;
+  }
+
+  @Override
+  public long rounds() {
+    return rounds;
+  }
+
+  @Override
+  public int parts() {
+    return parts;
+  }
+
+  @Override
+  public boolean mayWait() {
+    return mayWait;
+  }
+
+  /** A fast worker whose updates are unusable must not displace the sound ones. */
+  @Override
+  public boolean usable() {
+    return place == Place.IN ? inARow == 0 : place != Place.QUARANTINED;
+  }
+
+  @Override
+  public @Nullable Wait setAside() {
+    return wait;
   }
 }

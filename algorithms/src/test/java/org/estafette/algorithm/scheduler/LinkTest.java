@@ -6,32 +6,40 @@ import static org.assertj.core.api.Assertions.within;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalInt;
+import org.estafette.algorithm.pace.BatchSize;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Four equal machines, whose step takes a second, exchange in the bits that were planned last. */
-final class LinkChoiceTest {
-  private static final List<Pace> PACES = Collections.nCopies(4, new Pace(1, 0, 1, 0, true, true));
+final class LinkTest {
+  private final List<FakeWorker> peers = Collections.nCopies(4, new FakeWorker(1));
 
-  private SampleScheduler scheduler = scheduler(LinkChoice.free());
+  private Roster roster = roster(OptionalInt.empty());
   private long steps = 1000;
   private double bits = Transfer.FIRST_BITS;
 
-  private static SampleScheduler scheduler(LinkChoice links) {
-    return new SampleScheduler(
-        Timing.SYNCHRONOUS, new LocalSteps.ByCost(1, 0.3), new OptimizerLimits(1, 8), 1, links);
+  private static Roster roster(OptionalInt bits) {
+    return Scheduler.ofPeers(
+            new LocalSteps.ByCost(1, 0.3),
+            BatchSize.INDIVISIBLE,
+            new OptimizerLimits(1, 8),
+            0,
+            bits,
+            4)
+        .roster();
   }
 
   /** The plan after some rounds over a link on which float32 takes {@code cost} seconds. */
   private LinkPlan after(int rounds, double cost, double latency) {
     for (int round = 0; round < rounds; round++) {
-      scheduler.exchanged(new Transfer(bits, latency + cost * bits / Float.SIZE));
-      scheduler.replan(() -> PACES, PACES.size() * steps);
-      bits = Objects.requireNonNull(scheduler.link()).bits();
+      roster.exchanged(peers, 0, new Transfer(bits, latency + cost * bits / Float.SIZE));
+      roster.replan(peers, peers.size() * steps, 0);
+      bits = Objects.requireNonNull(roster.link(peers.getFirst())).bits();
     }
-    return Objects.requireNonNull(scheduler.link());
+    return Objects.requireNonNull(roster.link(peers.getFirst()));
   }
 
   @ParameterizedTest
@@ -50,7 +58,7 @@ final class LinkChoiceTest {
     LinkPlan plan = after(6, cost, 0);
     assertThat(plan.bits()).isEqualTo(expected);
     assertThat(plan.overlaps()).isEqualTo(overlaps);
-    assertThat(scheduler.plan().steps()).isEqualTo(round);
+    assertThat(roster.plan().steps()).isEqualTo(round);
   }
 
   @Test
@@ -85,12 +93,12 @@ final class LinkChoiceTest {
   void aShortRunShouldStillHaveSeveralRounds() {
     steps = 80;
     after(6, 2400, 0);
-    assertThat(scheduler.plan().steps()).isEqualTo(10);
+    assertThat(roster.plan().steps()).isEqualTo(10);
   }
 
   @Test
   void theUsersBitsShouldStay() {
-    scheduler = scheduler(LinkChoice.withBits(8));
+    roster = roster(OptionalInt.of(8));
     bits = 8;
     LinkPlan plan = after(6, 240, 0);
     assertThat(plan.bits()).isEqualTo(8);
@@ -99,10 +107,10 @@ final class LinkChoiceTest {
 
   @Test
   void impossibleTimesShouldBeIgnored() {
-    scheduler.exchanged(new Transfer(0, 1));
-    scheduler.exchanged(new Transfer(2, Double.NaN));
-    scheduler.replan(() -> PACES, 1000);
-    assertThat(scheduler.link()).isNull();
+    roster.exchanged(peers, 0, new Transfer(0, 1));
+    roster.exchanged(peers, 0, new Transfer(2, Double.NaN));
+    roster.replan(peers, 1000, 0);
+    assertThat(roster.link(peers.getFirst())).isNull();
   }
 
   @Test

@@ -1,0 +1,198 @@
+package org.estafette.algorithm.scheduler;
+
+/**
+ * The numbers in the rules of a default run, each with its unit and its evidence. A step is one of
+ * the fastest worker, unless it says otherwise.
+ *
+ * <p>Two percentages are the loss of speedup without the rule, for GPTs of 22,000 and 68,000
+ * parameters, in the simulation that lost most. docs/results-research.md has the method. A number
+ * "for real machines" meets pauses and cold starts, which simulations lack, so only a test shows
+ * what it does. The former rules use those that are marked "frozen" too.
+ */
+public final class Constants {
+  private Constants() {}
+
+  // What a step and an exchange cost.
+
+  /**
+   * Steps that a worker's earlier rounds count as, in the mean of its step. An estimate; frozen.
+   */
+  static final double REMEMBERED_STEPS = 4;
+
+  /** Exchanges of which the median counts, since one may be a pause. Five changed no decision. */
+  static final int REMEMBERED_EXCHANGES = 3;
+
+  /**
+   * The factor by which chance makes a measured time differ from the usual one. If the luckiest of
+   * 32 equal peers sets the standard instead, they lose 64 and 55 %. Frozen.
+   */
+  public static final double CHANCE = 1.25;
+
+  /** A step that changes by a larger factor replaces the mean. For real machines; frozen. */
+  static final double USUAL_FACTOR = 3;
+
+  /** The share of its time by which a step must be predictable in a common round: 5 and 8 %. */
+  static final double PUNCTUAL = 0.125;
+
+  /** The harmless error in the share of a step that a smaller batch does not save: 14 and 5 %. */
+  static final double ROUGHLY = 0.2;
+
+  /** What is left of that share after a whole batch, so that errors pass. For real machines. */
+  static final double FADING = 0.98;
+
+  /** Seconds for which a step may only have waited for a core. For real machines; frozen. */
+  static final double BRIEF_STEP = 0.1;
+
+  /** The same for the exchange of peers, which needs a core on each machine. For real machines. */
+  static final double BRIEF_EXCHANGE = 2;
+
+  /** Seconds that anything may take while its code is compiled. For real machines; frozen. */
+  static final double COLD_SECONDS = 4;
+
+  /** The rounds until a worker is warm, or else slow or dead. For real machines; frozen. */
+  static final int COLD_ROUNDS = 3;
+
+  // What a worker does next.
+
+  /**
+   * Steps for which workers rather wait than take another step or train on a stale model. Eight
+   * equal workers lose 41 and 41 % without it, and four lose 19 and 19 % if they wait for 0.6
+   * steps.
+   */
+  public static final double SLACK = 0.25;
+
+  /**
+   * A sample's worth falls with this power of the round's steps, so by 11 % if they double. Small
+   * GPTs lost 7 to 12 % with Muon, and less with AdamW. Without it: 28 and 38 %.
+   */
+  static final double COST_OF_LENGTH = 1.0 / 6;
+
+  /**
+   * Workers at which the gain of long rounds levels off, because their updates repeat each other
+   * (arXiv 1812.06162): 10 and 10 %.
+   */
+  static final double CRITICAL_CROWD = 6;
+
+  /** The worth of a sample that misses its round, where a fresh one has 1. An estimate. */
+  static final double WORTH_IF_LATE = 0.5;
+
+  /** The factor by which another length of round must beat the present one: 7 and 5 %. */
+  static final double INERTIA = 1.05;
+
+  /** Steps of the longest round, and of the slowest step that is still of use. An estimate. */
+  static final int MOST_STEPS = 10;
+
+  /** Steps of the longest round for the sake of a worker that must take part. An estimate. */
+  static final int MOST_STEPS_FOR_ALL = 100;
+
+  /** Rounds that every worker gets in a run, or it only uses up samples. An estimate. */
+  public static final int FEWEST_ROUNDS = 8;
+
+  /** If a smaller batch leaves a larger share of a step, the crowd shares no batch. An estimate. */
+  static final double MOST_FIXED_SHARE = 0.5;
+
+  /** Exchanges that a lone worker's round lasts even if it is cut: 2 / 0.3, rounded up. Frozen. */
+  public static final double EXCHANGES_OF_A_CUT_ROUND = 7;
+
+  // How many bits it sends.
+
+  /** Steps of the run in which the limits of links were measured; see {@link RoundPlan#scaled}. */
+  static final double USUAL_RUN = 1000;
+
+  /** Steps that the bytes of an exchange may take in float32. An estimate. */
+  static final double PLAIN_STEPS = 0.1;
+
+  /** The same with 8, 4 or 2 bits, from runs of a small GPT. */
+  static final double COMPRESSED_STEPS = 1.5;
+
+  /** The same with one bit, beyond which fragments travel. With 1.5 steps: 9 and 6 %. */
+  static final double ONE_BIT_STEPS = 3;
+
+  /**
+   * Exchanges within which giving up more bits shows them to be a mistake, and the factor on the
+   * pause until the next try. For real machines, whose lines let short bursts through.
+   */
+  static final int BRIEF_RISE = 8;
+
+  /** Seconds that a second of overlapped exchange costs in stale gradients. An estimate; frozen. */
+  public static final double COST_OF_HIDDEN = 0.25;
+
+  /**
+   * Rounds after which a worker may jump to the others' fragment again, so that it sends all of
+   * them. Without jumps: 12 and 4 %.
+   */
+  public static final int ROUNDS_BETWEEN_JUMPS = 8;
+
+  /**
+   * The share of its own updates in flight from which an overlapping peer goes on. The rest is
+   * noise, which the others cancel: 9 and 2 % in the worst case, and 3 and 4 % on average.
+   */
+  public static final double STEP_AHEAD = 0.8;
+
+  // Who waits.
+
+  /** Steps of the longest exchange that still helps. With 10, peers lose 78 and 32 %. */
+  static final double MOST_EXCHANGE_STEPS = 8;
+
+  /** The factor by which a time must beat its limit to undo a decision: 6 and 1 %. */
+  static final double MARGIN = 1.2;
+
+  /** The same for a peer's link, as all wait for the model that it fetches: 68 and 94 %. */
+  static final double SHARED_MARGIN = 2;
+
+  /** Its own steps that a worker waits between trials, to take below 1 % of all steps. Frozen. */
+  public static final double STEPS_BETWEEN_TRIALS = 10;
+
+  /** Seconds that a wait may be due to a cold start or the end. For real machines; frozen. */
+  public static final double NOTABLE_SECONDS = 30;
+
+  /** Seconds of grace before a late round is repeated. For real machines; frozen. */
+  public static final double PATIENCE = 5;
+
+  // How much an update counts.
+
+  /**
+   * Steps that a step or a round may be late without being stale. If late rounds keep their weight,
+   * a short run with four workers that hang loses 33 and 12 %.
+   */
+  static final double FRESH_STEPS = 4;
+
+  /**
+   * The factor by which a first round may be late, since it begins with a download: 2 and 4 %. It
+   * also keeps a silent worker from raising the rate of a fine-tune.
+   */
+  static final double FIRST_DELAY = 2;
+
+  /** The speed of a worker that has yet to prove useful, where the fastest has 1. As above. */
+  static final double UNKNOWN_PACE = 0.125;
+
+  /**
+   * The most that all updates in flight weigh together, since a lower agreement cannot be measured.
+   * With 1, which is a plain mean: 54 and 34 %. Frozen.
+   */
+  public static final double MOST_WEIGHT = 8;
+
+  /** The fewest cosines of which the agreement is the mean. An estimate. */
+  static final int LEAST_COSINES = 16;
+
+  /**
+   * Times √(tokens of a round / rounds of the run), this is about the best rate for steps like
+   * Adam's. The roots are those of arXiv 2205.10287. Without an outer rate: 9 and 34 %.
+   */
+  static final double RATE_OF_NOISE = 0.03;
+
+  /** Tokens of the smallest step for which the default learning rates are meant: 8 and 5 %. */
+  static final double USUAL_STEP_TOKENS = 256;
+
+  /** The least outer rate, which long runs reach: 12 and 7 %. */
+  static final double LEAST_OUTER_RATE = 1 / 3.0;
+
+  /** Steps of a round from which outer momentum gains more than it overshoots: 8 and 11 %. */
+  static final double LONG_ROUND = 4;
+
+  /** That momentum in a large crowd, from runs of a small GPT. */
+  static final double MOMENTUM = 0.7;
+
+  /** The share of the weights that others must have, or the mean is too noisy: 9 and 4 %. */
+  static final double LEAST_OTHERS = 0.6;
+}

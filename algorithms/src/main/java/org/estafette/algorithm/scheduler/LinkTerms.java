@@ -1,0 +1,59 @@
+package org.estafette.algorithm.scheduler;
+
+import static org.estafette.algorithm.scheduler.Constants.COST_OF_HIDDEN;
+
+import org.estafette.algorithm.pace.LocalSteps;
+
+/**
+ * What a server's run has settled about the cost of its links.
+ *
+ * @param overlapAbove exchanges that take more than this share of a round are overlapped; 0 for
+ *     always, infinite for never
+ * @param batches of the whole run
+ * @param parameters that a worker copies from and to its device in each round
+ */
+public record LinkTerms(
+    LocalSteps schedule,
+    double overlapAbove,
+    boolean synchronous,
+    long batches,
+    long parameters,
+    ScheduledWorkers all) {
+
+  /** A lone worker with long rounds has little to hide. */
+  public boolean mayOverlap() {
+    return synchronous || !(all.count() == 1 && schedule.longRoundsAlone());
+  }
+
+  /** The seconds of an exchange that ask for rounds as long as a worker's copies do. */
+  public double costOfCopies() {
+    CopyCost copies = new CopyCost(parameters);
+    return all.count() == 1 && !schedule.longRoundsAlone()
+        ? copies.alone()
+        : copies.amongSeveral(batches / all.fastestSpeed());
+  }
+
+  /** What an overlapped exchange of so many seconds is worth. */
+  public double costOfHidden(double seconds) {
+    return Math.max(COST_OF_HIDDEN * seconds, costOfCopies());
+  }
+
+  /** The seconds that an overlapped round must last for the sake of a worker's copies. */
+  public double shortestOverlap() {
+    return costOfCopies() / CopyCost.USUAL_SHARE;
+  }
+
+  /**
+   * The seconds that an exchange adds to a round. Until a link is measured, the copies alone spare
+   * a fast worker more rounds of one step.
+   */
+  public double overhead(ScheduledWorker worker, double measured) {
+    double copies = new CopyCost(parameters).seconds();
+    return measured == 0
+            && !worker.predictable()
+            && Double.isFinite(overlapAbove)
+            && copies > worker.steps().step()
+        ? copies
+        : measured;
+  }
+}

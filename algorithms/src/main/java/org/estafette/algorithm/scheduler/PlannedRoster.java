@@ -1,0 +1,254 @@
+package org.estafette.algorithm.scheduler;
+
+import static org.estafette.algorithm.scheduler.Constants.MARGIN;
+import static org.estafette.algorithm.scheduler.Constants.MOST_FIXED_SHARE;
+import static org.estafette.algorithm.scheduler.Constants.SLACK;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.estafette.algorithm.PushFormat;
+import org.estafette.algorithm.RoundReport;
+import org.estafette.algorithm.pace.BatchSize;
+import org.estafette.algorithm.pace.LocalSteps;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The roster of new runs. It gives each worker the samples that fit into a round of the {@link
+ * RoundLength}, and has those wait that would do the run more harm than good.
+ */
+final class PlannedRoster extends Roster {
+  /** Of equally fast workers, one that is training comes first, because it has the model. */
+  static final Comparator<TimedWorker> BY_MERIT =
+      Comparator.comparingDouble(worker -> worker.speed() / marginOf(worker));
+
+  /** False if the user has chosen the steps of a round. */
+  private final boolean choosesWork;
+
+  private final int parts;
+
+  /**
+   * Below 1 if the crowd shares one batch, of which the fastest worker takes at least this much.
+   */
+  private final double leastShare;
+
+  private final RoundLength length;
+  private final Links links;
+  private final int places;
+
+  /** The workers that wait whatever their own pace is. */
+  private final Map<TimedWorker, Wait> excluded = new HashMap<>();
+
+  /**
+   * @param schedule gives the fewest steps for a link, or all steps unless it is by cost
+   * @param places the most workers that take part
+   */
+  PlannedRoster(Timing timing, LocalSteps schedule, BatchSize batch, Links links, int places) {
+    super(schedule);
+    this.choosesWork = schedule instanceof LocalSteps.ByCost;
+    this.parts = batch.samples();
+    this.leastShare = batch.leastShare();
+    this.length = new RoundLength(choosesWork ? timing : Timing.FREE, schedule);
+    this.links = links;
+    this.places = places;
+  }
+
+  @Override
+  public Link newLink() {
+    return new Link(new LinkTimes());
+  }
+
+  @Override
+  public void stepped(TimedWorker worker, RoundReport report, double share, double overhead) {
+    LinkPlan link = link(worker);
+    worker.steps().record(report, share, overhead - (link == null ? 0 : link.seconds()));
+  }
+
+  @Override
+  public void exchanged(
+      List<? extends TimedWorker> peers, double overhead, @Nullable Transfer quickest) {
+    links.exchanged(peers, overhead, quickest);
+  }
+
+  @Override
+  protected Pace pace(TimedWorker worker, double leastStep) {
+    int most = Math.min(parts, worker.parts());
+    return links.over(
+        worker, worker.steps().pace(most, worker.mayWait(), worker.rounds(), leastStep));
+  }
+
+  @Override
+  protected double margin(TimedWorker worker) {
+    return marginOf(worker);
+  }
+
+  /** A worker that is only just fast enough would come and go, so it must be faster to return. */
+  static double marginOf(TimedWorker worker) {
+    return worker.setAside() != null ? MARGIN : 1;
+  }
+
+  @Override
+  public void replan(Collection<? extends TimedWorker> workers, long batches, double now) {
+    excluded.clear();
+    List<? extends TimedWorker> placed = place(workers, now);
+    excluded.putAll(
+        links.holdingUp(
+            placed, () -> RoundPlan.free(placed.stream().map(this::pace).toList(), batches), now));
+    double share =
+        choosesWork && leastShare < 1 ? shareOfFastest(paces(placed, 1, now), batches) : 1;
+    long smaller = (long) (batches / share);
+    links.replan(workers, RoundPlan.free(paces(placed, share, now), smaller));
+    plan = length.plan(paces(placed, share, now), smaller, plan).withShare(share);
+  }
+
+  /** The usable workers for which the run has a place. The others are excluded. */
+  private List<? extends TimedWorker> place(Collection<? extends TimedWorker> workers, double now) {
+    List<? extends TimedWorker> usable = workers.stream().filter(TimedWorker::usable).toList();
+    if (usable.size() <= places) {
+      return usable;
+    }
+    usable.stream()
+        .filter(worker -> worker.speed() > 0)
+        .sorted(BY_MERIT.reversed())
+        .skip(places)
+        .forEach(worker -> excluded.put(worker, Wait.noPlace(now, places)));
+    return usable.stream().filter(worker -> !excluded.containsKey(worker)).toList();
+  }
+
+  /** Their paces on that share of a batch. The plan must not count on those that are excluded. */
+  private List<Pace> paces(List<? extends TimedWorker> workers, double share, double now) {
+    return workers.stream()
+        .map(w -> excluded.containsKey(w) ? pace(w).withStep(Double.NaN) : paceToPlan(w, now))
+        .map(pace -> pace.withBatch(share))
+        .toList();
+  }
+
+  @Override
+  public @Nullable Wait review(TimedWorker worker, double now) {
+    Wait known = excluded.get(worker);
+    return known != null ? known : super.review(worker, now);
+  }
+
+  /**
+   * The part of the shared batch that the fastest worker takes, in whole samples. The crowd's batch
+   * falls as the crowd grows, because the first updates agree so much that only shorter steps gain
+   * time.
+   */
+  private double shareOfFastest(List<Pace> paces, long batches) {
+    RoundPlan free = RoundPlan.free(paces, batches);
+    List<Pace> useful = paces.stream().filter(pace -> pace.known() && !free.waits(pace)).toList();
+    Pace fastest = useful.stream().min(Comparator.comparingDouble(Pace::step)).orElse(null);
+    if (fastest == null || fastest.fixedShare() > MOST_FIXED_SHARE) {
+      return 1;
+    }
+    double together =
+        paces.stream()
+            .filter(pace -> !pace.known() || !free.waits(pace))
+            .mapToDouble(pace -> help(pace, fastest))
+            .sum();
+    double parts = fastest.parts();
+    return Math.max(1, Math.round(Math.max(leastShare, 1 / (together * together)) * parts)) / parts;
+  }
+
+  /**
+   * What a worker adds to the shared batch, where the fastest adds 1. A slower one brings fewer
+   * samples, and each of them also counts less. One whose first round is out gets the benefit of
+   * the doubt, for as long as it may still turn out to be fast.
+   */
+  private static double help(Pace pace, Pace fastest) {
+    double step = pace.known() ? pace.step() : Math.max(pace.leastStep(), fastest.step());
+    return Math.pow(fastest.step() / step, 2);
+  }
+
+  @Override
+  public @Nullable Work sharedWork(Pace worker, double seconds) {
+    if (!plan.includes(worker)) {
+      return null;
+    }
+    Pace pace = worker.withBatch(plan.share());
+    double training = seconds - pace.exchange();
+    if (plan.timing() != Timing.SYNCHRONOUS) {
+      Work work = pace.fit(training);
+      return work == null ? null : inWholeBatches(work, pace, worker);
+    }
+    // A worker that holds up the round must not make the others' work longer than planned.
+    boolean heldUp = training > (plan.steps() + 1) * plan.fastestStep();
+    Work work = pace.fit(heldUp ? plan.steps() * plan.fastestStep() : training);
+    return inWholeBatches(work == null ? pace.smallest() : work, pace, worker);
+  }
+
+  @Override
+  protected Work ownWork(Pace worker, LocalSteps.Situation situation) {
+    double least = choosesWork && leastShare < 1 ? worker.roundUp(leastShare) : 0;
+    if (least > 0 && !worker.known() && plan.machines() > 1) {
+      // A whole batch would keep a slow newcomer busy for a good part of a short run.
+      return new Work(1, least);
+    }
+    Pace pace = worker.withBatch(plan.share());
+    double fastest = situation.fastestSpeed() / plan.share();
+    double speed = situation.speed() * worker.parts() / pace.parts();
+    Work work = Work.whole(schedule.steps(withSpeeds(situation, speed, fastest)));
+    if (choosesWork && work.steps() == 1 && pace.parts() > 1 && pace.known() && fastest > 0) {
+      // The batch is cut if one step would outlast the fastest worker's round over the same link.
+      int ofFastest = schedule.steps(withSpeeds(situation, fastest, fastest));
+      Work cut = pace.fit(Math.min(pace.step(), (ofFastest + SLACK) / fastest));
+      work = cut == null ? pace.smallest() : cut;
+    }
+    work = inWholeBatches(work, pace, worker);
+    return new Work(work.steps(), Math.max(least, work.share()));
+  }
+
+  /** Counts work on the smaller batches of {@code usual} in those of the worker. */
+  private static Work inWholeBatches(Work work, Pace usual, Pace worker) {
+    return new Work(work.steps(), work.share() * usual.parts() / worker.parts());
+  }
+
+  private static LocalSteps.Situation withSpeeds(
+      LocalSteps.Situation now, double speed, double fastest) {
+    return new LocalSteps.Situation(
+        speed,
+        fastest,
+        now.slowestAwaited(),
+        now.done(),
+        now.exchange(),
+        now.share(),
+        now.rate(),
+        now.left());
+  }
+
+  @Override
+  public PaceRules paceRules() {
+    return new SteadyPaces();
+  }
+
+  @Override
+  public @Nullable LinkPlan link(TimedWorker worker) {
+    return links.plan(worker);
+  }
+
+  @Override
+  public double cost(ScheduledWorker worker, LinkTerms terms) {
+    LinkPlan link = link(worker);
+    if (link == null) {
+      return terms.overhead(worker, 0);
+    }
+    return link.overlaps() && terms.mayOverlap()
+        ? terms.costOfHidden(link.seconds())
+        : link.seconds();
+  }
+
+  @Override
+  public boolean overlaps(ScheduledWorker worker, int steps, LinkTerms terms) {
+    LinkPlan link = link(worker);
+    return terms.overlapAbove() == 0
+        || (link == null ? worker.round().overlaps() : link.overlaps() && terms.mayOverlap());
+  }
+
+  @Override
+  public PushFormat format(TimedWorker worker, long turn) {
+    LinkPlan link = link(worker);
+    return new PushFormat(worker.link().adapts() && link != null ? link.bits() : 0, turn);
+  }
+}

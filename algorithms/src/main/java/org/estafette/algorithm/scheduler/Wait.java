@@ -1,0 +1,111 @@
+package org.estafette.algorithm.scheduler;
+
+import static org.estafette.algorithm.scheduler.Constants.FEWEST_ROUNDS;
+import static org.estafette.algorithm.scheduler.Constants.MOST_STEPS;
+
+import java.util.Locale;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The roster's decision that a worker takes no part for now. Every reason that users read is made
+ * here.
+ *
+ * @param at when the worker was last found too slow
+ * @param text writes the reason, which few decisions are asked for
+ * @param exchange what one would take, if a peer waits because of its link
+ */
+public record Wait(double at, Supplier<String> text, @Nullable Transfer exchange) {
+  private static final String PROCESSOR = "a GPU or more free cores";
+  private static final String LINK = "a faster link";
+
+  /** Why the worker waits, and what would help; empty if that is not worth a word. */
+  public String reason() {
+    return text.get();
+  }
+
+  /** A wait without a reason, such as one that was saved or is about to end. */
+  public static Wait since(double at) {
+    return new Wait(at, () -> "", null);
+  }
+
+  /**
+   * Its measured step or link is too slow for the plan.
+   *
+   * @param margin by which it would have to beat the limit of a step
+   */
+  static Wait tooSlow(double at, Pace pace, RoundPlan plan, double margin) {
+    double step = plan.fastestStep();
+    if (plan.isTooFar(pace)) {
+      return new Wait(at, tooFar(pace.link() / step, plan.longestExchange() / step), null);
+    }
+    double late = plan.shortest(pace) / step;
+    return of(
+        at,
+        "its step takes %.1f times as long as the fastest worker's (expected at most %.1f), which"
+            + " would slow down the others' learning; %s%s would help",
+        late,
+        plan.limit() / step / margin,
+        plan.runSteps() < FEWEST_ROUNDS * late && late <= MOST_STEPS ? "a longer run or " : "",
+        plan.shortest(pace) > 2 * pace.seconds(pace.smallest()) ? LINK : PROCESSOR);
+  }
+
+  /** Its round has been out for so many seconds, in which the fastest takes so many steps. */
+  static Wait overdue(double at, double seconds, double steps) {
+    return seconds < 1
+        ? since(at)
+        : of(
+            at,
+            "its round is not back after %.0f s, in which the fastest worker takes %,.0f steps; a"
+                + " faster link, a GPU or more free cores would help",
+            seconds,
+            steps);
+  }
+
+  /** A peer's line would slow down the exchange of all, which may take at most so many seconds. */
+  static Wait slowLine(double at, Transfer exchange, double most, double step) {
+    return new Wait(at, tooFar(exchange.seconds() / step, most / step), exchange);
+  }
+
+  /** The fastest peer does better alone than over its line. */
+  static Wait fastestAlone(double at, Transfer exchange) {
+    return new Wait(
+        at,
+        () ->
+            "the fastest worker's line is too slow for an exchange, and it is faster alone than all"
+                + " others are; a faster line for that machine would help",
+        exchange);
+  }
+
+  /** Faster workers have all places in the graph. */
+  static Wait noPlace(double at, int places) {
+    return of(
+        at,
+        "the run's graph was chosen for a few workers, and takes only the %d fastest; start it"
+            + " with --job, or with --nodes-only and the number of --workers",
+        places);
+  }
+
+  /** The others deliver the last steps of the run sooner. */
+  public static Wait nearTheEnd(double at, TimedWorker worker) {
+    return of(
+        at,
+        "the others will be done before its next step would arrive; %s would help",
+        worker.link().times.latest() > worker.steps().step() ? LINK : PROCESSOR);
+  }
+
+  private static Supplier<String> tooFar(double steps, double most) {
+    return () ->
+        String.format(
+            Locale.ROOT,
+            "an exchange over its line takes as long as %.0f steps of the fastest worker (expected"
+                + " at most %.0f), so its updates would come too late to help; a faster line, fewer"
+                + " trained parameters or a longer run would help",
+            steps,
+            most);
+  }
+
+  private static Wait of(double at, String format, Object... values) {
+    return new Wait(at, () -> String.format(Locale.ROOT, format, values), null);
+  }
+}
