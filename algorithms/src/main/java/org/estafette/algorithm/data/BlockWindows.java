@@ -32,10 +32,10 @@ final class BlockWindows {
   /** The blocks that have windows, in their order. One that was counted later may come twice. */
   private final int[] order;
 
-  /** For each of them, how many of its windows have their numbers elsewhere, before these. */
+  /** For each such block, how many of its first windows have their numbers elsewhere. */
   private final long[] skipped;
 
-  /** The first number of each of them, and then the number of all. */
+  /** The number of each such block's first window, and at the end the count of all windows. */
   private final long[] starts;
 
   /**

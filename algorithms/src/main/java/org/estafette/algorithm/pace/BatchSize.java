@@ -7,12 +7,12 @@ import org.estafette.algorithm.RoundReport;
  * The samples of a whole step.
  *
  * @param sampleTokens the tokens of each; 0 if samples are not counted by their tokens
- * @param leastOfFastest the samples that the fastest machine takes at least, if a crowd shares one
- *     batch; {@code samples} if each machine has its own
+ * @param leastOfFastest the samples that the fastest worker takes at least, if a crowd shares one
+ *     batch; {@code samples} if each worker has its own
  */
 @API(status = API.Status.STABLE)
 public record BatchSize(int samples, int sampleTokens, int leastOfFastest) {
-  /** With a batch for each machine. */
+  /** With a batch for each worker. */
   public BatchSize(int samples, int sampleTokens) {
     this(samples, sampleTokens, samples);
   }

@@ -1,6 +1,9 @@
 package org.estafette.algorithm.peer;
 
 import static org.estafette.algorithm.scheduler.Constants.FEWEST_ROUNDS;
+import static org.estafette.algorithm.scheduler.Constants.MOST_ROUNDS_AHEAD;
+import static org.estafette.algorithm.scheduler.Constants.OVERDUE_ROUNDS;
+import static org.estafette.algorithm.scheduler.Constants.SECONDS_AHEAD;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,14 +31,6 @@ import org.jspecify.annotations.Nullable;
  * steps that are left.
  */
 final class StepDealer {
-  /** Longer than the round trip of a poor link. */
-  private static final double SECONDS_AHEAD = 1;
-
-  private static final int MOST_ROUNDS_AHEAD = 16;
-
-  /** A worker is overdue after two timeouts and so many of the longest rounds. */
-  private static final int OVERDUE_ROUNDS = 10;
-
   /** The rounds that one worker has been dealt. */
   private static final class Holdings {
     final KnownPeer worker;

@@ -4,7 +4,7 @@
  *
  * <p>A {@link PeerWorker} runs a {@link PeerMethod} on the graph of a {@link GraphView}, and a
  * {@link CoordinatedPeer} makes it follow the run's coordinator. There, the {@link PeerMembership}
- * decides who takes part, {@link PeerPaces} asks the scheduler for work and weights, the {@link
+ * knows who takes part, {@link PeerPaces} asks the scheduler for work and weights, the {@link
  * StepDealer} hands out the samples, and the {@link PeerLedger} knows whose work is in the model.
  *
  * <p>Allowed here: neighbours, mixing weights, vectors, what is averaged and when. Not allowed:

@@ -7,7 +7,10 @@ package org.estafette.algorithm.scheduler;
  * <p>Two percentages are the loss of speedup without the rule, for GPTs of 22,000 and 68,000
  * parameters, in the simulation that lost most. docs/results-research.md has the method. A number
  * "for real machines" meets pauses and cold starts, which simulations lack, so only a test shows
- * what it does. The former rules use those that are marked "frozen" too.
+ * what it does. The former rules use those that are marked "frozen" too, so they must not change.
+ *
+ * <p>The packages below this one keep their own: {@code LocalSteps.ByCost}, and {@code
+ * AutoProvider} for a worker's first codec. {@code RateRules} has the learning rates.
  */
 public final class Constants {
   private Constants() {}
@@ -31,10 +34,10 @@ public final class Constants {
   /** A step that changes by a larger factor replaces the mean. For real machines; frozen. */
   static final double USUAL_FACTOR = 3;
 
-  /** The share of its time by which a step must be predictable in a common round: 5 and 8 %. */
+  /** The share of its time by which a step must be predictable in a common round: 0 and 9 %. */
   static final double PUNCTUAL = 0.125;
 
-  /** The harmless error in the share of a step that a smaller batch does not save: 14 and 5 %. */
+  /** The harmless error in the share of a step that a smaller batch does not save: 10 and 6 %. */
   static final double ROUGHLY = 0.2;
 
   /** What is left of that share after a whole batch, so that errors pass. For real machines. */
@@ -73,11 +76,8 @@ public final class Constants {
    */
   static final double CRITICAL_CROWD = 6;
 
-  /** The worth of a sample that misses its round, where a fresh one has 1. An estimate. */
+  /** The worth of a sample that misses its round, where a fresh one has 1: 6 and 3 %. */
   static final double WORTH_IF_LATE = 0.5;
-
-  /** The factor by which another length of round must beat the present one: 7 and 5 %. */
-  static final double INERTIA = 1.05;
 
   /** Steps of the longest round, and of the slowest step that is still of use. An estimate. */
   static final int MOST_STEPS = 10;
@@ -94,12 +94,44 @@ public final class Constants {
   /** Exchanges that a lone worker's round lasts even if it is cut: 2 / 0.3, rounded up. Frozen. */
   public static final double EXCHANGES_OF_A_CUT_ROUND = 7;
 
+  /** Seconds of work that a peer is dealt ahead: over a poor link's round trip. An estimate. */
+  public static final double SECONDS_AHEAD = 1;
+
+  /** The most rounds that this may be. An estimate. */
+  public static final int MOST_ROUNDS_AHEAD = 16;
+
+  /** The factor by which a lone script exchanges more rarely. For real machines. */
+  public static final double RARER_ALONE = 10;
+
+  /** Seconds that its exchange counts as at most, which keeps its rounds within a second. */
+  public static final double MOST_COST_ALONE = 0.15;
+
+  // What a worker's copies cost. Simulated models are too small to meet these; all are frozen.
+
+  /** Fewer parameters are copied too quickly to matter. An estimate. */
+  static final long MANY_PARAMETERS = 1 << 23;
+
+  /** Seconds for copying a parameter in both directions, at 4 GB/s. */
+  static final double COPY_SECONDS = 2e-9;
+
+  /** The share of a round that an exchange may take: the default of local-steps.share. */
+  static final double USUAL_SHARE = 0.3;
+
+  /** The share that copies may take. Longer rounds learn less (docs/results-research.md). */
+  static final double SHARE_AMONG_SEVERAL = 0.15;
+
+  /** The same for a lone worker, which has nobody to merge with. An estimate. */
+  static final double SHARE_ALONE = 0.0075;
+
+  /** Rounds of a run that copies must leave; doubling may halve them. An estimate. */
+  static final int ROUNDS_OF_A_RUN = 256;
+
   // How many bits it sends.
 
   /** Steps of the run in which the limits of links were measured; see {@link RoundPlan#scaled}. */
   static final double USUAL_RUN = 1000;
 
-  /** Steps that the bytes of an exchange may take in float32. An estimate. */
+  /** Steps that the bytes of an exchange may take in float32. With 1.5 steps: 8 and 6 %. */
   static final double PLAIN_STEPS = 0.1;
 
   /** The same with 8, 4 or 2 bits, from runs of a small GPT. */
@@ -119,13 +151,13 @@ public final class Constants {
 
   /**
    * Rounds after which a worker may jump to the others' fragment again, so that it sends all of
-   * them. Without jumps: 12 and 4 %.
+   * them. Without any jumps: 12 and 4 %.
    */
   public static final int ROUNDS_BETWEEN_JUMPS = 8;
 
   /**
    * The share of its own updates in flight from which an overlapping peer goes on. The rest is
-   * noise, which the others cancel: 9 and 2 % in the worst case, and 3 and 4 % on average.
+   * noise, which the others cancel: 4 and 5 %.
    */
   public static final double STEP_AHEAD = 0.8;
 
@@ -134,7 +166,7 @@ public final class Constants {
   /** Steps of the longest exchange that still helps. With 10, peers lose 78 and 32 %. */
   static final double MOST_EXCHANGE_STEPS = 8;
 
-  /** The factor by which a time must beat its limit to undo a decision: 6 and 1 %. */
+  /** The factor by which a time must beat its limit to undo a decision: 12 and 9 %. */
   static final double MARGIN = 1.2;
 
   /** The same for a peer's link, as all wait for the model that it fetches: 68 and 94 %. */
@@ -149,6 +181,23 @@ public final class Constants {
   /** Seconds of grace before a late round is repeated. For real machines; frozen. */
   public static final double PATIENCE = 5;
 
+  // When a peer is given up. All are estimates for real machines.
+
+  /** The longest rounds, beyond two timeouts, after which a peer is overdue. */
+  public static final int OVERDUE_ROUNDS = 10;
+
+  /** The share of a round's steps by which they may be late for an all-reduce, beyond a timeout. */
+  public static final double LATE_STEPS = 0.5;
+
+  /** The share by which each hop waits longer, so that only the peer next to a failure gives up. */
+  public static final double LATER_HOP = 0.25;
+
+  /** Timeouts for which a hop is awaited after a join, when the whole model travels. */
+  public static final double TIMEOUTS_AFTER_JOIN = 4;
+
+  /** The most timeouts, which double with each exchange that fails. */
+  public static final double MOST_TIMEOUTS = 64;
+
   // How much an update counts.
 
   /**
@@ -158,12 +207,12 @@ public final class Constants {
   static final double FRESH_STEPS = 4;
 
   /**
-   * The factor by which a first round may be late, since it begins with a download: 2 and 4 %. It
+   * The factor by which a first round may be late, since it begins with a download: 3 and 3 %. It
    * also keeps a silent worker from raising the rate of a fine-tune.
    */
   static final double FIRST_DELAY = 2;
 
-  /** The speed of a worker that has yet to prove useful, where the fastest has 1. As above. */
+  /** The speed of a worker that has yet to prove useful, where the fastest has 1: 2 and 4 %. */
   static final double UNKNOWN_PACE = 0.125;
 
   /**
@@ -172,7 +221,7 @@ public final class Constants {
    */
   public static final double MOST_WEIGHT = 8;
 
-  /** The fewest cosines of which the agreement is the mean. An estimate. */
+  /** The fewest cosines of which the agreement is the mean. With 4, a run did as well. */
   static final int LEAST_COSINES = 16;
 
   /**
@@ -193,6 +242,6 @@ public final class Constants {
   /** That momentum in a large crowd, from runs of a small GPT. */
   static final double MOMENTUM = 0.7;
 
-  /** The share of the weights that others must have, or the mean is too noisy: 9 and 4 %. */
+  /** The share of the weights that others must have. Two workers gain nothing for its memory. */
   static final double LEAST_OTHERS = 0.6;
 }

@@ -1,6 +1,7 @@
 package org.estafette.algorithm.scheduler;
 
 import static org.estafette.algorithm.scheduler.Constants.COST_OF_HIDDEN;
+import static org.estafette.algorithm.scheduler.Constants.USUAL_SHARE;
 
 import org.estafette.algorithm.pace.LocalSteps;
 
@@ -40,7 +41,7 @@ public record LinkTerms(
 
   /** The seconds that an overlapped round must last for the sake of a worker's copies. */
   public double shortestOverlap() {
-    return costOfCopies() / CopyCost.USUAL_SHARE;
+    return costOfCopies() / USUAL_SHARE;
   }
 
   /**

@@ -6,6 +6,6 @@ package org.estafette.algorithm.scheduler;
  * @param peakRate of the run; NaN unless a step moves each parameter by about that rate, and learns
  *     from the tokens that it reports
  * @param mostWeight that all updates in flight may have together. It is below {@link
- *     Agreement#MOST_WEIGHT} if the learning rate already grows with the crowd
+ *     Constants#MOST_WEIGHT} if the learning rate already grows with the crowd
  */
 public record OptimizerLimits(double peakRate, double mostWeight) {}

@@ -100,7 +100,7 @@ final class PlannedRoster extends Roster {
         choosesWork && leastShare < 1 ? shareOfFastest(paces(placed, 1, now), batches) : 1;
     long smaller = (long) (batches / share);
     links.replan(workers, RoundPlan.free(paces(placed, share, now), smaller));
-    plan = length.plan(paces(placed, share, now), smaller, plan).withShare(share);
+    plan = length.plan(paces(placed, share, now), smaller).withShare(share);
   }
 
   /** The usable workers for which the run has a place. The others are excluded. */
@@ -182,7 +182,7 @@ final class PlannedRoster extends Roster {
   @Override
   protected Work ownWork(Pace worker, LocalSteps.Situation situation) {
     double least = choosesWork && leastShare < 1 ? worker.roundUp(leastShare) : 0;
-    if (least > 0 && !worker.known() && plan.machines() > 1) {
+    if (least > 0 && !worker.known() && plan.workers() > 1) {
       // A whole batch would keep a slow newcomer busy for a good part of a short run.
       return new Work(1, least);
     }

@@ -17,8 +17,7 @@ import java.util.List;
  * @param fastestStep the seconds of the fastest worker's step; NaN if no speed is known
  * @param limit a worker whose smallest work takes more seconds than this waits
  * @param runSteps that the fastest worker takes in the whole run
- * @param machines the workers of the run, including those that wait; saved simulations have this
- *     name
+ * @param workers of the run, including those that wait
  * @param share of a batch that the fastest worker takes in a step
  * @param longestExchange a worker whose exchange takes more seconds than this waits; 0 for no limit
  */
@@ -29,7 +28,7 @@ public record RoundPlan(
     double fastestStep,
     double limit,
     double runSteps,
-    int machines,
+    int workers,
     double share,
     double longestExchange) {
 
@@ -86,17 +85,17 @@ public record RoundPlan(
   RoundPlan withRound(Timing other, int ofFastest, double length, double tolerated) {
     double most = other == Timing.SYNCHRONOUS ? Math.max(length, tolerated) : limit;
     return new RoundPlan(
-        other, ofFastest, length, fastestStep, most, runSteps, machines, share, longestExchange);
+        other, ofFastest, length, fastestStep, most, runSteps, workers, share, longestExchange);
   }
 
   /** This plan with a limit that does not depend on the length of the run. */
   public RoundPlan withFixedLimit(double most) {
-    return new RoundPlan(timing, steps, seconds, fastestStep, most, Double.NaN, machines, share, 0);
+    return new RoundPlan(timing, steps, seconds, fastestStep, most, Double.NaN, workers, share, 0);
   }
 
   RoundPlan withShare(double other) {
     return new RoundPlan(
-        timing, steps, seconds, fastestStep, limit, runSteps, machines, other, longestExchange);
+        timing, steps, seconds, fastestStep, limit, runSteps, workers, other, longestExchange);
   }
 
   /** Whether workers share a round. */

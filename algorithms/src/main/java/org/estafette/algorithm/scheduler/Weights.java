@@ -140,7 +140,7 @@ public final class Weights implements Weighting {
 
   @Override
   public void sketched(PeerId worker, byte[] sketch, double weight) {
-    agreement.add(worker.slot(), sketch, weight, roster.plan().machines());
+    agreement.add(worker.slot(), sketch, weight, roster.plan().workers());
   }
 
   @Override
@@ -197,7 +197,7 @@ public final class Weights implements Weighting {
    * @param steps of the fastest worker in a round
    */
   private double outerRate(double stepTokens, int steps, RoundPlan plan) {
-    if (plan.machines() <= 1) {
+    if (plan.workers() <= 1) {
       return 1;
     }
     // The best rate grows with the root of the batch, and then levels off (arXiv 1812.06162).

@@ -22,7 +22,7 @@ public record Work(int steps, double share) {
     return Math.clamp(Math.round(share * batch), 1, batch);
   }
 
-  /** Another number of the same steps. */
+  /** This work with another number of steps. */
   public Work withSteps(int other) {
     return new Work(other, share);
   }

@@ -1,63 +1,50 @@
 /**
- * Decides how much each worker does in a round, who waits, and how much an update counts. The same
- * code serves an asynchronous server, synchronous rounds, and the coordinator of gossip and relay.
- *
- * <h2>A round</h2>
+ * The rules of a default run, for an asynchronous server, for synchronous rounds, and for gossip
+ * and relay. A {@link Roster} decides what each worker does, and a {@link Weighting} how much its
+ * update counts. {@link Constants} has the numbers. A step is one of the fastest worker.
  *
  * <ol>
- *   <li>{@link StepTimes} estimates from past rounds what a worker's step costs. With the cost of
- *       its link, and the parts into which its trainer can divide a batch, that is its {@link
- *       Pace}.
- *   <li>{@link RoundLength} chooses how long the next round lasts. It is one step of the fastest
- *       worker if the others can cut their batches to fit, and a few steps if they cannot, or if
- *       exchanges are slow. The result is a {@link RoundPlan}.
- *   <li>Each worker gets the {@link Work} that fits into that time: fewer steps, or steps on parts
- *       of a batch. The {@code SampleLedger} gives it samples that nobody else has, and takes them
- *       back if the round is lost.
- *   <li>{@link Weights} scales each update by its samples and by the {@link Agreement} between
- *       workers. If rounds are long, {@link LongRoundMomentum} adds outer momentum.
+ *   <li><b>What a worker costs.</b> {@link StepTimes} estimates its step on a batch of any size,
+ *       and {@link LinkTimes} its exchange. Together they are its {@link Pace}.
+ *   <li><b>Its bits.</b> A {@link Link} takes the most bits whose exchange is short for a run of
+ *       this length, and overlaps an exchange of more than a quarter of a step. A server's workers
+ *       have {@link OwnLinks}, and peers one {@link SharedLink}. Until its link is measured, a
+ *       server's worker picks a codec itself, and offers the initial parameters to spare the link a
+ *       whole model.
+ *   <li><b>The round.</b> {@link RoundLength} tries a few lengths, and takes the one in which the
+ *       run learns fastest: one step if the others can cut their batches to fit, and more if they
+ *       cannot, or if exchanges or {@linkplain CopyCost copies} are slow. If no batch was chosen, a
+ *       crowd shares one. Workers that share a round go on from the same model, so none of their
+ *       gradients is stale.
+ *   <li><b>Its work.</b> Each worker gets an {@link Offer} of the steps, or parts of batches, that
+ *       fit into the round. With an asynchronous server, one that does not fit or is not punctual
+ *       takes rounds of its own. A lone worker's rounds are cut for the sake of newcomers.
+ *   <li><b>Who waits.</b> A worker gets a {@link Wait}, with the reason that users read, if its
+ *       step or its exchange takes so long that it would use up samples and teach nothing. In
+ *       synchronous rounds, and so among peers, it waits if the round is better without it. A peer
+ *       also waits if its line would hold up the others, or if the graph is full. Trial steps show
+ *       when it may return, for which it must beat the limit by a margin. A worker with data of its
+ *       own never waits.
+ *   <li><b>Its weight.</b> {@link Weights} scales an update by its samples, its lateness and the
+ *       {@link Agreement} ρ between workers. All updates that are {@link InFlight} at one moment
+ *       then satisfy ρ·(Σw)² + (1 − ρ)·Σw² ≤ 1, so together they move the model no farther than one
+ *       would. If the learning rate grows with the crowd, as in an asynchronous fine-tune, ρ counts
+ *       as 1. An outer rate below 1 averages out the noise of small batches, and a server adds
+ *       {@link LongRoundMomentum} to long rounds that neither overlap nor send fragments.
  * </ol>
  *
- * <p>Workers that share a round all go on from the same model, so none of their gradients is stale.
- * That is why common rounds beat plain asynchronous pushes, in which every update has missed about
- * one update of each other worker. Work by speed keeps the waiting short, though it never fits a
- * round exactly.
+ * <h2>What the callers add</h2>
  *
- * <h2>Links</h2>
+ * The {@code SampleLedger} gives each round samples that nobody else has, and takes them back if
+ * the round is lost. An asynchronous server awaits a late push for a quarter of the {@code
+ * CommonRound}. It gives the last steps to whoever delivers them first ({@code FinishTogether}),
+ * and has {@code IdleWorkers} repeat rounds that hold up the end. A synchronous server gives up on
+ * a late worker whose link is not measured yet. Peers get their work and weights together, once a
+ * round ({@link SteadyPaces}). In an all-reduce, they train ahead from most of their own update,
+ * and give up on a hop after a timeout.
  *
- * From the time that each {@link Transfer} took, {@link LinkChoice} makes a {@link LinkPlan}: the
- * bits to send, and whether to train meanwhile. A round then lasts long enough to hide the
- * exchange. A server has a plan for each worker's {@link Link}, which {@link PlannedLinks} follows.
- * Peers have one for all, and {@link SteadyPaces} changes their work together, once a round.
- *
- * <h2>A worker that does not fit</h2>
- *
- * Its smallest work may outlast the round, or its steps may vary too much for any plan. What
- * happens then depends on the {@link Timing}. With an asynchronous server it takes rounds of its
- * own, and its updates count less. It waits only if a step takes so long that it would use up
- * samples and teach nothing. In synchronous rounds, and so among peers, it waits if the round is
- * better without it. In any run, it waits if its exchanges take so long that its updates would come
- * too late.
- *
- * <h2>The invariant</h2>
- *
- * All updates that are in flight at one moment together move the model no farther than one of them
- * would. With the agreement ρ, their weights satisfy ρ·(Σw)² + (1 − ρ)·Σw² ≤ 1. {@link InFlight}
- * keeps that true while workers come and go. If their learning rate already grows with the crowd,
- * as in an asynchronous fine-tune, ρ counts as 1; see {@link OptimizerLimits}.
- *
- * <h2>Where to begin</h2>
- *
- * {@link Scheduler} is what servers and peers call, and {@link SampleScheduler} joins the parts
- * above. The package {@code legacy} has the other implementation, so no caller asks which kind of
- * run it serves. A server shows the scheduler its {@link ScheduledWorkers}, and a synchronous round
- * is a list of {@link Contribution}s.
- *
- * <p>Some rules of a default run lie with the callers. A server keeps the deadline in {@code
- * CommonRound}, times links in {@code Timings} and {@code WorkerCodec}, tries waiting workers in
- * {@code SlowWorkers}, and shares out the last steps in {@code FinishTogether}. Among peers, {@code
- * PeerLines} judges links by their probes, and {@code PeerMembership} leaves workers out and calls
- * them back.
+ * <p>The package {@code legacy} has the other roster and weightings, so no caller asks which kind
+ * of run it serves. {@code DecisionsTest} records what both decide.
  *
  * <p>Allowed here: messages, pace. Not allowed: servers, peers, models, clocks.
  */

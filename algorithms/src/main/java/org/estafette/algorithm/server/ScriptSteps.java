@@ -1,15 +1,12 @@
 package org.estafette.algorithm.server;
 
+import static org.estafette.algorithm.scheduler.Constants.MOST_COST_ALONE;
+import static org.estafette.algorithm.scheduler.Constants.RARER_ALONE;
+
 import org.estafette.algorithm.ledger.Loop;
 
 /** The shared steps of users' scripts, which tell only as they go along how many there are. */
 final class ScriptSteps extends SharedSteps {
-  /** A lone script spends so many times less of its time on exchanges. */
-  private static final double RARER_ALONE = 10;
-
-  /** That makes rounds of at most a second, so a worker that returns soon gets its share. */
-  private static final double MOST_COST_ALONE = 0.15;
-
   ScriptSteps(ServerPlan plan, KnownWorkers workers) {
     super(plan, workers);
   }

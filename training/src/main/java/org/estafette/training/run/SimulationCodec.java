@@ -27,6 +27,7 @@ import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.Encoding;
+import org.estafette.algorithm.scheduler.RoundPlan;
 import org.estafette.algorithm.server.OpenSteps;
 import org.estafette.algorithm.server.ScheduleState;
 import org.estafette.algorithm.server.ServerState;
@@ -57,6 +58,12 @@ final class SimulationCodec {
   interface SavedAssignment {
     @JsonProperty("ahead")
     TrainOrder overlapped();
+  }
+
+  /** So do saved plans. */
+  interface SavedPlan {
+    @JsonProperty("machines")
+    int workers();
   }
 
   /** Earlier releases can read the states of runs that they could have made. */
@@ -187,6 +194,7 @@ final class SimulationCodec {
         JsonMapper.builder().disable(MapperFeature.AUTO_DETECT_IS_GETTERS).build();
     mapper.registerModule(module);
     mapper.addMixIn(Assignment.class, SavedAssignment.class);
+    mapper.addMixIn(RoundPlan.class, SavedPlan.class);
     mapper.addMixIn(SimulationState.class, SavedSimulation.class);
     mapper.addMixIn(ServerState.class, SavedServer.class);
     mapper.addMixIn(RoundReport.class, SavedRound.class);

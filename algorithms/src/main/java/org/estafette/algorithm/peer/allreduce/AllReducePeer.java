@@ -1,6 +1,10 @@
 package org.estafette.algorithm.peer.allreduce;
 
+import static org.estafette.algorithm.scheduler.Constants.LATER_HOP;
+import static org.estafette.algorithm.scheduler.Constants.LATE_STEPS;
+import static org.estafette.algorithm.scheduler.Constants.MOST_TIMEOUTS;
 import static org.estafette.algorithm.scheduler.Constants.STEP_AHEAD;
+import static org.estafette.algorithm.scheduler.Constants.TIMEOUTS_AFTER_JOIN;
 
 import java.lang.foreign.MemorySegment;
 import java.util.HashSet;
@@ -52,17 +56,6 @@ final class AllReducePeer implements Peer {
 
   /** Begins an exchange although this worker, or the others, are not ready. */
   private static final String BEGIN = "begin";
-
-  /** The share of a round's steps by which they may be late, beyond the timeout. */
-  private static final double LATE = 0.5;
-
-  /** Each hop waits this much longer, so that only the worker next to a failure gives up. */
-  private static final double LATER_HOP = 0.25;
-
-  private static final double MOST_PATIENCE = 64;
-
-  /** The first two exchanges after a join carry the whole model. */
-  private static final double PATIENCE_AFTER_JOIN = 4;
 
   /**
    * @param length see {@link RoundPace#length}
@@ -253,7 +246,7 @@ final class AllReducePeer implements Peer {
     }
     heardInRound.add(h.sender());
     if (at.generation() == position.generation() && at.isBefore(position)) {
-      patience = Math.min(MOST_PATIENCE, 2 * patience);
+      patience = Math.min(MOST_TIMEOUTS, 2 * patience);
     }
     MemorySegment bytes = packed.segment().asSlice(0, PrefixLease.bytes(share.values()));
     try (Lease scratch = effects.lease()) {
@@ -328,8 +321,8 @@ final class AllReducePeer implements Peer {
   }
 
   private double timeout() {
-    double factor = grown && position.tick() <= 2 ? PATIENCE_AFTER_JOIN : 1;
-    return Math.max(patience, factor) * plan.timeout() + LATE * trainingSeconds;
+    double factor = grown && position.tick() <= 2 ? TIMEOUTS_AFTER_JOIN : 1;
+    return Math.max(patience, factor) * plan.timeout() + LATE_STEPS * trainingSeconds;
   }
 
   private void cancelBegin(Effects effects) {
