@@ -140,7 +140,8 @@ final class SavedWorkers {
         round.share() == 1 ? null : round.share(),
         w.timings.steps.state(),
         common.isMember(w),
-        w.timings.codec.state());
+        w.timings.codec.state(),
+        !w.training() && w.active() ? round.steps() : null);
   }
 
   /** Completes the workers that were just restored. */
@@ -149,7 +150,7 @@ final class SavedWorkers {
       KnownWorker worker = inSlot(d.slot());
       Round round =
           new Round(
-              d.busySteps(),
+              Objects.requireNonNullElse(d.latestSteps(), d.busySteps()),
               Objects.requireNonNullElse(d.share(), 1.0),
               worker.round().shard(),
               d.busyStart(),

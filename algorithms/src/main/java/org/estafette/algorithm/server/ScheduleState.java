@@ -50,7 +50,11 @@ public record ScheduleState(
   /** The accounts of the {@link StepBudget}, with repeated rounds. */
   public record Steps(List<Long> shardProgress, long fresh, List<OpenSteps> returned) {}
 
-  /** What {@link SavedWorkers} stores of a worker beyond its {@link WorkerRecord}. */
+  /**
+   * What {@link SavedWorkers} stores of a worker beyond its {@link WorkerRecord}.
+   *
+   * @param latestSteps of a finished round, on which the weights of the others' pushes still depend
+   */
   public record Worker(
       int slot,
       int rival,
@@ -78,5 +82,6 @@ public record ScheduleState(
       @Nullable Double share,
       StepTimes.@Nullable State times,
       boolean inCommonRound,
-      WorkerCodec.@Nullable State link) {}
+      WorkerCodec.@Nullable State link,
+      @Nullable Integer latestSteps) {}
 }

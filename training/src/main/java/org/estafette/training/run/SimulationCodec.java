@@ -102,7 +102,10 @@ final class SimulationCodec {
 
   /** Earlier releases saved these figures of a schedule, which now follow from the others. */
   @JsonIgnoreProperties({"outstanding", "rate", "othersRate"})
-  interface SavedSchedule {}
+  interface SavedSchedule {
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    @Nullable Integer latestSteps();
+  }
 
   /** The same for a server that needs no schedule. */
   interface SavedSimulation {
