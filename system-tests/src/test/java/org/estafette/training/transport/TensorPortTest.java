@@ -110,6 +110,28 @@ final class TensorPortTest {
     assertThat(port.unreadable()).isZero();
   }
 
+  private void sendModel(PeerId to) {
+    send(to, new GlobalModel(header(PeerId.SERVER, 1), filled(1), 0, new Outcome.Welcome(), null));
+  }
+
+  @Test
+  void aModelForAScriptShouldWaitForItsWorkerToLearnItsSlot() {
+    sendModel(TensorPort.evaluatorOf(ALICE));
+    sendModel(BOB);
+    await().until(() -> toBob.size() == 1); // Frames arrive in order.
+
+    port.register(TensorPort.evaluatorOf(ALICE), toBob::add);
+
+    assertThat(toBob).hasSize(2);
+  }
+
+  @Test
+  void aModelForAScriptThatIsGoneShouldBeDropped() {
+    sendModel(TensorPort.evaluatorOf(ALICE));
+
+    await().until(() -> port.unreadable() == 1);
+  }
+
   @Test
   void shouldDropUpdatesOfTheWrongKindForTheirDestination() {
     RoundReport report = new RoundReport(1, 1, 1, 1, 0);

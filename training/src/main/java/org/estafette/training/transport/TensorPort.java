@@ -1,6 +1,7 @@
 package org.estafette.training.transport;
 
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -57,6 +58,9 @@ public final class TensorPort implements AutoCloseable {
   /** A vector of which a quarter still measures a link well. */
   private static final long MEASURABLE_BYTES = 4 << 20;
 
+  /** How long after a model the control message may come that gives its worker a slot. */
+  private static final Duration REGISTRATION_DELAY = Duration.ofSeconds(2);
+
   private final long run;
   private final Payloads payloads;
   private final VectorPool incoming;
@@ -68,7 +72,7 @@ public final class TensorPort implements AutoCloseable {
   private final @Nullable PushTurns turns;
   private final boolean handsOver;
   private final Listener listener;
-  private final Map<Long, Consumer<Update>> sinks = new ConcurrentHashMap<>();
+  private final Sinks sinks = new Sinks(REGISTRATION_DELAY);
   private final Traffic traffic = new Traffic();
   private final AtomicLong unreadable = new AtomicLong();
   private final AtomicLong pushBytes = new AtomicLong();
@@ -161,7 +165,7 @@ public final class TensorPort implements AutoCloseable {
     this.handsOver = plan.handsOver();
     this.packets = new PacketPort(run, new PacketWay());
     this.listener = new Listener(lost);
-    this.carrier = open.apply(listener, sinks::containsKey);
+    this.carrier = open.apply(listener, slot -> sinks.get(slot) != null);
     this.sender =
         activeFaults == null
             ? carrier
@@ -286,14 +290,14 @@ public final class TensorPort implements AutoCloseable {
 
   /** Delivers updates for {@code peer} to {@code sink}, on the channel's or the sender's thread. */
   public void register(PeerId peer, Consumer<Update> sink) {
-    sinks.put((long) peer.slot(), sink);
+    sinks.register(peer.slot(), sink);
     if (peer.isRegion()) {
       servesRegion = true;
     }
   }
 
   public void unregister(PeerId peer, Consumer<Update> sink) {
-    sinks.remove((long) peer.slot(), sink);
+    sinks.unregister(peer.slot(), sink);
   }
 
   /**
@@ -426,6 +430,7 @@ public final class TensorPort implements AutoCloseable {
       delaying.close();
     }
     carrier.close();
+    sinks.close();
     history.close();
   }
 
@@ -572,9 +577,15 @@ public final class TensorPort implements AutoCloseable {
       }
       Consumer<Update> sink = sinks.get(header.destination());
       if (sink == null) {
-        payload.close();
-        drop(header, "this node has no participant in slot " + header.destination());
-        return;
+        long slot = header.destination();
+        long from = header.sender();
+        Runnable dropped = () -> drop(from, "this node has no participant in slot " + slot);
+        if (slot < EVALUATOR_OFFSET) { // A worker asks again for what it has missed.
+          payload.close();
+          dropped.run();
+          return;
+        }
+        sink = update -> sinks.deliverSoon(slot, update, dropped);
       }
       try {
         UpdateCodec.Read read = UpdateCodec.read(meta, payload);
@@ -627,8 +638,12 @@ public final class TensorPort implements AutoCloseable {
     }
 
     private void drop(FrameHeader header, String why) {
+      drop(header.sender(), why);
+    }
+
+    private void drop(long sender, String why) {
       unreadable.incrementAndGet();
-      warn("unreadable", "update from {} dropped: {}", header.sender(), why);
+      warn("unreadable", "update from {} dropped: {}", sender, why);
     }
 
     @Override

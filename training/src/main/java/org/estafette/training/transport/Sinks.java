@@ -1,0 +1,77 @@
+package org.estafette.training.transport;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.estafette.algorithm.Update;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where a port's updates go, by their destination. A model can overtake the control message that
+ * gives its worker a slot, so an update may wait a moment for its sink.
+ */
+final class Sinks implements AutoCloseable {
+  private final Map<Long, Consumer<Update>> sinks = new ConcurrentHashMap<>();
+  private final Map<Long, Update> early = new HashMap<>();
+  private final Duration patience;
+
+  Sinks(Duration patience) {
+    this.patience = patience;
+  }
+
+  synchronized void register(long destination, Consumer<Update> sink) {
+    sinks.put(destination, sink);
+    Update waiting = early.remove(destination);
+    if (waiting != null) {
+      sink.accept(waiting);
+    }
+  }
+
+  void unregister(long destination, Consumer<Update> sink) {
+    sinks.remove(destination, sink);
+  }
+
+  @Nullable Consumer<Update> get(long destination) {
+    return sinks.get(destination);
+  }
+
+  int size() {
+    return sinks.size();
+  }
+
+  /**
+   * Delivers an update once its sink is there. It replaces an earlier one that waits.
+   *
+   * @param dropped is called if no sink comes in time
+   */
+  synchronized void deliverSoon(long destination, Update update, Runnable dropped) {
+    Consumer<Update> sink = sinks.get(destination);
+    if (sink != null) {
+      sink.accept(update);
+      return;
+    }
+    Update replaced = early.put(destination, update);
+    if (replaced != null) {
+      replaced.discard();
+    }
+    CompletableFuture.delayedExecutor(patience.toMillis(), TimeUnit.MILLISECONDS)
+        .execute(() -> expire(destination, update, dropped));
+  }
+
+  private synchronized void expire(long destination, Update update, Runnable dropped) {
+    if (early.remove(destination, update)) {
+      update.discard();
+      dropped.run();
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    early.values().forEach(Update::discard);
+    early.clear();
+  }
+}
