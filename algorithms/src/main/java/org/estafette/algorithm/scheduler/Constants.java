@@ -79,6 +79,9 @@ public final class Constants {
   /** The worth of a sample that misses its round, where a fresh one has 1: 6 and 3 %. */
   static final double WORTH_IF_LATE = 0.5;
 
+  /** The factor by which another length of round must beat the present one: 7 and 8 %. */
+  static final double INERTIA = 1.05;
+
   /** Steps of the longest round, and of the slowest step that is still of use. An estimate. */
   static final int MOST_STEPS = 10;
 

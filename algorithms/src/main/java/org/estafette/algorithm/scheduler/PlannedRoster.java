@@ -100,7 +100,7 @@ final class PlannedRoster extends Roster {
         choosesWork && leastShare < 1 ? shareOfFastest(paces(placed, 1, now), batches) : 1;
     long smaller = (long) (batches / share);
     links.replan(workers, RoundPlan.free(paces(placed, share, now), smaller));
-    plan = length.plan(paces(placed, share, now), smaller).withShare(share);
+    plan = length.plan(paces(placed, share, now), smaller, plan).withShare(share);
   }
 
   /** The usable workers for which the run has a place. The others are excluded. */

@@ -4,6 +4,7 @@ import static org.estafette.algorithm.scheduler.Constants.CHANCE;
 import static org.estafette.algorithm.scheduler.Constants.COST_OF_LENGTH;
 import static org.estafette.algorithm.scheduler.Constants.CRITICAL_CROWD;
 import static org.estafette.algorithm.scheduler.Constants.FEWEST_ROUNDS;
+import static org.estafette.algorithm.scheduler.Constants.INERTIA;
 import static org.estafette.algorithm.scheduler.Constants.MOST_STEPS;
 import static org.estafette.algorithm.scheduler.Constants.MOST_STEPS_FOR_ALL;
 import static org.estafette.algorithm.scheduler.Constants.SLACK;
@@ -37,8 +38,8 @@ final class RoundLength {
     this.schedule = schedule;
   }
 
-  /** The plan for a run of so many batches. */
-  RoundPlan plan(List<Pace> all, long batches) {
+  /** The plan that follows {@code before}, for a run of so many batches. */
+  RoundPlan plan(List<Pace> all, long batches, RoundPlan before) {
     RoundPlan free = RoundPlan.free(all, batches);
     List<Pace> paces =
         all.stream()
@@ -58,8 +59,9 @@ final class RoundLength {
     for (int steps : stepsToTry(paces, fastest, free.runSteps())) {
       for (double slack : SLACKS) {
         Candidate tried = rate(paces, fastest, steps, slack);
-        if (tried.worth() > best.worth()) {
-          best = tried;
+        double worth = tried.worth() * (steps == before.steps() ? INERTIA : 1);
+        if (worth > best.worth()) {
+          best = new Candidate(steps, tried.seconds(), worth);
         }
       }
     }

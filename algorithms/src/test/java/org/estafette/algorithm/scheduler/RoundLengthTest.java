@@ -17,7 +17,7 @@ final class RoundLengthTest {
   private static final LocalSteps SCHEDULE = new LocalSteps.ByCost(1, 0.3);
 
   private static RoundPlan plan(Timing timing, List<Pace> paces) {
-    return new RoundLength(timing, SCHEDULE).plan(paces, LONG_RUN);
+    return new RoundLength(timing, SCHEDULE).plan(paces, LONG_RUN, RoundPlan.NONE);
   }
 
   private static Pace machine(double step, int parts) {
@@ -118,8 +118,24 @@ final class RoundLengthTest {
     List<Pace> paces = crowd(15, machine(4, 1));
     RoundLength length = new RoundLength(Timing.SYNCHRONOUS, SCHEDULE);
 
-    assertThat(length.plan(paces, LONG_RUN).steps()).isEqualTo(4);
-    assertThat(length.plan(paces, 50).steps()).isLessThan(4);
+    assertThat(length.plan(paces, LONG_RUN, RoundPlan.NONE).steps()).isEqualTo(4);
+    assertThat(length.plan(paces, 50, RoundPlan.NONE).steps()).isLessThan(4);
+  }
+
+  @Test
+  void aSmallChangeOfSpeedShouldNotSwitchBackAndForthBetweenLengths() {
+    RoundLength length = new RoundLength(Timing.SYNCHRONOUS, SCHEDULE);
+    int changes = 0;
+    int changesIfForgetful = 0;
+    for (double step = 1; step < 8; step += 0.01) {
+      RoundPlan before = plan(Timing.SYNCHRONOUS, crowd(1, machine(step, 1)));
+      List<Pace> slower = crowd(1, machine(step + 0.01, 1));
+      RoundPlan after = length.plan(slower, LONG_RUN, before);
+      changes += after.steps() == before.steps() ? 0 : 1;
+      changesIfForgetful += plan(Timing.SYNCHRONOUS, slower).steps() == before.steps() ? 0 : 1;
+    }
+
+    assertThat(changes).isLessThan(changesIfForgetful);
   }
 
   @Test
