@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps track of who takes part in a run without a server. A worker is left out of the graph if its
- * updates are unusable, or if the {@link Roster} has it wait. Its trial steps and the probes of its
+ * updates are unusable, or if the {@code Roster} has it wait. Its trial steps and the probes of its
  * line show when it can return.
  */
 public final class PeerMembership {

@@ -88,25 +88,32 @@ public final class Constants {
   /** Steps of the longest round for the sake of a worker that must take part. An estimate. */
   static final int MOST_STEPS_FOR_ALL = 100;
 
-  /** Rounds that every worker gets in a run, or it only uses up samples. An estimate. */
+  /** Rounds that every worker gets in a run, or it only uses up samples. An estimate; frozen. */
   public static final int FEWEST_ROUNDS = 8;
 
   /** If a smaller batch leaves a larger share of a step, the crowd shares no batch. An estimate. */
   static final double MOST_FIXED_SHARE = 0.5;
 
-  /** Exchanges that a lone worker's round lasts even if it is cut: 2 / 0.3, rounded up. Frozen. */
+  /**
+   * Exchanges that a lone worker's round lasts even if it is cut. A round that doubles until an
+   * exchange is its {@link #USUAL_SHARE} is never longer, and so is never cut. Frozen.
+   */
   public static final double EXCHANGES_OF_A_CUT_ROUND = 7;
 
-  /** Seconds of work that a peer is dealt ahead: over a poor link's round trip. An estimate. */
+  /**
+   * Seconds of work that a peer is dealt ahead: over a poor link's round trip. An estimate; frozen.
+   */
   public static final double SECONDS_AHEAD = 1;
 
-  /** The most rounds that this may be. An estimate. */
+  /** The most rounds that a peer is dealt ahead. An estimate; frozen. */
   public static final int MOST_ROUNDS_AHEAD = 16;
 
-  /** The factor by which a lone script exchanges more rarely. For real machines. */
+  /** The factor by which a lone script exchanges more rarely. For real machines; frozen. */
   public static final double RARER_ALONE = 10;
 
-  /** Seconds that its exchange counts as at most, which keeps its rounds within a second. */
+  /**
+   * Seconds that its exchange counts as at most, which keeps its rounds within a second. Frozen.
+   */
   public static final double MOST_COST_ALONE = 0.15;
 
   // What a worker's copies cost. Simulated models are too small to meet these; all are frozen.
@@ -186,7 +193,7 @@ public final class Constants {
 
   // When a peer is given up. All are estimates for real machines.
 
-  /** The longest rounds, beyond two timeouts, after which a peer is overdue. */
+  /** The longest rounds, beyond two timeouts, after which a peer is overdue. Frozen. */
   public static final int OVERDUE_ROUNDS = 10;
 
   /** The share of a round's steps by which they may be late for an all-reduce, beyond a timeout. */

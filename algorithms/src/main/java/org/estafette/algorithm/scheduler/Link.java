@@ -87,7 +87,10 @@ public final class Link {
   private List<Level> levels = only(Float.SIZE);
   private Changes changes = NEW.changes();
   private @Nullable LinkPlan plan;
+
+  /** Every simulated worker can overlap, so this is not saved. */
   private Overlap overlap = Overlap.ALWAYS;
+
   private double shortestOverlap;
 
   /** The link of a worker whose bits stay as they are until it {@link #adapts}. */

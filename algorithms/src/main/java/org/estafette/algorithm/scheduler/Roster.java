@@ -72,7 +72,8 @@ public abstract class Roster {
 
   /** A fast worker whose pushes are of no use must not displace the sound ones. */
   protected final Pace paceToPlan(TimedWorker worker, double now) {
-    // Without those on slow links, the run would look longer, and long enough for these links.
+    // A worker that waits for its link keeps its speed. Otherwise the run would look longer, the
+    // limit for links would rise, and the worker would come and go.
     if (worker.suspect() || (worker.overtaken() && !plan.isTooFar(pace(worker)))) {
       return pace(worker).withStep(Double.NaN);
     }
@@ -104,7 +105,7 @@ public abstract class Roster {
     Pace measured = pace(worker);
     Round round = worker.out();
     if (round == null || plan.waits(measured.withStep(margin(worker) * measured.step()))) {
-      return Wait.tooSlow(now, measured, plan, plan.waits(measured) ? 1 : margin(worker));
+      return Wait.tooSlow(now, measured, plan, margin(worker));
     }
     double out = now - round.assignedAt();
     return Wait.overdue(now, out, out / plan.fastestStep());

@@ -29,7 +29,7 @@ final class SharedLink implements Links {
   /** What rounds take beyond their steps, which is all that a method without a codec shows. */
   private final LinkTimes overheads = new LinkTimes();
 
-  /** What the exchanges would have taken if the slowest probe had promised a second. */
+  /** The seconds that exchanges have taken for each second that the slowest probe predicted. */
   private final LinkTimes perProbedSecond = new LinkTimes();
 
   /**

@@ -32,12 +32,13 @@ public record Wait(double at, Supplier<String> text, @Nullable Transfer exchange
   /**
    * Its measured step or link is too slow for the plan.
    *
-   * @param margin by which it would have to beat the limit of a step
+   * @param margin by which a worker that waits must beat the limits. The pace's link includes it
    */
   static Wait tooSlow(double at, Pace pace, RoundPlan plan, double margin) {
     double step = plan.fastestStep();
     if (plan.isTooFar(pace)) {
-      return new Wait(at, tooFar(pace.link() / step, plan.longestExchange() / step), null);
+      return new Wait(
+          at, tooFar(pace.link() / margin / step, plan.longestExchange() / margin / step), null);
     }
     double late = plan.shortest(pace) / step;
     return of(
@@ -45,7 +46,7 @@ public record Wait(double at, Supplier<String> text, @Nullable Transfer exchange
         "its step takes %.1f times as long as the fastest worker's (expected at most %.1f), which"
             + " would slow down the others' learning; %s%s would help",
         late,
-        plan.limit() / step / margin,
+        plan.limit() / step / (plan.waits(pace) ? 1 : margin),
         plan.runSteps() < FEWEST_ROUNDS * late && late <= MOST_STEPS ? "a longer run or " : "",
         plan.shortest(pace) > 2 * pace.seconds(pace.smallest()) ? LINK : PROCESSOR);
   }

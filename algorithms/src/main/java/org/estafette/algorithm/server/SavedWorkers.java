@@ -141,7 +141,7 @@ final class SavedWorkers {
         w.timings.steps.state(),
         common.isMember(w),
         w.timings.codec.state(),
-        !w.training() && w.active() ? round.steps() : null);
+        common.exists() && !w.training() && w.active() ? round.steps() : null);
   }
 
   /** Completes the workers that were just restored. */

@@ -1,5 +1,7 @@
 package org.estafette.algorithm.server;
 
+import static org.estafette.algorithm.scheduler.Constants.CHANCE;
+
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.codec.Encoding;
@@ -72,11 +74,18 @@ final class Timings {
     }
   }
 
-  /** NaN if the worker does not say. A guest may say anything, so the server's clock limits it. */
+  /** The time of an overlapped exchange; NaN if it is not known. */
   private double hiddenExchange(RoundReport report) {
-    return report.headStart() > 0
-        ? Math.min(report.headStart(), pushedAt - sentBefore) - held
-        : Double.NaN;
+    if (report.headStart() > 0) {
+      // A guest may say anything, so the server's clock limits it.
+      return Math.min(report.headStart(), pushedAt - sentBefore) - held;
+    }
+    if (!codec.isOfEarlierRelease()) {
+      return Double.NaN;
+    }
+    // Such a worker does not say. Its exchange shows only if it outlasts the steps, so the guess
+    // falls until it does.
+    return cycle() > CHANCE * report.seconds() ? cycle() : Math.min(exchange(), cycle()) / CHANCE;
   }
 
   /** Measures the link by the round that was just pushed, which came in that encoding. */

@@ -46,7 +46,7 @@ public final class WorkerCodec {
   /** Whether the worker sends the bits that it is asked for, once it compresses at all. */
   private boolean adapts;
 
-  /** Such a worker chooses its bits itself. */
+  /** Such a worker chooses its bits itself, and does not time its overlapped exchanges. */
   private boolean earlierRelease;
 
   /** Whether its latest push was encoded, and it understands a {@link PushFormat}. */
@@ -89,6 +89,10 @@ public final class WorkerCodec {
     }
     answerBits = codecs.isEmpty() ? Float.SIZE : Double.NaN;
     wholeBits = InitialParameters.offersSeed(pull) ? BITS_OF_LONG_GAP : Float.SIZE;
+  }
+
+  boolean isOfEarlierRelease() {
+    return earlierRelease;
   }
 
   /** The worker has got no round, so its next one comes with all that it has missed. */

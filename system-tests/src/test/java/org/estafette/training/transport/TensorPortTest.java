@@ -117,12 +117,13 @@ final class TensorPortTest {
   @Test
   void aModelForAScriptShouldWaitForItsWorkerToLearnItsSlot() {
     sendModel(TensorPort.evaluatorOf(ALICE));
+    sendModel(TensorPort.evaluatorOf(ALICE));
     sendModel(BOB);
     await().until(() -> toBob.size() == 1); // Frames arrive in order.
 
     port.register(TensorPort.evaluatorOf(ALICE), toBob::add);
 
-    assertThat(toBob).hasSize(2);
+    assertThat(toBob).hasSize(3);
   }
 
   @Test

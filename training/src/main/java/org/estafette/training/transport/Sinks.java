@@ -1,7 +1,9 @@
 package org.estafette.training.transport;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Sinks implements AutoCloseable {
   private final Map<Long, Consumer<Update>> sinks = new ConcurrentHashMap<>();
-  private final Map<Long, Update> early = new HashMap<>();
+  private final Map<Long, List<Update>> early = new HashMap<>();
   private final Duration patience;
 
   Sinks(Duration patience) {
@@ -24,11 +26,9 @@ final class Sinks implements AutoCloseable {
   }
 
   synchronized void register(long destination, Consumer<Update> sink) {
-    sinks.put(destination, sink);
-    Update waiting = early.remove(destination);
-    if (waiting != null) {
-      sink.accept(waiting);
-    }
+    early.getOrDefault(destination, List.of()).forEach(sink);
+    early.remove(destination);
+    sinks.put(destination, sink); // Only now, or a later update could overtake those.
   }
 
   void unregister(long destination, Consumer<Update> sink) {
@@ -44,7 +44,7 @@ final class Sinks implements AutoCloseable {
   }
 
   /**
-   * Delivers an update once its sink is there. It replaces an earlier one that waits.
+   * Delivers an update once its sink is there.
    *
    * @param dropped is called if no sink comes in time
    */
@@ -54,16 +54,14 @@ final class Sinks implements AutoCloseable {
       sink.accept(update);
       return;
     }
-    Update replaced = early.put(destination, update);
-    if (replaced != null) {
-      replaced.discard();
-    }
+    early.computeIfAbsent(destination, _ -> new ArrayList<>()).add(update);
     CompletableFuture.delayedExecutor(patience.toMillis(), TimeUnit.MILLISECONDS)
         .execute(() -> expire(destination, update, dropped));
   }
 
   private synchronized void expire(long destination, Update update, Runnable dropped) {
-    if (early.remove(destination, update)) {
+    List<Update> waiting = early.get(destination);
+    if (waiting != null && waiting.remove(update)) {
       update.discard();
       dropped.run();
     }
@@ -71,7 +69,7 @@ final class Sinks implements AutoCloseable {
 
   @Override
   public synchronized void close() {
-    early.values().forEach(Update::discard);
+    early.values().forEach(waiting -> waiting.forEach(Update::discard));
     early.clear();
   }
 }
