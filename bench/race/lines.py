@@ -29,7 +29,9 @@ def machines(count: int, bytes_per_second: float) -> Iterator[list[list[str]]]:
     The first machine is this process's namespace, and has no limit. Each other one has a line with
     that speed in both directions.
     """
-    shaping = f"root tbf rate {round(8 * bytes_per_second)}bit burst 2kb latency 400ms"
+    # A fast line needs a burst that lasts from one tick of the kernel's clock to the next.
+    burst = max(2048, round(bytes_per_second / 250))
+    shaping = f"root tbf rate {round(8 * bytes_per_second)}bit burst {burst} latency 400ms"
     with contextlib.ExitStack() as stack:
         _run(f"ip link add {INTERFACE} type bridge")
         stack.callback(_run, f"ip link delete {INTERFACE}")

@@ -1,4 +1,4 @@
-"""Keeps the race off the network, since torchft listens on all interfaces without a password."""
+"""Keeps a benchmark off the network, since its processes listen without a password."""
 
 from __future__ import annotations
 
@@ -39,6 +39,6 @@ def require() -> None:
 
 def _refuse(reason: str) -> NoReturn:
     sys.exit(
-        f"dev/bench race: {reason}. torchft listens on all interfaces, so it runs only in a"
+        f"dev/bench: {reason}. This benchmark listens without a password, so it runs only in a"
         " namespace. Use Linux with unshare and ip, as root or with user namespaces allowed."
     )
