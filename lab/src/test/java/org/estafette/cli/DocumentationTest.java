@@ -101,6 +101,7 @@ final class DocumentationTest {
             "dev/release",
             "dev/site",
             "bench/race/race.py",
+            "bench/full_size/full_size.py",
             "bench/src/main/java/org/estafette/bench/finetune/FinetuneBench.java")) {
       Pattern.compile("(?<![\\w-])--[a-z][a-z-]*")
           .matcher(Files.readString(InProcessCli.ROOT.resolve(script)))
