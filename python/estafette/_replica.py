@@ -11,6 +11,7 @@ from typing import Any, Callable, Container, Iterator, Mapping, Optional
 import numpy as np
 
 from . import _digests, _island, _sharding
+from ._fragments import Fragment
 from ._optimizers import Optimizers
 from ._pinning import Pinning
 from ._refusal import Refusal
@@ -50,6 +51,7 @@ class Replica:
         self._parts: dict[str, _sharding.Part] = {}
         self._take({each.name for each in self._offered if each.need is not Need.SPARE})
         self._vectors: list[dict[str, Values]] = []
+        self._offsets: dict[str, int] = {}
         self._pinning: Optional[Pinning] = None
         self._optimizers = Optimizers(warn)
         self._unexchanged: Optional[Unexchanged] = None
@@ -125,6 +127,7 @@ class Replica:
         # A worker of an earlier release gives offsets for the required tensors only.
         offsets = {o.name: at for o, at in zip(self._offered, command["offsets"]) if at >= 0}
         self._take(offsets)
+        self._offsets = offsets
         self._vectors = [
             {
                 name: np.frombuffer(
@@ -160,12 +163,19 @@ class Replica:
         if first == 0:
             self._begin_transfer(what, bool(command.get("final")))
         vector = self._vectors[command["vector"]]
+        fragment = Fragment(command["fragment"]) if "fragment" in command else None
         for name in names:
             tensor, values, own = self.tensors[name], vector[name], self._parts[name]
             if what == "write":
                 tensor.damp(self.damping)
-            if what != "write" or own.is_first_copy:
-                getattr(tensor, what)(values[own.slices] if own.slices else values)
+                if not own.is_first_copy:
+                    continue
+            if fragment is not None:
+                if not own.slices and fragment.copy(what, tensor, values, self._offsets[name]):
+                    continue
+                if what == "add":
+                    values = fragment.alone(values, self._offsets[name])
+            getattr(tensor, what)(values[own.slices] if own.slices else values)
         await_copies(self.tensors[name] for name in names)
 
     def _begin_transfer(self, what: str, is_final: bool) -> None:

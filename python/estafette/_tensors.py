@@ -40,6 +40,10 @@ class Tensor:
     def let_go(self) -> None:
         """Only a buffer can go on without the model's tensor, which no longer has its shape."""
 
+    def flat(self) -> Any:
+        """A view of all elements in a row; None unless they are float32, and all that it keeps."""
+        return None
+
     def read(self, values: Values) -> None:
         raise NotImplementedError
 
@@ -61,6 +65,10 @@ class Tensor:
 
 class _Array(Tensor):
     """A NumPy array."""
+
+    def flat(self) -> Any:
+        value = self.value
+        return value.reshape(-1) if value.dtype == "f4" and value.flags.c_contiguous else None
 
     def read(self, values: Values) -> None:
         self.value[...] = values
@@ -94,6 +102,14 @@ class _TorchTensor(Tensor):
         super().__init__(original)
         self.torch: Any = sys.modules["torch"]
 
+    def _is_plain(self) -> bool:
+        plain = self.value.dtype == self.torch.float32 and self.residual is None
+        return plain and not self.is_buffer
+
+    def flat(self) -> Any:
+        value = self.value
+        return value.detach().view(-1) if self._is_plain() and value.is_contiguous() else None
+
     def read(self, values: Values) -> None:
         self._set(self.torch.from_numpy(values))
 
@@ -126,9 +142,12 @@ class _TorchTensor(Tensor):
         return value.float() + self.residual.to(value.device)  # The script may have moved it.
 
     def add(self, values: Values) -> None:
-        with self.torch.no_grad():
+        with self._changing():
             change = self.torch.from_numpy(values).to(self.value.device)
-            self._set(self._exact() + change)
+            if self._is_plain():
+                self.value.add_(change)
+            else:
+                self._set(self._exact() + change)
 
     def copy(self) -> Any:
         return self.value.detach().clone(), self.residual

@@ -488,6 +488,7 @@ class Worker:
             self._follows_loops = command.get("loops", False)
             self.state = command.get("state", {})
             self._saved_state = json.dumps(self.state)
+            return {"fragments": True}
         elif do in ("read", "write", "add"):
             if command.get("diverged"):
                 self._reset()

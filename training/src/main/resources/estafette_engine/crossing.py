@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
+from typing import Any
 
 import torch
 from torch import Tensor
@@ -15,6 +16,21 @@ PART = 1 << 20
 DONE, UNDER_WAY, FAILED = 0, 1, 2
 
 
+def parts_of(vector: Tensor, fragment: dict[str, Any] | None = None) -> list[Tensor]:
+    """Views of a vector, or of the blocks in one fragment of it, that each fit into a buffer."""
+    if not fragment:
+        return list(torch.split(vector, PART))
+    block, every = fragment["block"], fragment["every"]
+    parts: list[Tensor] = []
+    for offset, size, first in fragment["tensors"]:
+        whole = size // block
+        rows = vector[offset : offset + whole * block].view(whole, block)[first::every]
+        parts += torch.split(rows, PART // block)
+        if whole % every == first:
+            parts.append(vector[offset + whole * block : offset + size])
+    return [part for part in parts if part.numel()]
+
+
 class Staging:
     """Two pinned buffers, so that one part crosses while the host handles the other."""
 
@@ -22,12 +38,17 @@ class Staging:
         self._device = device
         self._buffers = [device.pinned(PART) for _ in range(2)]
 
-    def download(self, vector: Tensor) -> Iterator[Tensor]:
+    def _buffer(self, i: int, part: Tensor) -> Tensor:
+        return self._buffers[i % 2][: part.numel()].view(part.shape)
+
+    def download(self, vector: Tensor, fragment: dict[str, Any] | None = None) -> Iterator[Tensor]:
         """Its parts on the host. Each is valid until the next is asked for."""
-        parts = torch.split(vector, PART)
+        parts = parts_of(vector, fragment)
+        if not parts:
+            return
 
         def begin(i: int) -> tuple[Tensor, Callable[[], None]]:
-            buffer = self._buffers[i % 2][: len(parts[i])]
+            buffer = self._buffer(i, parts[i])
             buffer.copy_(parts[i], non_blocking=self._device.queues_copies)
             return buffer, self._device.fence()
 
@@ -38,14 +59,20 @@ class Staging:
             arrive()
             yield buffer
 
-    def upload(self, vector: Tensor, fill: Callable[[Tensor], object], adds: bool = False) -> None:
+    def upload(
+        self,
+        vector: Tensor,
+        fill: Callable[[Tensor], object],
+        adds: bool = False,
+        fragment: dict[str, Any] | None = None,
+    ) -> None:
         """`fill` writes each next part into a buffer on the host."""
         fences: list[Callable[[], None]] = []
         queues = self._device.queues_copies
-        for i, part in enumerate(torch.split(vector, PART)):
+        for i, part in enumerate(parts_of(vector, fragment)):
             if i >= 2:
                 fences.pop(0)()
-            buffer = self._buffers[i % 2][: len(part)]
+            buffer = self._buffer(i, part)
             fill(buffer)
             if adds:
                 part.add_(buffer.to(part.device, non_blocking=queues))
@@ -71,24 +98,29 @@ class SharedVector:
         self._copy: Future[None] | None = None
         self._adds = False
         """Whether the snapshot will hold a change that the values still lack."""
+        self._fragment: dict[str, Any] | None = None
+        """The only blocks that the latest copy is about, if it is not about all."""
         self._snapshot: Tensor | None = None
         self._has_room = device.queues_copies
 
-    def get(self, in_background: bool) -> None:
+    def get(self, in_background: bool, fragment: dict[str, Any] | None = None) -> None:
         self.settle()
+        self._fragment = fragment
         if (snapshot := self._room(in_background)) is None:
             self._download(self._values)
         else:
-            snapshot.copy_(self._values)
+            self._apply(snapshot, self._values, False)
             self._begin(lambda: self._download(snapshot))
 
     def put(self) -> None:
         self.settle()
+        self._fragment = None
         self._upload(self._values, False)
 
-    def add(self, in_background: bool) -> None:
+    def add(self, in_background: bool, fragment: dict[str, Any] | None = None) -> None:
         """In the background, the change reaches the values with the next `settle`."""
         self.settle()
+        self._fragment = fragment
         if (snapshot := self._room(in_background)) is None:
             self._upload(self._values, True)
         else:
@@ -111,7 +143,7 @@ class SharedVector:
         if copy is not None:
             copy.result()
         if adds and self._snapshot is not None:
-            self._values.add_(self._snapshot)
+            self._apply(self._values, self._snapshot, True)
 
     def release(self) -> bool:
         """Does without the snapshot from now on, and says whether there was one."""
@@ -145,16 +177,25 @@ class SharedVector:
         self._state[0] = UNDER_WAY
         self._copy = self._thread.submit(copy)
 
+    def _apply(self, to: Tensor, vector: Tensor, adds: bool) -> None:
+        """Copies or adds within one device."""
+        pairs = [(to, vector)]
+        if self._fragment:
+            pairs = list(zip(parts_of(to, self._fragment), parts_of(vector, self._fragment)))
+        for own, part in pairs:
+            (own.add_ if adds else own.copy_)(part)
+
     def _download(self, vector: Tensor) -> None:
         if self._device.is_cpu:
-            self._shared.copy_(vector)
+            self._apply(self._shared, vector, False)
             return
-        for own, part in zip(torch.split(self._shared, PART), self._staging.download(vector)):
+        parts = self._staging.download(vector, self._fragment)
+        for own, part in zip(parts_of(self._shared, self._fragment), parts):
             own.copy_(part)
 
     def _upload(self, vector: Tensor, adds: bool) -> None:
         if self._device.is_cpu:
-            (vector.add_ if adds else vector.copy_)(self._shared)
+            self._apply(vector, self._shared, adds)
             return
-        parts = iter(torch.split(self._shared, PART))
-        self._staging.upload(vector, lambda buffer: buffer.copy_(next(parts)), adds)
+        parts = iter(parts_of(self._shared, self._fragment))
+        self._staging.upload(vector, lambda buffer: buffer.copy_(next(parts)), adds, self._fragment)

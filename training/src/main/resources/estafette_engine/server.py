@@ -239,7 +239,7 @@ class Server:
 
     def do_add(self, request: Message) -> None:
         if request.get("mapped"):
-            self._shared(request).add(request.get("background", False))
+            self._shared(request).add(request.get("background", False), request.get("fragment"))
         else:
             self._read(self._values(request), adds=True)
 
@@ -248,7 +248,7 @@ class Server:
             optimizer = self._optimizer(request)
             return {"steps": optimizer.steps}, optimizer.moment(request["moment"])
         if request.get("mapped"):
-            self._shared(request).get(request.get("background", False))
+            self._shared(request).get(request.get("background", False), request.get("fragment"))
             return {}, None
         return {}, self._values(request)
 

@@ -75,6 +75,6 @@ public record Link(double latency, double secondsPerElement) {
   }
 
   private static double elements(long bytes, Lease tensor) {
-    return (double) bytes / tensor.vector().precision().bytes();
+    return (double) bytes / tensor.values().precision().bytes();
   }
 }

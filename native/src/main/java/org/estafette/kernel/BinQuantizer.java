@@ -26,7 +26,7 @@ import java.lang.ref.Reference;
  * <p>Addresses point to float32 elements owned by the caller. Thread-safe; long vectors are shared
  * among the {@link ComputeThreads}.
  */
-public final class BinQuantizer {
+public final class BinQuantizer implements Quantizer {
   /** Elements that share their levels. */
   public static final int BLOCK = 2048;
 
@@ -62,7 +62,7 @@ public final class BinQuantizer {
     this.vectorized = vectorized;
   }
 
-  /** Bytes of an encoded vector of {@code length} elements. */
+  @Override
   public long bytes(long length) {
     long rest = length % BLOCK;
     return length / BLOCK * blockBytes(BLOCK) + (rest == 0 ? 0 : blockBytes((int) rest));
@@ -104,7 +104,8 @@ public final class BinQuantizer {
     }
   }
 
-  private void encodeBlock(long error, long x, int n, long to) {
+  @Override
+  public void encodeBlock(long error, long x, int n, long to) {
     boolean vectors = vectorized && n == BLOCK;
     long e = error == 0 ? x : error;
     if (error != 0) {
@@ -232,29 +233,75 @@ public final class BinQuantizer {
 
   private void decodeBlocks(long from, long x, int length) {
     long at = from;
-    float[] means = new float[1 << bits];
     for (long done = 0; done < length; done += BLOCK) {
       int n = (int) Math.min(BLOCK, length - done);
-      for (int p = 0; p < means.length; p++) {
-        means[p] = ALL.get(ValueLayout.JAVA_FLOAT_UNALIGNED, at + 4L * p);
-      }
-      decodeBlock(at + 4L * means.length, means, x + 4 * done, n);
+      decodeBlock(at, n, x + 4 * done);
       at += blockBytes(n);
     }
   }
 
-  private void decodeBlock(long upper, float[] means, long x, int n) {
+  @Override
+  public void decodeBlock(long from, int n, long x) {
     if (vectorized && n == BLOCK) {
-      BinQuantizerVector.decode(upper, means, x);
+      BinQuantizerVector.decode(from, bits == 2, x);
       return;
     }
-    long second = upper + (n + 7) / 8;
     for (int i = 0; i < n; i++) {
-      int part = ALL.get(ValueLayout.JAVA_BYTE, upper + i / 8) >> (i & 7) & 1;
-      if (bits == 2) {
-        part = 2 * part + (ALL.get(ValueLayout.JAVA_BYTE, second + i / 8) >> (i & 7) & 1);
-      }
-      set(x + 4L * i, means[part]);
+      set(x + 4L * i, value(from, n, i));
     }
+  }
+
+  @Override
+  public float value(long from, int n, int i) {
+    long upper = from + (Float.BYTES << bits);
+    int part = ALL.get(ValueLayout.JAVA_BYTE, upper + i / 8) >> (i & 7) & 1;
+    if (bits == 2) {
+      long second = upper + (n + 7) / 8;
+      part = 2 * part + (ALL.get(ValueLayout.JAVA_BYTE, second + i / 8) >> (i & 7) & 1);
+    }
+    return level(from, part);
+  }
+
+  /** The mean of one part of an encoded block. */
+  static float level(long block, int part) {
+    return ALL.get(ValueLayout.JAVA_FLOAT_UNALIGNED, block + 4L * part);
+  }
+
+  /** It is enough to count the elements of each part. */
+  @Override
+  public double squares(long from, int n, long scratch) {
+    if (n < BLOCK) {
+      decodeBlock(from, n, scratch);
+      return OuterKernels.best().dot(scratch, scratch, n);
+    }
+    long upper = from + (Float.BYTES << bits);
+    int above = ones(upper, upper);
+    if (bits == 1) {
+      return ofPart(from, 0, n - above) + ofPart(from, 1, above);
+    }
+    long second = upper + BLOCK / 8;
+    int highest = ones(upper, second);
+    int lower = ones(second, second) - highest;
+    return ofPart(from, 0, n - above - lower)
+        + ofPart(from, 1, lower)
+        + ofPart(from, 2, above - highest)
+        + ofPart(from, 3, highest);
+  }
+
+  private static double ofPart(long block, int part, int count) {
+    double level = level(block, part);
+    return count == 0 ? 0 : count * level * level;
+  }
+
+  /** The elements of a full block that have their bit set in both of these rows of bits. */
+  private static int ones(long first, long second) {
+    int count = 0;
+    for (int i = 0; i < BLOCK / 8; i += Long.BYTES) {
+      count +=
+          Long.bitCount(
+              ALL.get(ValueLayout.JAVA_LONG_UNALIGNED, first + i)
+                  & ALL.get(ValueLayout.JAVA_LONG_UNALIGNED, second + i));
+    }
+    return count;
   }
 }

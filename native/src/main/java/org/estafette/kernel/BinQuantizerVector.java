@@ -100,12 +100,12 @@ final class BinQuantizerVector {
         : VectorMask.fromLong(FLOATS, mask);
   }
 
-  static void decode(long upper, float[] means, long x) {
-    boolean twice = means.length == 4;
-    FloatVector lowest = FloatVector.broadcast(FLOATS, means[0]);
-    FloatVector lower = FloatVector.broadcast(FLOATS, means[1]);
-    FloatVector higher = FloatVector.broadcast(FLOATS, means[twice ? 2 : 0]);
-    FloatVector highest = FloatVector.broadcast(FLOATS, means[twice ? 3 : 1]);
+  static void decode(long block, boolean twice, long x) {
+    long upper = block + Float.BYTES * (twice ? 4 : 2);
+    FloatVector lowest = FloatVector.broadcast(FLOATS, BinQuantizer.level(block, 0));
+    FloatVector lower = FloatVector.broadcast(FLOATS, BinQuantizer.level(block, 1));
+    FloatVector higher = FloatVector.broadcast(FLOATS, BinQuantizer.level(block, twice ? 2 : 0));
+    FloatVector highest = FloatVector.broadcast(FLOATS, BinQuantizer.level(block, twice ? 3 : 1));
     for (int i = 0; i < BLOCK; i += WIDTH) {
       VectorMask<Float> above = lanes(upper, i);
       FloatVector v;

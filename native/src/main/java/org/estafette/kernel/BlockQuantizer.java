@@ -25,7 +25,7 @@ import java.util.Locale;
  * checks detect it; such a vector has no packed form. Addresses point to float32 elements owned by
  * the caller. Thread-safe; long vectors are shared among the {@link ComputeThreads}.
  */
-public final class BlockQuantizer {
+public final class BlockQuantizer implements Quantizer {
   /** Elements that share a scale. */
   public static final int BLOCK = 256;
 
@@ -150,6 +150,11 @@ public final class BlockQuantizer {
     return length / BLOCK * packedBlock(BLOCK) + (rest == 0 ? 0 : packedBlock((int) rest));
   }
 
+  @Override
+  public long bytes(long length) {
+    return packedBytes(length);
+  }
+
   private int packedBlock(int n) {
     return 1 + (n * bits + 7) / 8;
   }
@@ -237,19 +242,20 @@ public final class BlockQuantizer {
         .split(error, error == 0 ? 0 : 1)
         .split(x)
         .with(to)
-        .run(this, (q, p) -> q.encodeBlocks(p.address(), p.address(), p.size(), q.packed(p)));
+        .run(this, (q, p) -> q.encodeBlock(p.address(), p.address(), p.size(), q.packed(p)));
   }
 
-  private void encodeBlocks(long error, long x, int length, long to) {
+  @Override
+  public void encodeBlock(long error, long x, int length, long to) {
     long at = to;
     for (long from = 0; from < length; from += BLOCK) {
       int n = (int) Math.min(BLOCK, length - from);
-      encodeBlock(error == 0 ? 0 : error + 4 * from, x + 4 * from, n, at);
+      encodeWithOneScale(error == 0 ? 0 : error + 4 * from, x + 4 * from, n, at);
       at += packedBlock(n);
     }
   }
 
-  private void encodeBlock(long error, long x, int n, long to) {
+  private void encodeWithOneScale(long error, long x, int n, long to) {
     boolean vectors = vectorized && n == BLOCK;
     long e = error == 0 ? x : error;
     if (error != 0) {
@@ -317,33 +323,62 @@ public final class BlockQuantizer {
     for (long block = (to + BLOCK - 1) / BLOCK - 1; block >= from / BLOCK; block--) {
       int n = (int) Math.min(BLOCK, to - block * BLOCK);
       at -= packedBlock(n);
-      unpackBlock(at, n, x + 4 * block * BLOCK, block);
+      unpackBlock(at, n, x + 4 * block * BLOCK);
     }
   }
 
-  private void unpackBlock(long packed, int n, long x, long block) {
+  @Override
+  public void decodeBlock(long from, int elements, long x) {
+    unpackBlocks(from, x, 0, elements);
+  }
+
+  @Override
+  public float value(long from, int elements, int position) {
+    long packed = from + (long) position / BLOCK * packedBlock(BLOCK);
+    return level(packed, position % BLOCK) * scale(packed);
+  }
+
+  @Override
+  public double squares(long from, int elements, long scratch) {
+    decodeBlock(from, elements, scratch);
+    return OuterKernels.best().dot(scratch, scratch, elements);
+  }
+
+  @Override
+  public void check(long from, int elements) {
+    for (long done = 0; done < elements; done += BLOCK) {
+      scale(from + packedBytes(done));
+    }
+  }
+
+  private float scale(long packed) {
     int exponent = (ALL.get(ValueLayout.JAVA_BYTE, packed) & 255) - 127;
     if (exponent < MIN_EXPONENT || exponent > 129 - bits) {
       throw new IllegalArgumentException(
           String.format(
               Locale.ROOT,
-              "block %,d of packed levels: exponent=%d (expected %d … %d)",
-              block,
+              "a block of packed levels has exponent=%d (expected %d … %d)",
               exponent,
               MIN_EXPONENT,
               129 - bits));
     }
-    float scale = power(exponent);
+    return power(exponent);
+  }
+
+  private int level(long packed, int i) {
+    return bits == 8
+        ? ALL.get(ValueLayout.JAVA_BYTE, packed + 1 + i)
+        : ALL.get(ValueLayout.JAVA_BYTE, packed + 1 + i / 2) << 28 - 4 * (i & 1) >> 28;
+  }
+
+  private void unpackBlock(long packed, int n, long x) {
+    float scale = scale(packed);
     if (vectorized && n == BLOCK) {
       BlockQuantizerVector.unpack(packed + 1, scale, bits, x);
       return;
     }
     for (int i = n - 1; i >= 0; i--) {
-      int level =
-          bits == 8
-              ? ALL.get(ValueLayout.JAVA_BYTE, packed + 1 + i)
-              : ALL.get(ValueLayout.JAVA_BYTE, packed + 1 + i / 2) << 28 - 4 * (i & 1) >> 28;
-      set(x + 4L * i, level * scale);
+      set(x + 4L * i, level(packed, i) * scale);
     }
   }
 }

@@ -38,7 +38,12 @@ public interface OuterKernels {
   void scale(long x, long length, float a);
 
   /** y ← y + a·x. */
-  void axpy(long y, long x, long length, float a);
+  default void axpy(long y, long x, long length, float a) {
+    addScaled(y, y, x, length, a);
+  }
+
+  /** into ← y + a·x. */
+  void addScaled(long into, long y, long x, long length, float a);
 
   /** into ← a − b. */
   void difference(long into, long a, long b, long length);

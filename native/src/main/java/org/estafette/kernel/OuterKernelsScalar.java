@@ -25,9 +25,9 @@ final class OuterKernelsScalar implements OuterKernels {
   }
 
   @Override
-  public void axpy(long y, long x, long length, float a) {
+  public void addScaled(long into, long y, long x, long length, float a) {
     for (long i = 0, o = 0; i < length; i++, o += 4) {
-      set(y + o, Math.fma(a, get(x + o), get(y + o)));
+      set(into + o, Math.fma(a, get(x + o), get(y + o)));
     }
   }
 

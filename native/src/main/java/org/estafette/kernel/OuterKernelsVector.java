@@ -35,10 +35,10 @@ final class OuterKernelsVector implements OuterKernels {
   }
 
   @Override
-  public void axpy(long y, long x, long length, float a) {
+  public void addScaled(long into, long y, long x, long length, float a) {
     for (long done = 0; done < length; done += CHUNK) {
       long o = 4 * done;
-      OuterKernelsVectorLoops.axpy(y + o, x + o, chunk(length - done), a);
+      OuterKernelsVectorLoops.addScaled(into + o, y + o, x + o, chunk(length - done), a);
     }
   }
 

@@ -42,14 +42,15 @@ final class OuterKernelsVectorLoops {
     TAIL.scale(x + 4L * full, n - full, a);
   }
 
-  static void axpy(long y, long x, int n, float a) {
+  static void addScaled(long into, long y, long x, int n, float a) {
     FloatVector factor = FloatVector.broadcast(FLOATS, a);
     int full = n - n % WIDTH;
     for (int i = 0; i < full; i += WIDTH) {
       long o = 4L * i;
-      store(load(x + o).fma(factor, load(y + o)), y + o);
+      store(load(x + o).fma(factor, load(y + o)), into + o);
     }
-    TAIL.axpy(y + 4L * full, x + 4L * full, n - full, a);
+    long o = 4L * full;
+    TAIL.addScaled(into + o, y + o, x + o, n - full, a);
   }
 
   static void difference(long into, long a, long b, int n) {

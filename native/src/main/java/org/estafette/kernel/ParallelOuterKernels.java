@@ -55,16 +55,19 @@ public final class ParallelOuterKernels implements OuterKernels {
   }
 
   @Override
-  public void axpy(long y, long x, long length, float a) {
+  public void addScaled(long into, long y, long x, long length, float a) {
     if (isShort(length)) {
-      KERNELS.axpy(y, x, length, a);
+      KERNELS.addScaled(into, y, x, length, a);
       return;
     }
     KernelCall.overElements(length)
+        .split(into)
         .split(y)
         .split(x)
         .withFloat(a)
-        .run(KERNELS, (k, p) -> k.axpy(p.address(), p.address(), p.size(), p.floatValue()));
+        .run(
+            KERNELS,
+            (k, p) -> k.addScaled(p.address(), p.address(), p.address(), p.size(), p.floatValue()));
   }
 
   @Override

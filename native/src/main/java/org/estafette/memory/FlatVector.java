@@ -14,14 +14,17 @@ import org.jspecify.annotations.Nullable;
  * thrown before anything changes. Not thread-safe.
  */
 @API(status = API.Status.STABLE)
-public sealed interface FlatVector permits Float32Vector, Float64Vector {
+public sealed interface FlatVector extends ReadableVector permits Float32Vector, Float64Vector {
   /** Number of elements. */
+  @Override
   long length();
 
   /** Element type. */
+  @Override
   Precision precision();
 
   /** Element {@code index}. Slow: not for hot paths. */
+  @Override
   double get(long index);
 
   /** Sets element {@code index}. Slow: not for hot paths. */
@@ -71,11 +74,13 @@ public sealed interface FlatVector permits Float32Vector, Float64Vector {
    * Σ this², accumulated in float64. For float32 it is finite if and only if all elements are, so
    * that one pass gives both the norm and {@link #isFinite}.
    */
+  @Override
   default double squaredNorm() {
     return dot(this);
   }
 
   /** Whether no element is NaN or infinite. */
+  @Override
   boolean isFinite();
 
   /**

@@ -1,5 +1,6 @@
 package org.estafette.memory;
 
+import java.util.function.Supplier;
 import org.apiguardian.api.API;
 
 /**
@@ -18,12 +19,32 @@ public interface Lease extends AutoCloseable {
    */
   FlatVector vector();
 
+  /** The vector for reading. Unlike {@link #vector}, this need not decode an encoded one. */
+  default ReadableVector values() {
+    return vector();
+  }
+
   /** Adds a holder; returns this. */
   Lease retain();
 
   /** Whether the caller is known to be the only holder, so that it may change the vector. */
   default boolean exclusive() {
     return false;
+  }
+
+  /**
+   * Gives up this reference for one that is {@link #exclusive}: itself, or else a copy.
+   *
+   * @param leases provides the vector for a copy
+   */
+  default Lease toChange(Supplier<Lease> leases) {
+    if (exclusive()) {
+      return this;
+    }
+    Lease copy = leases.get();
+    copy.vector().copyFrom(vector());
+    close();
+    return copy;
   }
 
   /** Releases one holder's reference. */

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A pool of reusable vectors of one length and precision, so that exchanging updates allocates no
  * vectors in steady state. Vectors are created on demand, up to the capacity. A large one takes
- * memory only while it is leased (see {@link Pages}). The values of a new lease are undefined.
+ * memory only while it is leased (see {@link Pages}), apart from the pool's {@linkplain #keeping
+ * spares}. The values of a new lease are undefined.
  *
  * <p>Thread-safe. Leasing and returning take constant time.
  */
@@ -22,6 +23,11 @@ public final class VectorPool {
   private final Object lock = new Object();
   private final List<FlatVector> free = new ArrayList<>();
   private int created;
+  private int spares;
+
+  /** The last so many of the free vectors have kept their memory. */
+  private int kept;
+
   private int outstanding;
 
   private VectorPool(String name, Precision precision, long length, int capacity) {
@@ -56,6 +62,14 @@ public final class VectorPool {
    */
   public static VectorPool unbounded(String name, Precision precision, long length) {
     return new VectorPool(name, precision, length, Integer.MAX_VALUE);
+  }
+
+  /** Lets so many free vectors keep their memory, which spares their next use its page faults. */
+  public VectorPool keeping(int count) {
+    synchronized (lock) {
+      spares = count;
+    }
+    return this;
   }
 
   /**
@@ -102,8 +116,10 @@ public final class VectorPool {
   }
 
   private @Nullable FlatVector acquire() {
+    boolean keeps;
     synchronized (lock) {
       if (!free.isEmpty()) {
+        kept = Math.max(0, kept - 1);
         outstanding++;
         // The vector returned last is the most likely to be in a cache.
         return free.removeLast();
@@ -113,10 +129,15 @@ public final class VectorPool {
       }
       created++;
       outstanding++;
+      keeps = spares > 0;
     }
     // Outside the lock: zeroing a large vector takes time.
     try {
-      return precision.zeros(length);
+      FlatVector vector = precision.zeros(length);
+      if (keeps) {
+        Pages.release(vector); // Or it would keep memory for parts that are never used.
+      }
+      return vector;
     } catch (Throwable e) {
       synchronized (lock) {
         created--;
@@ -130,10 +151,18 @@ public final class VectorPool {
     if (detection != null) {
       detection.closed(lease);
     }
+    synchronized (lock) {
+      if (kept < spares) {
+        kept++;
+        outstanding--;
+        free.add(vector);
+        return;
+      }
+    }
     Pages.release(vector);
     synchronized (lock) {
       outstanding--;
-      free.add(vector);
+      free.add(free.size() - kept, vector);
     }
   }
 

@@ -1,5 +1,6 @@
 package org.estafette.actor.worker;
 
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.estafette.actor.protocol.WorkerMessage;
@@ -19,8 +20,11 @@ final class OverlappedRound implements AutoCloseable {
   private final LocalTrainer trainer;
   private final Consumer<WorkerMessage> tell;
   private final FinishedRound previous;
-  private @Nullable Lease delta;
-  private PendingCopy deltaCopy = PendingCopy.DONE;
+
+  /** The thread that copies it may submit it, too. */
+  private final AtomicReference<@Nullable Lease> delta = new AtomicReference<>();
+
+  private final PendingCopy deltaCopy;
   private @Nullable Lease base;
   private PendingCopy baseCopy = PendingCopy.DONE;
   private boolean hasBase;
@@ -36,16 +40,18 @@ final class OverlappedRound implements AutoCloseable {
     this.trainer = trainer;
     this.tell = tell;
     this.previous = previous;
-    Lease lease = leases.get();
+    LocalTrainer.Push push = trainer.startPush(leases);
+    deltaCopy = push.copy();
     try {
-      deltaCopy = trainer.startPseudoGradient(lease.vector());
-      delta = lease;
       trainer.startOverlap();
     } catch (Throwable e) {
       deltaCopy.close();
-      lease.close();
+      push.delta().close();
       throw e;
     }
+    delta.set(push.delta());
+    // Waiting for the end of the next step would delay the exchange by as much.
+    var _ = push.done().thenRun(this::submit);
   }
 
   /** Processes whatever copies have completed. */
@@ -60,10 +66,16 @@ final class OverlappedRound implements AutoCloseable {
 
   /** Submits the previous round's pseudo-gradient, waiting for its copy if necessary. */
   void submitPrevious() {
-    Lease lease = delta;
-    if (lease != null) {
+    if (delta.get() != null) {
       deltaCopy.await();
-      delta = null;
+    }
+    submit();
+  }
+
+  /** Once this has returned, the round is with the actor, before any later message. */
+  private synchronized void submit() {
+    Lease lease = delta.getAndSet(null);
+    if (lease != null) {
       tell.accept(previous.message(lease, true));
     }
   }
@@ -79,7 +91,7 @@ final class OverlappedRound implements AutoCloseable {
     submitPrevious(); // The base is the answer to this pseudo-gradient, so its copy is complete.
     base = r.base();
     next = r.overlapped();
-    baseCopy = trainer.startBaseUpload(r.base().vector());
+    baseCopy = trainer.startSharedBaseUpload(r.base());
   }
 
   private void applyBase() {
@@ -136,10 +148,11 @@ final class OverlappedRound implements AutoCloseable {
   /** Releases its vectors. */
   @Override
   public void close() {
-    if (delta != null) {
-      deltaCopy.close();
-      delta.close();
-      delta = null;
+    Lease unsent = delta.getAndSet(null);
+    if (unsent != null) {
+      try (unsent) {
+        deltaCopy.close();
+      }
     }
     if (base != null) {
       baseCopy.close();

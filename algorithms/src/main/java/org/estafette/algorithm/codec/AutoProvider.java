@@ -74,7 +74,7 @@ public final class AutoProvider implements CodecProvider {
     return Optional.of(create(request)); // Answers are encoded as pushes are.
   }
 
-  private static final class Codec implements PushCodec {
+  private static final class Codec implements PushCodec, Packing.Source {
     private final Layout layout;
     private final Supplier<Float32Vector> errors;
     private final List<PushCodec> codecs;
@@ -160,16 +160,22 @@ public final class AutoProvider implements CodecProvider {
 
     @Override
     public long encode(Float32Vector push, long key, MemorySegment to) {
-      if (!encodesNext()) {
-        return AS_IS;
-      }
+      return encodesNext() ? choose().encode(push, key, to) : AS_IS;
+    }
+
+    @Override
+    public @Nullable Packing packing() {
+      return encodesNext() ? choose().packing() : null;
+    }
+
+    private ErrorFeedback choose() {
       int chosen = 0;
       int fragments = codecs.size() - 1;
       while (!flushes && chosen < fragments && !suits(chosen)) {
         chosen++;
       }
       writer = CODECS.get(chosen);
-      return ensureFeedback().with(codecs.get(chosen)).encode(push, key, to);
+      return ensureFeedback().with(codecs.get(chosen));
     }
 
     private ErrorFeedback ensureFeedback() {

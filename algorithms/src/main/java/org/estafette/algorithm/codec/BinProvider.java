@@ -1,17 +1,18 @@
 package org.estafette.algorithm.codec;
 
 import java.lang.foreign.MemorySegment;
-import java.lang.ref.Reference;
 import java.util.Optional;
 import org.estafette.device.CodecOps;
 import org.estafette.kernel.BinQuantizer;
+import org.estafette.memory.Blocks;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
+import org.estafette.memory.PackedVector;
 import org.estafette.memory.TensorSpec;
 import org.jspecify.annotations.Nullable;
 
 /** Sends one or two bits of each element: see {@link BinQuantizer}. */
-abstract class BinProvider implements CodecProvider {
+abstract class BinProvider implements PackedProvider {
   private final int bits;
 
   BinProvider(int bits) {
@@ -37,7 +38,7 @@ abstract class BinProvider implements CodecProvider {
     return layout.tensors().stream().mapToLong(t -> CodecOps.bytes(bits, t.size())).sum();
   }
 
-  private final class Codec extends KernelCodec {
+  private final class Codec extends KernelCodec implements Packing.Source {
     private final Layout layout;
     private final CodecOps kernels;
 
@@ -52,6 +53,11 @@ abstract class BinProvider implements CodecProvider {
     }
 
     @Override
+    public @Nullable Packing packing() {
+      return kernels.equals(CodecOps.host()) ? new Packing(Blocks.of(layout), bits) : null;
+    }
+
+    @Override
     long write(@Nullable Float32Vector error, Float32Vector push, long to) {
       long at = to;
       for (TensorSpec t : layout.tensors()) {
@@ -62,20 +68,7 @@ abstract class BinProvider implements CodecProvider {
   }
 
   @Override
-  public void decode(MemorySegment from, Layout layout, Float32Vector into) {
-    long expected = bytes(layout);
-    if (from.byteSize() != expected) {
-      throw new IllegalArgumentException(
-          "bytes=" + from.byteSize() + " (expected " + expected + ")");
-    }
-    into.fill(0);
-    long at = 0;
-    for (TensorSpec t : layout.tensors()) {
-      long bytes = CodecOps.bytes(bits, t.size());
-      BinQuantizer.of(bits)
-          .decode(from.asSlice(at, bytes), into.address() + Float.BYTES * t.offset(), t.size());
-      at += bytes;
-    }
-    Reference.reachabilityFence(into);
+  public PackedVector view(MemorySegment from, Layout layout) {
+    return PackedProvider.view(from, 0, Blocks.of(layout), bits);
   }
 }

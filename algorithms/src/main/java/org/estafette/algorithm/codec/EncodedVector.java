@@ -1,17 +1,37 @@
 package org.estafette.algorithm.codec;
 
+import java.lang.foreign.MemorySegment;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.estafette.memory.FlatVector;
+import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
+import org.estafette.memory.PackedVector;
+import org.estafette.memory.ReadableVector;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A leased vector together with its encoded bytes. Guards, histories, outer optimizers and the
  * simulator see the vector as the receiver will decode it; only the transport uses the bytes.
+ *
+ * <p>With the built-in quantizers, the bytes are all that it holds until somebody asks for the
+ * {@link #vector}. Whoever can work with {@link #packed} spares the model a pass and a copy.
  */
 public final class EncodedVector implements Lease {
-  private final Lease vector;
   private final AtomicInteger holders = new AtomicInteger(1);
+  private @Nullable Lease vector;
+
+  /** The terms whose sum it is, until it is decoded. */
+  private List<PackedVector> terms = List.of();
+
+  /** Provides the vector to decode into; null if it must not give up its own. */
+  private final @Nullable Supplier<Lease> leases;
+
+  /** The memory of the terms. */
+  private @Nullable Lease bytes;
+
   private final @Nullable Encoding arrived;
   private volatile @Nullable Payload payload;
   private volatile boolean settled;
@@ -26,25 +46,51 @@ public final class EncodedVector implements Lease {
    *     answer from whose parameters they encode the difference, or −1 for the initial parameters
    */
   public record Payload(Encoding encoding, Lease memory, long bytes, long base) {
-    Payload retain() {
-      memory.retain();
-      return this;
+    /** The same bytes for another holder, as a difference from that answer. */
+    public Payload retain(long from) {
+      return new Payload(encoding, memory.retain(), bytes, from);
+    }
+
+    MemorySegment segment() {
+      return ((Float32Vector) memory.vector()).segment().asSlice(0, bytes);
     }
   }
 
   /** Takes over the lease; the vector is sent unencoded unless it gets a payload. */
   public EncodedVector(Lease vector) {
-    this(vector, (Encoding) null);
+    this(vector, null, null);
   }
 
-  private EncodedVector(Lease vector, @Nullable Encoding arrived) {
+  /** Takes over both. */
+  public EncodedVector(Lease vector, Payload payload) {
+    this(vector);
+    setPayload(payload);
+  }
+
+  private EncodedVector(
+      @Nullable Lease vector, @Nullable Encoding arrived, @Nullable Supplier<Lease> leases) {
     this.vector = vector;
     this.arrived = arrived;
+    this.leases = leases;
+  }
+
+  /** Takes over the lease of a push, and gives it back as soon as the push is packed. */
+  public static EncodedVector toPack(Lease push, Supplier<Lease> leases) {
+    return new EncodedVector(push, null, leases);
   }
 
   /** Takes over the lease of a vector that has arrived in that encoding and is decoded. */
   public static EncodedVector arrived(Lease vector, Encoding encoding) {
-    return new EncodedVector(vector, encoding);
+    return new EncodedVector(vector, encoding, null);
+  }
+
+  /** Takes over bytes that have arrived, and that hold the terms of a sum. */
+  public static EncodedVector arrived(
+      Lease bytes, Encoding encoding, List<PackedVector> terms, Supplier<Lease> leases) {
+    EncodedVector packed = new EncodedVector(null, encoding, leases);
+    packed.terms = List.copyOf(terms);
+    packed.bytes = bytes;
+    return packed;
   }
 
   /** The encoding in which a tensor is sent or was received; null if it is not encoded. */
@@ -56,10 +102,31 @@ public final class EncodedVector implements Lease {
     return encoded == null ? v.arrived : encoded.encoding();
   }
 
-  /** Takes over both. */
-  public EncodedVector(Lease vector, Payload payload) {
-    this(vector);
-    setPayload(payload);
+  /**
+   * The terms whose sum a tensor is, valid until it is closed; none if it has been decoded. A push
+   * has at most one.
+   */
+  public static List<PackedVector> packed(Lease tensor) {
+    if (tensor instanceof EncodedVector v) {
+      synchronized (v) {
+        return v.terms;
+      }
+    }
+    return List.of();
+  }
+
+  /** The lease that it would give back when it is packed; null if it keeps its vector. */
+  synchronized @Nullable Lease source() {
+    return leases == null ? null : vector;
+  }
+
+  /** Replaces the {@link #source} by the payload's values. */
+  synchronized void pack(Payload encoded, PackedVector values) {
+    Objects.requireNonNull(vector).close();
+    vector = null;
+    terms = List.of(values);
+    bytes = encoded.memory().retain();
+    setPayload(encoded);
   }
 
   /**
@@ -97,8 +164,23 @@ public final class EncodedVector implements Lease {
   }
 
   @Override
-  public FlatVector vector() {
+  public synchronized FlatVector vector() {
+    if (vector == null) {
+      if (holders.get() <= 0) {
+        throw new IllegalStateException("vector() on a lease that its last holder has closed");
+      }
+      vector = Objects.requireNonNull(leases).get();
+      Float32Vector sum = (Float32Vector) vector.vector();
+      terms.getFirst().decode(sum);
+      terms.stream().skip(1).forEach(term -> term.addTo(sum, 1));
+      terms = List.of(); // The caller may change the vector.
+    }
     return vector.vector();
+  }
+
+  @Override
+  public synchronized ReadableVector values() {
+    return terms.size() == 1 ? terms.getFirst() : vector();
   }
 
   @Override
@@ -108,10 +190,15 @@ public final class EncodedVector implements Lease {
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
     if (holders.decrementAndGet() <= 0) {
       drop();
-      vector.close();
+      if (vector != null) {
+        vector.close();
+      }
+      if (bytes != null) {
+        bytes.close();
+      }
     }
   }
 }

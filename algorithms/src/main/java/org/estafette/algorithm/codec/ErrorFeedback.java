@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * error is discarded, since it may be the cause, if training diverges or a push is refused as
  * damaged, expired or in quarantine.
  */
-final class ErrorFeedback implements PushCodec {
+final class ErrorFeedback implements PushCodec, Packing.Source {
   /** Name of the error buffer among the codec's vectors. */
   static final String ERROR = "error";
 
@@ -96,6 +96,12 @@ final class ErrorFeedback implements PushCodec {
   @Override
   public void link(double bytesPerSecond) {
     codec.link(bytesPerSecond);
+  }
+
+  @Override
+  public @Nullable Packing packing() {
+    Packing plain = Packing.of(flushes ? flushCodec : codec);
+    return plain == null ? null : plain.with(error);
   }
 
   @Override

@@ -5,6 +5,7 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.VarHandle;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import org.estafette.memory.Blocks;
 import org.estafette.memory.Float32Vector;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,9 @@ final class ErrorJournal {
   private @Nullable MemorySegment journal;
   private boolean copied;
   private boolean published;
+
+  /** The only blocks of the errors in which the two images differ; null if any may. */
+  private @Nullable Blocks changed;
 
   /**
    * The state of a previous incarnation.
@@ -150,9 +154,15 @@ final class ErrorJournal {
   void begin() {
     if (journal != null) {
       copy();
+      changed = null;
       LONGS.setRelease(journal, VALID, 2L);
       VarHandle.fullFence();
     }
+  }
+
+  /** Says that the update has changed no other blocks, unless they are null. */
+  void changedOnly(@Nullable Blocks blocks) {
+    changed = blocks;
   }
 
   /** Commits the updated errors and push. */
@@ -170,7 +180,11 @@ final class ErrorJournal {
   /** Makes the copy that the next update needs; best called while the worker is idle. */
   void copy() {
     if (journal != null && !copied) {
-      image(journal, 2).copyFrom(image(journal, 1));
+      MemorySegment from = image(journal, 1);
+      MemorySegment to = image(journal, 2);
+      MemorySegment.copy(from, 0, to, 0, PUSH + from.get(ValueLayout.JAVA_LONG, BYTES));
+      (changed == null ? Blocks.of(length) : changed)
+          .copy(errors(from, length, maxPushBytes), errors(to, length, maxPushBytes));
       copied = true;
     }
   }

@@ -3,19 +3,18 @@ package org.estafette.algorithm.codec;
 import com.google.auto.service.AutoService;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.lang.ref.Reference;
-import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.device.CodecOps;
-import org.estafette.kernel.BinQuantizer;
-import org.estafette.kernel.BlockQuantizer;
+import org.estafette.memory.Blocks;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
+import org.estafette.memory.PackedVector;
 import org.estafette.memory.TensorSpec;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * exchange the same fragment at about the same time.
  */
 @AutoService(CodecProvider.class)
-public final class FragmentsProvider implements CodecProvider {
+public final class FragmentsProvider implements PackedProvider {
   private static final Option<Integer> COUNT =
       Option.integer("fragments", 4, Range.within(1, 1000), "Number of fragments, sent in turn.");
 
@@ -61,27 +60,8 @@ public final class FragmentsProvider implements CodecProvider {
     return Optional.of(create(request));
   }
 
-  /** Visits each block of a layout. */
-  @FunctionalInterface
-  private interface BlockAction {
-    /**
-     * @param number of the block, which decides its fragment
-     * @param offset in bytes, of its first element
-     */
-    void on(long number, long offset, int elements);
-  }
-
-  private static void eachBlock(Layout layout, BlockAction action) {
-    long number = 0;
-    for (TensorSpec t : layout.tensors()) {
-      for (long from = 0; from < t.size(); from += CodecOps.BLOCK) {
-        int n = (int) Math.min(CodecOps.BLOCK, t.size() - from);
-        action.on(number++, Float.BYTES * (t.offset() + from), n);
-      }
-    }
-  }
-
-  private static final class Codec extends KernelCodec {
+  private static final class Codec extends KernelCodec implements Packing.Source {
+    private final Blocks all;
     private final CodecOps kernels;
     private final Layout layout;
     private final int count;
@@ -94,10 +74,13 @@ public final class FragmentsProvider implements CodecProvider {
       this.layout = layout;
       this.count = count;
       this.bits = bits;
-      long[] bytes = new long[count];
-      eachBlock(
-          layout, (number, offset, n) -> bytes[(int) (number % count)] += CodecOps.bytes(bits, n));
-      this.maxBytes = HEADER_BYTES + Arrays.stream(bytes).max().orElseThrow();
+      this.all = Blocks.of(layout);
+      this.maxBytes =
+          HEADER_BYTES
+              + IntStream.range(0, count)
+                  .mapToLong(i -> PackedVector.bytes(all.fragment(i, count), bits))
+                  .max()
+                  .orElseThrow();
     }
 
     @Override
@@ -110,12 +93,24 @@ public final class FragmentsProvider implements CodecProvider {
       turn = (int) Math.floorMod(number, count);
     }
 
-    @Override
-    long write(@Nullable Float32Vector error, Float32Vector push, long to) {
-      MemorySegment head = MemorySegment.ofAddress(to).reinterpret(HEADER_BYTES);
+    private MemorySegment header() {
+      MemorySegment head = MemorySegment.ofArray(new byte[HEADER_BYTES]);
       head.set(ValueLayout.JAVA_INT_UNALIGNED, 0, count);
       head.set(ValueLayout.JAVA_INT_UNALIGNED, 4, turn);
       head.set(ValueLayout.JAVA_BYTE, 8, (byte) bits);
+      return head;
+    }
+
+    @Override
+    public @Nullable Packing packing() {
+      return kernels.equals(CodecOps.host())
+          ? new Packing(header(), all.fragment(turn, count), bits, null)
+          : null;
+    }
+
+    @Override
+    long write(@Nullable Float32Vector error, Float32Vector push, long to) {
+      MemorySegment.ofAddress(to).reinterpret(HEADER_BYTES).copyFrom(header());
       long at = to + HEADER_BYTES;
       long blocks = 0;
       for (TensorSpec t : layout.tensors()) {
@@ -128,7 +123,7 @@ public final class FragmentsProvider implements CodecProvider {
   }
 
   @Override
-  public void decode(MemorySegment from, Layout layout, Float32Vector into) {
+  public PackedVector view(MemorySegment from, Layout layout) {
     int count = from.get(ValueLayout.JAVA_INT_UNALIGNED, 0);
     int turn = from.get(ValueLayout.JAVA_INT_UNALIGNED, 4);
     int bits = from.get(ValueLayout.JAVA_BYTE, 8);
@@ -145,25 +140,6 @@ public final class FragmentsProvider implements CodecProvider {
               count,
               bits));
     }
-    into.fill(0);
-    long[] at = {HEADER_BYTES};
-    eachBlock(
-        layout,
-        (number, offset, n) -> {
-          if (number % count == turn) {
-            MemorySegment block = from.asSlice(at[0], CodecOps.bytes(bits, n));
-            if (bits <= 2) {
-              BinQuantizer.of(bits).decode(block, into.address() + offset, n);
-            } else {
-              BlockQuantizer.of(bits).unpack(block.address(), n, into.address() + offset);
-            }
-            at[0] += block.byteSize();
-          }
-        });
-    if (at[0] != from.byteSize()) {
-      throw new IllegalArgumentException("bytes=" + from.byteSize() + " (expected " + at[0] + ")");
-    }
-    Reference.reachabilityFence(into);
-    Reference.reachabilityFence(from);
+    return PackedProvider.view(from, HEADER_BYTES, Blocks.of(layout).fragment(turn, count), bits);
   }
 }

@@ -2,8 +2,10 @@ package org.estafette.algorithm.codec;
 
 import java.lang.foreign.MemorySegment;
 import java.util.List;
+import java.util.Objects;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
+import org.estafette.memory.PackedVector;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +43,27 @@ public final class PushDecoder {
       }
     }
     return null;
+  }
+
+  /** Whether vectors in that encoding can be used without decoding them. */
+  public boolean canView(Encoding encoding) {
+    return encoding.equals(Series.ENCODING) || codec(encoding) instanceof PackedProvider;
+  }
+
+  /**
+   * The terms of a vector that it {@link #canView}. Throws what {@link CodecProvider#decode}
+   * throws. Any thread may call this.
+   */
+  public List<PackedVector> view(Encoding encoding, MemorySegment bytes) {
+    return encoding.equals(Series.ENCODING)
+        ? Series.read(bytes, this::term)
+        : List.of(Objects.requireNonNull(term(encoding, bytes)));
+  }
+
+  private @Nullable PackedVector term(Encoding encoding, MemorySegment bytes) {
+    return codec(encoding) instanceof PackedProvider packed
+        ? packed.view(bytes, layout).checked()
+        : null;
   }
 
   /**

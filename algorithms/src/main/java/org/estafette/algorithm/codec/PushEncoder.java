@@ -11,16 +11,22 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.estafette.algorithm.PushFormat;
 import org.estafette.algorithm.method.Methods;
 import org.estafette.algorithm.random.CounterRandom;
+import org.estafette.algorithm.train.Difference;
 import org.estafette.algorithm.train.PushPreparation;
+import org.estafette.algorithm.train.RoundStart;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
+import org.estafette.memory.Blocks;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Lease;
+import org.estafette.memory.PackedVector;
 import org.estafette.memory.Pages;
 import org.estafette.memory.Precision;
 import org.estafette.memory.VectorPool;
@@ -63,7 +69,8 @@ public final class PushEncoder implements PushPreparation {
     this.layout = request.layout();
     this.key = CounterRandom.key(KEY, request.seed());
     this.buffers =
-        VectorPool.unbounded("encoded pushes", Precision.FLOAT32, floats(codec.maxBytes()));
+        VectorPool.unbounded("encoded pushes", Precision.FLOAT32, floats(codec.maxBytes()))
+            .keeping(1);
   }
 
   private static long floats(long bytes) {
@@ -300,19 +307,80 @@ public final class PushEncoder implements PushPreparation {
       return null;
     }
     journal.begin();
-    EncodedVector.Payload payload =
-        agreed
-                && codec.encodesNext()
-                && push.vector() instanceof Float32Vector vector
-                && vector.length() == layout.length()
-            ? encode(vector, CounterRandom.key(key, slot, incarnation, sequence), 0)
-            : null;
-    push.setPayload(payload);
+    boolean encodes = agreed && codec.encodesNext();
+    Lease source = push.source();
+    Packing packing = encodes && source != null ? Packing.of(codec) : null;
+    if (source != null && packing != null && (source instanceof Difference || fits(source))) {
+      pack(push, source, packing);
+    } else {
+      push.setPayload(
+          encodes && fits(push)
+              ? encode(
+                  (Float32Vector) push.vector(),
+                  CounterRandom.key(key, slot, incarnation, sequence))
+              : null);
+    }
+    EncodedVector.Payload payload = EncodedVector.payload(push);
     if (payload == null || codec.memory().isEmpty()) {
       journal.end();
       return null;
     }
-    return payload.retain();
+    return payload.retain(0);
+  }
+
+  private boolean fits(Lease push) {
+    return push.vector() instanceof Float32Vector vector && vector.length() == layout.length();
+  }
+
+  /** A push that is not finite stays as it is, and takes the error with it. */
+  private void pack(EncodedVector push, Lease source, Packing packing) {
+    Lease memory = buffers.lease();
+    PackedVector packed = packing.begin(bytes(memory, packing.bytes()));
+    Float32Vector error = packing.error();
+    boolean onlyFragment = source instanceof Difference d && packing.blocks().equals(d.fragment());
+    Difference.Reader<Boolean> encoder =
+        (start, end) ->
+            packed.encode(start, end, error)
+                && (onlyFragment || error == null || packed.holdBack(start, end, error));
+    boolean finite =
+        source instanceof Difference difference
+            ? difference.read(packing.blocks(), encoder)
+            : encoder.read((Float32Vector) source.vector(), null);
+    if (finite) {
+      push.pack(payload(memory, packing.bytes()), packed);
+      journal.changedOnly(onlyFragment ? packing.blocks() : null);
+    } else {
+      memory.close();
+      codec.forget();
+      push.setPayload(null);
+    }
+  }
+
+  /**
+   * Begins a round from the parameters that the server has sent.
+   *
+   * @param parameters taken over
+   * @param format the server's wish for the round's push
+   * @return the same lease, which is a {@link RoundStart} if the push will be packed
+   */
+  public synchronized Lease start(Lease parameters, long round, @Nullable PushFormat format) {
+    if (!agreed || !(codec instanceof Packing.Source) || codec.memory().isEmpty()) {
+      return parameters;
+    }
+    codec.round(format == null ? round : format.turn(), Double.NaN);
+    codec.bits(format == null ? 0 : format.bits());
+    Packing next = Packing.of(codec);
+    if (next == null) {
+      return parameters;
+    }
+    // Without a wish, such a codec chooses by the time that the round will have taken.
+    boolean certain = !adapts() || (format != null && format.bits() > 0);
+    return new RoundStart(parameters, certain && next.blocks().isFragment() ? next.blocks() : null);
+  }
+
+  /** Whether its worker can read a {@link Series}. */
+  public boolean readsSeries() {
+    return adapts() || provider instanceof PackedProvider;
   }
 
   /** Records the push just encoded as unanswered; call before sending it. */
@@ -328,20 +396,39 @@ public final class PushEncoder implements PushPreparation {
   }
 
   /**
-   * Encodes the difference between the server's parameters and a worker's, and replaces it by what
-   * the worker will decode.
+   * Encodes the difference between the server's parameters and a worker's.
    *
+   * @param known the worker's, which become those that it will have
    * @param slot the worker's
    * @param sequence the answer's
-   * @param base sequence number of the answer whose parameters the worker has
-   * @return null if the codec cannot encode it
+   * @param scratch provides a vector, if the codec needs one
+   * @return null if the codec cannot encode it; {@code known} is undefined then
    */
   public synchronized EncodedVector.@Nullable Payload encodeAnswer(
-      Float32Vector difference, int slot, long sequence, long base) {
-    return encode(difference, CounterRandom.key(key, slot, sequence), base);
+      Float32Vector parameters,
+      Float32Vector known,
+      int slot,
+      long sequence,
+      Supplier<Lease> scratch) {
+    Packing packing = Packing.of(codec);
+    if (packing != null) {
+      Lease memory = buffers.lease();
+      if (packing.begin(bytes(memory, packing.bytes())).approach(parameters, known)) {
+        return payload(memory, packing.bytes());
+      }
+      memory.close();
+      return null;
+    }
+    try (Lease lease = scratch.get()) {
+      Float32Vector difference = (Float32Vector) lease.vector();
+      difference.difference(parameters, known);
+      EncodedVector.Payload payload = encode(difference, CounterRandom.key(key, slot, sequence));
+      known.axpy(1, difference);
+      return payload;
+    }
   }
 
-  private EncodedVector.@Nullable Payload encode(Float32Vector push, long random, long base) {
+  private EncodedVector.@Nullable Payload encode(Float32Vector push, long random) {
     Lease memory = buffers.lease();
     long bytes = PushCodec.AS_IS;
     try {
@@ -349,15 +436,19 @@ public final class PushEncoder implements PushPreparation {
       if (bytes == PushCodec.AS_IS) {
         return null;
       }
-      CodecProvider other = codec.writer();
-      CodecProvider writer = other == null ? provider : other;
-      writers.putIfAbsent(writer.encoding(), writer);
-      return new EncodedVector.Payload(writer.encoding(), memory, bytes, base);
+      return payload(memory, bytes);
     } finally {
       if (bytes == PushCodec.AS_IS) {
         memory.close();
       }
     }
+  }
+
+  private EncodedVector.Payload payload(Lease memory, long bytes) {
+    CodecProvider other = codec.writer();
+    CodecProvider writer = other == null ? provider : other;
+    writers.putIfAbsent(writer.encoding(), writer);
+    return new EncodedVector.Payload(writer.encoding(), memory, bytes, 0);
   }
 
   private static MemorySegment bytes(Lease memory, long count) {
@@ -373,9 +464,22 @@ public final class PushEncoder implements PushPreparation {
     return into;
   }
 
-  /** See {@link PushCodec#stepAhead}. */
-  public synchronized void stepAhead(FlatVector parameters, double share) {
-    codec.stepAhead(parameters, share);
+  /**
+   * Writes where a round starts from the server's parameters; see {@link PushCodec#stepAhead}.
+   *
+   * @param blocks the only ones that have changed since {@code start} was written; null for all
+   */
+  public synchronized void stepAhead(
+      FlatVector parameters, double share, FlatVector start, @Nullable Blocks blocks) {
+    if (codec instanceof Packing.Source
+        && codec.memory().size() == 1
+        && codec.memory().get(ErrorFeedback.ERROR) instanceof Float32Vector error) {
+      (blocks == null ? Blocks.of(layout.length()) : blocks)
+          .sum((Float32Vector) start, (Float32Vector) parameters, -share, error);
+    } else {
+      start.copyFrom(parameters);
+      codec.stepAhead(start, share);
+    }
   }
 
   /**

@@ -8,8 +8,10 @@ import org.estafette.device.CodecOps;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.estafette.kernel.BlockQuantizer;
+import org.estafette.memory.Blocks;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
+import org.estafette.memory.PackedVector;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * stochastic and unbiased; the worker's device does it, and packing the rounded values into bytes
  * is lossless. With error feedback, and in answers, elements are rounded to the nearest.
  */
-abstract class QuantizedProvider implements CodecProvider {
+abstract class QuantizedProvider implements PackedProvider {
   private static final long KEY = CounterRandom.key("quantized pushes");
 
   private final int bits;
@@ -54,7 +56,7 @@ abstract class QuantizedProvider implements CodecProvider {
     return new Nearest(CodecOps.host(), bits, length);
   }
 
-  private static final class Nearest extends KernelCodec {
+  private static final class Nearest extends KernelCodec implements Packing.Source {
     private final CodecOps kernels;
     private final int bits;
     private final long length;
@@ -68,6 +70,11 @@ abstract class QuantizedProvider implements CodecProvider {
     @Override
     public long maxBytes() {
       return CodecOps.bytes(bits, length);
+    }
+
+    @Override
+    public @Nullable Packing packing() {
+      return kernels.equals(CodecOps.host()) ? new Packing(Blocks.of(length), bits) : null;
     }
 
     @Override
@@ -111,6 +118,11 @@ abstract class QuantizedProvider implements CodecProvider {
         Reference.reachabilityFence(push);
       }
     }
+  }
+
+  @Override
+  public PackedVector view(MemorySegment from, Layout layout) {
+    return PackedProvider.view(from, 0, Blocks.of(layout.length()), bits);
   }
 
   @Override

@@ -1,7 +1,7 @@
 package org.estafette.algorithm.guard;
 
 import java.util.SplittableRandom;
-import org.estafette.memory.FlatVector;
+import org.estafette.memory.ReadableVector;
 
 /**
  * A fixed random sample of n coordinates. The cosine of two samples estimates that of the vectors,
@@ -38,7 +38,7 @@ public final class CoordinateSample {
    *
    * @return its L2 norm
    */
-  public double read(FlatVector vector, double[] into) {
+  public double read(ReadableVector vector, double[] into) {
     double squared = 0;
     for (int i = 0; i < coordinates.length; i++) {
       double value = vector.get(coordinates[i]);

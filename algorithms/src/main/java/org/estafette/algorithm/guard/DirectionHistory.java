@@ -1,7 +1,7 @@
 package org.estafette.algorithm.guard;
 
 import java.util.Arrays;
-import org.estafette.memory.FlatVector;
+import org.estafette.memory.ReadableVector;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,7 +72,7 @@ final class DirectionHistory {
    *
    * @return whether {@link #cosine} and {@link #agreement} are known now
    */
-  boolean add(int slot, FlatVector delta) {
+  boolean add(int slot, ReadableVector delta) {
     cosine = Double.NaN;
     agreement = Double.NaN;
     double norm = sample.read(delta, push);

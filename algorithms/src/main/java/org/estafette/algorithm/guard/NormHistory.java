@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongToDoubleFunction;
+import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
@@ -249,10 +250,16 @@ public final class NormHistory {
    * @param parameters the current x
    */
   public @Nullable String tooLarge(PushSize push, FlatVector parameters) {
+    return tooLarge(push, () -> parameters);
+  }
+
+  /** The same, if the parameters cost work and should be asked for only when they are needed. */
+  public @Nullable String tooLarge(PushSize push, Supplier<FlatVector> current) {
     double limit = limit(push);
     if (Double.isInfinite(plan.normFactor()) || push.norm() <= limit || isOrdinary(push)) {
       return null; // The common case; the parameters' norm costs a pass over memory.
     }
+    FlatVector parameters = current.get();
     double x = Math.sqrt(parameters.squaredNorm());
     if (Double.isNaN(limit)) {
       limit = INITIAL_LIMIT * Math.max(x, Math.sqrt(parameters.length()));

@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.IntPredicate;
-import org.estafette.memory.FlatVector;
+import org.estafette.memory.ReadableVector;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,7 +121,7 @@ public final class OpposingPushes {
   }
 
   /** Tests a finite push, and says why it should be refused; null if it should not. */
-  public @Nullable String check(int slot, FlatVector delta) {
+  public @Nullable String check(int slot, ReadableVector delta) {
     Worker worker = workers.computeIfAbsent(slot, _ -> new Worker(push.length));
     double norm = sample.read(delta, push);
     if (norm > 0) {
@@ -152,7 +152,7 @@ public final class OpposingPushes {
    *
    * @return a change of the mark that stands in for refusals among two workers; null for none
    */
-  public Outliers.@Nullable Finding accepted(int slot, FlatVector delta) {
+  public Outliers.@Nullable Finding accepted(int slot, ReadableVector delta) {
     Worker worker = Objects.requireNonNull(workers.get(slot));
     worker.present = true;
     boolean hasMajority = directions.add(slot, delta);

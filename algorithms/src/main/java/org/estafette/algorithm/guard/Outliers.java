@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import org.apiguardian.api.API;
 import org.estafette.memory.FlatVector;
+import org.estafette.memory.ReadableVector;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,6 +105,11 @@ public final class Outliers {
    * @return null if nothing has changed
    */
   public @Nullable Finding accepted(int slot, FlatVector delta, double ratio) {
+    return accepted(slot, (ReadableVector) delta, ratio);
+  }
+
+  /** The same for a push that need not be decoded. */
+  public @Nullable Finding accepted(int slot, ReadableVector delta, double ratio) {
     Worker worker = find(slot);
     if (worker == null) {
       worker = put(slot, new Worker(false, false));

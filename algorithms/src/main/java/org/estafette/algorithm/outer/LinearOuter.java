@@ -36,6 +36,16 @@ public final class LinearOuter implements OuterOptimizer {
     counter += count;
   }
 
+  /** Whether its steps only subtract a multiple of the push. */
+  public boolean isPlain() {
+    return momentum == null && buffer == null;
+  }
+
+  /** Counts a step that {@link #isPlain}, and returns that multiple, for the caller to subtract. */
+  public double plainStep(double weight) {
+    return rule.step(counter++, weight).fromGradient();
+  }
+
   @Override
   public long counter() {
     return counter;

@@ -5,6 +5,7 @@ import static org.estafette.algorithm.scheduler.Constants.LONG_ROUND;
 import static org.estafette.algorithm.scheduler.Constants.MOMENTUM;
 
 import java.util.Map;
+import java.util.function.Supplier;
 import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
@@ -47,15 +48,20 @@ public final class LongRoundMomentum {
   }
 
   /** Follows each outer step of an asynchronous server. */
-  public void afterPushes(FlatVector x) {
+  public void afterPushes(Supplier<FlatVector> parameters) {
     if (shares >= WHOLE) {
-      endTurn(x);
+      endTurn(parameters);
     }
   }
 
-  /** Follows the outer step of a synchronous round. */
-  public void endTurn(FlatVector x) {
+  /**
+   * Follows the outer step of a synchronous round.
+   *
+   * @param parameters is asked only while there is momentum
+   */
+  public void endTurn(Supplier<FlatVector> parameters) {
     if (decay > 0 && momentum != null && start != null) {
+      FlatVector x = parameters.get();
       start.axpy(-1, x);
       momentum.scale(decay);
       momentum.axpy(1, start);
@@ -69,6 +75,7 @@ public final class LongRoundMomentum {
     steps = 0;
     squares = 0;
     if (decay > 0) {
+      FlatVector x = parameters.get();
       if (momentum == null || start == null) {
         momentum = x.precision().zeros(x.length());
         start = x.precision().zeros(x.length());

@@ -1,7 +1,7 @@
 package org.estafette.algorithm.scheduler;
 
 import org.estafette.algorithm.guard.CoordinateSample;
-import org.estafette.memory.FlatVector;
+import org.estafette.memory.ReadableVector;
 
 /** Reduces updates to a few coordinates, which are enough to compare their directions. */
 public final class Sketcher {
@@ -20,7 +20,7 @@ public final class Sketcher {
   }
 
   /** The update's direction, which is valid until the next call. */
-  public byte[] of(FlatVector update) {
+  public byte[] of(ReadableVector update) {
     sample.read(update, values);
     double largest = 0;
     for (double value : values) {

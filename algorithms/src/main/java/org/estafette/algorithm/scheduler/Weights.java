@@ -11,7 +11,7 @@ import java.util.List;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.RoundReport;
-import org.estafette.memory.FlatVector;
+import org.estafette.memory.ReadableVector;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -124,7 +124,7 @@ public final class Weights implements Weighting {
   public void accepted(PseudoGradient push, ScheduledWorker sender, ScheduledWorkers workers) {
     int count = workers.count();
     InFlight flight = sender.inFlight();
-    FlatVector delta = push.delta().vector();
+    ReadableVector delta = push.delta().values();
     if (sketcher == null) {
       sketcher = new Sketcher(delta.length());
     }

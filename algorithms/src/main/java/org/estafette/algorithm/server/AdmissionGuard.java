@@ -26,7 +26,7 @@ import org.estafette.algorithm.server.Activity.Voided;
 import org.estafette.algorithm.train.ScaledRate;
 import org.estafette.algorithm.train.StepScale;
 import org.estafette.memory.Coverage;
-import org.estafette.memory.FlatVector;
+import org.estafette.memory.ReadableVector;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,13 +108,12 @@ final class AdmissionGuard {
         normalized
             ? new NormHistory(
                 plan,
-                Math.sqrt(model.parameters().length()),
+                Math.sqrt(model.shape().length()),
                 server.stepScale().peakRate(server.rate(), server.budget()))
             : new NormHistory(plan);
     // Otherwise a worker's own data may be fitted perfectly.
     this.expectsMovement = honest.alwaysMove() && comparesNorms() && (normalized || sharedData);
-    this.outliers =
-        plan.outliers() ? new Outliers(model.parameters().length(), server.seed()) : null;
+    this.outliers = plan.outliers() ? new Outliers(model.shape().length(), server.seed()) : null;
   }
 
   private NormHistory.Voters voters() {
@@ -198,18 +197,18 @@ final class AdmissionGuard {
           Refusal.UNKNOWN_VERSION,
           "base version=" + h.version() + " (expected 0 … " + version + ")");
     }
-    FlatVector delta = push.delta().vector();
-    if (delta.length() != model.parameters().length()
-        || delta.precision() != model.parameters().precision()) {
+    ReadableVector delta = push.delta().values();
+    if (delta.length() != model.shape().length()
+        || delta.precision() != model.shape().precision()) {
       return new Outcome.Refused(
           Refusal.WRONG_SHAPE,
           delta.precision()
               + "["
               + delta.length()
               + "] (expected "
-              + model.parameters().precision()
+              + model.shape().precision()
               + "["
-              + model.parameters().length()
+              + model.shape().length()
               + "])");
     }
     Coverage coverage = push.report().coverage();
@@ -302,7 +301,7 @@ final class AdmissionGuard {
 
   /** Checks the values in one pass: if the sum of squares is finite, so is every element. */
   private Checked checkValues(PseudoGradient push, KnownWorker worker) {
-    FlatVector delta = push.delta().vector();
+    ReadableVector delta = push.delta().values();
     double squared = delta.squaredNorm();
     // The squares may overflow float64 even if the elements are finite.
     if (!Double.isFinite(squared) && !delta.isFinite()) {
@@ -326,7 +325,7 @@ final class AdmissionGuard {
       return measured.refused(
           Refusal.ONLY_ZEROS, "round " + push.header().round() + " has changed no parameter");
     }
-    String tooLarge = history.tooLarge(size, model.parameters());
+    String tooLarge = history.tooLarge(size, model::parameters);
     if (tooLarge != null) {
       return measured.refused(Refusal.NORM_TOO_LARGE, tooLarge);
     }
@@ -370,7 +369,7 @@ final class AdmissionGuard {
   static double wholeNorm(PseudoGradient push, double squared) {
     Coverage coverage = push.report().coverage();
     return Math.sqrt(
-        coverage.isAll() ? squared : squared * push.delta().vector().length() / coverage.size());
+        coverage.isAll() ? squared : squared * push.delta().values().length() / coverage.size());
   }
 
   /**
@@ -395,7 +394,7 @@ final class AdmissionGuard {
     history.accepted(size);
     // Pushes of other parameters point elsewhere by design.
     if (outliers != null && push.report().coverage().isAll()) {
-      report(worker, outliers.accepted(worker.id().slot(), push.delta().vector(), ratio), effects);
+      report(worker, outliers.accepted(worker.id().slot(), push.delta().values(), ratio), effects);
     }
 
     return factor;

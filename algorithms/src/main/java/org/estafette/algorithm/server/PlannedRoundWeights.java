@@ -45,7 +45,7 @@ record PlannedRoundWeights(
     double[] norms = new double[n];
     for (int j = 0; j < n; j++) {
       norms[j] =
-          AdmissionGuard.wholeNorm(pushes.get(j), pushes.get(j).delta().vector().squaredNorm());
+          AdmissionGuard.wholeNorm(pushes.get(j), pushes.get(j).delta().values().squaredNorm());
     }
     // Rounds without a gradient would make it 0, and so wipe out the others.
     double[] sorted =

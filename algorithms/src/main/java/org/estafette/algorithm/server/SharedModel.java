@@ -9,6 +9,7 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
+import org.estafette.memory.ReadableVector;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,11 @@ public interface SharedModel extends AutoCloseable {
 
   /** Parameters of a push's length, by which the server judges pushes. */
   FlatVector parameters();
+
+  /** The length and the precision of the {@link #parameters}, which costs no work on them. */
+  default ReadableVector shape() {
+    return parameters();
+  }
 
   /** See {@link Server#shareParameters}. */
   void shareParameters();

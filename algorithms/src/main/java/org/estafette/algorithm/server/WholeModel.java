@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
+import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.outer.PhasedOuter;
 import org.estafette.algorithm.robust.Aggregation;
@@ -22,7 +23,10 @@ import org.estafette.algorithm.server.parameters.GlobalParameters;
 import org.estafette.algorithm.server.parameters.ParameterSnapshots;
 import org.estafette.memory.Coverage;
 import org.estafette.memory.FlatVector;
+import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
+import org.estafette.memory.PackedVector;
+import org.estafette.memory.ReadableVector;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +42,6 @@ final class WholeModel implements SharedModel {
   private final ParameterSnapshots snapshots;
   private final CoverageParts parts;
   private final @Nullable LongRoundMomentum momentum;
-  private FlatVector[] deltas = new FlatVector[1];
 
   /** A round's mean, or a push with the factors of its parts; null until one is needed. */
   private @Nullable FlatVector sum;
@@ -95,6 +98,11 @@ final class WholeModel implements SharedModel {
   }
 
   @Override
+  public ReadableVector shape() {
+    return parameters.shape();
+  }
+
+  @Override
   public void shareParameters() {
     parameters.share();
   }
@@ -146,7 +154,6 @@ final class WholeModel implements SharedModel {
     return amongAll;
   }
 
-  /** Whole pushes take a single pass over x together. */
   @Override
   public void apply(
       List<PseudoGradient> pushes,
@@ -155,27 +162,58 @@ final class WholeModel implements SharedModel {
       Effects effects,
       IntConsumer applied) {
     int n = pushes.size();
-    if (deltas.length < n) {
-      deltas = new FlatVector[n];
-    }
-    for (int j = 0; j < n; j++) {
-      deltas[j] = pushes.get(j).delta().vector();
-      if (plan.compensation() != 0) {
-        snapshots.compensate(pushes.get(j), plan.compensation(), parameters());
-      }
+    if (plan.compensation() != 0) {
+      pushes.forEach(push -> snapshots.compensate(push, plan.compensation(), parameters()));
     }
     if (scheduled.known().anyPartial() || !areWhole(pushes)) {
       for (int j = 0; j < n; j++) {
         applyToParts(pushes.get(j), weights[j], effects);
       }
+    } else if (outer instanceof LinearOuter linear && linear.isPlain() && anyPacked(pushes)) {
+      for (int j = 0; j < n; j++) {
+        add(pushes.get(j).delta(), -linear.plainStep(weights[j]), effects);
+      }
     } else {
-      outer.apply(parameters.forWriting(effects), deltas, weights, n);
+      outer.apply(parameters.forWriting(effects), deltas(pushes), weights, n);
     }
     if (momentum != null) {
-      momentum.afterPushes(parameters.forWriting(effects));
+      momentum.afterPushes(() -> parameters.forWriting(effects));
     }
     for (int j = 0; j < n; j++) {
       applied.accept(j);
+    }
+  }
+
+  private static boolean anyPacked(List<PseudoGradient> pushes) {
+    return pushes.stream().anyMatch(push -> push.delta().values() instanceof PackedVector);
+  }
+
+  private void add(Lease push, double factor, Effects effects) {
+    if (push.values() instanceof PackedVector packed) {
+      parameters.add(packed, factor, push, effects);
+    } else {
+      parameters.forWriting(effects).axpy(factor, push.vector());
+    }
+  }
+
+  /** Adds the pushes in order, and those in a row that are packed in one pass. */
+  private static void weightedSum(
+      Float32Vector into, List<PseudoGradient> pushes, double[] weights) {
+    into.fill(0);
+    for (int j = 0; j < pushes.size(); ) {
+      List<PackedVector> packed =
+          pushes.stream()
+              .skip(j)
+              .map(push -> push.delta().values())
+              .takeWhile(PackedVector.class::isInstance)
+              .map(PackedVector.class::cast)
+              .toList();
+      if (packed.isEmpty()) {
+        into.axpy(weights[j], pushes.get(j).delta().vector());
+      } else {
+        PackedVector.addAll(into, packed, Arrays.copyOfRange(weights, j, weights.length));
+      }
+      j += Math.max(1, packed.size());
     }
   }
 
@@ -216,13 +254,17 @@ final class WholeModel implements SharedModel {
     double[] clipped = round.clipping(pushes);
     Arrays.setAll(weights, j -> weights[j] * clipped[j]);
     if (areWhole(pushes)) {
-      aggregation.aggregate(sum(), deltas(pushes), weights, weights.length);
+      if (aggregation instanceof Mean && anyPacked(pushes)) {
+        weightedSum((Float32Vector) sum(), pushes, weights);
+      } else {
+        aggregation.aggregate(sum(), deltas(pushes), weights, weights.length);
+      }
       outer.apply(parameters.forWriting(effects), new FlatVector[] {sum()}, new double[] {1}, 1);
     } else {
       stepParts(pushes, round, clipped, effects);
     }
     if (momentum != null) {
-      momentum.endTurn(parameters.forWriting(effects));
+      momentum.endTurn(() -> parameters.forWriting(effects));
     }
     return weights;
   }

@@ -1,5 +1,7 @@
 package org.estafette.algorithm.train;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.estafette.algorithm.model.Score;
@@ -89,6 +91,34 @@ public interface LocalTrainer extends AutoCloseable {
   }
 
   /**
+   * A pseudo-gradient that may be read once its copy is complete.
+   *
+   * @param delta belongs to the caller
+   * @param done completes if the copy is known to have succeeded, after which any thread may pass Δ
+   *     on without awaiting it
+   */
+  record Push(Lease delta, PendingCopy copy, CompletionStage<?> done) {
+    /** One that tells of its completion only if it is asked. */
+    public Push(Lease delta, PendingCopy copy) {
+      this(delta, copy, new CompletableFuture<>());
+    }
+  }
+
+  /**
+   * Like {@link #startPseudoGradient}, but it may return a {@link Difference} for a round that
+   * began with a {@link RoundStart}. An overlapped round must follow.
+   */
+  default Push startPush(Supplier<Lease> leases) {
+    Lease delta = leases.get();
+    try {
+      return new Push(delta, startPseudoGradient(delta.vector()));
+    } catch (RuntimeException | Error e) {
+      delta.close();
+      throw e;
+    }
+  }
+
+  /**
    * Starts an overlapped round from the current parameters y instead of {@link #load}; {@link
    * #endOverlap} completes it. Does not affect a pseudo-gradient that is being copied.
    */
@@ -100,6 +130,11 @@ public interface LocalTrainer extends AutoCloseable {
    * {@link #startPseudoGradient} may be in progress.
    */
   PendingCopy startBaseUpload(FlatVector x);
+
+  /** Like {@link #startBaseUpload}; the trainer may retain the lease as in {@link #loadShared}. */
+  default PendingCopy startSharedBaseUpload(Lease x) {
+    return startBaseUpload(x.vector());
+  }
 
   /**
    * Moves the round to the base x copied by {@link #startBaseUpload}: parameters += x − y, with y

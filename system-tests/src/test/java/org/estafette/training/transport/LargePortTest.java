@@ -44,7 +44,7 @@ final class LargePortTest {
   private final Queue<String> failures = new ConcurrentLinkedQueue<>();
   private final ChannelConfig own =
       ChannelSettings.driver(CONFIG, RUN, "turns").leaseTimeout(Duration.ofMillis(1)).build();
-  private final TensorPort server = open(own, new PortPlan(18, true, true));
+  private final TensorPort server = open(own, new PortPlan(18, true, true, 0));
 
   LargePortTest() {
     server.register(PeerId.SERVER, pushes::add);
@@ -93,7 +93,7 @@ final class LargePortTest {
   @Test
   void aPushShouldNotWaitForAnswersToTheServersOwnWorkers() throws Exception {
     ChannelConfig config = ChannelSettings.sharing(CONFIG, RUN, "copying", own.directory());
-    TensorPort copying = open(config, new PortPlan(1, true, false));
+    TensorPort copying = open(config, new PortPlan(1, true, false, 0));
     BlockingQueue<Update> answers = new LinkedBlockingQueue<>();
     copying.register(PeerId.SERVER, pushes::add);
     copying.register(PeerId.worker(0), answers::add);

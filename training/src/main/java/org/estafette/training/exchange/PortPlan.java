@@ -5,6 +5,7 @@ import org.estafette.algorithm.outer.OuterProvider;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.method.ConfiguredMailbox;
+import org.estafette.training.plan.EngineKind;
 import org.estafette.training.plan.Refinement;
 import org.estafette.training.plan.Round;
 import org.estafette.training.plan.RunPlan;
@@ -15,8 +16,9 @@ import org.estafette.training.plan.RunPlan;
  * @param capacity received vectors that the node holds at most; then senders have to wait
  * @param takesTurns whether the pushes of a large model come in one at a time
  * @param handsOver whether a server and the workers in its JVM pass on vectors without a copy
+ * @param spares vectors of each pool that keep their memory from one round to the next
  */
-public record PortPlan(int capacity, boolean takesTurns, boolean handsOver) {
+public record PortPlan(int capacity, boolean takesTurns, boolean handsOver, int spares) {
   /** From this size on, a vector costs more than the time that a spare one would save. */
   private static final long LARGE_BYTES = 32L << 20;
 
@@ -49,12 +51,22 @@ public record PortPlan(int capacity, boolean takesTurns, boolean handsOver) {
 
   /** This plan with further receive buffers. */
   public PortPlan plus(int buffers) {
-    return new PortPlan(capacity + buffers, takesTurns, handsOver);
+    return new PortPlan(capacity + buffers, takesTurns, handsOver, spares);
   }
 
   /** A port with that many receive buffers and no other limit. */
   public static PortPlan holding(int capacity) {
-    return new PortPlan(capacity, false, false);
+    return new PortPlan(capacity, false, false, 0);
+  }
+
+  /**
+   * This plan with spares for so many workers. The built-in engine gets none, because its push
+   * takes the memory that its gradient has given back, and its steps are long beside page faults.
+   */
+  PortPlan withSpares(RunPlan plan, int workers, int each) {
+    boolean builtIn = plan.engine() != EngineKind.TORCH && plan.engine() != EngineKind.SCRIPT;
+    return new PortPlan(
+        capacity, takesTurns, handsOver, builtIn && workers > 0 ? 0 : Math.max(1, workers * each));
   }
 
   /**
@@ -67,7 +79,7 @@ public record PortPlan(int capacity, boolean takesTurns, boolean handsOver) {
   static PortPlan withServer(RunPlan plan, long vectorBytes, int local, int served) {
     RunConfig config = plan.config();
     if (served == 0) {
-      return holding(2 * local + 1);
+      return holding(2 * local + 1).withSpares(plan, local, 1);
     }
     // A user's server or mailbox may wait for several pushes, and their worker may change an
     // answer.
@@ -81,9 +93,11 @@ public record PortPlan(int capacity, boolean takesTurns, boolean handsOver) {
             && !changesPushes(plan);
     // A synchronous round keeps all pushes until the last one has arrived, so any limit could block
     // it for ever.
-    return config.synchronous()
-        ? new PortPlan(Integer.MAX_VALUE, false, handsOver)
-        : new PortPlan(2 * served + 2, takesTurns, handsOver);
+    PortPlan port =
+        config.synchronous()
+            ? new PortPlan(Integer.MAX_VALUE, false, handsOver, 0)
+            : new PortPlan(2 * served + 2, takesTurns, handsOver, 0);
+    return port.withSpares(plan, local, 1);
   }
 
   private static boolean changesPushes(RunPlan plan) {

@@ -31,6 +31,7 @@ final class JoinedProcess implements AutoCloseable {
   private final JoinRequest request;
   private @Nullable SharedVectors vectors;
   private List<VectorParts.Part> parts = List.of();
+  private boolean takesFragments;
   private String lastCommand = "";
   private long steps;
   private long firstRoundAt;
@@ -81,9 +82,14 @@ final class JoinedProcess implements AutoCloseable {
     map.put("offsets", offsets);
     map.put("state", state);
     map.put("loops", true);
-    ask("map", map);
+    takesFragments = ask("map", map).path("fragments").asBoolean();
     shared.unlink();
     return shared;
+  }
+
+  /** Whether it can write and add a fragment alone. */
+  boolean takesFragments() {
+    return takesFragments;
   }
 
   List<VectorParts.Part> parts() {

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -14,6 +16,8 @@ import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.scheduler.Work;
 import org.estafette.algorithm.server.InitialParameters;
 import org.estafette.algorithm.train.LearningRate;
+import org.estafette.algorithm.train.RoundBase;
+import org.estafette.algorithm.train.RoundStart;
 import org.estafette.algorithm.train.RoundTally;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
@@ -22,8 +26,10 @@ import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.estafette.device.Devices;
 import org.estafette.device.PendingCopy;
+import org.estafette.memory.Blocks;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
 import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
@@ -60,10 +66,14 @@ final class ProcessTrainer implements ExternalTrainer {
   private final Float32Vector out;
   private final @Nullable Device cpu;
 
-  /** Where the round's base x is: in {@link #in}, or in {@link #overlapBase} after an overlap. */
-  private Float32Vector base;
+  private final RoundBase base = new RoundBase();
 
+  /** The fragment that the latest base changes; null for all parameters. */
+  private @Nullable Blocks changed;
+
+  /** Holds the base of an overlapped round if that is not leased. */
   private @Nullable Float32Vector overlapBase;
+
   private @Nullable Deferred deferred;
   private boolean diverged;
   private boolean last;
@@ -98,7 +108,8 @@ final class ProcessTrainer implements ExternalTrainer {
     this.state = state;
     this.in = vectors.get(SharedVectors.IN);
     this.out = vectors.get(SharedVectors.OUT);
-    this.base = in;
+    base.set(Lease.unpooled(in));
+    vectors.beforeClosing(base::close);
     this.schedule = plan.schedule().apply(0);
     this.cpu = plan.preparation() == null ? null : Devices.open("cpu");
   }
@@ -118,7 +129,7 @@ final class ProcessTrainer implements ExternalTrainer {
     if (last) {
       throw finished();
     }
-    base = in;
+    base.set(Lease.unpooled(in));
     if (parameters instanceof Float32Vector v) {
       // The process reads a part while the next one is copied.
       boolean reading = false;
@@ -138,6 +149,14 @@ final class ProcessTrainer implements ExternalTrainer {
     } else {
       in.copyFrom(parameters);
       process.ask("read", read(Map.of()));
+    }
+  }
+
+  @Override
+  public void loadShared(Lease parameters) {
+    load(parameters.vector());
+    if (parameters instanceof RoundStart) {
+      base.set(parameters);
     }
   }
 
@@ -436,15 +455,66 @@ final class ProcessTrainer implements ExternalTrainer {
       subtract(before, v);
     }
     prepare(v, shard, shardStep);
+    awaitExitIfOver();
+  }
+
+  /** The round of a script that then fails must not be pushed. */
+  private void awaitExitIfOver() {
     if (exiting()) {
-      process.awaitExit(); // The round of a script that then fails must not be pushed.
+      process.awaitExit();
       showWarning();
     }
   }
 
+  @Override
+  public Lease finishRound(Supplier<Lease> leases) {
+    finishDeferred();
+    if (base.isLazy()) {
+      process.ask("write", WRITE);
+      awaitExitIfOver();
+      return base.difference(out, null, leases);
+    }
+    Lease delta = ExternalTrainer.super.finishRound(leases);
+    base.close();
+    return delta;
+  }
+
+  @Override
+  public Push startPush(Supplier<Lease> leases) {
+    finishDeferred();
+    Blocks fragment = process.takesFragments() ? base.fragment() : null;
+    process.ask("write", in(fragment, WRITE));
+    boolean lazy = base.isLazy();
+    Lease delta = base.difference(out, fragment, leases);
+    if (lazy) {
+      return new Push(delta, PendingCopy.DONE);
+    }
+    int ofShard = shard;
+    long ofStep = shardStep;
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    PendingCopy copy =
+        defer(() -> {
+          prepare(delta.vector(), ofShard, ofStep);
+          done.complete(null);
+        });
+    return new Push(delta, copy, done);
+  }
+
+  private static Map<String, Object> in(@Nullable Blocks fragment, Map<String, ?> command) {
+    Map<String, Object> limited = new LinkedHashMap<>(command);
+    if (fragment != null) {
+      limited.put("fragment", fragment.describe());
+    }
+    return limited;
+  }
+
+  private Float32Vector start() {
+    return Objects.requireNonNull(base.vector(), "the round has ended");
+  }
+
   private void subtract(VectorParts.Part part, Float32Vector into) {
     List<Float32Vector> delta = part.of(into);
-    List<Float32Vector> from = part.of(base);
+    List<Float32Vector> from = part.of(start());
     List<Float32Vector> now = part.of(out);
     for (int i = 0; i < delta.size(); i++) {
       delta.get(i).difference(from.get(i), now.get(i));
@@ -464,7 +534,7 @@ final class ProcessTrainer implements ExternalTrainer {
     int ofShard = shard;
     long ofStep = shardStep;
     return defer(() -> {
-      into.difference(base, out);
+      into.difference(start(), out);
       prepare(into, ofShard, ofStep);
     });
   }
@@ -477,6 +547,7 @@ final class ProcessTrainer implements ExternalTrainer {
   @Override
   public PendingCopy startBaseUpload(FlatVector x) {
     finishDeferred();
+    changed = null;
     return defer(() -> {
       Float32Vector kept = overlapBase;
       if (kept == null) {
@@ -484,15 +555,25 @@ final class ProcessTrainer implements ExternalTrainer {
         overlapBase = kept;
       }
       kept.copyFrom(x);
-      in.difference(kept, out);
-      base = kept;
+      base.move(Lease.unpooled(kept), out, in);
     });
+  }
+
+  @Override
+  public PendingCopy startSharedBaseUpload(Lease x) {
+    finishDeferred();
+    changed = base.changed(x);
+    PendingCopy move = defer(() -> base.move(x, out, in));
+    if (changed != null) {
+      move.await(); // Beside the steps, a fragment would come a whole step later.
+    }
+    return move;
   }
 
   @Override
   public void endOverlap() {
     finishDeferred();
-    process.ask("add", READ);
+    process.ask("add", in(changed, READ));
   }
 
   /**
@@ -541,6 +622,7 @@ final class ProcessTrainer implements ExternalTrainer {
   public void close() {
     own.forget();
     deferred = null;
+    base.close();
     if (cpu != null) {
       cpu.close();
     }

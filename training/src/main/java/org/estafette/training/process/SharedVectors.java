@@ -34,6 +34,8 @@ final class SharedVectors implements AutoCloseable {
   /** Whether the third vector takes memory. */
   private boolean inUse;
 
+  private Runnable beforeClosing = () -> {};
+
   private SharedVectors(SharedFile file, Arena arena, MemorySegment memory, long length) {
     this.file = file;
     this.arena = arena;
@@ -109,8 +111,14 @@ final class SharedVectors implements AutoCloseable {
     file.unlink();
   }
 
+  /** Sets what keeps other threads from reading the vectors once their memory is gone. */
+  void beforeClosing(Runnable action) {
+    beforeClosing = action;
+  }
+
   @Override
   public void close() {
+    beforeClosing.run();
     try {
       arena.close();
     } finally {

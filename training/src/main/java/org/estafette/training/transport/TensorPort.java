@@ -1,5 +1,6 @@
 package org.estafette.training.transport;
 
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +28,9 @@ import org.estafette.channel.FrameKey;
 import org.estafette.channel.SendCallback;
 import org.estafette.channel.SendOutcome;
 import org.estafette.memory.FlatVector;
+import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
+import org.estafette.memory.PackedVector;
 import org.estafette.memory.Precision;
 import org.estafette.memory.VectorPool;
 import org.estafette.training.exchange.PortPlan;
@@ -61,6 +64,9 @@ public final class TensorPort implements AutoCloseable {
   /** How long after a model the control message may come that gives its worker a slot. */
   private static final Duration REGISTRATION_DELAY = Duration.ofSeconds(2);
 
+  /** Small tensors that a node holds before their senders have to wait. */
+  private static final int MOST_SMALL = 128;
+
   private final long run;
   private final Payloads payloads;
   private final VectorPool incoming;
@@ -68,6 +74,9 @@ public final class TensorPort implements AutoCloseable {
 
   /** For what is sent to the server, if that takes turns. */
   private final VectorPool pushes;
+
+  /** For pushes and answers that are far shorter than a vector. */
+  private final PacketPools small = new PacketPools();
 
   private final @Nullable PushTurns turns;
   private final boolean handsOver;
@@ -158,9 +167,13 @@ public final class TensorPort implements AutoCloseable {
     this.payloads = payloads;
     long length = payloads.length();
     this.incoming =
-        VectorPool.bounded("incoming updates", Precision.FLOAT32, length, plan.capacity());
-    this.outgoing = VectorPool.unbounded("outgoing updates", Precision.FLOAT32, length);
-    this.pushes = VectorPool.bounded("incoming pushes", Precision.FLOAT32, length, plan.capacity());
+        VectorPool.bounded("incoming updates", Precision.FLOAT32, length, plan.capacity())
+            .keeping(plan.spares());
+    this.outgoing =
+        VectorPool.unbounded("outgoing updates", Precision.FLOAT32, length).keeping(plan.spares());
+    this.pushes =
+        VectorPool.bounded("incoming pushes", Precision.FLOAT32, length, plan.capacity())
+            .keeping(Math.min(1, plan.spares()));
     this.turns = plan.takesTurns() ? new PushTurns(System::nanoTime, pushes::outstanding) : null;
     this.handsOver = plan.handsOver();
     this.packets = new PacketPort(run, new PacketWay());
@@ -396,6 +409,7 @@ public final class TensorPort implements AutoCloseable {
     return incoming.outstanding()
         + pushes.outstanding()
         + outgoing.outstanding()
+        + small.leased()
         + carrier.leased()
         + packets.leased();
   }
@@ -523,12 +537,24 @@ public final class TensorPort implements AutoCloseable {
       if (PacketFrames.is(header)) {
         return packets.lease(payloadBytes);
       }
+      if (isSmall(header, payloadBytes)) {
+        // They need no turns, and a common round keeps those of all its workers.
+        return small.leased() < Math.max(MOST_SMALL, incoming.capacity())
+            ? small.leaseBytes(payloadBytes)
+            : null;
+      }
       if (turns == null || header.destination() != PeerId.SERVER.slot()) {
         return incoming.tryLease();
       }
       return pushes.outstanding() < pushes.capacity() && turns.admit(header)
           ? pushes.lease()
           : null;
+    }
+
+    private boolean isSmall(FrameHeader header, long payloadBytes) {
+      int server = PeerId.SERVER.slot();
+      return (header.destination() == server || header.sender() == server)
+          && PackedVector.isSmall(payloadBytes, payloads.length());
     }
 
     @Override
@@ -587,6 +613,7 @@ public final class TensorPort implements AutoCloseable {
         }
         sink = update -> sinks.deliverSoon(slot, update, dropped);
       }
+      Lease owned = payload;
       try {
         UpdateCodec.Read read = UpdateCodec.read(meta, payload);
         Update update = read.update();
@@ -600,8 +627,12 @@ public final class TensorPort implements AutoCloseable {
             update,
             header.destination() == PeerId.SERVER.slot()
                 || isRegion(header.destination() - REGION_OFFSET));
-        synchronized (payloads) { // Each guest's frames arrive on a thread of their own.
-          update = payloads.unpack(read, payloadBytes);
+        update = payloads.view(read, payloadBytes, outgoing::lease);
+        if (update == null) {
+          owned = inWholeVector(payload, payloadBytes);
+          synchronized (payloads) { // Each guest's frames arrive on a thread of their own.
+            update = payloads.unpack(UpdateCodec.read(meta, owned), payloadBytes);
+          }
         }
         if (header.destination() == PeerId.SERVER.slot()) {
           pushBytes.addAndGet(payloadBytes);
@@ -610,8 +641,25 @@ public final class TensorPort implements AutoCloseable {
         traffic.received((int) header.destination() & ~EVALUATOR_OFFSET, payloadBytes);
         sink.accept(update);
       } catch (UnreadableUpdateException | IllegalStateException e) {
-        payload.close();
+        owned.close();
         drop(header, String.valueOf(e.getMessage()));
+      }
+    }
+
+    /** Takes over a lease, and returns one whose vector has room for the decoded tensor. */
+    private Lease inWholeVector(Lease payload, long bytes) {
+      if (payload.vector().length() == payloads.length()) {
+        return payload;
+      }
+      try (payload) {
+        Lease whole = outgoing.lease();
+        MemorySegment.copy(
+            ((Float32Vector) payload.vector()).segment(),
+            0,
+            ((Float32Vector) whole.vector()).segment(),
+            0,
+            bytes);
+        return whole;
       }
     }
 

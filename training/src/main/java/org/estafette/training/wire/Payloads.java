@@ -1,10 +1,13 @@
 package org.estafette.training.wire;
 
+import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.NeighbourShare;
 import org.estafette.algorithm.PrefixLease;
 import org.estafette.algorithm.PseudoGradient;
@@ -13,6 +16,7 @@ import org.estafette.algorithm.codec.CodecProvider;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.Encoding;
 import org.estafette.algorithm.codec.PushDecoder;
+import org.estafette.algorithm.codec.Series;
 import org.estafette.kernel.BlockQuantizer;
 import org.estafette.memory.Coverage;
 import org.estafette.memory.FlatVector;
@@ -32,7 +36,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The sender's participant has encoded the tensor already, since its codec has state and must
  * learn what became of each push. Decoding needs no state, so the channel's thread does it and the
- * receiver's participant sees plain values.
+ * receiver's participant sees plain values. The bytes of the built-in quantizers are only checked,
+ * and {@linkplain #view stay as they are}.
  */
 public final class Payloads {
   private static final Logger LOG = LoggerFactory.getLogger(Payloads.class);
@@ -141,6 +146,40 @@ public final class Payloads {
     Lease bytes = encoded.memory().retain();
     tensor.close();
     return bytes;
+  }
+
+  /**
+   * A received push or answer that is used without decoding it; null if it needs {@link #unpack}.
+   *
+   * @param bytes received, into a vector of any length
+   * @param leases provides a vector if somebody needs it decoded after all
+   * @throws UnreadableUpdateException as {@link #unpack} does
+   */
+  public @Nullable Update view(UpdateCodec.Read read, long bytes, Supplier<Lease> leases)
+      throws UnreadableUpdateException {
+    Encoding encoding = read.encoding();
+    // Only an answer can be a series, and only a difference is added to something.
+    boolean suits =
+        read.update() instanceof GlobalModel model
+            ? model.base() != 0
+            : read.update() instanceof PseudoGradient && !Series.ENCODING.equals(encoding);
+    if (encoding == null || !suits || !decoder.canView(encoding)) {
+      return null;
+    }
+    Lease memory = UpdateCodec.payload(read.update());
+    Lease packed;
+    try {
+      MemorySegment from = ((Float32Vector) memory.vector()).segment().asSlice(0, bytes);
+      packed = EncodedVector.arrived(memory, encoding, decoder.view(encoding, from), leases);
+    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+      throw new UnreadableUpdateException("codec " + encoding + ": " + e.getMessage());
+    }
+    return switch (read.update()) {
+      case PseudoGradient push -> new PseudoGradient(push.header(), packed, push.report());
+      case GlobalModel m ->
+          new GlobalModel(m.header(), packed, m.answers(), m.outcome(), m.assignment(), m.base());
+      default -> null;
+    };
   }
 
   /**

@@ -154,7 +154,12 @@ class PayloadsTest {
   void anEncodedAnswerShouldNameItsBaseVersion() throws Exception {
     Float32Vector difference = Float32Vector.allocate(LENGTH);
     difference.fill(0.5);
-    EncodedVector.Payload payload = encoder("8-bit").encodeAnswer(difference, 0, 43, 42);
+    Float32Vector known = Float32Vector.allocate(difference.length());
+    EncodedVector.Payload encoded =
+        encoder("8-bit").encodeAnswer(difference, known, 0, 43, () -> Lease.unpooled(difference));
+    EncodedVector.Payload payload = encoded.retain(42);
+    encoded.memory().close();
+    difference.copyFrom(known);
     GlobalModel sent =
         new GlobalModel(
             HEADER,

@@ -1,11 +1,18 @@
 package org.estafette.algorithm.server.encoding;
 
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.estafette.algorithm.Assignment;
@@ -18,11 +25,11 @@ import org.estafette.algorithm.Message;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Pull;
-import org.estafette.algorithm.codec.EightBitProvider;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.Encoding;
 import org.estafette.algorithm.codec.FourBitProvider;
 import org.estafette.algorithm.codec.PushEncoder;
+import org.estafette.algorithm.codec.Series;
 import org.estafette.algorithm.server.ForwardingServer;
 import org.estafette.algorithm.server.InitialParameters;
 import org.estafette.algorithm.server.Release;
@@ -32,7 +39,7 @@ import org.estafette.algorithm.server.WorkerRecord;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
-import org.estafette.memory.Pages;
+import org.estafette.memory.VectorPool;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,8 +58,10 @@ import org.jspecify.annotations.Nullable;
  * answered like a newcomer. With fragments, the workers of a round all send the same fragment, and
  * get that fragment back. Otherwise they would correct the same error again and again.
  *
- * <p>Once more than 32 compressing workers have records of over 640 MiB together, further workers
- * with the codec {@code 8-bit} get whole answers instead.
+ * <p>The server cannot keep a large model for each worker, so newcomers then share the {@link
+ * SentModel} of the others. A common round's answer is encoded once for all of them, and one that
+ * has missed some gets them as a {@link Series}. A worker that waits, or that keeps to other rounds
+ * or bits than the others, goes on with a copy.
  */
 public final class EncodingServer extends ForwardingServer {
   private static final String KNOWN = "known-";
@@ -71,18 +80,21 @@ public final class EncodingServer extends ForwardingServer {
    */
   private static final Encoding LONG_GAP = new FourBitProvider().encoding();
 
-  private static final Encoding LIGHT = new EightBitProvider().encoding();
-
-  /** What the parameters of more than a few workers may take, unless their links are very slow. */
+  /** Newcomers share the parameters of others once all of these would take more. */
   private static final long MOST_KNOWN_BYTES = 640L << 20;
 
-  private static final int FEW_WORKERS = 32;
+  /** Up to so many sets of parameters are kept rather than send a newcomer a whole model. */
+  private static final int FEW_MODELS = 4;
+
+  /** After so many answers in a row that did not suit a worker, it stops sharing. */
+  private static final int MOST_MISFITS = 8;
 
   private final Function<Encoding, Optional<PushEncoder>> encoders;
 
   private final @Nullable InitialParameters initial;
   private final long mostKnownBytes;
   private final Map<PeerId, Receiver> receivers = new HashMap<>();
+  private final Map<SentModel, List<Receiver>> holders = new LinkedHashMap<>();
   private @Nullable PushEncoder ofLongGaps;
 
   /** A worker that can receive differences. */
@@ -90,8 +102,17 @@ public final class EncodingServer extends ForwardingServer {
     /** Encodes its answers; null until a push arrives whose encoding suits answers. */
     private @Nullable PushEncoder encoder;
 
-    /** The parameters that it has once the latest answer has arrived; null if not recorded. */
-    private @Nullable Lease known;
+    /** Null if it is not recorded which parameters it has. */
+    private @Nullable SentModel known;
+
+    /** Its position in those once the latest answer has arrived. */
+    private long position;
+
+    /** Whether it may share them. */
+    private boolean shares;
+
+    /** Its latest answers in a row that it got alone, or in other bits than it sends. */
+    private int misfits;
 
     /** Sequence number of the latest answer. */
     private long answer;
@@ -107,14 +128,10 @@ public final class EncodingServer extends ForwardingServer {
 
     /** Whether it has offered the initial parameters. */
     private boolean hasInitial;
-
-    void setKnown(@Nullable Lease parameters) {
-      if (known != null) {
-        known.close();
-      }
-      known = parameters;
-    }
   }
+
+  /** An answer that is yet to be encoded. */
+  private record Answer(PeerId to, Receiver receiver, GlobalModel model) {}
 
   /**
    * Wraps a server.
@@ -158,6 +175,7 @@ public final class EncodingServer extends ForwardingServer {
           Receiver receiver = new Receiver();
           receiver.hasInitial = initial != null && initial.offeredBy(pull);
 
+          receiver.shares = pull.codecs().contains(Series.ENCODING.toString());
           receivers.put(pull.header().sender(), receiver);
         }
       }
@@ -170,26 +188,52 @@ public final class EncodingServer extends ForwardingServer {
               .forEach(this::forget);
       default -> {}
     }
-    super.on(event, new EncodingEffects(effects));
-  }
-
-  /** In a large run, workers whose links need little compression get whole answers. */
-  private boolean isDispensable(Receiver receiver) {
-    if (receiver.known == null
-        || (receiver.encoder != null && !receiver.encoder.encoding().equals(LIGHT))) {
-      return false;
-    }
-    long most =
-        Math.max(FEW_WORKERS, mostKnownBytes / Float.BYTES / receiver.known.vector().length());
-    return receivers.size() > most
-        && receivers.values().stream().filter(r -> r.known != null).count() > most;
+    EncodingEffects encoding = new EncodingEffects(effects);
+    super.on(event, encoding);
+    encoding.sendShared();
   }
 
   private void forget(PeerId worker) {
     Receiver receiver = receivers.remove(worker);
     if (receiver != null) {
-      receiver.setKnown(null);
+      setKnown(receiver, null);
     }
+  }
+
+  /** Records that the worker has the newest parameters of that model. */
+  private void setKnown(Receiver receiver, @Nullable SentModel model) {
+    SentModel before = receiver.known;
+    if (model != null) {
+      holders.computeIfAbsent(model, _ -> new ArrayList<>()).add(receiver);
+      receiver.position = model.position();
+    }
+    receiver.known = model;
+    if (before != null) {
+      holdersOf(before).remove(receiver);
+      trim(before);
+    }
+  }
+
+  private List<Receiver> holdersOf(SentModel model) {
+    return Objects.requireNonNull(holders.get(model));
+  }
+
+  private void trim(SentModel model) {
+    OptionalLong needed = holdersOf(model).stream().mapToLong(holder -> holder.position).min();
+    if (needed.isPresent()) {
+      model.trim(needed.getAsLong(), isFull(model.parameters().vector()));
+    } else {
+      holders.remove(model);
+      model.close();
+    }
+  }
+
+  private boolean isFull(FlatVector parameters) {
+    return (holders.size() + 1L) * Float.BYTES * parameters.length() > mostKnownBytes;
+  }
+
+  private boolean isShared(Receiver receiver) {
+    return receiver.known != null && holdersOf(receiver.known).size() > 1;
   }
 
   /** Nothing is kept for a worker whose pushes are not encoded, for example on a fast link. */
@@ -209,6 +253,12 @@ public final class EncodingServer extends ForwardingServer {
   }
 
   private final class EncodingEffects extends ForwardingEffects {
+    /** Those for shared models, which wait for the event's end to show who is answered together. */
+    private final List<Answer> shared = new ArrayList<>();
+
+    /** The models that have moved to the parameters of these answers. */
+    private final Set<SentModel> advanced = new HashSet<>();
+
     EncodingEffects(Effects to) {
       super(to);
     }
@@ -216,19 +266,32 @@ public final class EncodingServer extends ForwardingServer {
     @Override
     public void send(PeerId to, Message message) {
       Receiver receiver = receivers.get(to);
-      super.send(
-          to,
-          receiver != null
-                  && message instanceof GlobalModel model
-                  && model.parameters().vector() instanceof Float32Vector x
-              ? encoded(model, x, to, receiver)
-              : message);
-      if (receiver != null && isDispensable(receiver)) {
-        forget(to);
+      if (receiver == null
+          || !(message instanceof GlobalModel model)
+          || !(model.parameters().vector() instanceof Float32Vector)) {
+        super.send(to, message);
+      } else if (isShared(receiver)) {
+        shared.add(new Answer(to, receiver, model));
+      } else {
+        super.send(to, encoded(new Answer(to, receiver, model), false));
       }
     }
 
-    private GlobalModel encoded(GlobalModel model, Float32Vector x, PeerId to, Receiver receiver) {
+    void sendShared() {
+      List<@Nullable SentModel> models = new ArrayList<>();
+      shared.forEach(answer -> models.add(answer.receiver().known));
+      for (Answer answer : shared) {
+        boolean together = Collections.frequency(models, answer.receiver().known) > 1;
+        super.send(answer.to(), encoded(answer, together));
+      }
+    }
+
+    /**
+     * @param together whether others with the same parameters are answered at this moment
+     */
+    private GlobalModel encoded(Answer answer, boolean together) {
+      GlobalModel model = answer.model();
+      Receiver receiver = answer.receiver();
       Assignment next = model.assignment();
       int shard = next != null ? next.order().shard() : receiver.shard;
       boolean repeated = model.answers() == receiver.request;
@@ -241,7 +304,7 @@ public final class EncodingServer extends ForwardingServer {
               && next != null
               && next.format() != null
               && sameParameters(shard, receiver.shard);
-      Lease known = whole && !woken ? null : receiver.known;
+      SentModel known = whole && !woken ? null : receiver.known;
       receiver.shard = shard;
       long base = receiver.answer;
       receiver.answer = model.header().sequence();
@@ -250,21 +313,130 @@ public final class EncodingServer extends ForwardingServer {
       long turn = receiver.turn < 0 ? model.header().round() - 1 : receiver.turn;
       receiver.turn =
           next == null ? NO_ROUND : next.format() == null ? OWN_TURN : next.format().turn();
-      PushEncoder encoder = woken ? forLongGaps() : receiver.encoder;
-      if (known != null && encoder != null) {
+      PushEncoder encoder =
+          woken
+              ? forLongGaps()
+              : known == null || receiver.encoder == null ? null : usualEncoder(known);
+      GlobalModel sent;
+      if (known == null || encoder == null) {
+        sent = first(answer, fromInitial);
+      } else {
         encoder.round(turn, Double.NaN);
-        return difference(model, known.vector(), base, encoder, to, receiver);
+        boolean suits =
+            together
+                && receiver.encoder != null
+                && receiver.encoder.encoding().equals(encoder.encoding());
+        receiver.misfits = suits ? 0 : receiver.misfits + 1;
+        // A worker that is late on its own makes do with what the others have got.
+        boolean advances =
+            receiver.position == known.position() || (together && !advanced.contains(known));
+        sent =
+            advances && !advance(answer, known, encoder)
+                ? whole(answer)
+                : since(receiver.position, base, answer, known);
       }
-      PushEncoder first = fromInitial ? forLongGaps() : null;
-      Float32Vector start = first == null || initial == null ? null : initial.values().orElse(null);
-      if (first == null || start == null) {
-        receiver.setKnown(model.parameters().retain());
-        return model;
+      if (isShared(receiver) && (next == null || receiver.misfits >= MOST_MISFITS)) {
+        setKnown(receiver, Objects.requireNonNull(receiver.known).fork());
       }
-      GlobalModel answer = difference(model, start, InitialParameters.BASE, first, to, receiver);
+      return sent;
+    }
 
-      Pages.discard(start);
-      return answer;
+    /** For the encoding in which most of the model's workers push. */
+    private @Nullable PushEncoder usualEncoder(SentModel model) {
+      Map<Encoding, List<PushEncoder>> alike = new LinkedHashMap<>();
+      for (Receiver holder : holdersOf(model)) {
+        if (holder.encoder != null) {
+          alike
+              .computeIfAbsent(holder.encoder.encoding(), _ -> new ArrayList<>())
+              .add(holder.encoder);
+        }
+      }
+      return alike.values().stream()
+          .max(Comparator.comparingInt(List::size))
+          .map(List::getFirst)
+          .orElse(null);
+    }
+
+    /** The answer to a worker that has none to build on. */
+    private GlobalModel first(Answer answer, boolean fromInitial) {
+      Receiver receiver = answer.receiver();
+      setKnown(receiver, null);
+      receiver.misfits = 0;
+      List<SentModel> open = toShare(answer);
+      for (SentModel model : open) {
+        if (fromInitial && model.reachesInitial() && model.canSend(0)) {
+          return since(0, InitialParameters.BASE, answer, model);
+        }
+      }
+      if (open.size() >= (fromInitial ? FEW_MODELS : 1)) {
+        setKnown(receiver, open.getFirst());
+        return with(open.getFirst().parameters().retain(), answer.model());
+      }
+      PushEncoder encoder = fromInitial ? forLongGaps() : null;
+      Float32Vector start =
+          encoder == null || initial == null ? null : initial.values().orElse(null);
+      if (encoder == null || start == null) {
+        return whole(answer);
+      }
+      SentModel own = new SentModel(VectorPool.adopt("initial parameters", start), true);
+      setKnown(receiver, own);
+      return advance(answer, own, encoder)
+          ? since(0, InitialParameters.BASE, answer, own)
+          : whole(answer);
+    }
+
+    /** The models that a newcomer should share rather than have its own, the most used first. */
+    private List<SentModel> toShare(Answer answer) {
+      Receiver newcomer = answer.receiver();
+      if (!newcomer.shares
+          || newcomer.turn == NO_ROUND
+          || !isFull(answer.model().parameters().vector())) {
+        return List.of();
+      }
+      return holders.keySet().stream()
+          .filter(model ->
+              holdersOf(model).stream()
+                  .allMatch(holder ->
+                      holder.shares
+                          && holder.turn != NO_ROUND
+                          && sameParameters(holder.shard, newcomer.shard)))
+          // Others may be those of a worker on a fast link, which nobody will bring up to date.
+          .filter(model -> model.reachesInitial() || usualEncoder(model) != null)
+          .sorted(Comparator.comparingInt(model -> -holdersOf(model).size()))
+          .toList();
+    }
+
+    private boolean advance(Answer answer, SentModel known, PushEncoder encoder) {
+      advanced.add(known);
+      Float32Vector x = (Float32Vector) answer.model().parameters().vector();
+      if (known.advance(x, encoder, answer.to(), answer.model().header(), this::lease)) {
+        return true;
+      }
+      List.copyOf(holdersOf(known)).forEach(holder -> setKnown(holder, null));
+      return false;
+    }
+
+    /** The differences that the worker lacks, unless whole parameters are shorter. */
+    private GlobalModel since(long position, long base, Answer answer, SentModel known) {
+      if (!known.canSend(position)) {
+        return whole(answer);
+      }
+      Lease parameters =
+          new EncodedVector(
+              known.parameters().retain(), known.payload(position, base, this::lease));
+      setKnown(answer.receiver(), known);
+      return with(parameters, answer.model());
+    }
+
+    private GlobalModel whole(Answer answer) {
+      setKnown(answer.receiver(), new SentModel(answer.model().parameters().retain(), false));
+      return answer.model();
+    }
+
+    private static GlobalModel with(Lease parameters, GlobalModel model) {
+      model.discard();
+      return new GlobalModel(
+          model.header(), parameters, model.answers(), model.outcome(), model.assignment());
     }
 
     private @Nullable PushEncoder forLongGaps() {
@@ -272,35 +444,6 @@ public final class EncodingServer extends ForwardingServer {
         ofLongGaps = encoders.apply(LONG_GAP).orElse(null);
       }
       return ofLongGaps;
-    }
-
-    private GlobalModel difference(
-        GlobalModel model,
-        FlatVector known,
-        long base,
-        PushEncoder encoder,
-        PeerId to,
-        Receiver receiver) {
-      Lease lease = lease();
-      Float32Vector difference = (Float32Vector) lease.vector();
-      difference.difference(model.parameters().vector(), known);
-      EncodedVector.Payload payload =
-          encoder.encodeAnswer(difference, to.slot(), receiver.answer, base);
-      if (payload == null) {
-        lease.close();
-        receiver.setKnown(model.parameters().retain());
-        return model;
-      }
-      // Same order of addition as in the worker, so that both get the same bits.
-      difference.axpy(1, known);
-      receiver.setKnown(lease.retain());
-      model.discard();
-      return new GlobalModel(
-          model.header(),
-          new EncodedVector(lease, payload),
-          model.answers(),
-          model.outcome(),
-          model.assignment());
     }
   }
 
@@ -313,13 +456,13 @@ public final class EncodingServer extends ForwardingServer {
     SequencedMap<String, FlatVector> vectors = new LinkedHashMap<>(state.vectors());
     new TreeMap<>(receivers)
         .forEach((worker, r) -> {
-          if (r.known != null) {
+          if (r.known != null && r.position == r.known.position()) {
             Object encoding = r.encoder == null ? "" : r.encoder.encoding();
             String offered =
                 (r.hasInitial ? HAS_INITIAL : "") + (r.turn == OWN_TURN ? "" : "@" + TURN + r.turn);
             vectors.put(
                 KNOWN + worker.slot() + "@" + r.answer + "@" + r.request + "@" + encoding + offered,
-                r.known.vector());
+                r.known.parameters().vector());
           }
         });
     return state.with(vectors);
@@ -359,18 +502,21 @@ public final class EncodingServer extends ForwardingServer {
     }
     FlatVector copy = vector.precision().zeros(vector.length());
     copy.copyFrom(vector);
-    receiver.setKnown(Lease.unpooled(copy));
+    setKnown(receiver, new SentModel(Lease.unpooled(copy), false));
     receivers.put(PeerId.worker(Integer.parseInt(name[0])), receiver);
   }
 
   @Override
   public Release release(PeerId worker, String by, Effects effects) {
-    return super.release(worker, by, new EncodingEffects(effects));
+    EncodingEffects encoding = new EncodingEffects(effects);
+    Release result = super.release(worker, by, encoding);
+    encoding.sendShared();
+    return result;
   }
 
   @Override
   public void close() {
-    receivers.values().forEach(r -> r.setKnown(null));
+    receivers.values().forEach(receiver -> setKnown(receiver, null));
     receivers.clear();
     super.close();
   }

@@ -5,6 +5,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.SequencedMap;
 import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.Decision;
@@ -24,15 +25,20 @@ import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.codec.PushReturn;
 import org.estafette.algorithm.codec.SentPush;
+import org.estafette.algorithm.codec.Series;
 import org.estafette.algorithm.server.ForwardingWorker;
 import org.estafette.algorithm.server.InitialParameters;
 import org.estafette.algorithm.server.ServerWorker;
 import org.estafette.algorithm.server.WorkerCodec;
 import org.estafette.algorithm.server.WorkerState;
+import org.estafette.algorithm.train.Difference;
+import org.estafette.algorithm.train.RoundStart;
+import org.estafette.memory.Blocks;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
-import org.estafette.memory.Pages;
+import org.estafette.memory.PackedVector;
+import org.estafette.memory.VectorPool;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +67,17 @@ public final class EncodingWorker extends ForwardingWorker {
 
   private int incarnation;
 
+  /** The round that the latest answer has assigned. */
+  private @Nullable Assignment assigned;
+
+  /**
+   * The start of the round whose push had only one fragment, as long as neither the answers nor the
+   * error have changed in another; otherwise null.
+   */
+  private @Nullable Lease heldStart;
+
+  private @Nullable Blocks heldFragment;
+
   /** The parameters of the last answer received, from which the server may send differences. */
   private static final class LastAnswer {
     private @Nullable Lease parameters;
@@ -83,7 +100,7 @@ public final class EncodingWorker extends ForwardingWorker {
       }
     }
 
-    /** Retains the lease: nobody changes an answer once it is complete. */
+    /** Retains the lease: nobody changes an answer while another holds it. */
     void set(Lease x, long sequence, long ofGeneration) {
       if (kept) {
         drop();
@@ -93,31 +110,49 @@ public final class EncodingWorker extends ForwardingWorker {
       generation = ofGeneration;
     }
 
-    /** Turns an encoded answer into whole parameters; returns the reason if that is impossible. */
-    @Nullable String complete(GlobalModel model, @Nullable InitialParameters initial) {
+    /** Why an answer cannot be turned into whole parameters; null if it can. */
+    @Nullable String problem(GlobalModel model) {
       Header h = model.header();
       if (h.generation() < generation) {
         return "epoch=" + h.generation() + " (expected >= " + generation + ")";
       }
-      Float32Vector start =
-          model.base() == InitialParameters.BASE && initial != null
-              ? initial.values().orElse(null)
-              : null;
-      if (start != null) {
-        model.parameters().vector().axpy(1, start);
-        Pages.release(start);
-      } else if (model.base() != 0) {
-        if (model.base() != answer || parameters == null) {
-          return String.format(
+      return model.base() == 0 || (model.base() == answer && parameters != null)
+          ? null
+          : String.format(
               Locale.ROOT,
               "difference from answer %d (expected %s)",
               model.base(),
               parameters == null ? "none" : answer + ", the last");
-        }
-        model.parameters().vector().axpy(1, parameters.vector());
+    }
+
+    /** Stands in for an answer, as the base of the next one. */
+    void beginWith(Float32Vector initial) {
+      drop();
+      parameters = VectorPool.adopt("initial parameters", initial);
+      answer = InitialParameters.BASE;
+    }
+
+    /** Takes over an answer that has no {@link #problem}, and returns it with whole parameters. */
+    GlobalModel complete(GlobalModel model, Effects effects) {
+      Header h = model.header();
+      Lease whole = model.base() == 0 ? model.parameters() : add(model.parameters(), effects);
+      set(whole, h.sequence(), h.generation());
+      return new GlobalModel(h, whole, model.answers(), model.outcome(), model.assignment());
+    }
+
+    private Lease add(Lease difference, Effects effects) {
+      Lease base = Objects.requireNonNull(parameters);
+      List<PackedVector> terms = EncodedVector.packed(difference);
+      parameters = null;
+      if (terms.isEmpty()) {
+        difference.vector().axpy(1, base.vector());
+        base.close();
+        return difference;
       }
-      set(model.parameters(), h.sequence(), h.generation());
-      return null;
+      Lease sum = base.toChange(effects::lease);
+      terms.forEach(term -> term.addTo((Float32Vector) sum.vector(), 1));
+      difference.close();
+      return sum;
     }
   }
 
@@ -163,29 +198,71 @@ public final class EncodingWorker extends ForwardingWorker {
 
   @Override
   public void on(Event event, Effects effects) {
-    if (event instanceof Event.Received e && e.message() instanceof GlobalModel model) {
-      Pull pull = measuring;
-      if (pull != null && model.answers() == pull.header().sequence()) {
-        measuring = null;
-        if (model.base() == InitialParameters.BASE && isFast(pull)) {
-          // Exact parameters cost little on this link.
-          model.discard();
-          effects.send(PeerId.SERVER, withCodecs(pull));
-          return;
-        }
+    Event passed =
+        switch (event) {
+          case Event.Received(GlobalModel model, double at) -> {
+            GlobalModel whole = receive(model, effects);
+            yield whole == null ? null : new Event.Received(whole, at);
+          }
+          case Event.RoundTrained e -> encodable(e, effects);
+          default -> event;
+        };
+    if (passed == null) {
+      return;
+    }
+    super.on(passed, new EncodingEffects(effects));
+    encoder.idle(); // The push is in flight and the next round has begun.
+  }
+
+  /** Takes over an answer, and returns it with whole parameters; null if it is of no use. */
+  private @Nullable GlobalModel receive(GlobalModel model, Effects effects) {
+    Pull pull = measuring;
+    if (pull != null && model.answers() == pull.header().sequence()) {
+      measuring = null;
+      if (model.base() == InitialParameters.BASE && isFast(pull)) {
+        // Exact parameters cost little on this link.
+        model.discard();
+        effects.send(PeerId.SERVER, withCodecs(pull));
+        return null;
       }
-      String problem = received == null ? null : received.complete(model, initial);
+    }
+    GlobalModel whole = model;
+    if (received != null) {
+      if (model.base() == InitialParameters.BASE
+          && initial != null
+          && model.header().generation() >= received.generation) {
+        initial.values().ifPresent(received::beginWith);
+      }
+      String problem = received.problem(model);
       if (problem != null) {
         // The worker asks again after its timeout and then receives whole parameters.
         effects.decided(new Decision.Refused(model.header(), Refusal.UNKNOWN_VERSION, problem));
         model.discard();
-        return;
+        return null;
       }
-      answered(model);
+      if (!changesOnlyHeldFragment(model)) {
+        dropStart();
+      }
+      whole = received.complete(model, effects);
     }
-    super.on(
-        event instanceof Event.RoundTrained e ? encodable(e) : event, new EncodingEffects(effects));
-    encoder.idle(); // The push is in flight and the next round has begun.
+    assigned = model.assignment();
+    answered(whole);
+    return whole;
+  }
+
+  private boolean changesOnlyHeldFragment(GlobalModel answer) {
+    List<PackedVector> terms = EncodedVector.packed(answer.parameters());
+    return answer.base() > 0
+        && !terms.isEmpty()
+        && terms.stream().allMatch(term -> term.blocks().equals(heldFragment));
+  }
+
+  private void dropStart() {
+    if (heldStart != null) {
+      heldStart.close();
+    }
+    heldStart = null;
+    heldFragment = null;
   }
 
   /** Whether whole parameters are known to arrive within the time of a step. */
@@ -208,6 +285,9 @@ public final class EncodingWorker extends ForwardingWorker {
   private Pull withCodecs(Pull pull, String... more) {
     List<String> codecs = new ArrayList<>(List.of(encoder.encoding().toString()));
     codecs.addAll(WorkerCodec.offers(encoder.adapts(), mayOverlap));
+    if (encoder.readsSeries()) {
+      codecs.add(Series.ENCODING.toString());
+    }
     codecs.addAll(List.of(more));
     return new Pull(pull.header(), pull.secondsPerStep(), pull.diverged(), codecs);
   }
@@ -216,14 +296,25 @@ public final class EncodingWorker extends ForwardingWorker {
    * Puts Δ in a lease that also holds the encoded bytes, so that a repeated push sends the same
    * bytes.
    */
-  private Event encodable(Event.RoundTrained e) {
+  private Event encodable(Event.RoundTrained e, Effects effects) {
+    dropStart();
+    if (e.delta() instanceof Difference difference && difference.fragment() != null) {
+      Lease start = difference.start();
+      heldStart = start instanceof RoundStart wish ? wish.lease() : start;
+      heldFragment = difference.fragment();
+    }
     Assignment round = super.state().current();
     PushFormat format = round == null ? null : round.format();
     encoder.round(format == null ? e.round() : format.turn(), e.seconds());
     encoder.bits(format == null ? 0 : format.bits());
     encoder.step(e.seconds() / Math.max(1, e.result().steps()), e.overlaps());
     return new Event.RoundTrained(
-        e.round(), e.result(), e.seconds(), new EncodedVector(e.delta()), e.overlaps(), e.at());
+        e.round(),
+        e.result(),
+        e.seconds(),
+        EncodedVector.toPack(e.delta(), effects::lease),
+        e.overlaps(),
+        e.at());
   }
 
   private final class EncodingEffects extends ForwardingEffects {
@@ -250,11 +341,14 @@ public final class EncodingWorker extends ForwardingWorker {
         super.load(parameters);
         return;
       }
-      Lease start = lease();
-      start.vector().copyFrom(parameters);
-      encoder.stepAhead(start.vector(), stepAhead);
-      driver.loadShared(start);
-      start.close();
+      Lease held = heldStart;
+      Lease start = held == null ? lease() : held.retain();
+      encoder.stepAhead(parameters, stepAhead, start.vector(), heldFragment);
+      dropStart();
+      try (Lease round =
+          assigned == null ? start : encoder.start(start, assigned.round(), assigned.format())) {
+        driver.loadShared(round);
+      }
     }
 
     @Override
@@ -262,6 +356,7 @@ public final class EncodingWorker extends ForwardingWorker {
       incarnation = message.header().incarnation();
       if (message instanceof Pull pull && pull.diverged()) {
         encoder.forget();
+        dropStart();
       }
       super.send(
           to,
@@ -288,6 +383,10 @@ public final class EncodingWorker extends ForwardingWorker {
     if (received != null) {
       received.keep(EncodedVector.payload(delta) != null);
     }
+    if (EncodedVector.packed(delta).stream()
+        .noneMatch(sent -> sent.blocks().equals(heldFragment))) {
+      dropStart(); // The error has changed elsewhere, too.
+    }
     return own ? push : new PseudoGradient(h, delta, push.report());
   }
 
@@ -307,13 +406,14 @@ public final class EncodingWorker extends ForwardingWorker {
       if (sameSession && model.answers() == push.sequence()) {
         if (model.outcome() instanceof Outcome.Refused r && mustNotComeAgain(r.reason())) {
           encoder.forget();
+          dropStart();
           return;
         }
         pushes.remove();
         if (applied(push, model.outcome())) {
           encoder.applied(push);
         } else {
-          encoder.returned(push, PushReturn.REFUSED);
+          returned(push, PushReturn.REFUSED);
         }
         continue;
       }
@@ -322,9 +422,14 @@ public final class EncodingWorker extends ForwardingWorker {
           && w.includes(push.incarnation(), push.sequence())) {
         encoder.applied(push);
       } else {
-        encoder.returned(push, sameSession ? PushReturn.SUPERSEDED : PushReturn.LOST);
+        returned(push, sameSession ? PushReturn.SUPERSEDED : PushReturn.LOST);
       }
     }
+  }
+
+  private void returned(SentPush push, PushReturn why) {
+    encoder.returned(push, why);
+    dropStart();
   }
 
   /** Rounds in quarantine would pile up in the error, and an expired one would come later still. */
@@ -394,6 +499,7 @@ public final class EncodingWorker extends ForwardingWorker {
   @Override
   public void close() {
     super.close();
+    dropStart();
     if (received != null) {
       received.drop();
     }

@@ -1,20 +1,34 @@
 package org.estafette.algorithm.server.parameters;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
 import org.estafette.algorithm.Effects;
 import org.estafette.memory.FlatVector;
+import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
+import org.estafette.memory.PackedVector;
+import org.estafette.memory.ReadableVector;
 import org.estafette.memory.VectorPool;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A server's parameters x. Once they are shared, readers get x itself, and the server moves to a
  * copy only if it must write while one of them still reads (copy on write).
+ *
+ * <p>Small packed pushes are put off until somebody reads x, so that those of a round take one
+ * pass. The result is the same as if each had been added at once.
  */
 public final class GlobalParameters {
   private FlatVector vector;
 
   /** Null unless x is shared. */
   private @Nullable Lease lease;
+
+  /** A push that is not in the vector yet, with the lease of its bytes. */
+  private record Pending(PackedVector values, double factor, Lease push, Supplier<Lease> leases) {}
+
+  private final List<Pending> pending = new ArrayList<>();
 
   public GlobalParameters(FlatVector vector) {
     this.vector = vector;
@@ -28,29 +42,65 @@ public final class GlobalParameters {
 
   /** x, for reading. */
   public FlatVector vector() {
+    addPending();
     return vector;
+  }
+
+  /** The length and the precision of x; its values may lack the latest pushes. */
+  public ReadableVector shape() {
+    return vector;
+  }
+
+  /** x ← x + factor·values, which are those of {@code push}. That lease is retained. */
+  public void add(PackedVector values, double factor, Lease push, Effects effects) {
+    pending.add(new Pending(values, factor, push.retain(), effects::lease));
+    long bytes = pending.stream().mapToLong(each -> each.values().byteSize()).sum();
+    // Together they must not take more memory than half of x.
+    if (!PackedVector.isSmall(values.byteSize(), vector.length())
+        || 2 * bytes > Float.BYTES * vector.length()) {
+      addPending();
+    }
+  }
+
+  private void addPending() {
+    if (pending.isEmpty()) {
+      return;
+    }
+    PackedVector.addAll(
+        (Float32Vector) exclusive(pending.getLast().leases()),
+        pending.stream().map(Pending::values).toList(),
+        pending.stream().mapToDouble(Pending::factor).toArray());
+    dropPending();
+  }
+
+  private void dropPending() {
+    pending.forEach(each -> each.push().close());
+    pending.clear();
   }
 
   /** A lease under which {@code wanted} does not change; null unless that is x, and x is shared. */
   @SuppressWarnings("ReferenceEquality")
   public @Nullable Lease lend(FlatVector wanted) {
+    addPending();
     return lease != null && wanted == vector ? lease.retain() : null;
   }
 
   /** x in a vector that nobody else reads. */
   public FlatVector forWriting(Effects effects) {
-    Lease old = lease;
-    if (old != null && !old.exclusive()) {
-      Lease copy = effects.lease();
-      copy.vector().copyFrom(vector);
-      lease = copy;
-      vector = copy.vector();
-      old.close();
+    addPending();
+    return exclusive(effects::lease);
+  }
+
+  private FlatVector exclusive(Supplier<Lease> leases) {
+    if (lease != null) {
+      lease = lease.toChange(leases);
+      vector = lease.vector();
     }
     return vector;
   }
 
   public void close() {
+    dropPending();
     if (lease != null) {
       lease.close();
       lease = null;

@@ -56,7 +56,7 @@ final class EncodedSender implements Sender {
   @Override
   public void startFrom(FlatVector parameters) {
     vector.copyFrom(parameters);
-    encoder.stepAhead(vector, 1);
+    encoder.stepAhead(vector, 1, vector, null);
     parameters.copyFrom(vector);
   }
 

@@ -2,21 +2,22 @@ package org.estafette.training.engine.torch;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.estafette.device.PendingCopy;
 
 /** Work on vectors that another thread does while the training thread feeds the engine. */
 final class BackgroundCopy implements PendingCopy {
   private final CompletableFuture<Void> work;
-  private final Runnable finish;
+
   private boolean awaited;
 
-  /**
-   * @param finish follows the work once, on the thread that awaits it
-   */
-  BackgroundCopy(Executor executor, Runnable work, Runnable finish) {
+  BackgroundCopy(Executor executor, Runnable work) {
     this.work = CompletableFuture.runAsync(work, executor);
-    this.finish = finish;
+  }
+
+  CompletionStage<?> done() {
+    return work;
   }
 
   @Override
@@ -38,6 +39,5 @@ final class BackgroundCopy implements PendingCopy {
       }
       throw e.getCause() instanceof RuntimeException cause ? cause : e;
     }
-    finish.run();
   }
 }

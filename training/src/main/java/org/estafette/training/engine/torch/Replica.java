@@ -17,6 +17,7 @@ import org.estafette.algorithm.model.Sampler;
 import org.estafette.algorithm.model.Sampling;
 import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.model.SlidingWindow;
+import org.estafette.memory.Blocks;
 import org.estafette.memory.Float32Vector;
 import org.estafette.training.process.MappedVector;
 import org.jspecify.annotations.Nullable;
@@ -113,22 +114,35 @@ final class Replica implements AutoCloseable {
   }
 
   void put(Float32Vector parameters) {
-    send("put", parameters);
+    send("put", parameters, null);
   }
 
   /**
    * Adds a change to the parameters. A GPU takes a shared vector beside its next step; see {@link
    * #awaitCopy}.
+   *
+   * @param fragment of a shared vector, outside of which nothing changes; null for none
    */
-  void add(Float32Vector change) {
-    send("add", change);
+  void add(Float32Vector change, @Nullable Blocks fragment) {
+    send("add", change, fragment);
   }
 
-  private void send(String op, Float32Vector vector) {
+  private Map<String, ?> crossing(
+      Float32Vector vector, boolean background, @Nullable Blocks fragment) {
+    return Map.of(
+        "mapped",
+        isMapped(vector),
+        "background",
+        background,
+        "fragment",
+        fragment == null ? Map.of() : fragment.describe());
+  }
+
+  private void send(String op, Float32Vector vector, @Nullable Blocks fragment) {
     boolean shared = isMapped(vector);
     ask(
         op,
-        Map.of("mapped", shared, "background", op.equals("add")),
+        crossing(vector, op.equals("add"), fragment),
         shared ? MemorySegment.NULL : vector.segment(),
         MemorySegment.NULL);
   }
@@ -139,13 +153,11 @@ final class Replica implements AutoCloseable {
 
   /**
    * As {@link #get}, but a GPU fills a shared vector beside its next steps; see {@link #awaitCopy}.
+   *
+   * @param fragment the only part of a shared vector that is needed; null for all
    */
-  void startGet(Float32Vector parameters) {
-    ask(
-        "get",
-        Map.of("mapped", isMapped(parameters), "background", true),
-        MemorySegment.NULL,
-        parameters.segment());
+  void startGet(Float32Vector parameters, @Nullable Blocks fragment) {
+    ask("get", crossing(parameters, true, fragment), MemorySegment.NULL, parameters.segment());
   }
 
   /** Gives it an optimizer with these {@link OptimizerSettings}. */

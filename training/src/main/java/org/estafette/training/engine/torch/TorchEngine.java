@@ -157,7 +157,8 @@ public final class TorchEngine implements Engine {
                 task.steps(index, replica.sampler(vocabulary).inBatchesOf(atOnce))
                     .<StepInput>map(StepInput.Answers::new))
             .orElseGet(() -> new BatchSteps(feed.batches(index), feed.dataset(), step, objective));
-    TorchTrainer trainer = new TorchTrainer(replica, layout.length(), steps, step, options, cpu);
+    TorchTrainer trainer =
+        new TorchTrainer(replica, layout.length(), steps, step, options, cpu, session::worked);
     if (config.exchange().overlap() != ExchangeSection.Overlap.OFF) {
       trainer.expectOverlap();
     }

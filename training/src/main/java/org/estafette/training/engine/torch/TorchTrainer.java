@@ -1,6 +1,7 @@
 package org.estafette.training.engine.torch;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
@@ -8,6 +9,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.train.FigureTally;
 import org.estafette.algorithm.train.LocalTrainer;
+import org.estafette.algorithm.train.RoundBase;
 import org.estafette.algorithm.train.RoundTally;
 import org.estafette.algorithm.train.StepSamples;
 import org.estafette.algorithm.train.StepSource;
@@ -18,6 +20,7 @@ import org.estafette.algorithm.train.TrainerState;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.estafette.device.PendingCopy;
+import org.estafette.memory.Blocks;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
@@ -44,9 +47,10 @@ final class TorchTrainer implements LocalTrainer {
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().name("engine-vectors").daemon().factory());
 
-  /** The parameters from which the round started: leased, or else in {@link #ownStart}. */
-  private @Nullable Lease sharedStart;
+  private final Runnable worked;
+  private final RoundBase base = new RoundBase();
 
+  /** Holds a base that is not leased. */
   private @Nullable Float32Vector ownStart;
 
   /** Carries vectors from and to the engine, in shared memory if possible. */
@@ -60,12 +64,16 @@ final class TorchTrainer implements LocalTrainer {
   /** Whether no step has followed that start. */
   private boolean startIsCurrent;
 
+  /** The fragment that the latest base changes; null for all parameters. */
+  private @Nullable Blocks changed;
+
   private int shard;
   private long shardStep;
 
   /**
    * @param replica has its optimizer, and is closed with this
    * @param batchSize the samples of a whole step
+   * @param worked is told of each round that has ended
    */
   TorchTrainer(
       Replica replica,
@@ -73,7 +81,9 @@ final class TorchTrainer implements LocalTrainer {
       StepSource<StepInput> source,
       int batchSize,
       TrainerOptions options,
-      Device cpu) {
+      Device cpu,
+      Runnable worked) {
+    this.worked = worked;
     this.replica = replica;
     this.dimension = dimension;
     this.source = source;
@@ -103,8 +113,7 @@ final class TorchTrainer implements LocalTrainer {
 
   @Override
   public void load(FlatVector parameters) {
-    dropSharedStart();
-    ownStart().copyFrom(parameters);
+    setOwnBase(parameters);
     put(ownStart());
   }
 
@@ -114,10 +123,13 @@ final class TorchTrainer implements LocalTrainer {
       load(parameters.vector());
       return;
     }
-    Lease held = parameters.retain();
-    dropSharedStart();
-    sharedStart = held;
+    base.set(parameters);
     put(vector);
+  }
+
+  private void setOwnBase(FlatVector parameters) {
+    base.set(Lease.unpooled(ownStart()));
+    ownStart().copyFrom(parameters);
   }
 
   private void put(Float32Vector start) {
@@ -201,27 +213,49 @@ final class TorchTrainer implements LocalTrainer {
     finish(delta, into, shard, shardStep);
   }
 
-  /** An overlapped round follows and starts from the current parameters, so they are kept. */
   @Override
   public PendingCopy startPseudoGradient(FlatVector into) {
     Float32Vector delta = inFloat32(into);
-    if (startInTransit) {
-      delta.copyFrom(transit());
-    }
-    Float32Vector start = startInTransit ? delta : start();
-    fetchStart();
-    Lease held = sharedStart;
-    sharedStart = null;
     int ofShard = shard;
     long fromStep = shardStep;
+    Lease difference = fetchEnd(null, () -> Lease.unpooled(delta));
     return new BackgroundCopy(
         background,
         () -> {
-          try (held) {
-            delta.difference(start, transit());
+          try (difference) {
+            replica.awaitCopy();
+            finish((Float32Vector) difference.vector(), into, ofShard, fromStep);
           }
-        },
-        () -> finish(delta, into, ofShard, fromStep));
+        });
+  }
+
+  @Override
+  public Push startPush(Supplier<Lease> leases) {
+    boolean lazy = base.isLazy();
+    int ofShard = shard;
+    long fromStep = shardStep;
+    Lease delta = fetchEnd(sharesMemory ? base.fragment() : null, leases);
+    worked.run();
+    BackgroundCopy copy =
+        new BackgroundCopy(
+            background,
+            () -> {
+              replica.awaitCopy();
+              if (!lazy) {
+                finish((Float32Vector) delta.vector(), delta.vector(), ofShard, fromStep);
+              }
+            });
+    return new Push(delta, copy, copy.done());
+  }
+
+  /** An overlapped round follows and starts from the current parameters, so they are kept. */
+  private Lease fetchEnd(@Nullable Blocks fragment, Supplier<Lease> leases) {
+    if (startInTransit) {
+      setOwnBase(transit());
+    }
+    Float32Vector end = transit();
+    fetchStart(fragment);
+    return base.difference(end, fragment, leases);
   }
 
   private Float32Vector inFloat32(FlatVector into) {
@@ -241,40 +275,57 @@ final class TorchTrainer implements LocalTrainer {
 
   @Override
   public Lease finishRound(Supplier<Lease> leases) {
+    if (base.isLazy() && sharesMemory && !startInTransit) {
+      replica.get(transit());
+      worked.run();
+      return base.difference(transit(), null, leases);
+    }
     Lease delta = LocalTrainer.super.finishRound(leases);
-    dropSharedStart();
+    base.close();
     return delta;
   }
 
   @Override
   public void startOverlap() {
-    dropSharedStart();
-    fetchStart();
+    if (!startIsCurrent) {
+      base.close();
+      fetchStart(null);
+    }
   }
 
-  private void fetchStart() {
-    if (!startIsCurrent) {
-      replica.startGet(transit());
-      startInTransit = true;
-      startIsCurrent = true;
-    }
+  private void fetchStart(@Nullable Blocks fragment) {
+    replica.startGet(transit(), fragment);
+    startInTransit = true;
+    startIsCurrent = true;
   }
 
   @Override
   public PendingCopy startBaseUpload(FlatVector x) {
     startIsCurrent = false;
+    changed = null;
     return new BackgroundCopy(
         background,
         () -> {
           ownStart().copyFrom(x);
-          transit().difference(ownStart(), transit());
-        },
-        () -> {});
+          base.move(Lease.unpooled(ownStart()), transit(), transit());
+        });
+  }
+
+  @Override
+  public PendingCopy startSharedBaseUpload(Lease x) {
+    startIsCurrent = false;
+    changed = base.changed(x);
+    Runnable move = () -> base.move(x, transit(), transit());
+    if (changed == null) {
+      return new BackgroundCopy(background, move);
+    }
+    move.run(); // Beside the steps, a fragment would come a whole step later.
+    return PendingCopy.DONE;
   }
 
   @Override
   public void endOverlap() {
-    replica.add(transit());
+    replica.add(transit(), changed);
     startInTransit = false;
   }
 
@@ -291,7 +342,7 @@ final class TorchTrainer implements LocalTrainer {
     if (startInTransit) {
       return transit();
     }
-    return sharedStart == null ? ownStart() : (Float32Vector) sharedStart.vector();
+    return Objects.requireNonNullElseGet(base.vector(), this::ownStart);
   }
 
   private Float32Vector ownStart() {
@@ -299,13 +350,6 @@ final class TorchTrainer implements LocalTrainer {
       ownStart = Float32Vector.allocate(dimension);
     }
     return ownStart;
-  }
-
-  private void dropSharedStart() {
-    if (sharedStart != null) {
-      sharedStart.close();
-      sharedStart = null;
-    }
   }
 
   @Override
@@ -340,7 +384,7 @@ final class TorchTrainer implements LocalTrainer {
   @Override
   public void close() {
     background.close(); // Its work may use memory that the replica unmaps.
-    dropSharedStart();
+    base.close();
     replica.close();
   }
 }

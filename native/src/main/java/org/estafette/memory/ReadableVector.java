@@ -1,0 +1,22 @@
+package org.estafette.memory;
+
+import org.apiguardian.api.API;
+
+/** The values of a vector, which may be stored in fewer bits than its precision has. */
+@API(status = API.Status.STABLE)
+public interface ReadableVector {
+  /** Number of elements. */
+  long length();
+
+  /** Element type. */
+  Precision precision();
+
+  /** Element {@code index}. Slow: not for hot paths. */
+  double get(long index);
+
+  /** The sum of the squares, accumulated in float64. */
+  double squaredNorm();
+
+  /** Whether no element is NaN or infinite. */
+  boolean isFinite();
+}
