@@ -524,6 +524,8 @@ class Worker:
         if state != self._saved_state:
             self._saved_state = state
             report["state"] = self.state
+        if self._evaluator is None:
+            report["evaluates"] = False
         if self._warnings:
             report["warning"] = "; ".join(self._warnings)
             self._warnings.clear()

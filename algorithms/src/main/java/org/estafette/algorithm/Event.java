@@ -49,7 +49,7 @@ public sealed interface Event {
 
     /** Whether the loss or the pseudo-gradient is NaN or infinite. */
     public boolean diverged() {
-      return result.diverged() || !delta.vector().isFinite();
+      return result.diverged() || !delta.values().isFinite();
     }
 
     /**

@@ -1,5 +1,6 @@
 package org.estafette.algorithm;
 
+import org.estafette.memory.ReadableVector;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 
@@ -13,7 +14,7 @@ import org.estafette.memory.Lease;
 public record PrefixLease(Lease lease, long elements) implements Lease {
   /** Bytes sent for an unencoded tensor. */
   public static long bytes(Lease tensor) {
-    FlatVector vector = tensor.vector();
+    ReadableVector vector = tensor.values();
     long sent =
         tensor instanceof PrefixLease f ? Math.min(f.elements(), vector.length()) : vector.length();
     return sent * vector.precision().bytes();

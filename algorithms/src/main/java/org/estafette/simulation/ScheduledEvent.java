@@ -55,6 +55,9 @@ public record ScheduledEvent(double time, long sequence, PeerId target, int life
   /** The server's state is saved. */
   public record Save() implements What {}
 
+  /** A machine's processor is done with a message, or begins with it. This is never saved. */
+  record Handled(Message message, Runnable then) implements What {}
+
   /** A message of the coordinator of a run without a server arrives, which is never saved. */
   record Call(Consumer<Effects> call) implements What {}
 
@@ -64,8 +67,8 @@ public record ScheduledEvent(double time, long sequence, PeerId target, int life
     return byTime != 0 ? byTime : Long.compare(sequence, other.sequence);
   }
 
-  /** The message of an arrival; null for anything else. */
+  /** The message that it carries; null for none. */
   public @Nullable Message message() {
-    return what instanceof Arrival a ? a.message() : null;
+    return what instanceof Arrival a ? a.message() : what instanceof Handled h ? h.message() : null;
   }
 }

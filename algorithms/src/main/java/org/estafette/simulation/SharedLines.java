@@ -18,7 +18,7 @@ import org.estafette.algorithm.PeerId;
  * <p>A message needs the latency to arrive after its turn on the line. As in a real run, a tensor
  * is lost if sixteen messages already wait for the same receiver. A death ends the machine's
  * transfers, and a message that a fault loses loads no line. A worker beside the coordinator
- * reaches it at once. A worker's codec is told the speed that its line has when all workers use the
+ * reaches it at once. What one guest sends another passes through the coordinator, which forwards it once it has all of it. A worker's codec is told the speed that its line has when all workers use the
  * coordinator's line at once.
  *
  * <p>With gossip and relay, a newcomer waits for the others' model. The workers' models, or one of
@@ -39,7 +39,7 @@ final class SharedLines {
    */
   record Transfer(long bytes, Runnable ended, Consumer<String> broken) {}
 
-  private record Pair(PeerId from, PeerId to) {}
+  /** Two participants, and the machines between which their bytes are travelling. */ private record Pair(PeerId from, PeerId to, int sender, int receiver) {}
 
   /** One direction of a line. All but its capacity is worked out anew by {@link #share}. */
   private static final class Direction {
@@ -84,7 +84,7 @@ final class SharedLines {
     }
   }
 
-  private final boolean firstBeside;
+  private final boolean firstBeside; private final boolean guests;
 
   /** The upload and the download of the coordinator, and then those of each slot. */
   private final List<Direction> directions = new ArrayList<>();
@@ -97,7 +97,7 @@ final class SharedLines {
   private double nextEnd = Double.POSITIVE_INFINITY;
 
   SharedLines(SimulationPlan.Lines plan) {
-    this.firstBeside = plan.firstBeside();
+    this.firstBeside = plan.firstBeside(); this.guests = plan.guests();
     add(plan.coordinator());
     plan.workers().forEach(this::add);
   }
@@ -113,13 +113,26 @@ final class SharedLines {
 
   /** Puts a transfer behind the pair's earlier ones. It ends at once if nothing holds it up. */
   void begin(double now, PeerId from, PeerId to, Transfer transfer) {
-    Pair pair = new Pair(from, to);
+    if (isForwarded(from, to)) {
+      Runnable forward = () -> begin(Math.max(now, countedAt), new Pair(from, to, 0, machine(to)), transfer);
+      begin(now, new Pair(from, to, machine(from), 0), new Transfer(transfer.bytes(), forward, transfer.broken()));
+    } else {
+      begin(now, new Pair(from, to, machine(from), machine(to)), transfer);
+    }
+  }
+
+  /** Whether the coordinator passes on what one sends the other. */
+  boolean isForwarded(PeerId from, PeerId to) {
+    return guests && machine(from) != 0 && machine(to) != 0;
+  }
+
+  private void begin(double now, Pair pair, Transfer transfer) {
     Stream stream = streams.get(pair);
     if (stream == null) {
-      Direction up = directions.get(2 * machine(from));
-      Direction down = directions.get(2 * machine(to) + 1);
+      Direction up = directions.get(2 * pair.sender());
+      Direction down = directions.get(2 * pair.receiver() + 1);
       if (transfer.bytes() == 0
-          || machine(from) == machine(to)
+          || pair.sender() == pair.receiver()
           || Double.isInfinite(Math.min(up.capacity, down.capacity))) {
         transfer.ended().run();
         return;
@@ -134,7 +147,7 @@ final class SharedLines {
 
   /** The transfers from one to the other that have not ended. */
   int waiting(PeerId from, PeerId to) {
-    Stream stream = streams.get(new Pair(from, to));
+    Stream stream = streams.get(new Pair(from, to, machine(from), isForwarded(from, to) ? 0 : machine(to)));
     return stream == null ? 0 : stream.transfers.size();
   }
 

@@ -36,7 +36,8 @@ final class SimulatedNetwork {
   void send(SimulatedNode<?> from, PeerId to, Message message) {
     SimulationPlan plan = simulator.plan;
     int incarnation = to.isServer() ? 0 : simulator.node(to).knownIncarnation;
-    double delay = plan.links().between(from.id.slot(), to.slot()).delay(message);
+    int legs = lines != null && lines.isForwarded(from.id, to) ? 2 : 1;
+    double delay = legs * plan.links().between(from.id.slot(), to.slot()).delay(message);
     ActiveFaults.Impairment impairment =
         simulator.activeFaults.impairment(simulator.now, from.id, to);
     boolean repeated = false;

@@ -1,5 +1,8 @@
 package org.estafette.simulation;
 
+import org.estafette.algorithm.peer.Peer;
+import org.estafette.algorithm.NeighbourShare;
+import org.estafette.algorithm.GlobalModel;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +54,14 @@ final class SimulatedNode<P extends Participant> implements Effects {
   /** Incremented to invalidate the scheduled ends of all rounds in progress. */
   private int era;
 
+  private record Answered(long version, long bytes) {}
+
+  private @Nullable Answered answered;
+  private double worksUntil;
+
+  /** What its processor has taken for the latest push or slices. */
+  double ofLatest;
+
   private double freeAt;
   private int sentIncarnation;
   private long sentSequence;
@@ -80,7 +91,7 @@ final class SimulatedNode<P extends Participant> implements Effects {
     frozenUntil = 0;
     busyUntil = 0;
     overlapped = null;
-    freeAt = 0;
+    freeAt = 0; worksUntil = 0;
     unload();
     if (mailbox != null) {
       mailbox.clear();
@@ -106,7 +117,28 @@ final class SimulatedNode<P extends Participant> implements Effects {
     if (message instanceof PseudoGradient push) {
       poison(push);
     }
-    network.send(this, to, message);
+    // The workers of a common round get the same bytes, which a server encodes once.
+    Header h = message.header();
+    Answered answer = message instanceof GlobalModel m ? new Answered(h.version(), Link.bytes(m.parameters())) : null;
+    boolean again = answer != null && answer.equals(answered);
+    answered = answer;
+    work(again ? 0 : simulator.plan.processors().of(id, message), message, () -> network.send(this, to, message));
+  }
+
+  /** Goes on with a message that has arrived, once the processor has taken it in. */
+  void process(Message message, Runnable then) {
+    work(simulator.plan.processors().of(id, message), message, then);
+  }
+
+  /** The processor works on one message at a time, beside the steps. */
+  private void work(double seconds, Message message, Runnable then) {
+    if (seconds == 0 && worksUntil <= simulator.now) {
+      then.run();
+      return;
+    }
+    worksUntil = Math.max(worksUntil, simulator.now) + seconds;
+    ofLatest = message instanceof PseudoGradient || message instanceof NeighbourShare ? seconds : ofLatest;
+    simulator.schedule(worksUntil, id, incarnation, new ScheduledEvent.Handled(message, then));
   }
 
   /** Silently corrupts the pushes of a poisoned worker; a retransmission is not corrupted again. */
@@ -151,7 +183,8 @@ final class SimulatedNode<P extends Participant> implements Effects {
 
   @Override
   public void train(long round, TrainOrder order) {
-    double begins = Math.max(simulator.now, freeAt);
+    double pause = setup().participant() instanceof Peer ? simulator.plan.processors().ofPeersRound() : 0;
+    double begins = Math.max(simulator.now + pause, freeAt);
     double seconds = seconds(round, order, begins);
     simulator.schedule(
         begins + seconds, id, incarnation, new ScheduledEvent.Trained(round, order, seconds, era));

@@ -1,5 +1,6 @@
 package org.estafette.simulation;
 
+import java.util.function.UnaryOperator;
 import java.util.List;
 import java.util.Locale;
 import org.estafette.fault.FaultPlan;
@@ -17,16 +18,15 @@ import org.jspecify.annotations.Nullable;
  * @param joins workers that join after the start
  * @param faults other faults to inject
  * @param lines which a message passes before its link; null if transfers share nothing
- */
-public record SimulationPlan(
+ * @param processors what exchanges cost the machines
+ */ public record SimulationPlan(
     int workers,
     Links links,
     MessageLoss losses,
     double detection,
     List<Death> deaths,
     List<Join> joins,
-    FaultPlan faults,
-    @Nullable Lines lines) {
+    FaultPlan faults, @Nullable Lines lines, ProcessorTime processors) {
   /** What a machine can send and receive, in bytes per second. */
   public record Line(double upload, double download) {
     /** It holds nothing up. */
@@ -47,10 +47,16 @@ public record SimulationPlan(
    * @param coordinator that of the server, if there is one
    * @param workers one for each slot
    * @param firstBeside whether slot 0 is on the coordinator's machine, and has its line instead
-   */
-  public record Lines(Line coordinator, List<Line> workers, boolean firstBeside) {
+   * @param guests whether the workers reach each other only through the coordinator
+   */ public record Lines(Line coordinator, List<Line> workers, boolean firstBeside, boolean guests) {
     public Lines {
       workers = List.copyOf(workers);
+    }
+
+    /** The lines of a miniature whose tensors are so many times smaller. */
+    public Lines scaledDown(double factor) {
+      UnaryOperator<Line> scaled = line -> new Line(line.upload() / factor, line.download() / factor);
+      return new Lines(scaled.apply(coordinator), workers.stream().map(scaled).toList(), firstBeside, guests);
     }
 
     /**
@@ -131,7 +137,7 @@ public record SimulationPlan(
       List<Death> deaths,
       List<Join> joins,
       FaultPlan faults) {
-    this(workers, links, losses, detection, deaths, joins, faults, null);
+    this(workers, links, losses, detection, deaths, joins, faults, null, ProcessorTime.FREE);
   }
 
   private static void checkSlot(String what, int slot, double at, int workers) {
@@ -155,21 +161,21 @@ public record SimulationPlan(
 
   /** A copy with these losses. */
   public SimulationPlan losing(MessageLoss value) {
-    return new SimulationPlan(workers, links, value, detection, deaths, joins, faults, lines);
+    return new SimulationPlan(workers, links, value, detection, deaths, joins, faults, lines, processors);
   }
 
   /** A copy with these deaths, of which the others learn after {@code seconds}. */
   public SimulationPlan dying(double seconds, List<Death> value) {
-    return new SimulationPlan(workers, links, losses, seconds, value, joins, faults, lines);
+    return new SimulationPlan(workers, links, losses, seconds, value, joins, faults, lines, processors);
   }
 
   /** A copy with these joins. */
   public SimulationPlan joining(List<Join> value) {
-    return new SimulationPlan(workers, links, losses, detection, deaths, value, faults, lines);
+    return new SimulationPlan(workers, links, losses, detection, deaths, value, faults, lines, processors);
   }
 
   /** A copy with these faults. */
   public SimulationPlan faulty(FaultPlan value) {
-    return new SimulationPlan(workers, links, losses, detection, deaths, joins, value, lines);
+    return new SimulationPlan(workers, links, losses, detection, deaths, joins, value, lines, processors);
   }
 }

@@ -159,7 +159,7 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
 
   private void handle(SimulatedNode<P> node, ScheduledEvent.What what) {
     switch (what) {
-      case ScheduledEvent.Arrival a -> arrive(node, a.message());
+      case ScheduledEvent.Arrival a -> node.process(a.message(), () -> arrive(node, a.message()));
       case ScheduledEvent.Trained t -> trained(node, t);
       case ScheduledEvent.Dropped d ->
           tell(node, new Event.RoundDropped(d.round(), d.result(), d.why(), now));
@@ -174,7 +174,7 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
       }
       case ScheduledEvent.Membership m -> announceMembers(node);
       case ScheduledEvent.Save s -> save();
-      case ScheduledEvent.Call c -> c.call().accept(node);
+      case ScheduledEvent.Call c -> c.call().accept(node); case ScheduledEvent.Handled h -> h.then().run();
       case ScheduledEvent.Mishap m ->
           throw new IllegalStateException("faults are handled before dispatch");
     }
@@ -340,6 +340,11 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
   /** Bytes of the tensors that the server has sent to workers. */
   public final long answerBytes() {
     return network.answerBytes();
+  }
+
+  /** What that machine's processor takes for an exchange, which is for two messages. */
+  public final double computing(PeerId who) {
+    return 2 * node(who).ofLatest;
   }
 
   /** Virtual seconds since the run began. */

@@ -25,7 +25,7 @@ final class SharedLinesTest {
     double now;
 
     Traffic(Line coordinator, List<Line> workers, boolean firstBeside) {
-      lines = new SharedLines(new SimulationPlan.Lines(coordinator, workers, firstBeside));
+      lines = new SharedLines(new SimulationPlan.Lines(coordinator, workers, firstBeside, false));
     }
 
     void send(String name, int from, int to, long bytes) {

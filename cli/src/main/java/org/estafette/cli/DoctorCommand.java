@@ -1,5 +1,6 @@
 package org.estafette.cli;
 
+import org.estafette.channel.ReceiveWindow;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -166,7 +167,7 @@ final class DoctorCommand implements Callable<Integer> {
     flags();
     processors();
     sharedMemory(config);
-    ports(config);
+    socketBuffer(); ports(config);
     if (target == null || !config.network().security().keys().isEmpty()) {
       keys(config);
     }
@@ -298,6 +299,17 @@ final class DoctorCommand implements Callable<Integer> {
               stale.size(),
               ShmCheck.sharedMemory(),
               bytes >> 20));
+    }
+  }
+
+  private void socketBuffer() {
+    int window = ReceiveWindow.limited();
+    if (window > 0) {
+      report(
+          true,
+          "socket buffer",
+          String.format(Locale.ROOT, "%d KiB, so a member 50 ms away can send at most %.0f Mbit/s; %s lifts that limit",
+              window >> 10, window * Byte.SIZE / 0.05 / 1e6, ReceiveWindow.REMEDY));
     }
   }
 

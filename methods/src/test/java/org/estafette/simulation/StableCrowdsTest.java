@@ -371,7 +371,7 @@ final class StableCrowdsTest {
               : FormerRoster.ofPeers(SCHEDULE);
       PeerPaces.Limits limits =
           new PeerPaces.Limits(
-              _ -> relay ? Double.POSITIVE_INFINITY : 8, MOST_WEIGHT, 100_000, false);
+              _ -> relay ? Double.POSITIVE_INFINITY : 8, MOST_WEIGHT, () -> 100_000, false);
       membership =
           new PeerMembership(
               ledger,

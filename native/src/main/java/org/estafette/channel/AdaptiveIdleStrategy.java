@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * five. The training threads need the cores, and a wake-up costs them mostly the cache lines that
  * it evicts. A local send ends the sleep at once. A duty cycle looks at every stream, so a channel
  * with many of them sleeps longer.
+ *
+ * <p>A long frame on a slow line brings a packet every 100 µs or so, which would keep the thread awake
+ * for the whole transfer. It then sleeps between batches of packets instead.
  */
 final class AdaptiveIdleStrategy {
   private static final long YIELD_NANOS = 100_000;
@@ -26,10 +29,18 @@ final class AdaptiveIdleStrategy {
   /** A coordinator of 100 nodes has 200 streams, and so wakes every 10 ms. */
   private static final long SLEEP_NANOS_PER_STREAM = 50_000;
 
+  /** Long frames trickle if they move fewer bytes than this in a period: 260 Mbit/s. */
+  private static final long TRICKLE_BYTES = 320 << 10;
+
+  private static final long PERIOD_NANOS = 10_000_000;
+
+  /** Even the smallest socket buffers hold what trickles in meanwhile. */
+  private static final long TRICKLE_SLEEP_NANOS = 1_000_000;
+
   private final boolean alwaysYield;
   private volatile @Nullable Thread sleeper;
   private long lastWork = System.nanoTime();
-  private long sleep = FIRST_SLEEP_NANOS;
+  private long sleep = FIRST_SLEEP_NANOS; private long periodBegan = lastWork; private long bytesBefore; private int slowPeriods;
 
   AdaptiveIdleStrategy(ChannelConfig.Idle idle) {
     this.alwaysYield = idle == ChannelConfig.Idle.YIELD;
@@ -37,6 +48,21 @@ final class AdaptiveIdleStrategy {
     if (Platform.current().machine().hasCoarseTimer()) {
       HighResolutionTimer.enable();
     }
+  }
+
+  /** Takes in all bytes that long frames have moved so far. */
+  void moved(long bytes, long now) {
+    long since = bytes - bytesBefore;
+    if (since >= TRICKLE_BYTES || now - periodBegan >= PERIOD_NANOS) {
+      slowPeriods = since > 0 && since < TRICKLE_BYTES ? Math.min(2, slowPeriods + 1) : 0;
+      periodBegan = now;
+      bytesBefore = bytes;
+    }
+  }
+
+  /** One slow period may only be the start or the end of a fast transfer. */
+  boolean trickles() {
+    return slowPeriods == 2;
   }
 
   /**
@@ -58,13 +84,13 @@ final class AdaptiveIdleStrategy {
       return;
     }
     long silence = now - lastWork;
-    if (alwaysYield || silence < YIELD_NANOS) {
+    if (alwaysYield || (silence < YIELD_NANOS && !trickles())) {
       Thread.yield();
       return;
     }
     sleeper = Thread.currentThread();
     if (!hasPendingWork.getAsBoolean()) {
-      LockSupport.parkNanos(this, sleep);
+      LockSupport.parkNanos(this, trickles() ? Math.max(sleep, TRICKLE_SLEEP_NANOS) : sleep);
     }
     sleeper = null;
     long forStreams = Math.min(streams * SLEEP_NANOS_PER_STREAM, LONGEST_SLEEP_NANOS);

@@ -7,7 +7,9 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** The mutable counters behind {@link ChannelStats}. */
 final class ChannelCounters {
-  final LongAdder framesSent = new LongAdder();
+  /** On a slow line, nobody waits for the microseconds of such a frame. */ private static final long LONG_FRAME = 1 << 20;
+
+ final LongAdder framesSent = new LongAdder();
   final LongAdder bytesSent = new LongAdder();
   final LongAdder framesReceived = new LongAdder();
   final LongAdder bytesReceived = new LongAdder();
@@ -17,8 +19,17 @@ final class ChannelCounters {
   final LongAdder linksOpened = new LongAdder();
   final LongAdder linksLost = new LongAdder();
   final LongAdder sessionsOpened = new LongAdder();
+  
+  /** Bytes of long frames that have been written or read. Used by the channel's thread only. */
+  long ofLongFrames;
+
   private final AtomicLongArray unsent = new AtomicLongArray(SendOutcome.values().length);
   private final AtomicLongArray refused = new AtomicLongArray(DropReason.values().length);
+
+  /** Some bytes of a frame with such a payload have been written or read. */
+  void moved(long bytes, long payloadBytes) {
+    ofLongFrames += payloadBytes >= LONG_FRAME ? bytes : 0;
+  }
 
   void unsent(SendOutcome outcome) {
     unsent.incrementAndGet(outcome.ordinal());

@@ -112,7 +112,7 @@ final class PeerStream {
         return sent;
       }
       FragmentWriter writer = fragments == null ? begin(stream) : fragments;
-      long result = writer.next(frame);
+      long before = frame.position; long result = writer.next(frame); counters.moved(frame.position - before, frame.payloadBytes());
       if (result < 0) {
         handle(result, stream);
         return sent;

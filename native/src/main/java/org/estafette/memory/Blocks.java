@@ -121,18 +121,61 @@ public final class Blocks {
     return length;
   }
 
-  /** into ← a + factor·b in these blocks. {@code into} may be one of the others. */
+  /** into ← a + factor·b. {@code into} may be one of the others. */
+  public record Sum(Float32Vector into, Float32Vector a, double factor, Float32Vector b) {}
+
+  /** Computes a {@link Sum} in these blocks. */
   public void sum(Float32Vector into, Float32Vector a, double factor, Float32Vector b) {
-    long to = address(into);
-    long[] terms = {address(a), address(b)};
-    float times = (float) factor;
-    each((_, _, at, n, _) -> {
-      OuterKernels.best().addScaled(to + at, terms[0] + at, terms[1] + at, n, times);
-      return 0;
-    });
-    Reference.reachabilityFence(into);
+    sums(List.of(new Sum(into, a, factor, b)));
+  }
+
+  /** Computes them in order, in one pass over these blocks. */
+  public void sums(List<Sum> sums) {
+    long[][] addresses =
+        sums.stream().map(s -> new long[] {address(s.into()), address(s.a()), address(s.b())}).toArray(long[][]::new);
+    each(
+        (_, _, at, n, _) -> {
+          for (int j = 0; j < addresses.length; j++) {
+            long[] of = addresses[j];
+            OuterKernels.best().addScaled(of[0] + at, of[1] + at, of[2] + at, n, (float) sums.get(j).factor());
+          }
+          return 0;
+        });
+    Reference.reachabilityFence(sums);
+  }
+
+  /** The sum of the squares of a − b in these blocks. */
+  public double squaredDistance(Float32Vector a, Float32Vector b) {
+    long[] sides = {address(a), address(b)};
+    double sum =
+        each(
+            (_, _, at, n, scratch) -> {
+              OuterKernels.best().difference(scratch, sides[0] + at, sides[1] + at, n);
+              return OuterKernels.best().dot(scratch, scratch, n);
+            });
     Reference.reachabilityFence(a);
     Reference.reachabilityFence(b);
+    return sum;
+  }
+
+  /** into ← x + factor·(a − b) in these blocks. {@code into} may be one of the others. */
+  public void addDifference(Float32Vector into, Float32Vector x, double factor, Float32Vector a, Float32Vector b) {
+    long[] of = {address(into), address(x), address(a), address(b)};
+    each(
+        (_, _, at, n, scratch) -> {
+          OuterKernels.best().difference(scratch, of[2] + at, of[3] + at, n);
+          OuterKernels.best().addScaled(of[0] + at, of[1] + at, scratch, n, (float) factor);
+          return 0;
+        });
+    Reference.reachabilityFence(List.of(into, x, a, b));
+  }
+
+  /** Whether no element of these blocks is NaN or infinite. */
+  public boolean isFinite(Float32Vector vector) {
+    long x = address(vector);
+    double spoiled = each((_, _, at, n, _) -> OuterKernels.best().isFinite(x + at, n) ? 0 : 1);
+    Reference.reachabilityFence(vector);
+    return spoiled == 0;
   }
 
   /** Copies these blocks. */

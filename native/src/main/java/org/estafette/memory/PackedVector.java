@@ -140,6 +140,23 @@ public final class PackedVector implements ReadableVector {
         });
   }
 
+  /**
+   * Moves what it can hold out of a vector, in one pass: this ← Q(rest); rest ← rest − this.
+   *
+   * @return false if the vector is not finite; both are then undefined
+   */
+  public boolean takeFrom(Float32Vector rest) {
+    return eachDifference(
+        blocks,
+        rest,
+        null,
+        (span, index, at, n, sent) -> {
+          quantizer.encodeBlock(0, sent, n, block(span, index));
+          KERNELS.axpy(rest.address() + at, sent, n, -1);
+          return 0;
+        });
+  }
+
   /** Gives the action each finite block of a − b as its scratch, and says whether all were. */
   private static boolean eachDifference(
       Blocks some, Float32Vector a, @Nullable Float32Vector b, Blocks.Action action) {

@@ -42,4 +42,10 @@ public record RegisteredWorker(
   public boolean guest() {
     return endpoint.guest() != 0;
   }
+
+
+  /** Whether it shares the coordinator's machine, so that no line lies between them. */
+  public boolean isBeside() {
+    return !guest() && endpoint.onThisMachine();
+  }
 }

@@ -286,9 +286,19 @@ public sealed interface WorkerMessage {
    * @param whyUnused why the run goes on without this worker, and what would help; null if it does
    *     not, and from releases that do not say
    * @param padding to be sent back too, so that the answer's delay shows the speed of the line
+   * @param roundToEnd rounds up to this one end after their present step; 0 for none
    */
-  record Ping(long stamp, @Nullable String whyUnused, @Nullable String padding)
+  record Ping(long stamp, @Nullable String whyUnused, @Nullable String padding, long roundToEnd)
       implements WorkerMessage, ControlMessage {}
+
+  /**
+   * Asks a script to evaluate the worker's own copy of the run's model, which spares a slow line. The
+   * answer is a {@link ServerMessage.Evaluated}.
+   */
+  record EvaluateCopy(long id) implements WorkerMessage, ControlMessage {
+    /** The failure in the answer of a worker that has none. */
+    public static final String NO_COPY = "it has no copy of the model";
+  }
 
   /** Another worker has registered with this one's key, and has its slot now. */
   record Replaced() implements WorkerMessage, ControlMessage {
@@ -368,8 +378,8 @@ public sealed interface WorkerMessage {
    *
    * @param digest of the parameters, by which the node tells them from those of a late frame
    * @param untrained whether they are the initial ones, which the node can make
-   */
-  record PrepareScorer(long id, String digest, boolean untrained) implements ForScorer {}
+   * @param ownCopy whether the worker's own copy of the run's model will do, which spares a slow line
+   */ record PrepareScorer(long id, String digest, boolean untrained, boolean ownCopy) implements ForScorer {}
 
   /** Measures a batch of the node's copy of the held-out data. */
   record MeasureHeldOut(long id, int index) implements ForScorer {}

@@ -1,5 +1,6 @@
 package org.estafette.actor.server;
 
+import java.util.function.ToLongFunction;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -43,6 +44,9 @@ final class LinkMonitor {
    */
   private record Link(RegisteredWorker worker, WorkerLink before, Deque<Double> roundTrips) {}
 
+  /** What each worker's machine adds to an exchange, if its release says so. */
+  private final Map<RegisteredWorker, Line.End> ends = new HashMap<>();
+
   LinkMonitor(WorkerMachines machines, LiveRun live, LineProbes probes, LongSupplier nanos) {
     this.probes = probes;
     this.machines = machines;
@@ -55,39 +59,50 @@ final class LinkMonitor {
     WorkerLink known = machines.link(worker.id());
     WorkerLink before = known == null ? new WorkerLink(null, 0, 0, null) : known;
     links.put(worker.id(), new Link(worker, before, new ArrayDeque<>()));
-    ping(worker, "", null);
+    ping(worker, "", null, 0);
   }
 
-  void left(RegisteredWorker worker) {
+  void left(RegisteredWorker worker) { ends.remove(worker);
     links.computeIfPresent(worker.id(), (id, link) -> link.worker().equals(worker) ? null : link);
   }
 
   void pingAll() {
-    pingAll(_ -> "", List.of());
+    pingAll(_ -> "", _ -> 0, List.of());
   }
 
   /**
    * Also tells the workers that the run does not use why that is so.
    *
+   * @param roundToEnd see {@link WorkerMessage.Ping}
    * @param slow the workers whose lines are worth a probe
    */
-  void pingAll(Function<PeerId, String> whyUnused, List<PeerId> slow) {
-    PeerId probed = probes.next(slow, nanos.getAsLong() / 1e9);
+  void pingAll(Function<PeerId, String> whyUnused, ToLongFunction<PeerId> roundToEnd, List<PeerId> slow) { PeerId probed = probes.next(slow.stream().filter(id -> !isBeside(id)).toList(), nanos.getAsLong() / 1e9);
     links.forEach((id, link) ->
-        ping(link.worker(), whyUnused.apply(id), id.equals(probed) ? probes.padding() : null));
+        ping(link.worker(), whyUnused.apply(id), id.equals(probed) ? probes.padding() : null, roundToEnd.applyAsLong(id)));
   }
 
-  private void ping(RegisteredWorker worker, String whyUnused, @Nullable String padding) {
+  private void ping(RegisteredWorker worker, String whyUnused, @Nullable String padding, long roundToEnd) {
     worker
         .actor()
         .tell(
             new WorkerMessage.Ping(
-                nanos.getAsLong(), whyUnused.isEmpty() ? null : whyUnused, padding));
+                nanos.getAsLong(), whyUnused.isEmpty() ? null : whyUnused, padding, roundToEnd));
   }
 
   /** Null until the worker's line has been probed. */
   @Nullable Line line(PeerId worker) {
-    return links.containsKey(worker) ? probes.line(worker) : null;
+    return isBeside(worker) ? Line.NONE : links.containsKey(worker) ? probes.line(worker) : null;
+  }
+
+  private boolean isBeside(PeerId worker) {
+    Link link = links.get(worker);
+    return link != null && link.worker().isBeside();
+  }
+
+  /** Null unless the worker has said what its machine adds to an exchange. */
+  Line.@Nullable End end(PeerId worker) {
+    Link link = links.get(worker);
+    return link == null ? null : ends.get(link.worker());
   }
 
   void on(ServerMessage.LinkReport m) {
@@ -95,7 +110,7 @@ final class LinkMonitor {
     if (link == null || link.worker().incarnation() != m.incarnation()) {
       return;
     }
-    Deque<Double> roundTrips = link.roundTrips();
+    if (m.end() != null) { ends.put(link.worker(), m.end()); } Deque<Double> roundTrips = link.roundTrips();
     Long ping = m.ping();
     if (ping != null && m.padding() != null) {
       double plain = roundTrips.isEmpty() ? 0 : Collections.min(roundTrips);

@@ -76,6 +76,19 @@ interface ModelSource extends AutoCloseable {
   /** The line between a worker and the coordinator has been measured. */
   default void probed(PeerId worker, double bytesPerSecond) {}
 
+  /** A worker has said what its processor takes for an exchange. */
+  default void computes(PeerId worker, double seconds) {}
+
+  /** The seconds that the coordinator's processor takes for an exchange with that worker. */
+  default double computing(PeerId worker) {
+    return 0;
+  }
+
+  /** The last of a worker's rounds that should end after their present step; 0 for none. */
+  default long roundToEnd(PeerId worker) {
+    return 0;
+  }
+
   /** A worker has joined; it was welcomed before. */
   default void joined(RegisteredWorker worker) {}
 

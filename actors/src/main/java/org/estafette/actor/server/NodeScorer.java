@@ -56,6 +56,9 @@ final class NodeScorer implements Scorer {
     /** The same for parameters that it is to load. */
     @Nullable Evaluated send(RegisteredWorker worker, Float32Vector parameters);
 
+    /** Whether it should measure its own copy of the model in their place, to spare its line. */
+    boolean copyWillDo(RegisteredWorker worker, Float32Vector parameters);
+
     /** Lets it free them. */
     void unload(RegisteredWorker worker);
   }
@@ -216,10 +219,12 @@ final class NodeScorer implements Scorer {
   /** The request comes first, because a frame could overtake the worker's registration. */
   private void prepare(RegisteredWorker worker) {
     boolean toMake = isUntrained();
-    Evaluated ready = ask(worker, id -> new WorkerMessage.PrepareScorer(id, digest, toMake));
+    Float32Vector model = Objects.requireNonNull(parameters, "nothing is loaded");
+    boolean ownCopy = !toMake && nodes.copyWillDo(worker, model);
+    Evaluated ready = ask(worker, id -> new WorkerMessage.PrepareScorer(id, digest, toMake, ownCopy));
     hasCopy = showsCopy(ready, 0);
-    if (!toMake || !scored(ready).loaded()) {
-      checked(present(nodes.send(worker, Objects.requireNonNull(parameters, "nothing is loaded"))));
+    if (!(toMake || ownCopy) || !scored(ready).loaded()) {
+      checked(present(nodes.send(worker, model)));
     }
   }
 

@@ -189,6 +189,8 @@ final class PeerCoordinator {
     membership.probed(worker, bytesPerSecond);
   }
 
+ void computes(PeerId worker, double seconds) { membership.computes(worker, seconds); }
+
   // Reports.
 
   /** Offers a round to the membership; returns whether it counts. */

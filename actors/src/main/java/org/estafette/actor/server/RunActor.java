@@ -141,7 +141,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   private final MemberMonitor nodes;
   private final LinkMonitor links;
   private final UnusedWorkers unused;
-  private final LineAdvice advice;
+  private final LineReview lines; private final SlowLines slowLines;
   private final ModelSource model;
   private final WorkerRequests requests;
 
@@ -223,8 +223,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             new LineProbes(setup.parts().model().layout().length()),
             System::nanoTime);
     this.unused = new UnusedWorkers(monitor);
-    this.advice =
-        new LineAdvice(
+    LineAdvice advice = new LineAdvice(
             setup.parts().model().layout().length(),
             !withoutServer,
             text ->
@@ -244,6 +243,8 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
                   context, pausable, setup, regions.names(), workers, new ForSources());
           case CentralExchange _ -> new ServerDriver(context, pausable, setup, workers);
         };
+    this.lines = new LineReview(model, links, workers, advice);
+    this.slowLines = new SlowLines(setup.config(), setup.model().layout().length(), model, links);
     Executor io =
         context
             .getSystem()
@@ -255,7 +256,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         new WorkerRequests(context, setup.start().run(), setup.start().generation(), port, timeout);
     this.scoring =
         setup.parts().nodesValidate()
-            ? new ScoringNodes(context.getSelf(), requests, log, setup.servesData().getAsBoolean())
+            ? new ScoringNodes(context.getSelf(), requests, slowLines, log, setup.servesData().getAsBoolean())
             : null;
     Executor self = call -> context.getSelf().tell(new ServerMessage.ScorerCall(call));
     this.answers =
@@ -266,7 +267,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
                 r -> new WorkerAnswers(r, setup.model().spec().vocabulary(), self, this::setAside));
     this.validations =
         new ValidationScheduler(
-            context, model, monitor, setup.log().clock(), config, evaluator(io));
+            context, model, monitor, setup.log().clock(), config, evaluator(io), slowLines);
     this.checkpoints =
         new CheckpointScheduler(
             context, timers, setup.checkpoints(), model, monitor, log, config, io);
@@ -337,21 +338,12 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             workers,
             setup.checkpoints(),
             parts,
-            this::mayHaveSlowLine,
+            slowLines,
             setup.log().clock(),
             io);
   }
 
-  /** A link to a server is measured after a few rounds, unless the run keeps the released rules. */
-  private boolean mayHaveSlowLine(RegisteredWorker worker) {
-    ExchangeTimes times = model.exchangeTimes();
-    boolean unmeasured =
-        !setup.config().withoutServer()
-            && setup.config().server().outer().byAgreement()
-            && !times.ofWorkers().containsKey(worker.id());
-    return (worker.guest() || !worker.endpoint().onThisMachine())
-        && (unmeasured || times.isSlowForModels(worker.id()));
-  }
+  
 
   @Override
   public Receive<ServerMessage> createReceive() {
@@ -594,15 +586,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
 
   private void reviewLines() {
     ExchangeTimes times = ending == null ? model.exchangeTimes() : ExchangeTimes.NONE;
-    List<PeerId> slow = LineAdvice.slowWorkers(times);
-    links.pingAll(model::whyUnused, slow);
-    for (PeerId worker : slow) {
-      Line line = links.line(worker);
-      if (line != null) {
-        model.probed(worker, line.bytesPerSecond());
-      }
-    }
-    advice.review(setup.log().clock().getAsDouble(), () -> times, links::line);
+    lines.review(setup.log().clock().getAsDouble(), times);
   }
 
   private void deregister(ServerMessage.Deregister m) {

@@ -1,5 +1,10 @@
 package org.estafette.actor.server;
 
+import java.util.Map;
+import org.estafette.algorithm.server.ServerSchedule;
+import java.util.HashMap;
+import org.estafette.training.monitor.ComputingTime;
+import java.util.ArrayList;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.typed.Cluster;
@@ -58,6 +63,11 @@ final class ServerDriver implements ModelSource {
   private final long generation;
   private final Effects effects = new ServerEffects();
   private final @Nullable UpdateMessageQueue mailbox;
+  
+  /** What the events took in which each worker was answered. */
+  private final Map<PeerId, ComputingTime> computing = new HashMap<>();
+
+  private final List<PeerId> answered = new ArrayList<>();
   private boolean unregisteredJoined;
   private boolean ended;
 
@@ -223,6 +233,22 @@ final class ServerDriver implements ModelSource {
   }
 
   @Override
+  public void computes(PeerId worker, double seconds) {
+    ServerSchedule.computes(server, worker, seconds + computing(worker));
+  }
+
+  @Override
+  public double computing(PeerId worker) {
+    ComputingTime time = computing.get(worker);
+    return time == null ? 0 : time.seconds();
+  }
+
+  @Override
+  public long roundToEnd(PeerId worker) {
+    return ended ? 0 : ServerSchedule.roundToEnd(server, worker);
+  }
+
+  @Override
   public void welcome(RegisteredWorker worker) {
     if (RegisteredWorker.startedByRun(worker.key())) {
       server.startedByCoordinator(worker.id());
@@ -343,8 +369,15 @@ final class ServerDriver implements ModelSource {
 
   private void handle(Event event) {
     changing = true;
+    long began = System.nanoTime();
     server.on(event, effects);
     changing = false;
+    for (PeerId worker : answered) {
+      ComputingTime time = computing.computeIfAbsent(worker, _ -> new ComputingTime());
+      time.add(System.nanoTime() - began);
+      time.next();
+    }
+    answered.clear();
   }
 
   @Override
@@ -516,7 +549,7 @@ final class ServerDriver implements ModelSource {
         update.discard();
         return;
       }
-      CrashInjection.reached(CrashInjection.ANSWERING);
+      CrashInjection.reached(CrashInjection.ANSWERING); answered.add(to);
       setup
           .port()
           .send(

@@ -1,5 +1,6 @@
 package org.estafette.actor.server;
 
+import org.estafette.actor.protocol.WorkerMessage;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Evaluates a model that only the training processes can compute: sends the parameters to one
  * worker after another until one has validation data. Workers take turns, because evaluating
- * interrupts their training. Those on slow lines are asked last, and rarely. Used by the actor's
+ * interrupts their training. Those on slow lines are asked last, and evaluate their own copy of the model if they can; otherwise they are asked rarely. Used by the actor's
  * thread.
  */
 final class WorkerEvaluator implements ModelEvaluator {
@@ -44,9 +45,9 @@ final class WorkerEvaluator implements ModelEvaluator {
   private final LowestLoss lowest;
   private final Executor io;
   private final RunParts parts;
-  private final Predicate<RegisteredWorker> onSlowLine;
+  private final SlowLines slowLines;
   private final DoubleSupplier clock;
-  private final Set<RegisteredWorker> withoutData = new HashSet<>();
+  private final Set<RegisteredWorker> withoutData = new HashSet<>(); private final Set<RegisteredWorker> withData = new HashSet<>();
 
   /** The last request to each worker. */
   private final Map<PeerId, Long> lastRequests = new HashMap<>();
@@ -73,10 +74,10 @@ final class WorkerEvaluator implements ModelEvaluator {
       WorkerRegistry workers,
       StateCheckpoints checkpoints,
       RunParts parts,
-      Predicate<RegisteredWorker> onSlowLine,
+      SlowLines slowLines,
       DoubleSupplier clock,
       Executor io) {
-    this.onSlowLine = onSlowLine;
+    this.slowLines = slowLines;
     this.clock = clock;
     this.parts = parts;
     this.lowest = new LowestLoss(checkpoints, Trend.Start.SCRIPT);
@@ -106,21 +107,58 @@ final class WorkerEvaluator implements ModelEvaluator {
   }
 
   private void ask(Request request) {
-    Lease parameters = request.parameters();
-    pending = null;
-    withoutData.retainAll(workers.evaluators());
+    pending = null; withoutData.retainAll(workers.evaluators()); withData.retainAll(workers.evaluators());
     RegisteredWorker worker =
         workers.evaluators().stream()
             .filter(w -> !withoutData.contains(w))
             .min(
-                Comparator.comparing(onSlowLine::test)
+                Comparator.comparing(slowLines::mayBeSlow)
                     .thenComparingLong(w -> lastRequests.getOrDefault(w.id(), 0L)))
             .orElse(null);
-    boolean slow = worker != null && onSlowLine.test(worker);
+    if (worker == null) {
+      skip(request);
+    } else if (slowLines.copyWillDo(worker, request.parameters().vector())
+        || (slowLines.asksForCopy(worker) && !withData.contains(worker))) {
+      askForCopy(worker, request);
+    } else {
+      send(worker, request);
+    }
+  }
+
+  private void skip(Request request) {
+    pending = null;
+    request.parameters().close();
+    request.result().complete(null);
+  }
+
+  /** Even a copy that is too old shows whether the script evaluates at all. */
+  private void askForCopy(RegisteredWorker worker, Request request) {
+    boolean willDo = slowLines.copyWillDo(worker, request.parameters().vector());
+    pending = request.parameters();
+    long id =
+        requests.await(
+            worker,
+            Duration.ZERO,
+            m -> {
+              if (m != null && m.measured()) {
+                withData.add(worker);
+              }
+              if (m != null && (m.measured() ? !willDo : m.failure().equals(WorkerMessage.EvaluateCopy.NO_COPY))) {
+                send(worker, request);
+              } else {
+                answered(worker, m, request);
+              }
+            });
+    lastRequests.put(worker.id(), id);
+    worker.actor().tell(new WorkerMessage.EvaluateCopy(id));
+  }
+
+  private void send(RegisteredWorker worker, Request request) {
+    Lease parameters = request.parameters();
+    boolean slow = slowLines.mayBeSlow(worker);
     double askedAt = clock.getAsDouble();
-    if (worker == null || (slow && !request.last() && askedAt < lineFreeAt)) {
-      parameters.close();
-      request.result().complete(null);
+    if (slow && !request.last() && (askedAt < lineFreeAt || slowLines.isTooEarly(worker))) {
+      skip(request);
       return;
     }
     pending = parameters;
@@ -161,8 +199,7 @@ final class WorkerEvaluator implements ModelEvaluator {
             m -> {
               if (m != null && m.measured()) {
                 lowest.bestHas(new Score(m.loss(), m.accuracy()));
-                bestIsCurrent = true;
-                ask(request);
+                bestIsCurrent = true; withData.add(worker); ask(request);
               } else {
                 answered(worker, m, request);
               }
@@ -188,7 +225,7 @@ final class WorkerEvaluator implements ModelEvaluator {
             Duration.ZERO,
             m -> {
               if (m != null && m.measured()) {
-                untrained.put(worker.id(), m.loss());
+                untrained.put(worker.id(), m.loss()); withData.add(worker);
               }
               ask(request);
             });

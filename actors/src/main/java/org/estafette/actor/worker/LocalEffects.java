@@ -1,5 +1,6 @@
 package org.estafette.actor.worker;
 
+import org.estafette.training.monitor.ComputingTime;
 import akka.actor.typed.javadsl.ActorContext;
 import java.util.List;
 import org.estafette.actor.control.PausableTimers;
@@ -55,6 +56,9 @@ final class LocalEffects implements Effects, AutoCloseable {
   void roundOver() {
     roundUnderWay = false;
   }
+
+  /** What this worker's side takes for an exchange. */
+  ComputingTime computing() { return thread.computing(); }
 
   /** Whether the training thread has steps to take. */
   boolean training() {

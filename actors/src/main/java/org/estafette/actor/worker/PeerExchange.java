@@ -1,5 +1,6 @@
 package org.estafette.actor.worker;
 
+import org.estafette.training.monitor.ComputingTime;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Adapter;
@@ -60,7 +61,7 @@ final class PeerExchange implements WorkerExchange {
   private final ServerRegistration server;
   private final WorkerSlot slot;
   private final WorkerFaults faults;
-  private final DoubleSupplier clock;
+  private final DoubleSupplier clock; private final ComputingTime computing;
   private final Effects effects;
   private final UpdateSink sink;
   private final @Nullable UpdateMessageQueue mailbox;
@@ -89,7 +90,7 @@ final class PeerExchange implements WorkerExchange {
     this.server = server;
     this.slot = slot;
     this.faults = faults;
-    this.clock = clock;
+    this.clock = clock; this.computing = local.computing();
     this.effects = new ToNeighbours(local);
     ActorRef<WorkerMessage> me = context.getSelf();
     this.sink =
@@ -134,6 +135,11 @@ final class PeerExchange implements WorkerExchange {
   @Override
   public boolean started() {
     return peer != null;
+  }
+
+  @Override
+  public @Nullable Lease modelCopy() {
+    return peer == null || !peer.hasModel() ? null : setup.port().copyOf(peer.parameters());
   }
 
   private void onRegistered(WorkerMessage.PeerRegistered a) {
@@ -322,10 +328,10 @@ final class PeerExchange implements WorkerExchange {
     }
     if (event instanceof Event.RoundTrained trained) {
       // Poisons the pseudo-gradient before the method derives its messages from it.
-      faults.corrupt(trained.delta().vector());
+      faults.corrupt(trained.delta());
     }
     if (peer != null) {
-      peer.on(event, effects);
+      long began = System.nanoTime(); peer.on(event, effects); computing.add(System.nanoTime() - began);
     } else if (event instanceof Event.Received r && r.message() instanceof Update u) {
       keepOrDiscard(u);
     }
@@ -477,9 +483,11 @@ final class PeerExchange implements WorkerExchange {
 
   /** Sends the participant's messages to its neighbours, and its decisions to the run actor. */
   private final class ToNeighbours extends ForwardingEffects {
-    ToNeighbours(Effects local) {
-      super(local);
-    }
+    private final Effects local;
+
+ToNeighbours(Effects local) { super(local); this.local = local; }
+
+@Override public void loadShared(Lease parameters) { local.loadShared(parameters); }
 
     @Override
     public void send(PeerId to, Message message) {

@@ -1,5 +1,7 @@
 package org.estafette.actor.worker;
 
+import org.estafette.channel.ReceiveWindow;
+import org.estafette.training.monitor.Line;
 import java.util.Map;
 import java.util.TreeMap;
 import org.estafette.actor.protocol.ServerMessage;
@@ -20,7 +22,7 @@ final class ProgressReporter implements AutoCloseable {
   private final ServerRegistration server;
   private final WorkerSlot slot;
   private final LocalEffects local;
-  private String run;
+  private final int window; private String run;
   private Phase phase = Phase.LOADING;
   private int registration;
   private boolean hadRound;
@@ -39,7 +41,7 @@ final class ProgressReporter implements AutoCloseable {
     this.listener = setup.listener();
     this.server = server;
     this.slot = slot;
-    this.local = local;
+    this.local = local; this.window = setup.port().isGuest() ? 0 : ReceiveWindow.limited();
     this.run = Long.toHexString(setup.run());
     listener.phase(setup.key(), phase);
   }
@@ -149,7 +151,7 @@ final class ProgressReporter implements AutoCloseable {
               count.sent(),
               count.received(),
               count.codec(),
-              ping == null ? null : ping.padding()));
+              ping == null ? null : ping.padding(), new Line.End(local.computing().seconds(), window)));
     }
   }
 

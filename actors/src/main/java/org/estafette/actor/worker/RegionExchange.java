@@ -135,7 +135,7 @@ final class RegionExchange implements AutoCloseable {
                 count.sent(),
                 count.received(),
                 count.codec(),
-                null));
+                null, null));
       }
       case WorkerMessage.NotSent m ->
           log.warn(

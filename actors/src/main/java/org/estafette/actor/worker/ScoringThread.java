@@ -78,6 +78,17 @@ final class ScoringThread extends Thread {
     offer(new Task(() -> answer(as, request.id(), () -> work(request)), null));
   }
 
+  /** Answers a request to prepare, and loads the worker's own copy. This thread owns the lease. */
+  void ask(Asked as, ForScorer request, Lease copy) {
+    Supplier<Result> work =
+        () -> {
+          work(request);
+          load(copy.retain());
+          return prepared();
+        };
+    offer(new Task(() -> answer(as, request.id(), work), copy));
+  }
+
   /** Loads a model. This thread owns the lease from now on. */
   void load(Asked as, long id, Lease model) {
     Runnable work =
@@ -204,7 +215,9 @@ final class ScoringThread extends Thread {
         load(Lease.unpooled(own));
       }
     }
-    return new Result(null, new Scored(loaded != null, checksum(0), 0, null));
+    return prepared(); }
+
+ private Result prepared() { return new Result(null, new Scored(loaded != null, checksum(0), 0, null));
   }
 
   private Result load(Lease model) {

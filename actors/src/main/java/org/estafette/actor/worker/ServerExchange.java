@@ -1,5 +1,6 @@
 package org.estafette.actor.worker;
 
+import org.estafette.algorithm.server.encoding.EncodingWorker;
 import akka.actor.typed.javadsl.ActorContext;
 import java.util.List;
 import java.util.TreeSet;
@@ -111,6 +112,11 @@ final class ServerExchange implements WorkerExchange {
   @Override
   public boolean started() {
     return participant != null;
+  }
+
+  @Override
+  public @Nullable Lease modelCopy() {
+    return participant instanceof EncodingWorker encoding ? encoding.lastAnswer() : null;
   }
 
   private void onRegistered(WorkerMessage.Registered w) {
@@ -234,7 +240,7 @@ final class ServerExchange implements WorkerExchange {
       }
     }
     if (participant != null) {
-      participant.on(event, effects);
+      long began = System.nanoTime(); participant.on(event, effects); local.computing().add(System.nanoTime() - began);
     } else if (event instanceof Event.Received r && r.message() instanceof Update u) {
       u.discard();
     }
@@ -293,7 +299,7 @@ final class ServerExchange implements WorkerExchange {
   private void poison(Update update) {
     if (update instanceof PseudoGradient push && push.header().sequence() > sent) {
       sent = push.header().sequence();
-      if (faults.corrupt(push.delta().vector())) {
+      if (faults.corrupt(push.delta())) {
         EncodedVector.changed(push.delta());
       }
     }

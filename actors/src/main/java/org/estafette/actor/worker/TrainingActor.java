@@ -1,5 +1,6 @@
 package org.estafette.actor.worker;
 
+import org.estafette.memory.Lease;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.AbstractBehavior;
@@ -248,15 +249,31 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
       // Without its place, a script could not tell its loops. The registration is repeated.
       case WorkerMessage.Registered m when queued && !loops.hasPlaced(m.incarnation()) -> {}
       case WorkerMessage.PeerRegistered m when queued && !loops.hasPlaced(m.incarnation()) -> {}
-      case WorkerMessage.ForScorer m -> slot.ask(m);
+      case WorkerMessage.PrepareScorer m when m.ownCopy() -> slot.ask(m, exchange.modelCopy()); case WorkerMessage.ForScorer m -> slot.ask(m, null);
       case WorkerMessage.UnloadScorer m -> slot.unloadScorer();
       case WorkerMessage.ScorerAnswered m -> server.tell(m.answer());
       case WorkerMessage.Graded m -> graded.accept(m.id(), m.rewards());
       case WorkerMessage.RunNamed m -> progress.runNamed(m.name());
-      case WorkerMessage.Ping m -> progress.pinged(m);
+      case WorkerMessage.Ping m -> onPing(m); case WorkerMessage.EvaluateCopy m -> evaluateCopy(m.id());
       default -> exchange.onMessage(message);
     }
     return this;
+  }
+
+  private void onPing(WorkerMessage.Ping ping) {
+    progress.pinged(ping);
+    if (ping.roundToEnd() > 0) {
+      thread.endRounds(slot.registration(), ping.roundToEnd());
+    }
+  }
+
+  private void evaluateCopy(long id) {
+    Lease copy = exchange.modelCopy();
+    if (copy == null) {
+      evaluated(new WorkerMessage.Evaluated(id, null, WorkerMessage.EvaluateCopy.NO_COPY));
+    } else {
+      thread.evaluate(id, copy);
+    }
   }
 
   private Behavior<WorkerMessage> onWaiting() {
@@ -293,7 +310,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
         if (!current(m.registration())) {
           m.delta().close();
         } else {
-          local.roundDone(m.overlaps());
+          local.roundDone(m.overlaps()); thread.computing().next();
           progress.trained(m.round(), m.result(), true);
           exchange.onEvent(
               new Event.RoundTrained(

@@ -1,5 +1,6 @@
 package org.estafette.actor.worker;
 
+import org.estafette.training.monitor.ComputingTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -81,13 +82,16 @@ final class TrainingThread extends Thread {
 
   private record End() implements Task {}
 
+  /** The rounds of a registration, up to this one, that end after their present step. */
+  private record EndRounds(int registration, long round) {}
+
   private final LinkedBlockingQueue<Task> tasks = new LinkedBlockingQueue<>();
   private final Supplier<LocalTrainer> trainer;
   private final Supplier<Lease> leases;
   private final Consumer<WorkerMessage> tell;
   private final WorkerFaults faults;
   private final PauseGate gate = new PauseGate();
-  private volatile boolean ending;
+  private final ComputingTime computing = new ComputingTime(); private volatile boolean ending; private volatile EndRounds toEnd = new EndRounds(0, 0);
   private volatile int registration;
   private volatile double speed = 1;
   private volatile boolean loaded;
@@ -166,6 +170,16 @@ final class TrainingThread extends Thread {
    */
   void endOverlap(int registration, long round, @Nullable TrainOrder overlapped, Lease base) {
     offer(new EndOverlap(registration, round, overlapped, base));
+  }
+
+  /** Ends the rounds up to that one after their present step, and submits them as usual. */
+  void endRounds(int ofRegistration, long round) {
+    toEnd = new EndRounds(ofRegistration, round);
+  }
+
+  /** What this worker's side takes for an exchange. This thread adds the copies that it waits for. */
+  ComputingTime computing() {
+    return computing;
   }
 
   /**
@@ -393,7 +407,7 @@ final class TrainingThread extends Thread {
       if (reportsOutOfData(t)) {
         return;
       }
-      t.loadShared(task.start());
+      long began = System.nanoTime(); t.loadShared(task.start()); computing.add(System.nanoTime() - began);
       if (snapshot.isPresent()) {
         snapshot.get().beginRound(t, task.order());
       }
@@ -406,7 +420,7 @@ final class TrainingThread extends Thread {
     }
     TrainOrder order = task.order();
     Pace pace = new Pace(t, task.registration(), task.round());
-    TrainedRound result = takeSteps(t, order, pace::betweenSteps);
+    TrainedRound result = takeSteps(t, order, pace::ends);
     FinishedRound done = new FinishedRound(task.registration(), task.round(), result, pace.end());
     stepsTaken += result.steps();
     if (result.steps() == 0 && reportsOutOfData(t)) {
@@ -437,7 +451,10 @@ final class TrainingThread extends Thread {
     if (snapshot.isPresent()) {
       snapshot.get().endRound(order, result.steps());
     }
-    tell.accept(done.message(t.finishRound(leases), false));
+    long ended = System.nanoTime();
+    Lease delta = t.finishRound(leases);
+    computing.add(System.nanoTime() - ended);
+    tell.accept(done.message(delta, false));
   }
 
   private TrainedRound takeSteps(LocalTrainer t, TrainOrder order, BooleanSupplier interrupted) {
@@ -500,7 +517,7 @@ final class TrainingThread extends Thread {
         handleBetweenSteps(trainer, round, task);
       }
       round.pollCopies();
-      return over || round.abandoned();
+      return over || round.abandoned() || pace.isCut();
     };
   }
 
@@ -515,7 +532,7 @@ final class TrainingThread extends Thread {
     private final LocalTrainer trainer;
     private final int roundRegistration;
     private final long round;
-    private boolean first = true;
+    private int steps = -1;
     private long pausedNanos;
 
     Pace(LocalTrainer trainer, int roundRegistration, long round) {
@@ -525,17 +542,21 @@ final class TrainingThread extends Thread {
     }
 
     boolean betweenSteps() {
-      if (!first) {
-        waitAfterStep();
-        report();
-      }
-      first = false;
+      if (++steps > 0) { waitAfterStep(); report(); }
       pausedNanos += gate.pass(this::over);
       stepBegan = System.nanoTime();
       return over();
     }
 
-    private boolean over() {
+    /** Whether the round is to end early. It keeps one step, so that there is something to push. */
+    boolean isCut() {
+      EndRounds wish = toEnd;
+      return steps > 0 && wish.registration() == roundRegistration && round <= wish.round();
+    }
+
+    boolean ends() { return betweenSteps() || isCut(); }
+
+ private boolean over() {
       return TrainingThread.this.over(roundRegistration);
     }
 

@@ -1,5 +1,7 @@
 package org.estafette.actor.worker;
 
+import org.estafette.memory.Lease;
+import org.jspecify.annotations.Nullable;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Event;
@@ -17,6 +19,9 @@ sealed interface WorkerExchange permits ServerExchange, PeerExchange {
 
   /** Passes an event to the participant. Before there is one, updates are released. */
   void onEvent(Event event);
+
+  /** The run's model as this worker last got it, for the caller to close; null if it keeps none. */
+  @Nullable Lease modelCopy();
 
   /** Reports steps that the participant does not know of, as an earlier one had ordered them. */
   void wasted(Decision.Wasted steps);

@@ -1,5 +1,6 @@
 package org.estafette.actor.worker;
 
+import org.estafette.memory.Lease;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -130,12 +131,12 @@ final class WorkerFaults {
    *
    * @return whether it was changed
    */
-  boolean corrupt(FlatVector delta) {
+  boolean corrupt(Lease delta) {
     NodeFaults faults = activeFaults;
     PeerId me = self;
     List<Fault.Corruption> corruptions =
         faults == null || me == null ? List.of() : faults.corruptions(me);
-    corruptions.forEach(corruption -> corruption.apply(delta));
+    corruptions.forEach(corruption -> corruption.apply(delta.vector()));
     return !corruptions.isEmpty();
   }
 }

@@ -52,8 +52,7 @@ final class ControlCodecTest {
         .containsExactlyInAnyOrder(
             "ContinueText",
             "Deal",
-            "Ended",
-            "Graded",
+            "Ended", "EvaluateCopy", "Graded",
             "HostDropped",
             "HostRegistered",
             "HostRunOver",

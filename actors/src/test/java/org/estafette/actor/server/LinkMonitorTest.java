@@ -45,7 +45,7 @@ final class LinkMonitorTest {
     nanos += millis * 1_000_000;
     links.on(
         new ServerMessage.LinkReport(
-            0, incarnation, ping.stamp(), sent, 2 * sent, "none", ping.padding()));
+            0, incarnation, ping.stamp(), sent, 2 * sent, "none", ping.padding(), null));
     return monitor.machines().link(ID);
   }
 
@@ -69,7 +69,7 @@ final class LinkMonitorTest {
     links.pingAll();
     assertThat(inbox.hasMessages()).isFalse();
     join(2);
-    links.on(new ServerMessage.LinkReport(0, 1, null, 7777, 7777, "late", null));
+    links.on(new ServerMessage.LinkReport(0, 1, null, 7777, 7777, "late", null, null));
     assertThat(answer(2, 30, 5)).isEqualTo(new WorkerLink(0.03, 105, 210, "none"));
   }
 
@@ -79,13 +79,13 @@ final class LinkMonitorTest {
     answer(1, 100, 0);
     for (long millis : List.of(5000L, 2100L)) {
       assertThat(links.line(ID)).isNull();
-      links.pingAll(_ -> "", List.of(ID));
+      links.pingAll(_ -> "", _ -> 0, List.of(ID));
       answer(1, millis, 0);
     }
     assertThat(links.line(ID)).isEqualTo(new Line(64 << 10, 0.1));
 
     nanos += 60_000_000_000L;
-    links.pingAll(_ -> "", List.of(ID));
+    links.pingAll(_ -> "", _ -> 0, List.of(ID));
     assertThat(((WorkerMessage.Ping) inbox.receiveMessage()).padding()).isNull();
   }
 }

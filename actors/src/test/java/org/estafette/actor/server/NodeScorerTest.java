@@ -95,7 +95,9 @@ final class NodeScorerTest {
       return node.scorer.answer();
     }
 
-    @Override
+    @Override public boolean copyWillDo(RegisteredWorker worker, Float32Vector parameters) { return false; }
+
+ @Override
     public void unload(RegisteredWorker worker) {
       nodes.get(worker.id().slot()).scorer.unload();
     }

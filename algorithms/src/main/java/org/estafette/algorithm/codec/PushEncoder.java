@@ -361,11 +361,12 @@ public final class PushEncoder implements PushPreparation {
    *
    * @param parameters taken over
    * @param format the server's wish for the round's push
-   * @return the same lease, which is a {@link RoundStart} if the push will be packed
+   * @return the same lease, which is a {@link RoundStart} if the push needs no preparation
    */
   public synchronized Lease start(Lease parameters, long round, @Nullable PushFormat format) {
-    if (!agreed || !(codec instanceof Packing.Source) || codec.memory().isEmpty()) {
-      return parameters;
+    if (!agreed || !(codec instanceof Packing.Source)) { return parameters; }
+    if (codec.memory().isEmpty()) {
+      return adapts() ? new RoundStart(parameters, null, false) : parameters;
     }
     codec.round(format == null ? round : format.turn(), Double.NaN);
     codec.bits(format == null ? 0 : format.bits());
@@ -375,7 +376,7 @@ public final class PushEncoder implements PushPreparation {
     }
     // Without a wish, such a codec chooses by the time that the round will have taken.
     boolean certain = !adapts() || (format != null && format.bits() > 0);
-    return new RoundStart(parameters, certain && next.blocks().isFragment() ? next.blocks() : null);
+    return new RoundStart(parameters, certain && next.blocks().isFragment() ? next.blocks() : null, true);
   }
 
   /** Whether its worker can read a {@link Series}. */

@@ -254,6 +254,11 @@ public final class PeerMembership {
     link(worker).times.probed(bytesPerSecond);
   }
 
+  /** A worker has said what its processor takes for an exchange. */
+  public void computes(PeerId worker, double seconds) {
+    link(worker).times.computes(seconds);
+  }
+
   private Link link(PeerId worker) {
     return links.computeIfAbsent(worker, _ -> paces.roster.newLink());
   }

@@ -1,5 +1,6 @@
 package org.estafette.algorithm.peer;
 
+import java.util.function.LongSupplier;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
@@ -40,14 +41,14 @@ public final class PeerPaces {
    * @param longest by the number of workers, the largest factor, beyond which a worker would
    *     overshoot before its update spreads
    * @param together the most that all updates of a round weigh
-   * @param batches of the whole run
+   * @param batches of the whole run, which only a script's first steps tell
    * @param ownShards whether each worker has other data, so that all steps count alike
    */
   public record Limits(
-      IntToDoubleFunction longest, double together, long batches, boolean ownShards) {
+      IntToDoubleFunction longest, double together, LongSupplier batches, boolean ownShards) {
     /** For weights that add up to 1. */
     public static final Limits NONE =
-        new Limits(_ -> Double.POSITIVE_INFINITY, Double.POSITIVE_INFINITY, Long.MAX_VALUE, false);
+        new Limits(_ -> Double.POSITIVE_INFINITY, Double.POSITIVE_INFINITY, () -> Long.MAX_VALUE, false);
   }
 
   final Roster roster;
@@ -124,7 +125,7 @@ public final class PeerPaces {
 
   /** Has the roster plan for these workers, of whom some may be left out now. */
   void replan(Collection<KnownPeer> workers) {
-    roster.replan(workers, limits.batches(), NO_CLOCK);
+    roster.replan(workers, limits.batches().getAsLong(), NO_CLOCK);
   }
 
   /** Null if the worker should be in the graph. */

@@ -83,7 +83,7 @@ public final class Constants {
   static final double INERTIA = 1.05;
 
   /** Steps of the longest round, and of the slowest step that is still of use. An estimate. */
-  static final int MOST_STEPS = 10;
+  public static final int MOST_STEPS = 10;
 
   /** Steps of the longest round for the sake of a worker that must take part. An estimate. */
   static final int MOST_STEPS_FOR_ALL = 100;

@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses a {@link LinkPlan} from the times of a link, and follows a link that changes. Fewer bits
- * allow shorter rounds, but hold more of each update back for the next one. So it takes the most
- * bits whose exchange is short for a run of this length.
+ * allow shorter rounds, but hold more of each update back for the next one. So it takes the most bits whose time on the line is short for a run of this length. The time that processors take counts only towards the length of rounds.
  */
 public final class Link {
   /** When a worker can train during an exchange. */
@@ -93,6 +92,8 @@ public final class Link {
 
   private double shortestOverlap;
 
+ /** What the worker's copies would add to an exchange that it did not overlap. */ private double copies;
+
   /** The link of a worker whose bits stay as they are until it {@link #adapts}. */
   public Link(LinkTimes times) {
     this.times = times;
@@ -146,6 +147,9 @@ public final class Link {
     shortestOverlap = seconds;
   }
 
+  /** Records the seconds of the worker's copies from and to its device. */
+  public void copies(double seconds) { copies = seconds; }
+
   /** See {@link Pace#hidden}. */
   double hidden() {
     return plan != null && plan.overlaps() ? Math.max(plan.seconds(), shortestOverlap) : 0;
@@ -179,13 +183,15 @@ public final class Link {
       // shows the truth. Beyond that level, a wrong guess could cost much.
       boolean isNext = i + 1 == levels.size() || levels.get(i + 1).bits() <= known.bits();
       double latency = Double.isNaN(times.latency) ? step : times.latency;
-      double fixed = isNext ? Math.min(known.seconds(), latency) : 0;
+      double fixed = isNext ? Math.min(known.seconds(), Math.max(times.computing, latency)) : 0;
       double bytes = (known.seconds() - fixed) * level.bits() / known.bits();
       // No round is shorter than a step, so even the shortest run can give one bit that long.
       double most = Math.max(run.scaled(level.steps()), level.bits() == 1 ? step : 0);
       if (!(bytes > most * (level.bits() == known.bits() ? MARGIN : 1))) {
-        double stall = longestStall * step / (plan != null && plan.overlaps() ? MARGIN : 1);
-        plan = new LinkPlan(level.bits(), fixed + bytes, fixed + bytes > stall);
+        boolean overlapped = plan != null && plan.overlaps();
+        double stall = longestStall * step / (overlapped ? MARGIN : 1);
+        // The time of an overlapped exchange leaves the copies out.
+        plan = new LinkPlan(level.bits(), fixed + bytes, fixed + bytes + (overlapped ? copies : 0) > stall);
         return;
       }
     }

@@ -21,6 +21,11 @@ public record LinkTerms(
     long parameters,
     ScheduledWorkers all) {
 
+  /** The same terms for a model of another size. */
+  public LinkTerms withParameters(long count) {
+    return new LinkTerms(schedule, overlapAbove, synchronous, batches, count, all);
+  }
+
   /** A lone worker with long rounds has little to hide. */
   public boolean mayOverlap() {
     return synchronous || !(all.count() == 1 && schedule.longRoundsAlone());
@@ -33,6 +38,9 @@ public record LinkTerms(
         ? copies.alone()
         : copies.amongSeveral(batches / all.fastestSpeed());
   }
+
+  /** The seconds of a worker's copies in each round. */
+  public double copies() { return new CopyCost(parameters).seconds(); }
 
   /** What an overlapped exchange of so many seconds is worth. */
   public double costOfHidden(double seconds) {
@@ -49,7 +57,7 @@ public record LinkTerms(
    * a fast worker more rounds of one step.
    */
   public double overhead(ScheduledWorker worker, double measured) {
-    double copies = new CopyCost(parameters).seconds();
+    double copies = copies();
     return measured == 0
             && !worker.predictable()
             && Double.isFinite(overlapAbove)

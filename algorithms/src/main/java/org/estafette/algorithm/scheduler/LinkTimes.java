@@ -25,6 +25,9 @@ public class LinkTimes {
   /** The part of an exchange that fewer bits do not save; NaN until two levels have been tried. */
   double latency = Double.NaN;
 
+  /** The part of an exchange that processors take, at both ends. Fewer bits do not save it. */
+  double computing;
+
   private double overhead;
   private double latest;
   private double bytesPerSecond = Double.NaN;
@@ -63,6 +66,16 @@ public class LinkTimes {
   /** Takes in the speed of the line between the worker and the coordinator. */
   public final void probed(double speed) {
     bytesPerSecond = speed;
+  }
+
+  /** Takes in what the processors at both ends take for an exchange. */
+  public final void computes(double seconds) {
+    computing = seconds;
+  }
+
+  /** Whether the processors take more of an exchange than the line does. */
+  final boolean isMostlyComputing() {
+    return usual != null && computing > usual.seconds() / 2;
   }
 
   /** NaN if the line has not been probed. */

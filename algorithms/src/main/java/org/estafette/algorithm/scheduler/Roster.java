@@ -105,7 +105,7 @@ public abstract class Roster {
     Pace measured = pace(worker);
     Round round = worker.out();
     if (round == null || plan.waits(measured.withStep(margin(worker) * measured.step()))) {
-      return Wait.tooSlow(now, measured, plan, margin(worker));
+      return Wait.tooSlow(now, worker.link().times, measured, plan, margin(worker));
     }
     double out = now - round.assignedAt();
     return Wait.overdue(now, out, out / plan.fastestStep());

@@ -34,8 +34,15 @@ public record Wait(double at, Supplier<String> text, @Nullable Transfer exchange
    *
    * @param margin by which a worker that waits must beat the limits. The pace's link includes it
    */
-  static Wait tooSlow(double at, Pace pace, RoundPlan plan, double margin) {
+  static Wait tooSlow(double at, LinkTimes link, Pace pace, RoundPlan plan, double margin) {
     double step = plan.fastestStep();
+    if (plan.isTooFar(pace) && link.isMostlyComputing()) {
+      return of(
+          at,
+          "copying, encoding and adding its update takes as long as %.0f steps of the fastest worker (expected at most %.0f for the whole exchange), so it would come too late to help; more free cores or fewer trained parameters would help",
+          link.computing / step,
+          plan.longestExchange() / margin / step);
+    }
     if (plan.isTooFar(pace)) {
       return new Wait(
           at, tooFar(pace.link() / margin / step, plan.longestExchange() / margin / step), null);
@@ -48,7 +55,7 @@ public record Wait(double at, Supplier<String> text, @Nullable Transfer exchange
         late,
         plan.limit() / step / (plan.waits(pace) ? 1 : margin),
         plan.runSteps() < FEWEST_ROUNDS * late && late <= MOST_STEPS ? "a longer run or " : "",
-        plan.shortest(pace) > 2 * pace.seconds(pace.smallest()) ? LINK : PROCESSOR);
+        plan.shortest(pace) > 2 * pace.seconds(pace.smallest()) && !link.isMostlyComputing() ? LINK : PROCESSOR);
   }
 
   /** Its round has been out for so many seconds, in which the fastest takes so many steps. */

@@ -31,6 +31,9 @@ final class KnownWorker implements Workers.Worker, ScheduledWorker {
   final SlowWorkers.Rating rating = new SlowWorkers.Rating();
   final ActiveWorkers.Entry participation;
 
+  /** The number of the latest long round that it was given as the only worker. */
+  long lastLoneRound;
+
   private final PeerId id;
   private final KnownWorkers all;
   private final InFlight inFlight = new InFlight();

@@ -1,6 +1,7 @@
 package org.estafette.algorithm.server;
 
 import static org.estafette.algorithm.scheduler.Constants.COST_OF_HIDDEN;
+import static org.estafette.algorithm.scheduler.Constants.MOST_STEPS;
 import static org.estafette.algorithm.scheduler.Constants.EXCHANGES_OF_A_CUT_ROUND;
 
 import java.util.OptionalLong;
@@ -44,7 +45,7 @@ final class RoundScheduler {
   private final StepSharing sharing;
   private final SharedModel model;
   private final CommonRound common;
-  private final LinkTerms linkTerms;
+  private LinkTerms linkTerms;
   private final Roster roster;
 
   /** Whether the size of the workers' steps follows the plan's learning rate. */
@@ -161,8 +162,16 @@ final class RoundScheduler {
     boolean shared =
         origin == Origin.COMMON || (origin == Origin.PREFETCHED && common.includes(worker));
     worker.timings.codec.begins(shared ? OptionalLong.of(common.takeTurn()) : OptionalLong.empty());
-    worker.link().shortestOverlap(linkTerms.shortestOverlap());
+    worker.link().copies(linkTerms.copies()); double shortest = linkTerms.shortestOverlap();
+    if (shortest != worker.link().shortestOverlap()) {
+      // For all, or what suited a lone worker would stretch the first rounds with a newcomer.
+      scheduled.all().forEach(each -> each.link().shortestOverlap(shortest));
+    }
     scheduled.weighting().assigned(worker, scheduled);
+
+    if (origin != Origin.PREFETCHED) {
+      noteLoneRound(worker, worker.roundNumber(), order.steps());
+    }
     if (overlaps) {
       prefetch(worker, at);
     }
@@ -181,8 +190,24 @@ final class RoundScheduler {
     Work wanted = offer(worker, shard, roster.plan().seconds(), at).work();
     int steps = sharing.grantOverlapped(worker, wanted, at);
     if (steps != 0) {
-      worker.prefetch(reserve(worker, shard, wanted.withSteps(steps)));
+      worker.prefetch(reserve(worker, shard, wanted.withSteps(steps))); noteLoneRound(worker, worker.roundNumber() + 1, steps);
     }
+  }
+
+  private void noteLoneRound(KnownWorker worker, long number, int steps) {
+    if (active.count() == 1 && steps > MOST_STEPS && plan.localSteps() instanceof LocalSteps.ByCost) {
+      worker.lastLoneRound = number;
+    }
+  }
+
+  /** See {@link ServerSchedule#roundToEnd}. */
+  long roundToEnd(@Nullable KnownWorker worker) {
+    return worker != null && active.count() > 1 && worker.roundNumber() <= worker.lastLoneRound ? worker.lastLoneRound : 0;
+  }
+
+  /** See {@link ServerSchedule#standsFor}. */
+  void standsFor(long parameters) {
+    linkTerms = linkTerms.withParameters(parameters);
   }
 
   private int chooseShard(KnownWorker worker) {

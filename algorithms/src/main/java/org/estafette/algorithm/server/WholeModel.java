@@ -1,5 +1,6 @@
 package org.estafette.algorithm.server;
 
+import org.estafette.algorithm.train.Difference;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -169,7 +170,7 @@ final class WholeModel implements SharedModel {
       for (int j = 0; j < n; j++) {
         applyToParts(pushes.get(j), weights[j], effects);
       }
-    } else if (outer instanceof LinearOuter linear && linear.isPlain() && anyPacked(pushes)) {
+    } else if (outer instanceof LinearOuter linear && linear.isPlain() && anyUncomputed(pushes)) {
       for (int j = 0; j < n; j++) {
         add(pushes.get(j).delta(), -linear.plainStep(weights[j]), effects);
       }
@@ -188,10 +189,14 @@ final class WholeModel implements SharedModel {
     return pushes.stream().anyMatch(push -> push.delta().values() instanceof PackedVector);
   }
 
+  private static boolean anyUncomputed(List<PseudoGradient> pushes) {
+    return pushes.stream().anyMatch(push -> !(push.delta().values() instanceof FlatVector));
+  }
+
   private void add(Lease push, double factor, Effects effects) {
     if (push.values() instanceof PackedVector packed) {
       parameters.add(packed, factor, push, effects);
-    } else {
+    } else if (push.values() instanceof Difference difference) { parameters.add(difference, factor, effects); } else {
       parameters.forWriting(effects).axpy(factor, push.vector());
     }
   }

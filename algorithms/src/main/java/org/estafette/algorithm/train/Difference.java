@@ -1,5 +1,7 @@
 package org.estafette.algorithm.train;
 
+import org.estafette.memory.ReadableVector;
+import org.estafette.memory.Precision;
 import java.util.function.Supplier;
 import org.estafette.memory.Blocks;
 import org.estafette.memory.FlatVector;
@@ -8,20 +10,19 @@ import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pseudo-gradient Δ = start − end that is not computed until it is read, so that a codec can
- * compute it on the way. Thread-safe.
+ * A pseudo-gradient Δ = start − end that is not computed until it is read, so that a codec, or a server in the same process, can compute it on the way. Thread-safe.
  *
  * <p>If it has only a {@link #fragment}, Δ is zero elsewhere, and the trainer keeps its steps there
  * for a later push. The holder of {@link #start} may then change that fragment of it in place, and
  * begin the next round with the same vector.
  */
-public final class Difference implements Lease {
+public final class Difference implements Lease, ReadableVector {
   private final Lease start;
   private final Float32Vector end;
   private final @Nullable Blocks fragment;
   private final Supplier<Lease> leases;
   private @Nullable Lease computed;
-  private int holders = 1;
+  private @Nullable Double squaredNorm; private int holders = 1;
 
   /** Reads the two sides of a difference. */
   @FunctionalInterface
@@ -56,6 +57,57 @@ public final class Difference implements Lease {
     return computed == null && (fragment == null || fragment.equals(blocks))
         ? reader.read((Float32Vector) start.vector(), end)
         : reader.read((Float32Vector) vector(), null);
+  }
+
+  @Override
+  public ReadableVector values() {
+    return this;
+  }
+
+  @Override public long length() { return end.length(); }
+
+  @Override public Precision precision() { return Precision.FLOAT32; }
+
+  private boolean isLazyAndWhole() {
+    return computed == null && fragment == null;
+  }
+
+  @Override
+  public synchronized double get(long index) {
+    return isLazyAndWhole() ? (float) (start.vector().get(index) - end.get(index)) : vector().get(index);
+  }
+
+  @Override
+  public synchronized double squaredNorm() {
+    if (!isLazyAndWhole()) {
+      return vector().squaredNorm();
+    }
+    if (squaredNorm == null) {
+      squaredNorm = Blocks.of(length()).squaredDistance((Float32Vector) start.vector(), end);
+    }
+    return squaredNorm;
+  }
+
+  /** A codec needs no norm, and the server keeps the start finite, so the end alone may tell. */
+  @Override
+  public synchronized boolean isFinite() {
+    if (computed != null) {
+      return computed.vector().isFinite();
+    }
+    if (fragment != null) {
+      return fragment.isFinite(end);
+    }
+    return start instanceof RoundStart wish && wish.encodes() ? end.isFinite() : Double.isFinite(squaredNorm());
+  }
+
+  /** into ← x + factor·Δ. They may be the same vector. */
+  public synchronized void addTo(Float32Vector into, Float32Vector x, double factor) {
+    Blocks all = Blocks.of(length());
+    if (isLazyAndWhole()) {
+      all.addDifference(into, x, factor, (Float32Vector) start.vector(), end);
+    } else {
+      all.sum(into, x, factor, (Float32Vector) vector());
+    }
   }
 
   /** Called before the end changes or is freed. */

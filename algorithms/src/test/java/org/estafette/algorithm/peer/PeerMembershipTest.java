@@ -38,7 +38,7 @@ final class PeerMembershipTest implements PeerLedger.Workers, PeerMembership.Wor
                   OptionalInt.empty(),
                   Integer.MAX_VALUE),
               true,
-              new PeerPaces.Limits(_ -> 8, MOST_WEIGHT, 10_000, false)),
+              new PeerPaces.Limits(_ -> 8, MOST_WEIGHT, () -> 10_000, false)),
           false,
           GuardPlan.STANDARD,
           this);

@@ -6,4 +6,38 @@ package org.estafette.training.monitor;
  * @param bytesPerSecond the harmonic mean of both directions; infinite beside the coordinator
  * @param roundTrip the seconds of a short message and its answer
  */
-public record Line(double bytesPerSecond, double roundTrip) {}
+public record Line(double bytesPerSecond, double roundTrip, End worker, End coordinator) {
+  /** The way to a worker beside the coordinator. */
+  public static final Line NONE = new Line(Double.POSITIVE_INFINITY, 0);
+
+  /**
+   * What a machine adds to an exchange.
+   *
+   * @param computing the seconds that its processor takes
+   * @param window the bytes that may be on their way to it, if its kernel allows fewer than the
+   *     channel asks for; otherwise 0
+   */
+  public record End(double computing, int window) {
+    /** It adds nothing, or has not said what. */
+    public static final End FREE = new End(0, 0);
+  }
+
+  /** A line whose ends add nothing. */
+  public Line(double bytesPerSecond, double roundTrip) {
+    this(bytesPerSecond, roundTrip, End.FREE, End.FREE);
+  }
+
+  /** The same line with these ends. */
+  public Line between(End ofWorker, End ofCoordinator) {
+    return new Line(bytesPerSecond, roundTrip, ofWorker, ofCoordinator);
+  }
+
+  /** The seconds of an exchange in which nothing travels, because a processor works. */
+  public double computing() {
+    return worker.computing() + coordinator.computing();
+  }
+
+  boolean exists() {
+    return Double.isFinite(bytesPerSecond) || roundTrip > 0;
+  }
+}

@@ -1,5 +1,7 @@
 package org.estafette.training.monitor;
 
+import org.estafette.channel.ReceiveWindow;
+import java.util.Optional;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.ArrayList;
@@ -19,7 +21,7 @@ import org.estafette.algorithm.scheduler.Transfer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says when a line holds a run back, whose it is, and what would help. Each remedy is named once.
+ * Says when exchanges hold a run back: whether a line, a processor or a socket buffer sets the limit, whose it is, and what would help. Each remedy is named once.
  */
 public final class LineAdvice {
   private static final double SECONDS_BETWEEN_REVIEWS = 10;
@@ -77,11 +79,9 @@ public final class LineAdvice {
       if (line == null) {
         return;
       }
-      if (Double.isFinite(line.bytesPerSecond()) || line.roundTrip() > 0) {
-        slow.add(new Use(worker, Objects.requireNonNull(now.ofWorkers().get(worker)), line));
-      }
+      slow.add(new Use(worker, Objects.requireNonNull(now.ofWorkers().get(worker)), line));
     }
-    Finding found = slow.isEmpty() ? null : find(slow);
+    Finding found = find(slow);
     if (found != null && found.remedy().equals(suspected) && said.add(suspected)) {
       double seconds =
           slow.stream().mapToDouble(use -> use.exchange().seconds()).max().orElseThrow();
@@ -107,8 +107,46 @@ public final class LineAdvice {
         .toList();
   }
 
-  /** Null if no line explains the time, which the machines' own work may then take. */
+  /** Null if nothing that is measured explains the time. */
   private @Nullable Finding find(List<Use> slow) {
+    List<Use> computing =
+        slow.stream().filter(use -> ROUGHLY * use.line().computing() > use.exchange().seconds()).toList();
+    List<Use> sending = slow.stream().filter(use -> use.line().exists() && !computing.contains(use)).toList();
+    Finding ofLines = sending.isEmpty() ? null : findLine(sending);
+    return ofLines != null || computing.isEmpty() ? ofLines : findProcessor(computing);
+  }
+
+  private static Finding findProcessor(List<Use> slow) {
+    double ofWorker = slow.stream().mapToDouble(use -> use.line().worker().computing()).max().orElseThrow();
+    double ofCoordinator = slow.stream().mapToDouble(use -> use.line().coordinator().computing()).max().orElseThrow();
+    return new Finding(
+        ofCoordinator > ofWorker
+            ? "the coordinator's processor"
+            : (slow.size() == 1 ? "the processor of " : "the processors of ") + names(slow),
+        String.format(Locale.ROOT, "copying, encoding and adding an update takes %.2g s", Math.max(ofWorker, ofCoordinator)),
+        "more free cores or fewer trained parameters, as with LoRA,");
+  }
+
+  /** A receiver takes one window for each round trip, however fast the line is. */
+  private @Nullable Finding findBuffer(Use use) {
+    Line line = use.line();
+    int ofWorker = line.worker().window();
+    int window = ofWorker > 0 ? ofWorker : line.coordinator().window();
+    double most = window / line.roundTrip();
+    if (window == 0 || !(ROUGHLY * carried(use) > most && most < line.bytesPerSecond())) {
+      return null;
+    }
+    return new Finding(
+        ofWorker > 0 ? "the socket buffer of " + use.worker() : "the coordinator's socket buffer",
+        String.format(Locale.ROOT, "its %d KiB let only %s through a round trip of %.0f ms", window >> 10, megabits(most), 1e3 * line.roundTrip()),
+        ReceiveWindow.REMEDY + " on that machine");
+  }
+
+  private @Nullable Finding findLine(List<Use> slow) {
+    Optional<Finding> buffer = slow.stream().map(this::findBuffer).filter(Objects::nonNull).findFirst();
+    if (buffer.isPresent()) {
+      return buffer.get();
+    }
     List<Use> distant =
         slow.stream()
             .filter(use -> ROUGHLY * use.line().roundTrip() > use.exchange().seconds())
@@ -136,12 +174,12 @@ public final class LineAdvice {
     if (!narrow.isEmpty()) {
       return new Finding(
           (narrow.size() == 1 ? "the line of " : "the lines of ") + names(narrow),
-          "only " + megabits(least) + " get through",
+          "only " + megabits(narrow.stream().mapToDouble(this::speed).min().orElseThrow()) + " get through",
           "a faster line or fewer trained parameters, as with LoRA,");
     }
     // A line that is full carries at least as much for all workers as it does for one probe.
     double together = slow.stream().mapToDouble(this::carried).sum();
-    return withServer && ROUGHLY * together > least
+    return withServer && slow.size() > 1 && ROUGHLY * together > least
         ? new Finding(
             "the coordinator's line",
             slow.size() + " workers share " + megabits(together),
@@ -153,7 +191,15 @@ public final class LineAdvice {
   /** The bytes per second of a worker's exchanges; NaN if their size is unknown. */
   private double carried(Use use) {
     double bytes = 2 * parameters * use.exchange().bits() / Byte.SIZE;
-    return bytes / (use.exchange().seconds() - use.line().roundTrip());
+    return bytes / (use.exchange().seconds() - use.line().roundTrip() - use.line().computing());
+  }
+
+  /** A short probe is disturbed by the exchanges themselves, which show what does get through. */
+  private double speed(Use use) {
+    double probed = use.line().bytesPerSecond();
+    if (!(carried(use) > 0)) { return probed; }
+    // Two peers send half as much as a crowd does, each way.
+    return withServer ? carried(use) : Math.max(probed, carried(use) / 2);
   }
 
   private static String megabits(double bytesPerSecond) {

@@ -86,7 +86,7 @@ final class ProcessTrainer implements ExternalTrainer {
 
   private long scheduleSteps;
   private LearningRate schedule;
-  private boolean stopsRun;
+  private boolean stopsRun; private boolean evaluates = true;
   private String warning = "";
   private double allBatches;
   private long allTokens;
@@ -205,7 +205,7 @@ final class ProcessTrainer implements ExternalTrainer {
     if (report.path("state").isObject()) {
       state.accept(report.path("state"));
     }
-    warning = report.path("warning").asText();
+    warning = report.path("warning").asText(); evaluates = report.path("evaluates").asBoolean(true);
     if (!exiting()) {
       showWarning();
     }
@@ -583,10 +583,8 @@ final class ProcessTrainer implements ExternalTrainer {
    */
   @Override
   public @Nullable Score evaluate(FlatVector parameters) {
-    if (exiting()) {
-      return null;
-    }
-    Float32Vector evaluated = vectors.evaluated();
+    if (exiting() || (!evaluates && !last)) { return null; // That spares a third shared vector.
+ } Float32Vector evaluated = vectors.evaluated();
     if (evaluated == null) {
       throw new IllegalStateException(
           Platform.current().sharedMemory().name()

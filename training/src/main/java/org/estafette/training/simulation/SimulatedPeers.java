@@ -212,7 +212,9 @@ final class SimulatedPeers
     return parts.peers().stepsDone(ledger, monitor.now().localSteps(), monitor.now().tokens());
   }
 
-  ExchangeTimes exchangeTimes() {
+  void computes(PeerId worker, double seconds) { membership.computes(worker, seconds); }
+
+ ExchangeTimes exchangeTimes() {
     return membership.exchangeTimes();
   }
 

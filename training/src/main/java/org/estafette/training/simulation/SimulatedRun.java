@@ -1,5 +1,7 @@
 package org.estafette.training.simulation;
 
+import org.estafette.algorithm.server.ServerSchedule;
+import org.estafette.simulation.ProcessorTime;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -114,6 +116,9 @@ public final class SimulatedRun implements AutoCloseable {
   private final @Nullable Supplier<LocalTrainer> standIns;
 
   private final LineAdvice advice;
+  /** How many times as large the model is that this one stands for. */
+  private final double scale;
+
   private long nextValidation;
 
   /** Whether a worker has kept training while its push was in flight. */
@@ -183,7 +188,10 @@ public final class SimulatedRun implements AutoCloseable {
           "estafette.simulation.nodes in a run with regions (expected a single server, which the"
               + " nodes join; use workers.count instead)");
     }
-    this.lines = config.simulation().lines();
+    long standsFor = config.simulation().parameters();
+    this.scale = standsFor == 0 ? 1 : (double) standsFor / parts.model().layout().length();
+    SimulationPlan.Lines given = config.simulation().lines();
+    this.lines = given == null ? null : given.scaledDown(scale);
     checkLines(config, places);
     this.pool =
         VectorPool.unbounded("simulation", Precision.FLOAT32, parts.model().layout().length());
@@ -192,8 +200,7 @@ public final class SimulatedRun implements AutoCloseable {
     this.encoders = new PushEncoder[servers + trainers.length];
     this.nextValidation = validationTokens();
     this.advice =
-        new LineAdvice(
-            parts.model().layout().length(),
+        new LineAdvice( Math.round(scale * parts.model().layout().length()),
             !config.withoutServer(),
             text -> monitor.event(now(), Metric.RunKind.NOTE, EventTopic.LINK.text(text)));
 
@@ -209,6 +216,10 @@ public final class SimulatedRun implements AutoCloseable {
   }
 
   private static void checkLines(RunConfig config, SimulatedRegions places) {
+    if (config.simulation().parameters() > 0 && (places.count() > 1 || places.servers() != null || config.simulation().stages().chains() > 0)) {
+      throw new ConfigException(
+          "estafette.simulation.parameters in a run with regions or stages (expected 0 there, since their processor time has not been measured; scale the bandwidths instead)");
+    }
     if (config.simulation().lines() == null) {
       return;
     }
@@ -233,6 +244,9 @@ public final class SimulatedRun implements AutoCloseable {
         .forEach(server::startedByCoordinator);
     for (int slot = 0; slot < trainers.length; slot++) {
       server.dividesSteps(PeerId.worker(slot), slot >= chains.length && parts.engine().divides());
+    }
+    if (config.simulation().parameters() > 0) {
+      ServerSchedule.standsFor(server, config.simulation().parameters());
     }
     return server;
   }
@@ -319,12 +333,9 @@ public final class SimulatedRun implements AutoCloseable {
         IntStream.range(0, nodes.size())
             .mapToObj(i -> new SimulationPlan.Join(nodes.get(i).at(), config.workers().count() + i))
             .toList(),
-        faults,
-        lines);
-  }
+        faults, lines, new ProcessorTime(s.parameters())); }
 
-  private static Link link(double latency, double bandwidth) {
-    return new Link(latency, bandwidth == 0 ? 0 : Float.BYTES / bandwidth);
+  private Link link(double latency, double bandwidth) { return new Link(latency, bandwidth == 0 ? 0 : scale * Float.BYTES / bandwidth);
   }
 
   private Link between(int from, int to, Link usual) {
@@ -444,7 +455,7 @@ public final class SimulatedRun implements AutoCloseable {
       encoders[slot] = encoder;
     }
     SimulationSection.Node node = node(slot);
-    double bandwidth = node == null ? config.simulation().bandwidth() : node.bandwidth();
+    double bandwidth = (node == null ? config.simulation().bandwidth() : node.bandwidth()) / scale;
     if (lines != null) {
       bandwidth = lines.toServerAndBack(slot);
     }
@@ -559,13 +570,36 @@ public final class SimulatedRun implements AutoCloseable {
         peers.carryForCheckpoint();
       }
       monitor.reviewMachines(now(), this::whyUnused);
-      advice.review(
-          now(), peers == null ? server()::exchangeTimes : peers::exchangeTimes, this::line);
+      if (config.simulation().parameters() > 0) {
+        tellComputing();
+      }
+      advice.review(now(), peers == null ? server()::exchangeTimes : peers::exchangeTimes, this::lineAtFullSize);
       progress.accept(simulator.now());
       if (handled == 0) {
         break; // No events are left: all workers are gone.
       }
     }
+  }
+
+  private void tellComputing() {
+    for (int slot = 0; slot < trainers.length; slot++) {
+      PeerId worker = PeerId.worker(slot);
+      double seconds = lineAtFullSize(worker).computing();
+      if (peers == null) {
+        ServerSchedule.computes(server(), worker, seconds);
+      } else {
+        peers.computes(worker, seconds);
+      }
+    }
+  }
+
+  private Line lineAtFullSize(PeerId worker) {
+    Line line = line(worker);
+    return new Line(
+        scale * line.bytesPerSecond(),
+        line.roundTrip(),
+        new Line.End(simulator.computing(worker), 0),
+        new Line.End(simulator.computing(PeerId.SERVER), 0));
   }
 
   /** What a coordinator's probe of the worker would find. */
@@ -643,15 +677,13 @@ public final class SimulatedRun implements AutoCloseable {
   }
 
   /**
-   * Whether the simulation cannot be saved and resumed. This is the case with faults, nodes or
-   * shared lines, without a server, with overlapped exchange or servers of regions (the workers are
+   * Whether the simulation cannot be saved and resumed. This is the case with faults, nodes, shared lines or processor time, without a server, with overlapped exchange or servers of regions (the workers are
    * never at rest), and with secure aggregation (which keeps secrets).
    */
   public boolean cannotResume() {
     return !faults.isEmpty()
         || !nodes.isEmpty()
-        || lines != null
-        || overlapped
+        || lines != null || config.simulation().parameters() > 0 || overlapped
         || config.exchange().overlap() == ExchangeSection.Overlap.ON
         || parts.plan().has(Privacy.MASKS)
         || regions != null

@@ -648,7 +648,7 @@ public final class TensorPort implements AutoCloseable {
 
     /** Takes over a lease, and returns one whose vector has room for the decoded tensor. */
     private Lease inWholeVector(Lease payload, long bytes) {
-      if (payload.vector().length() == payloads.length()) {
+      if (payload.values().length() == payloads.length()) {
         return payload;
       }
       try (payload) {

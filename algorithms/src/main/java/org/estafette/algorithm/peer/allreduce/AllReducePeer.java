@@ -1,5 +1,9 @@
 package org.estafette.algorithm.peer.allreduce;
 
+import org.estafette.memory.Precision;
+import org.estafette.memory.VectorPool;
+import org.estafette.memory.Blocks;
+import java.util.ArrayList;
 import static org.estafette.algorithm.scheduler.Constants.LATER_HOP;
 import static org.estafette.algorithm.scheduler.Constants.LATE_STEPS;
 import static org.estafette.algorithm.scheduler.Constants.MOST_TIMEOUTS;
@@ -64,6 +68,10 @@ final class AllReducePeer implements Peer {
 
   private final PeerPlan plan;
   private final SlicedModel model;
+  
+  /** Messages use only the start of a vector, so they stay out of the pool whose vectors are used whole. */
+  private final VectorPool messages;
+
   private final RoundOrders orders;
   private final Senders senders = new Senders();
   private final Senders confirmations = new Senders();
@@ -124,7 +132,7 @@ final class AllReducePeer implements Peer {
 
   AllReducePeer(PeerPlan plan, Layout layout, Float32Vector first, boolean joins) {
     this.plan = plan;
-    this.model = new SlicedModel(layout, first, !joins);
+    this.model = new SlicedModel(layout, first, !joins); this.messages = VectorPool.unbounded("slices", Precision.FLOAT32, first.length()).keeping(1);
     this.orders = new RoundOrders(new RoundPace(plan.steps(), 1, plan.scheduleStride()));
     this.inStep = !joins;
   }
@@ -249,8 +257,7 @@ final class AllReducePeer implements Peer {
       patience = Math.min(MOST_TIMEOUTS, 2 * patience);
     }
     MemorySegment bytes = packed.segment().asSlice(0, PrefixLease.bytes(share.values()));
-    try (Lease scratch = effects.lease()) {
-      model.receive(at, position, bytes, (Float32Vector) scratch.vector());
+    try { model.receive(at, position, bytes);
       return null;
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
       return new Outcome.Refused(Refusal.WRONG_SHAPE, "damaged slices: " + e.getMessage());
@@ -258,7 +265,7 @@ final class AllReducePeer implements Peer {
   }
 
   private void confirm(PeerId sender, Position at, Effects effects) {
-    Lease nothing = effects.lease();
+    Lease nothing = messages.lease();
     nothing.vector().set(0, 0); // A channel carries no empty tensor.
     effects.send(
         sender,
@@ -286,17 +293,17 @@ final class AllReducePeer implements Peer {
           limitWait(effects);
         }
         if (!training && unsent == null && carried == null && model.isComplete()) {
-          train(model.parameters(), effects);
+          effects.load(model.parameters()); train(effects);
         }
         return;
       }
     }
   }
 
-  private void train(FlatVector from, Effects effects) {
+  private void train(Effects effects) {
     long done = exchanging ? roundInProgress() : round;
     training = true;
-    effects.load(from);
+    
     effects.train(done + 1, orders.order(self.slot(), done));
   }
 
@@ -357,38 +364,33 @@ final class AllReducePeer implements Peer {
   private void carry(Trained update, Effects effects) {
     carried = update.report();
     try (Lease lease = update.delta()) {
-      FlatVector delta = lease.vector();
+      Float32Vector delta = (Float32Vector) lease.vector();
+      List<Blocks.Sum> sums = new ArrayList<>();
       // The length counts on a mean over so many workers, of whom some may have left.
-      model.add(Math.min(1, update.length() / workers.size()), delta);
+      sums.add(model.adding(Math.min(1, update.length() / workers.size()), delta));
       if (bitsOfExchange < 1 && waiting == null) {
         waiting = Float32Vector.allocate(delta.length());
       }
       if (waiting != null) {
-        waiting.axpy(1, delta);
+        sums.add(new Blocks.Sum(waiting, waiting, 1, delta));
       }
-      if (overlaps
-          && workers.size() > 1
-          && model.isComplete()
-          && roundInProgress() < plan.rounds()) {
-        if (waiting != null) {
-          delta.copyFrom(waiting); // That includes the last update.
-        }
+      boolean trainsAhead = overlaps && workers.size() > 1 && model.isComplete() && roundInProgress() < plan.rounds();
+      if (trainsAhead) {
         // Part of an update is noise, which the next steps would undo a second time.
-        delta.scale(-STEP_AHEAD);
-        delta.axpy(1, model.parameters());
-        train(delta, effects);
+        sums.add(new Blocks.Sum(delta, model.parameters(), -STEP_AHEAD, waiting == null ? delta : waiting));
+      }
+      Blocks.of(delta.length()).sums(sums);
+      if (trainsAhead) {
+        effects.loadShared(lease);
+        train(effects);
       }
     }
   }
 
   private void send(Effects effects) {
     int hop = position.hop();
-    Lease message = effects.lease();
-    long bytes;
-    try (Lease scratch = effects.lease()) {
-      MemorySegment into = ((Float32Vector) message.vector()).segment();
-      bytes = model.compose(position, bitsOfExchange, into, (Float32Vector) scratch.vector());
-    }
+    Lease message = messages.lease();
+    long bytes = model.compose(position, bitsOfExchange, ((Float32Vector) message.vector()).segment());
     effects.send(
         workers.get(hops.to(hop)),
         new NeighbourShare(

@@ -1,5 +1,9 @@
 package org.estafette.algorithm.peer.allreduce;
 
+import java.util.Set;
+import org.estafette.memory.Blocks;
+import org.estafette.memory.ReadableVector;
+import org.estafette.memory.PackedVector;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT_UNALIGNED;
 import static java.lang.foreign.ValueLayout.JAVA_LONG_UNALIGNED;
@@ -42,15 +46,10 @@ record ModelSlices(long length, int count) {
 
   private static final int HEAD_BYTES = 20;
 
-  /** The codecs work on a {@link Layout}, whose length is a multiple of this. */
+  /** Slices and fragments begin at multiples of this. */
   private static final int GRAIN = Layout.ALIGNMENT;
 
-  private static final Map<Integer, CodecProvider> CODECS =
-      Map.of(
-          8, new EightBitProvider(),
-          4, new FourBitProvider(),
-          2, new TwoBitProvider(),
-          1, new OneBitProvider());
+  private static final Set<Integer> PACKED_BITS = Set.of(1, 2, 4, 8);
 
   /** Which exact parameters a record has. */
   enum Exact {
@@ -89,7 +88,7 @@ record ModelSlices(long length, int count) {
   static boolean supports(double bits) {
     return bits == PLAIN
         || bits == 1.0 / FRAGMENTS
-        || (bits == (int) bits && CODECS.containsKey((int) bits));
+        || (bits == (int) bits && PACKED_BITS.contains((int) bits));
   }
 
   /** The slices to which the records of a message refer. */
@@ -177,26 +176,14 @@ record ModelSlices(long length, int count) {
   private long updateBytes(Head head) {
     return head.bits() == 0
         ? 0
-        : head.bits() == PLAIN ? Float.BYTES * size(head.slice()) : codec(head).maxBytes();
+        : head.bits() == PLAIN ? Float.BYTES * size(head.slice()) : PackedVector.bytes(blocks(head), head.bits());
   }
 
-  private Layout layout(Head head) {
-    return Layout.of("slice", Math.toIntExact(size(head.slice(), head.fragment())));
-  }
-
-  /** Codecs for answers round to the nearest, and leave the error to their caller. */
-  private PushCodec codec(Head head) {
-    return provider(head)
-        .createForAnswers(new CodecProvider.Request(layout(head), 0, OptionValues.none()))
-        .orElseThrow();
-  }
-
-  private static CodecProvider provider(Head head) {
-    CodecProvider provider = CODECS.get(head.bits());
-    if (provider == null) {
+  private Blocks blocks(Head head) {
+    if (!PACKED_BITS.contains(head.bits())) {
       throw new IllegalArgumentException("bits=" + head.bits() + " (expected 1, 2, 4, 8 or 32)");
     }
-    return provider;
+    return Blocks.of(size(head.slice(), head.fragment()));
   }
 
   void writeHead(Head head, MemorySegment record) {
@@ -234,23 +221,51 @@ record ModelSlices(long length, int count) {
     return head;
   }
 
-  /** Writes a finite update, and replaces it by what the receiver will read. */
-  void writeUpdate(Head head, Float32Vector update, MemorySegment record) {
-    MemorySegment to = record.asSlice(HEAD_BYTES, updateBytes(head));
+  /** Moves what the record's bits can hold of an update into it. The rest stays behind. */
+  void takeUpdate(Head head, Float32Vector update, MemorySegment record) {
     if (head.bits() == PLAIN) {
-      to.copyFrom(update.segment());
-    } else {
-      codec(head).encode(update, 0, to);
+      plain(head, record).copyFrom(orZero(update));
+      update.fill(0);
+    } else if (!packed(head, record).takeFrom(update)) {
+      update.fill(0);
+      packed(head, record).takeFrom(update);
     }
   }
 
-  void readUpdate(Head head, MemorySegment record, Float32Vector into) {
-    MemorySegment from = record.asSlice(HEAD_BYTES, updateBytes(head));
-    if (head.bits() == PLAIN) {
-      into.segment().copyFrom(from);
-    } else {
-      provider(head).decode(from, layout(head), into);
+  /** Finite updates can add up to infinity, which would never leave again. */
+  static Float32Vector orZero(Float32Vector update) {
+    if (!update.isFinite()) {
+      update.fill(0);
     }
+    return update;
+  }
+
+  /**
+   * to ← to + factor·update.
+   *
+   * @throws IllegalArgumentException if the record's update is damaged or not finite
+   */
+  void addUpdate(Head head, MemorySegment record, double factor, Float32Vector to) {
+    if (head.bits() == PLAIN) {
+      to.axpy(factor, finite(plain(head, record)));
+    } else {
+      finite(packed(head, record).checked()).addTo(to, factor);
+    }
+  }
+
+  static <V extends ReadableVector> V finite(V values) {
+    if (!values.isFinite()) {
+      throw new IllegalArgumentException("NaN or infinity (expected finite values)");
+    }
+    return values;
+  }
+
+  private Float32Vector plain(Head head, MemorySegment record) {
+    return view(record, HEAD_BYTES, size(head.slice()));
+  }
+
+  private PackedVector packed(Head head, MemorySegment record) {
+    return new PackedVector(blocks(head), head.bits(), record.asSlice(HEAD_BYTES));
   }
 
   /** A view of the exact parameters in a record. */

@@ -1,5 +1,7 @@
 package org.estafette.algorithm.peer.allreduce;
 
+import org.estafette.memory.Blocks;
+import org.estafette.memory.Pages;
 import java.lang.foreign.MemorySegment;
 import java.util.BitSet;
 import org.estafette.algorithm.peer.allreduce.ModelSlices.Exact;
@@ -47,7 +49,8 @@ final class SlicedModel {
     this.layout = layout;
     this.x = x;
     this.unsent = Float32Vector.allocate(x.length());
-    this.relayed = Float32Vector.allocate(x.length());
+    this.relayed = Float32Vector.allocate(x.length()); Pages.release(relayed); // Encoded records use little of it.
+
     this.slices = new ModelSlices(x.length(), 1);
     missing.set(0, !known);
   }
@@ -95,9 +98,9 @@ final class SlicedModel {
     missing.set(0, hops.workers());
   }
 
-  /** Adds the worker's own update, which will be subtracted from the model. */
-  void add(double weight, FlatVector update) {
-    unsent.axpy(weight, update);
+  /** The sum that adds the worker's own update, which will be subtracted from the model. */
+  Blocks.Sum adding(double weight, Float32Vector update) {
+    return new Blocks.Sum(unsent, unsent, weight, update);
   }
 
   /** The whole round of a worker that is alone. */
@@ -114,13 +117,12 @@ final class SlicedModel {
   /**
    * Writes the message of a hop.
    *
-   * @param scratch as long as the model
    * @return its bytes
    */
-  long compose(Position at, double bits, MemorySegment message, Float32Vector scratch) {
+  long compose(Position at, double bits, MemorySegment message) {
     int hop = at.hop();
     if (hop == hops.levels()) {
-      applyOwnSum(at, bits, scratch);
+      applyOwnSum(at, bits);
     }
     long bytes = 0;
     for (int i = 0; i < hops.slices(hop); i++) {
@@ -129,19 +131,19 @@ final class SlicedModel {
       bytes +=
           hops.gathers(hop)
               ? passOn(at, offset, record)
-              : giveAway(at, hops.at(offset), bits, record, scratch);
+              : giveAway(at, hops.at(offset), bits, record);
     }
     return bytes;
   }
 
   private long giveAway(
-      Position at, int slice, double bits, MemorySegment record, Float32Vector scratch) {
+      Position at, int slice, double bits, MemorySegment record) {
     long checksum = checksum(at, slice);
     Head head =
         ownerLacks.get(slice) && !missing.get(slice)
             ? new Head(slice, Exact.ALL, checksum)
             : Head.of(slice, bits, at, Exact.NONE, checksum);
-    takeUnsent(head, record, scratch);
+    takeUnsent(head, record);
     return finish(head, at, record);
   }
 
@@ -153,23 +155,10 @@ final class SlicedModel {
     return checksums.with(at, slice, checksums.of(window));
   }
 
-  /** Moves what the record's bits can hold of the unsent update into the record and the scratch. */
-  private void takeUnsent(Head head, MemorySegment record, Float32Vector scratch) {
+  private void takeUnsent(Head head, MemorySegment record) {
     if (head.bits() > 0) {
-      Float32Vector rest = orZero(slices.updated(unsent, head));
-      Float32Vector sent = slices.updated(scratch, head);
-      sent.copyFrom(rest);
-      slices.writeUpdate(head, sent, record);
-      rest.axpy(-1, sent);
+      slices.takeUpdate(head, slices.updated(unsent, head), record);
     }
-  }
-
-  /** Finite updates can add up to infinity, which would never leave again. */
-  private static Float32Vector orZero(Float32Vector update) {
-    if (!update.isFinite()) {
-      update.fill(0);
-    }
-    return update;
   }
 
   private long finish(Head head, Position at, MemorySegment record) {
@@ -178,7 +167,7 @@ final class SlicedModel {
     return slices.bytes(head, at.window());
   }
 
-  private void applyOwnSum(Position at, double bits, Float32Vector scratch) {
+  private void applyOwnSum(Position at, double bits) {
     int slice = hops.rank();
     long checksum = checksum(at, slice);
     MemorySegment record = relayedAt(0);
@@ -187,13 +176,13 @@ final class SlicedModel {
       head = new Head(slice, Exact.NONE, Checksums.MISSING);
     } else if (checksum == Checksums.MISSING || bits == ModelSlices.PLAIN) {
       head = new Head(slice, Exact.ALL, 0);
-      Float32Vector sum = orZero(slices.slice(unsent, slice));
+      Float32Vector sum = ModelSlices.orZero(slices.slice(unsent, slice));
       slices.slice(x, slice).axpy(-1, sum);
       sum.fill(0);
     } else {
       head = Head.of(slice, bits, at, checksum == Checksums.DIFFER ? Exact.WINDOW : Exact.NONE, 0);
-      takeUnsent(head, record, scratch);
-      slices.updated(x, head).axpy(-1, slices.updated(scratch, head));
+      takeUnsent(head, record);
+      slices.addUpdate(head, record, -1, slices.updated(x, head));
       clearPadding();
     }
     finish(head, at, record);
@@ -218,11 +207,10 @@ final class SlicedModel {
    * Takes in a message of any round, even of another graph.
    *
    * @param now the worker's own position
-   * @param scratch as long as the model
    * @throws IllegalArgumentException if it is damaged; the records before that place have been used
    * @throws IndexOutOfBoundsException the same
    */
-  void receive(Position at, Position now, MemorySegment message, Float32Vector scratch) {
+  void receive(Position at, Position now, MemorySegment message) {
     ModelSlices cut = ModelSlices.of(message, x.length());
     boolean gathers = new Hops(0, cut.count()).gathers(at.hop());
     boolean sameCut = at.generation() == now.generation() && cut.equals(slices);
@@ -230,12 +218,10 @@ final class SlicedModel {
       Head head = cut.readHead(message.asSlice(done), at.window());
       MemorySegment record = message.asSlice(done, cut.bytes(head, at.window()));
       done += record.byteSize();
-      Float32Vector exact = finite(cut.exactIn(record, head, at.window()));
+      Float32Vector exact = ModelSlices.finite(cut.exactIn(record, head, at.window()));
       int slice = head.slice();
       if (head.bits() > 0) {
-        Float32Vector update = cut.updated(scratch, head);
-        cut.readUpdate(head, record, update);
-        cut.updated(gathers ? x : unsent, head).axpy(gathers ? -1 : 1, finite(update));
+        cut.addUpdate(head, record, gathers ? -1 : 1, cut.updated(gathers ? x : unsent, head));
       }
       if (!gathers) {
         checksums.heard(at, slice, head.checksum());
@@ -272,10 +258,5 @@ final class SlicedModel {
     }
   }
 
-  private static Float32Vector finite(Float32Vector values) {
-    if (!values.isFinite()) {
-      throw new IllegalArgumentException("NaN or infinity (expected finite values)");
-    }
-    return values;
-  }
+  
 }

@@ -214,6 +214,11 @@ public final class EncodingWorker extends ForwardingWorker {
     encoder.idle(); // The push is in flight and the next round has begun.
   }
 
+  /** The parameters of the latest answer, for the caller to close; null unless they are kept. */
+  public @Nullable Lease lastAnswer() {
+    return received == null || received.parameters == null ? null : received.parameters.retain();
+  }
+
   /** Takes over an answer, and returns it with whole parameters; null if it is of no use. */
   private @Nullable GlobalModel receive(GlobalModel model, Effects effects) {
     Pull pull = measuring;
@@ -328,8 +333,7 @@ public final class EncodingWorker extends ForwardingWorker {
     @Override
     public void loadShared(Lease parameters) {
       if (encoder.memory().isEmpty()) {
-        driver.loadShared(parameters);
-      } else {
+        begin(parameters.retain()); } else {
         load(parameters.vector());
       }
     }
@@ -345,8 +349,12 @@ public final class EncodingWorker extends ForwardingWorker {
       Lease start = held == null ? lease() : held.retain();
       encoder.stepAhead(parameters, stepAhead, start.vector(), heldFragment);
       dropStart();
-      try (Lease round =
-          assigned == null ? start : encoder.start(start, assigned.round(), assigned.format())) {
+      begin(start);
+    }
+
+    /** Takes over the lease. */
+    private void begin(Lease start) {
+      try (Lease round = assigned == null ? start : encoder.start(start, assigned.round(), assigned.format())) {
         driver.loadShared(round);
       }
     }

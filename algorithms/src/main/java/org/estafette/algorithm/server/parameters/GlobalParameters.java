@@ -1,5 +1,6 @@
 package org.estafette.algorithm.server.parameters;
 
+import org.estafette.algorithm.train.Difference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -59,6 +60,21 @@ public final class GlobalParameters {
     if (!PackedVector.isSmall(values.byteSize(), vector.length())
         || 2 * bytes > Float.BYTES * vector.length()) {
       addPending();
+    }
+  }
+
+  /** x ← x + factor·push. If x is still being read, the sum goes into its copy in the same pass. */
+  public void add(Difference push, double factor, Effects effects) {
+    Float32Vector x = (Float32Vector) vector;
+    Lease before = lease;
+    if (before == null || before.exclusive()) {
+      push.addTo(x, x, factor);
+      return;
+    }
+    lease = effects.lease();
+    vector = lease.vector();
+    try (before) {
+      push.addTo((Float32Vector) vector, x, factor);
     }
   }
 

@@ -25,13 +25,16 @@ final class SimulatedLinesSection {
           false,
           "The first worker is on the coordinator's machine, and reaches others over its line.");
 
+  private static final Option<Boolean> GUESTS =
+      Option.flag("simulation.lines.guests", false, "The other machines are guests, whose messages to each other pass through the coordinator.");
+
   static final Keys KEYS =
       new Keys()
           .section(
               "simulation.lines",
               "One line for each machine, which all its transfers share. It replaces"
                   + " simulation.bandwidth.")
-          .add(UPLOAD, DOWNLOAD, COORDINATOR_UPLOAD, COORDINATOR_DOWNLOAD, FIRST_BESIDE);
+          .add(UPLOAD, DOWNLOAD, COORDINATOR_UPLOAD, COORDINATOR_DOWNLOAD, FIRST_BESIDE, GUESTS);
 
   private SimulatedLinesSection() {}
 
@@ -51,7 +54,7 @@ final class SimulatedLinesSection {
     Line coordinator = line(v.get(COORDINATOR_UPLOAD), v.get(COORDINATOR_DOWNLOAD));
     if (usual.equals(Line.UNLIMITED)
         && coordinator.equals(Line.UNLIMITED)
-        && !v.get(FIRST_BESIDE)
+        && !v.get(FIRST_BESIDE) && !v.get(GUESTS)
         && nodes.stream().allMatch(node -> node.upload() == null && node.download() == null)) {
       return null;
     }
@@ -59,7 +62,7 @@ final class SimulatedLinesSection {
     for (SimulationSection.Node node : nodes) {
       all.add(line(or(node.upload(), upload), or(node.download(), download)));
     }
-    return new Lines(coordinator, all, v.get(FIRST_BESIDE));
+    return new Lines(coordinator, all, v.get(FIRST_BESIDE), v.get(GUESTS));
   }
 
   private static double or(@Nullable Double given, double usual) {

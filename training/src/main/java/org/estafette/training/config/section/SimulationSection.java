@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * {@code estafette.simulation}; times are in seconds.
  *
  * @param lines null if each pair has a link of its own
+ * @param parameters that the model stands for; 0 if it stands for itself, and costs no processor time
  */
 public record SimulationSection(
     double latency,
@@ -24,7 +25,7 @@ public record SimulationSection(
     List<SimulationPlan.Death> deaths,
     List<Node> nodes,
     SimulatedStagesSection stages,
-    SimulationPlan.@Nullable Lines lines) {
+    SimulationPlan.@Nullable Lines lines, long parameters) {
   /**
    * A machine with one worker that joins the run. Tuning does not know of it.
    *
@@ -48,6 +49,10 @@ public record SimulationSection(
           "simulation.bandwidth", 0, Range.atLeast(0), "Bytes per second; 0 for infinite.");
   private static final Option<Double> SERVER_SECONDS =
       seconds("simulation.server-seconds", "Time the server takes per update.");
+  private static final Option<Double> PARAMETERS =
+      Option.number("simulation.parameters", 0, Range.within(0, 1e13),
+          "Parameters of the model that this one stands for, such as 135e6. Tensors then count as that large, and exchanges cost the processor time that `dev/bench full-size` has measured. 0: the model's own size, at no cost.");
+
   private static final Option<Double> JITTER =
       Option.number(
           "simulation.jitter",
@@ -80,7 +85,7 @@ public record SimulationSection(
   public static final Keys KEYS =
       new Keys()
           .section("simulation", "In virtual time.")
-          .add(LATENCY, BANDWIDTH, SERVER_SECONDS, JITTER, FIXED_SHARE, DEATHS, NODES)
+          .add(LATENCY, BANDWIDTH, SERVER_SECONDS, PARAMETERS, JITTER, FIXED_SHARE, DEATHS, NODES)
           .include(SimulatedLinesSection.KEYS)
           .include(RegionsSection.SIMULATED_KEYS)
           .include(SimulatedStagesSection.KEYS);
@@ -114,8 +119,7 @@ public record SimulationSection(
         v.get(FIXED_SHARE),
         deaths,
         nodes,
-        SimulatedStagesSection.read(v, workers, v.get(BANDWIDTH), v.get(LATENCY)),
-        lines);
+        SimulatedStagesSection.read(v, workers, v.get(BANDWIDTH), v.get(LATENCY)), lines, Math.round(v.get(PARAMETERS)));
   }
 
   /** Whether any link or line has a limit. */

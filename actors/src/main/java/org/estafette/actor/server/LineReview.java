@@ -1,0 +1,55 @@
+package org.estafette.actor.server;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.estafette.algorithm.scheduler.ExchangeTimes;
+import org.estafette.channel.ReceiveWindow;
+import java.util.Objects;
+import org.estafette.algorithm.PeerId;
+import org.estafette.actor.control.RegisteredWorker;
+import org.estafette.training.monitor.LineAdvice;
+import org.estafette.training.monitor.Line;
+/**
+ * Brings together what the scheduler and the pings have measured: tells the scheduler what lines and
+ * processors take, and the user what holds the run back. Used by the actor's thread.
+ */
+final class LineReview {
+  private final ModelSource model;
+  private final LinkMonitor links;
+  private final WorkerRegistry workers;
+  private final LineAdvice advice;
+  private final int window = ReceiveWindow.limited();
+
+  LineReview(ModelSource model, LinkMonitor links, WorkerRegistry workers, LineAdvice advice) {
+    this.model = model;
+    this.links = links;
+    this.workers = workers;
+    this.advice = advice;
+  }
+
+  void review(double now, ExchangeTimes times) {
+    List<PeerId> slow = LineAdvice.slowWorkers(times);
+    links.pingAll(model::whyUnused, model::roundToEnd, slow);
+    workers.all().forEach(worker -> model.computes(worker.id(), end(worker.id()).computing()));
+    for (PeerId worker : slow) {
+      Line line = links.line(worker);
+      if (line != null) {
+        model.probed(worker, line.bytesPerSecond());
+      }
+    }
+    advice.review(now, () -> times, this::line);
+  }
+
+  private Line.End end(PeerId worker) {
+    return Objects.requireNonNullElse(links.end(worker), Line.End.FREE);
+  }
+
+  private @Nullable Line line(PeerId id) {
+    Line line = links.line(id);
+    RegisteredWorker worker = workers.find(id);
+    // A guest's tensors travel over TCP, whose buffers grow by themselves.
+    return line == null || worker == null
+        ? null
+        : line.between(end(id), new Line.End(model.computing(id), worker.guest() ? 0 : window));
+  }
+}

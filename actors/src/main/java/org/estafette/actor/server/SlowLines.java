@@ -1,0 +1,57 @@
+package org.estafette.actor.server;
+
+import org.estafette.training.exchange.PortPlan;
+import org.estafette.training.config.RunConfig;
+import org.estafette.actor.control.RegisteredWorker;
+import org.estafette.memory.FlatVector;
+import org.jspecify.annotations.Nullable;
+/** Keeps the whole models of validations off slow lines. Used by the actor's thread. */
+final class SlowLines {
+  private final RunConfig config;
+  private final ModelSource model;
+  private final LinkMonitor links;
+  private final boolean large;
+  private @Nullable FlatVector latest;
+
+  SlowLines(RunConfig config, long parameters, ModelSource model, LinkMonitor links) {
+    this.config = config;
+    this.model = model;
+    this.links = links;
+    this.large = PortPlan.large(Float.BYTES * parameters);
+  }
+
+  /** A link to a server is measured after a few rounds, unless the run keeps the released rules. */
+  private boolean isUnmeasured(RegisteredWorker worker) {
+    return !config.withoutServer()
+        && config.server().outer().byAgreement()
+        && !model.exchangeTimes().ofWorkers().containsKey(worker.id());
+  }
+
+  boolean mayBeSlow(RegisteredWorker worker) {
+    return !worker.isBeside() && (isUnmeasured(worker) || model.exchangeTimes().isSlowForModels(worker.id()));
+  }
+
+  /** Whether a whole model might hold up the worker's first exchanges for long. */
+  boolean isTooEarly(RegisteredWorker worker) {
+    return large && !worker.isBeside() && isUnmeasured(worker);
+  }
+
+  /** Whether the worker should be asked about its own copy before it is sent a model. */
+  boolean asksForCopy(RegisteredWorker worker) {
+    return links.end(worker.id()) != null && mayBeSlow(worker) && (large || !isUnmeasured(worker));
+  }
+
+  /** A validation of the run's present parameters begins; null for its final ones, which are exact. */
+  void validating(@Nullable FlatVector parameters) {
+    latest = parameters;
+  }
+
+  /**
+   * Whether the worker's copy may stand for these parameters. It is at most a round older, and lacks
+   * what the codec still holds back.
+   */
+  @SuppressWarnings("ReferenceEquality")
+  boolean copyWillDo(RegisteredWorker worker, FlatVector parameters) {
+    return parameters == latest && asksForCopy(worker) && model.whyUnused(worker.id()).isEmpty();
+  }
+}

@@ -1,0 +1,33 @@
+package org.estafette.algorithm.server;
+
+import org.estafette.algorithm.PeerId;
+import java.util.Optional;
+/**
+ * What a driver tells a server's scheduler besides the messages, and asks of it. A user's own server
+ * has no scheduler, and nothing happens then.
+ */
+public final class ServerSchedule {
+  private ServerSchedule() {}
+
+  private static Optional<AbstractServer> inner(Server server) {
+    return ForwardingServer.innermost(server) instanceof AbstractServer inner ? Optional.of(inner) : Optional.empty();
+  }
+
+  /** Says what the processors of a worker and of the server take for an exchange. */
+  public static void computes(Server server, PeerId worker, double seconds) {
+    inner(server).map(own -> own.workers.find(worker)).ifPresent(known -> known.link().times.computes(seconds));
+  }
+
+  /** Has a simulated server plan for the copies of a model with so many parameters. */
+  public static void standsFor(Server server, long parameters) {
+    inner(server).ifPresent(own -> own.scheduler.standsFor(parameters));
+  }
+
+  /**
+   * The last of a worker's rounds that should end after their present step, because they were
+   * planned for a lone worker and another has joined; 0 for none.
+   */
+  public static long roundToEnd(Server server, PeerId worker) {
+    return inner(server).map(own -> own.scheduler.roundToEnd(own.workers.find(worker))).orElse(0L);
+  }
+}

@@ -1,0 +1,63 @@
+package org.estafette.simulation;
+
+import org.estafette.algorithm.GlobalModel;
+import org.estafette.algorithm.NeighbourModel;
+import org.estafette.memory.Lease;
+import org.estafette.algorithm.NeighbourShare;
+import org.estafette.algorithm.PrefixLease;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.PseudoGradient;
+import org.estafette.algorithm.Message;
+/**
+ * What exchanges cost the processors of a simulated run, for a model of so many parameters. The
+ * figures are those of {@code dev/bench full-size}, in plain copies of the model.
+ *
+ * @param parameters that the simulated model stands for; 0 if exchanges cost nothing
+ */
+public record ProcessorTime(long parameters) {
+  /** Exchanges cost nothing. */
+  public static final ProcessorTime FREE = new ProcessorTime(0);
+
+  /** Seconds for copying one parameter in main memory. */
+  private static final double COPY_SECONDS = 2e-10;
+
+  /** A worker's copies for fetching and encoding a push, and again for taking in its answer. */
+  private static final double OF_WORKER = 6;
+
+  /** A server's for checking and adding a push, and again for encoding an answer. */
+  private static final double OF_SERVER = 3;
+
+  /** A peer's for handing a round's update to the exchange, and loading the next model. */
+  private static final double OF_ROUND = 10;
+
+  /** The seconds for sending or receiving this message. */
+  double of(PeerId who, Message message) {
+    return switch (message) {
+      case PseudoGradient p -> ofTensor(who, p.delta());
+      case GlobalModel m -> ofTensor(who, m.parameters());
+      case NeighbourModel m -> copies(OF_SERVER);
+      // Slices are encoded in the message itself, in at least one bit for each element.
+      case NeighbourShare s -> copies(OF_SERVER * Math.min(0.5, Float.SIZE * PrefixLease.bytes(s.values()) / (double) bytes(s.values())));
+      default -> 0;
+    };
+  }
+
+  private static long bytes(Lease tensor) {
+    return tensor.values().length() * Float.BYTES;
+  }
+
+  private double ofTensor(PeerId who, Lease tensor) {
+    // Only a fragment has less than a bit for each parameter.
+    double share = Math.min(1, (double) Float.SIZE * Link.bytes(tensor) / bytes(tensor));
+    return copies(share * (who.isServer() ? OF_SERVER : OF_WORKER));
+  }
+
+  /** The seconds for which a peer's steps stop between two rounds. */
+  double ofPeersRound() {
+    return copies(OF_ROUND);
+  }
+
+  private double copies(double count) {
+    return count * COPY_SECONDS * parameters;
+  }
+}
