@@ -186,11 +186,36 @@ def between(first: Reading, last: Reading) -> Figures:
     return {
         "steps": (sum(last.steps) - sum(first.steps)) * STEP_SECONDS[0] / seconds,
         "pushes": len(pushes),
-        "usual_round": statistics.median(push["steps"] for push in pushes),
+        "mean_round": statistics.mean(push["steps"] for push in pushes),
         "megabits_up": (last.bytes_up - first.bytes_up) * 8e-6 / seconds,
         "java_seconds_of_push": [
             (after - before) / count if count else None
             for before, after, count in zip(first.java_seconds, last.java_seconds, counts)],
+    }
+
+
+def simulated(way: str, megabits: float, settings: Sequence[str]) -> Figures:
+    """The same run with a miniature that stands for the model. Its middle half counts."""
+    keys = [
+        f"simulation.parameters={MILLION_PARAMETERS}e6", "simulation.lines.first-beside=true",
+        f"simulation.lines.upload={megabits * 1e6 / 8}",
+        f"simulation.lines.download={megabits * 1e6 / 8}", "model.gpt.layers=1",
+        "model.gpt.width=64", f"workers.step-seconds={STEP_SECONDS[0]}",
+        f"workers.speeds={[STEP_SECONDS[0] / seconds for seconds in STEP_SECONDS]}",
+        *["strategy=relay"] * (way == "relay"), *settings]
+    with tempfile.TemporaryDirectory() as folder:
+        subprocess.run(
+            [ROOT / "estafette", "simulate", "--plain", "--out", f"{folder}/run", "--workers", "2",
+             "--data", ROOT / "docs/data/alice.txt", "--context", "32", "--batch", "1",
+             "--tokens", str(TOKENS // 256), *(f"--set={key}" for key in keys)],
+            check=True, stdout=subprocess.DEVNULL)
+        records = map(json.loads, Path(folder, "run/metrics.jsonl").read_text().splitlines())
+        pushes = [record for record in records if record["type"] == "push"]
+    counted = pushes[len(pushes) // 4 : -len(pushes) // 4]
+    seconds = counted[-1]["seconds"] - counted[0]["seconds"]
+    return {
+        "steps": sum(push["steps"] for push in counted[1:]) * STEP_SECONDS[0] / seconds,
+        "mean_round": statistics.mean(push["steps"] for push in counted),
     }
 
 
@@ -214,7 +239,7 @@ def line_of(name: str, figures: Figures, copy: float) -> str:
     copies = [f"{s / copy:.0f}" if s else "–" for s in figures["java_seconds_of_push"]]
     peaks = [f"{peak / 1e9:.1f}" for peak in figures["java_peak_bytes"]]
     return (
-        f"| {name} | {figures['steps']:.2f} | {figures['usual_round']:g}"
+        f"| {name} | {figures['steps']:.2f} | {figures['mean_round']:.1f}"
         f" | {figures['longest_round']} | {figures['megabits_up']:.0f} | {'; '.join(copies)}"
         f" | {'; '.join(peaks)} | {figures['first_step_seconds']:.0f} |")
 
@@ -237,7 +262,7 @@ def main() -> None:
     copy = copy_seconds()
     print(f"A copy of the model takes {copy:.3f} s. Pairs are for the coordinator and the node.\n")
     print(
-        f"| run | steps, of {MOST_STEPS:.2f} | usual round | longest round | Mbit/s up"
+        f"| run | steps, of {MOST_STEPS:.2f} | mean round | longest round | Mbit/s up"
         " | copies for a push | Java's peak, GB | seconds until both train |")
     print("|---" * 8 + "|", flush=True)
     rows = {}
@@ -251,6 +276,9 @@ def main() -> None:
             name = row if launcher == launchers[0] else f"{row}, {version_of(launcher)}"
             rows[name] = figures
             print(line_of(name, figures, copy), flush=True)
+    for way in dict.fromkeys("relay" if "relay" in row else "server" for row in options.rows):
+        rows[f"simulated {way}"] = figures = simulated(way, options.megabits, options.set)
+        print(f"| simulated {way} | {figures['steps']:.2f} | {figures['mean_round']:.1f} |")
     about = {key: getattr(options, key) for key in ("seconds", "megabits", "set")}
     result = {"machine": machine(), **about, "copy_seconds": copy, "rows": rows}
     options.out.write_text(json.dumps(result, indent=2) + "\n")

@@ -52,7 +52,8 @@ class ClientTest(unittest.TestCase):
         client.step(float("nan"))
         worker.check()
         self.assertEqual(seen[:2], [{"tokens": 7}, {"tokens": 1}])
-        self.assertEqual(seen[2], {"losses": [3, None], "finite": True, "state": {"seen": 2}})
+        report = {"losses": [3, None], "finite": True, "state": {"seen": 2}, "evaluates": False}
+        self.assertEqual(seen[2], report)
         self.assertEqual(seen[3], [2, 3, 4, 5, 4])
         self.assertEqual(a.tolist(), [[12, 13], [14, 15]])
         self.assertEqual(b.tolist(), [14])
@@ -60,6 +61,31 @@ class ClientTest(unittest.TestCase):
         with self.assertRaises(estafette.RunOver) as over:
             client.step(0)
         self.assertEqual(over.exception.code, 0)
+
+    def test_only_a_fragment_is_written_and_added(self) -> None:
+        # Every other block of two elements: a has its second and its short last, and b its first.
+        fragment = {"block": 2, "every": 2, "tensors": [[0, 7, 1], [7, 4, 0]]}
+        inside = np.array([0, 0, 1, 1, 0, 0, 1, 1, 1, 0, 0], bool)
+        seen: list[Any] = []
+
+        def exchange(worker: Worker) -> None:
+            worker.vectors[IN] = np.arange(11)
+            worker.ask("read", vector=IN)
+            worker.ask("step")
+            worker.ask("write", vector=OUT, fragment=fragment)
+            seen.append(worker.vectors[OUT][inside].tolist())
+            worker.vectors[IN] = 100
+            worker.ask("add", vector=IN, fragment=fragment)
+
+        worker = Worker(exchange)
+        a = np.zeros(7, "float32")
+        b = np.zeros((2, 2), "float32").T  # It has no flat view.
+        client = worker.join({"a": a, "b": b})
+        client.step(0)
+        worker.check()
+        self.assertEqual(seen, [[2, 3, 6, 7, 8]])
+        self.assertEqual([*a, *b.flatten()], list(np.arange(11) + 100 * inside))
+        self.assertTrue(client.should_stop)
 
     def test_a_half_precision_array_keeps_its_rounding_residual(self) -> None:
         written: list[float] = []
@@ -119,7 +145,7 @@ class ClientTest(unittest.TestCase):
             client = run.join({"w": np.zeros(1, "float32")})
             client.step(None)
             client.step()
-        self.assertEqual(run.reports, [{"losses": [None], "finite": True}] * 2)
+        self.assertEqual(run.reports, [{"losses": [None], "finite": True, "evaluates": False}] * 2)
 
     def test_nan_counts_if_it_is_in_the_parameters_or_does_not_pass(self) -> None:
         w = np.zeros(1, "float32")
@@ -281,7 +307,7 @@ class TorchTest(unittest.TestCase):
         (3 * parameters["a"][0] + 4 * parameters["b"][1]).backward()
         client.step(1)
         worker.check()
-        self.assertEqual(seen, [{"losses": [1], "rate": 0.25, "norm": 5}])
+        self.assertEqual(seen, [{"losses": [1], "rate": 0.25, "norm": 5, "evaluates": False}])
 
     def test_an_optimizer_is_reset_after_nan(self) -> None:
         parameter = torch.nn.Parameter(torch.ones(1))
@@ -310,7 +336,8 @@ class TorchTest(unittest.TestCase):
             scaler.scale(loss).backward()
             scaler.step(optimizer)
             client.step(loss)
-        self.assertEqual(run.reports, [{"losses": [None], "finite": True, "rate": 0.1}])
+        report = {"losses": [None], "finite": True, "rate": 0.1, "evaluates": False}
+        self.assertEqual(run.reports, [report])
 
     def test_a_frozen_batch_norm_stays_frozen_after_validation(self) -> None:
         def measure(worker: Worker) -> None:

@@ -1,8 +1,8 @@
 package org.estafette.algorithm;
 
-import org.estafette.memory.ReadableVector;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
+import org.estafette.memory.ReadableVector;
 
 /**
  * A leased vector of which only a prefix is sent; the receiver fills the rest with zeros, unless

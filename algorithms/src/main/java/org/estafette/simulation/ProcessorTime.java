@@ -1,13 +1,14 @@
 package org.estafette.simulation;
 
 import org.estafette.algorithm.GlobalModel;
-import org.estafette.algorithm.NeighbourModel;
-import org.estafette.memory.Lease;
-import org.estafette.algorithm.NeighbourShare;
-import org.estafette.algorithm.PrefixLease;
-import org.estafette.algorithm.PeerId;
-import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Message;
+import org.estafette.algorithm.NeighbourModel;
+import org.estafette.algorithm.NeighbourShare;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.PrefixLease;
+import org.estafette.algorithm.PseudoGradient;
+import org.estafette.memory.Lease;
+
 /**
  * What exchanges cost the processors of a simulated run, for a model of so many parameters. The
  * figures are those of {@code dev/bench full-size}, in plain copies of the model.
@@ -37,7 +38,12 @@ public record ProcessorTime(long parameters) {
       case GlobalModel m -> ofTensor(who, m.parameters());
       case NeighbourModel m -> copies(OF_SERVER);
       // Slices are encoded in the message itself, in at least one bit for each element.
-      case NeighbourShare s -> copies(OF_SERVER * Math.min(0.5, Float.SIZE * PrefixLease.bytes(s.values()) / (double) bytes(s.values())));
+      case NeighbourShare s ->
+          copies(
+              OF_SERVER
+                  * Math.min(
+                      0.5,
+                      Float.SIZE * PrefixLease.bytes(s.values()) / (double) bytes(s.values())));
       default -> 0;
     };
   }

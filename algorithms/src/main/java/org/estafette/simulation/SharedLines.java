@@ -18,8 +18,9 @@ import org.estafette.algorithm.PeerId;
  * <p>A message needs the latency to arrive after its turn on the line. As in a real run, a tensor
  * is lost if sixteen messages already wait for the same receiver. A death ends the machine's
  * transfers, and a message that a fault loses loads no line. A worker beside the coordinator
- * reaches it at once. What one guest sends another passes through the coordinator, which forwards it once it has all of it. A worker's codec is told the speed that its line has when all workers use the
- * coordinator's line at once.
+ * reaches it at once. What one guest sends another passes through the coordinator, which forwards
+ * it once it has all of it. A worker's codec is told the speed that its line has when all workers
+ * use the coordinator's line at once.
  *
  * <p>With gossip and relay, a newcomer waits for the others' model. The workers' models, or one of
  * them in an all-reduce, also travel to the coordinator for each validation and checkpoint, unless
@@ -39,7 +40,8 @@ final class SharedLines {
    */
   record Transfer(long bytes, Runnable ended, Consumer<String> broken) {}
 
-  /** Two participants, and the machines between which their bytes are travelling. */ private record Pair(PeerId from, PeerId to, int sender, int receiver) {}
+  /** Two participants, and the machines between which their bytes are travelling. */
+  private record Pair(PeerId from, PeerId to, int sender, int receiver) {}
 
   /** One direction of a line. All but its capacity is worked out anew by {@link #share}. */
   private static final class Direction {
@@ -84,7 +86,8 @@ final class SharedLines {
     }
   }
 
-  private final boolean firstBeside; private final boolean guests;
+  private final boolean firstBeside;
+  private final boolean guests;
 
   /** The upload and the download of the coordinator, and then those of each slot. */
   private final List<Direction> directions = new ArrayList<>();
@@ -97,7 +100,8 @@ final class SharedLines {
   private double nextEnd = Double.POSITIVE_INFINITY;
 
   SharedLines(SimulationPlan.Lines plan) {
-    this.firstBeside = plan.firstBeside(); this.guests = plan.guests();
+    this.firstBeside = plan.firstBeside();
+    this.guests = plan.guests();
     add(plan.coordinator());
     plan.workers().forEach(this::add);
   }
@@ -114,8 +118,12 @@ final class SharedLines {
   /** Puts a transfer behind the pair's earlier ones. It ends at once if nothing holds it up. */
   void begin(double now, PeerId from, PeerId to, Transfer transfer) {
     if (isForwarded(from, to)) {
-      Runnable forward = () -> begin(Math.max(now, countedAt), new Pair(from, to, 0, machine(to)), transfer);
-      begin(now, new Pair(from, to, machine(from), 0), new Transfer(transfer.bytes(), forward, transfer.broken()));
+      Runnable forward =
+          () -> begin(Math.max(now, countedAt), new Pair(from, to, 0, machine(to)), transfer);
+      begin(
+          now,
+          new Pair(from, to, machine(from), 0),
+          new Transfer(transfer.bytes(), forward, transfer.broken()));
     } else {
       begin(now, new Pair(from, to, machine(from), machine(to)), transfer);
     }
@@ -147,7 +155,8 @@ final class SharedLines {
 
   /** The transfers from one to the other that have not ended. */
   int waiting(PeerId from, PeerId to) {
-    Stream stream = streams.get(new Pair(from, to, machine(from), isForwarded(from, to) ? 0 : machine(to)));
+    Stream stream =
+        streams.get(new Pair(from, to, machine(from), isForwarded(from, to) ? 0 : machine(to)));
     return stream == null ? 0 : stream.transfers.size();
   }
 

@@ -1,8 +1,5 @@
 package org.estafette.simulation;
 
-import org.estafette.algorithm.peer.Peer;
-import org.estafette.algorithm.NeighbourShare;
-import org.estafette.algorithm.GlobalModel;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,13 +7,16 @@ import java.util.Objects;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Ending;
+import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.Message;
+import org.estafette.algorithm.NeighbourShare;
 import org.estafette.algorithm.Participant;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.mailbox.UpdateQueue;
+import org.estafette.algorithm.peer.Peer;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
@@ -91,7 +91,8 @@ final class SimulatedNode<P extends Participant> implements Effects {
     frozenUntil = 0;
     busyUntil = 0;
     overlapped = null;
-    freeAt = 0; worksUntil = 0;
+    freeAt = 0;
+    worksUntil = 0;
     unload();
     if (mailbox != null) {
       mailbox.clear();
@@ -119,10 +120,16 @@ final class SimulatedNode<P extends Participant> implements Effects {
     }
     // The workers of a common round get the same bytes, which a server encodes once.
     Header h = message.header();
-    Answered answer = message instanceof GlobalModel m ? new Answered(h.version(), Link.bytes(m.parameters())) : null;
+    Answered answer =
+        message instanceof GlobalModel m
+            ? new Answered(h.version(), Link.bytes(m.parameters()))
+            : null;
     boolean again = answer != null && answer.equals(answered);
     answered = answer;
-    work(again ? 0 : simulator.plan.processors().of(id, message), message, () -> network.send(this, to, message));
+    work(
+        again ? 0 : simulator.plan.processors().of(id, message),
+        message,
+        () -> network.send(this, to, message));
   }
 
   /** Goes on with a message that has arrived, once the processor has taken it in. */
@@ -137,7 +144,8 @@ final class SimulatedNode<P extends Participant> implements Effects {
       return;
     }
     worksUntil = Math.max(worksUntil, simulator.now) + seconds;
-    ofLatest = message instanceof PseudoGradient || message instanceof NeighbourShare ? seconds : ofLatest;
+    ofLatest =
+        message instanceof PseudoGradient || message instanceof NeighbourShare ? seconds : ofLatest;
     simulator.schedule(worksUntil, id, incarnation, new ScheduledEvent.Handled(message, then));
   }
 
@@ -183,7 +191,8 @@ final class SimulatedNode<P extends Participant> implements Effects {
 
   @Override
   public void train(long round, TrainOrder order) {
-    double pause = setup().participant() instanceof Peer ? simulator.plan.processors().ofPeersRound() : 0;
+    double pause =
+        setup().participant() instanceof Peer ? simulator.plan.processors().ofPeersRound() : 0;
     double begins = Math.max(simulator.now + pause, freeAt);
     double seconds = seconds(round, order, begins);
     simulator.schedule(

@@ -1,8 +1,8 @@
 package org.estafette.simulation;
 
-import java.util.function.UnaryOperator;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.UnaryOperator;
 import org.estafette.fault.FaultPlan;
 import org.jspecify.annotations.Nullable;
 
@@ -19,14 +19,17 @@ import org.jspecify.annotations.Nullable;
  * @param faults other faults to inject
  * @param lines which a message passes before its link; null if transfers share nothing
  * @param processors what exchanges cost the machines
- */ public record SimulationPlan(
+ */
+public record SimulationPlan(
     int workers,
     Links links,
     MessageLoss losses,
     double detection,
     List<Death> deaths,
     List<Join> joins,
-    FaultPlan faults, @Nullable Lines lines, ProcessorTime processors) {
+    FaultPlan faults,
+    @Nullable Lines lines,
+    ProcessorTime processors) {
   /** What a machine can send and receive, in bytes per second. */
   public record Line(double upload, double download) {
     /** It holds nothing up. */
@@ -48,15 +51,18 @@ import org.jspecify.annotations.Nullable;
    * @param workers one for each slot
    * @param firstBeside whether slot 0 is on the coordinator's machine, and has its line instead
    * @param guests whether the workers reach each other only through the coordinator
-   */ public record Lines(Line coordinator, List<Line> workers, boolean firstBeside, boolean guests) {
+   */
+  public record Lines(Line coordinator, List<Line> workers, boolean firstBeside, boolean guests) {
     public Lines {
       workers = List.copyOf(workers);
     }
 
     /** The lines of a miniature whose tensors are so many times smaller. */
     public Lines scaledDown(double factor) {
-      UnaryOperator<Line> scaled = line -> new Line(line.upload() / factor, line.download() / factor);
-      return new Lines(scaled.apply(coordinator), workers.stream().map(scaled).toList(), firstBeside, guests);
+      UnaryOperator<Line> scaled =
+          line -> new Line(line.upload() / factor, line.download() / factor);
+      return new Lines(
+          scaled.apply(coordinator), workers.stream().map(scaled).toList(), firstBeside, guests);
     }
 
     /**
@@ -161,21 +167,25 @@ import org.jspecify.annotations.Nullable;
 
   /** A copy with these losses. */
   public SimulationPlan losing(MessageLoss value) {
-    return new SimulationPlan(workers, links, value, detection, deaths, joins, faults, lines, processors);
+    return new SimulationPlan(
+        workers, links, value, detection, deaths, joins, faults, lines, processors);
   }
 
   /** A copy with these deaths, of which the others learn after {@code seconds}. */
   public SimulationPlan dying(double seconds, List<Death> value) {
-    return new SimulationPlan(workers, links, losses, seconds, value, joins, faults, lines, processors);
+    return new SimulationPlan(
+        workers, links, losses, seconds, value, joins, faults, lines, processors);
   }
 
   /** A copy with these joins. */
   public SimulationPlan joining(List<Join> value) {
-    return new SimulationPlan(workers, links, losses, detection, deaths, value, faults, lines, processors);
+    return new SimulationPlan(
+        workers, links, losses, detection, deaths, value, faults, lines, processors);
   }
 
   /** A copy with these faults. */
   public SimulationPlan faulty(FaultPlan value) {
-    return new SimulationPlan(workers, links, losses, detection, deaths, joins, value, lines, processors);
+    return new SimulationPlan(
+        workers, links, losses, detection, deaths, joins, value, lines, processors);
   }
 }

@@ -174,7 +174,8 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
       }
       case ScheduledEvent.Membership m -> announceMembers(node);
       case ScheduledEvent.Save s -> save();
-      case ScheduledEvent.Call c -> c.call().accept(node); case ScheduledEvent.Handled h -> h.then().run();
+      case ScheduledEvent.Call c -> c.call().accept(node);
+      case ScheduledEvent.Handled h -> h.then().run();
       case ScheduledEvent.Mishap m ->
           throw new IllegalStateException("faults are handled before dispatch");
     }

@@ -25,7 +25,11 @@ final class SharedLinesTest {
     double now;
 
     Traffic(Line coordinator, List<Line> workers, boolean firstBeside) {
-      lines = new SharedLines(new SimulationPlan.Lines(coordinator, workers, firstBeside, false));
+      this(new SimulationPlan.Lines(coordinator, workers, firstBeside, false));
+    }
+
+    Traffic(SimulationPlan.Lines plan) {
+      lines = new SharedLines(plan);
     }
 
     void send(String name, int from, int to, long bytes) {
@@ -177,5 +181,18 @@ final class SharedLinesTest {
               .toArray();
     }
     return rates;
+  }
+
+  @Test
+  void whatGuestsSendEachOtherShouldPassTheCoordinatorsLineTwice() {
+    Traffic t =
+        new Traffic(
+            new SimulationPlan.Lines(
+                new Line(5, 10), Collections.nCopies(3, Line.UNLIMITED), true, true));
+    t.send("forwarded", 1, 2, 100);
+    assertThat(t.finish()).isEqualTo(Map.of("forwarded", 10.0 + 20.0));
+
+    t.send("to the worker beside it", 1, 0, 100);
+    assertThat(t.finish()).containsEntry("to the worker beside it", 30.0 + 10.0);
   }
 }

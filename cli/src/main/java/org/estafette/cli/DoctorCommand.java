@@ -1,6 +1,5 @@
 package org.estafette.cli;
 
-import org.estafette.channel.ReceiveWindow;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import org.estafette.actor.cluster.RouteRequest;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.channel.ReceiveWindow;
 import org.estafette.channel.ShmCheck;
 import org.estafette.channel.StaleDirectories;
 import org.estafette.cli.node.JoinTarget;
@@ -167,7 +167,8 @@ final class DoctorCommand implements Callable<Integer> {
     flags();
     processors();
     sharedMemory(config);
-    socketBuffer(); ports(config);
+    socketBuffer();
+    ports(config);
     if (target == null || !config.network().security().keys().isEmpty()) {
       keys(config);
     }
@@ -308,8 +309,12 @@ final class DoctorCommand implements Callable<Integer> {
       report(
           true,
           "socket buffer",
-          String.format(Locale.ROOT, "%d KiB, so a member 50 ms away can send at most %.0f Mbit/s; %s lifts that limit",
-              window >> 10, window * Byte.SIZE / 0.05 / 1e6, ReceiveWindow.REMEDY));
+          String.format(
+              Locale.ROOT,
+              "%d KiB, so a member 50 ms away can send at most %.0f Mbit/s; %s lifts that limit",
+              window >> 10,
+              window * Byte.SIZE / 0.05 / 1e6,
+              ReceiveWindow.REMEDY));
     }
   }
 

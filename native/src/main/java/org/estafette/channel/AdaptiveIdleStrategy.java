@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * it evicts. A local send ends the sleep at once. A duty cycle looks at every stream, so a channel
  * with many of them sleeps longer.
  *
- * <p>A long frame on a slow line brings a packet every 100 µs or so, which would keep the thread awake
- * for the whole transfer. It then sleeps between batches of packets instead.
+ * <p>A long frame on a slow line brings a packet every 100 µs or so, which would keep the thread
+ * awake for the whole transfer. It then sleeps between batches of packets instead.
  */
 final class AdaptiveIdleStrategy {
   private static final long YIELD_NANOS = 100_000;
@@ -40,7 +40,10 @@ final class AdaptiveIdleStrategy {
   private final boolean alwaysYield;
   private volatile @Nullable Thread sleeper;
   private long lastWork = System.nanoTime();
-  private long sleep = FIRST_SLEEP_NANOS; private long periodBegan = lastWork; private long bytesBefore; private int slowPeriods;
+  private long sleep = FIRST_SLEEP_NANOS;
+  private long periodBegan = lastWork;
+  private long bytesBefore;
+  private int slowPeriods;
 
   AdaptiveIdleStrategy(ChannelConfig.Idle idle) {
     this.alwaysYield = idle == ChannelConfig.Idle.YIELD;

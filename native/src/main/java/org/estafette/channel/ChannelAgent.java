@@ -320,7 +320,8 @@ final class ChannelAgent implements Runnable, ErrorHandler {
       work += drainQueues(client, now);
       work += send(now);
       int housekeeping = runConductors(client);
-      idle.moved(counters.ofLongFrames, now); idle.idle(work, housekeeping, streams.size() + assemblers.size(), now, hasPendingWork);
+      idle.moved(counters.ofLongFrames, now);
+      idle.idle(work, housekeeping, streams.size() + assemblers.size(), now, hasPendingWork);
     }
     return null;
   }

@@ -7,9 +7,10 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** The mutable counters behind {@link ChannelStats}. */
 final class ChannelCounters {
-  /** On a slow line, nobody waits for the microseconds of such a frame. */ private static final long LONG_FRAME = 1 << 20;
+  /** On a slow line, nobody waits for the microseconds of such a frame. */
+  private static final long LONG_FRAME = 1 << 20;
 
- final LongAdder framesSent = new LongAdder();
+  final LongAdder framesSent = new LongAdder();
   final LongAdder bytesSent = new LongAdder();
   final LongAdder framesReceived = new LongAdder();
   final LongAdder bytesReceived = new LongAdder();
@@ -19,7 +20,7 @@ final class ChannelCounters {
   final LongAdder linksOpened = new LongAdder();
   final LongAdder linksLost = new LongAdder();
   final LongAdder sessionsOpened = new LongAdder();
-  
+
   /** Bytes of long frames that have been written or read. Used by the channel's thread only. */
   long ofLongFrames;
 

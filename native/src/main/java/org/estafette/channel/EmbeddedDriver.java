@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** An Aeron media driver inside this JVM. */
 final class EmbeddedDriver implements AutoCloseable {
-  
+
   private static final int SOCKET_BUFFER = 4 << 20;
 
   private final DirectoryLock lock;
@@ -93,7 +93,8 @@ final class EmbeddedDriver implements AutoCloseable {
         // later.
         .termBufferSparseFile(false)
         .lowStorageWarningThreshold(0)
-        .initialWindowLength(Math.min(ReceiveWindow.WANTED, Math.min(config.termLength() / 2, receiveBuffer)))
+        .initialWindowLength(
+            Math.min(ReceiveWindow.WANTED, Math.min(config.termLength() / 2, receiveBuffer)))
         .congestControlSupplier((_, _, _, _, term, mtu, _, _, clock, driver, _) ->
             windows.open(mtu, Math.min(term / 2, driver.initialWindowLength()), clock.nanoTime()))
         .unicastFeedbackDelayGenerator(windows)

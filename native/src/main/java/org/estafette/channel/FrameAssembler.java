@@ -320,7 +320,8 @@ final class FrameAssembler implements ControlledFragmentHandler {
     }
     if (payloadPart > 0 && payload != null && header != null) {
       payload.copyFrom(position + metaPart - metaBytes, address, payloadPart, digest);
-      listener.progressed(header, payloadPart); counters.moved(payloadPart, payloadBytes);
+      listener.progressed(header, payloadPart);
+      counters.moved(payloadPart, payloadBytes);
     }
     position = end;
     if (last) {

@@ -112,7 +112,9 @@ final class PeerStream {
         return sent;
       }
       FragmentWriter writer = fragments == null ? begin(stream) : fragments;
-      long before = frame.position; long result = writer.next(frame); counters.moved(frame.position - before, frame.payloadBytes());
+      long before = frame.position;
+      long result = writer.next(frame);
+      counters.moved(frame.position - before, frame.payloadBytes());
       if (result < 0) {
         handle(result, stream);
         return sent;

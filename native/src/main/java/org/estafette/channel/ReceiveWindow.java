@@ -1,11 +1,14 @@
 package org.estafette.channel;
 
 import org.estafette.platform.Platform;
-/** The bytes that may be on their way to a machine over UDP. They limit a distant sender's speed. */
+
+/**
+ * The bytes that may be on their way to a machine over UDP. They limit a distant sender's speed.
+ */
 public final class ReceiveWindow {
   /** What lifts the kernel's limit. */
   public static final String REMEDY =
-       "`sysctl net.core.rmem_max=4194304 net.core.wmem_max=4194304`";
+      "`sysctl net.core.rmem_max=4194304 net.core.wmem_max=4194304`";
 
   /** The window that the channel asks for. */
   static final int WANTED = 2 << 20;

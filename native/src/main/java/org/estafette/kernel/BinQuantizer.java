@@ -252,6 +252,15 @@ public final class BinQuantizer implements Quantizer {
   }
 
   @Override
+  public void addBlock(long from, int n, float factor, long x, long scratch) {
+    if (vectorized && n == BLOCK && bits == 1) {
+      BinQuantizerVector.add(from, factor, x);
+    } else {
+      Quantizer.super.addBlock(from, n, factor, x, scratch);
+    }
+  }
+
+  @Override
   public float value(long from, int n, int i) {
     long upper = from + (Float.BYTES << bits);
     int part = ALL.get(ValueLayout.JAVA_BYTE, upper + i / 8) >> (i & 7) & 1;

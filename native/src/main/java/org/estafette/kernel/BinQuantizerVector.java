@@ -118,4 +118,15 @@ final class BinQuantizerVector {
       store(v, x + 4L * i);
     }
   }
+
+  /** For one bit, which is what a crowd on slow lines sends. */
+  static void add(long block, float factor, long x) {
+    FloatVector low = FloatVector.broadcast(FLOATS, BinQuantizer.level(block, 0));
+    FloatVector high = FloatVector.broadcast(FLOATS, BinQuantizer.level(block, 1));
+    FloatVector times = FloatVector.broadcast(FLOATS, factor);
+    for (int i = 0; i < BLOCK; i += WIDTH) {
+      FloatVector v = low.blend(high, lanes(block + 2 * Float.BYTES, i));
+      store(v.fma(times, load(x + 4L * i)), x + 4L * i);
+    }
+  }
 }

@@ -28,6 +28,12 @@ public sealed interface Quantizer permits BinQuantizer, BlockQuantizer {
   /** Writes the values of an encoded block to x. */
   void decodeBlock(long from, int elements, long x);
 
+  /** x ← x + factor·values of an encoded block, rounded as {@link OuterKernels#axpy} rounds it. */
+  default void addBlock(long from, int elements, float factor, long x, long scratch) {
+    decodeBlock(from, elements, scratch);
+    OuterKernels.best().axpy(x, scratch, elements, factor);
+  }
+
   /** One value of an encoded block. */
   float value(long from, int elements, int position);
 

@@ -132,15 +132,17 @@ public final class Blocks {
   /** Computes them in order, in one pass over these blocks. */
   public void sums(List<Sum> sums) {
     long[][] addresses =
-        sums.stream().map(s -> new long[] {address(s.into()), address(s.a()), address(s.b())}).toArray(long[][]::new);
-    each(
-        (_, _, at, n, _) -> {
-          for (int j = 0; j < addresses.length; j++) {
-            long[] of = addresses[j];
-            OuterKernels.best().addScaled(of[0] + at, of[1] + at, of[2] + at, n, (float) sums.get(j).factor());
-          }
-          return 0;
-        });
+        sums.stream()
+            .map(s -> new long[] {address(s.into()), address(s.a()), address(s.b())})
+            .toArray(long[][]::new);
+    each((_, _, at, n, _) -> {
+      for (int j = 0; j < addresses.length; j++) {
+        long[] of = addresses[j];
+        OuterKernels.best()
+            .addScaled(of[0] + at, of[1] + at, of[2] + at, n, (float) sums.get(j).factor());
+      }
+      return 0;
+    });
     Reference.reachabilityFence(sums);
   }
 
@@ -148,25 +150,24 @@ public final class Blocks {
   public double squaredDistance(Float32Vector a, Float32Vector b) {
     long[] sides = {address(a), address(b)};
     double sum =
-        each(
-            (_, _, at, n, scratch) -> {
-              OuterKernels.best().difference(scratch, sides[0] + at, sides[1] + at, n);
-              return OuterKernels.best().dot(scratch, scratch, n);
-            });
+        each((_, _, at, n, scratch) -> {
+          OuterKernels.best().difference(scratch, sides[0] + at, sides[1] + at, n);
+          return OuterKernels.best().dot(scratch, scratch, n);
+        });
     Reference.reachabilityFence(a);
     Reference.reachabilityFence(b);
     return sum;
   }
 
   /** into ← x + factor·(a − b) in these blocks. {@code into} may be one of the others. */
-  public void addDifference(Float32Vector into, Float32Vector x, double factor, Float32Vector a, Float32Vector b) {
+  public void addDifference(
+      Float32Vector into, Float32Vector x, double factor, Float32Vector a, Float32Vector b) {
     long[] of = {address(into), address(x), address(a), address(b)};
-    each(
-        (_, _, at, n, scratch) -> {
-          OuterKernels.best().difference(scratch, of[2] + at, of[3] + at, n);
-          OuterKernels.best().addScaled(of[0] + at, of[1] + at, scratch, n, (float) factor);
-          return 0;
-        });
+    each((_, _, at, n, scratch) -> {
+      OuterKernels.best().difference(scratch, of[2] + at, of[3] + at, n);
+      OuterKernels.best().addScaled(of[0] + at, of[1] + at, scratch, n, (float) factor);
+      return 0;
+    });
     Reference.reachabilityFence(List.of(into, x, a, b));
   }
 

@@ -200,8 +200,8 @@ public final class PackedVector implements ReadableVector {
     long to = terms[0].blocks.address(x);
     terms[0].blocks.each((span, index, at, n, scratch) -> {
       for (int j = 0; j < terms.length; j++) {
-        terms[j].quantizer.decodeBlock(terms[j].block(span, index), n, scratch);
-        KERNELS.axpy(to + at, scratch, n, (float) factors[first + j]);
+        terms[j].quantizer.addBlock(
+            terms[j].block(span, index), n, (float) factors[first + j], to + at, scratch);
       }
       return 0;
     });

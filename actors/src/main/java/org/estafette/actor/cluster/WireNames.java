@@ -75,7 +75,8 @@ final class WireNames {
           // To a worker.
           entry("estafette.RunNamed", WorkerMessage.RunNamed.class),
           entry("estafette.Replaced", WorkerMessage.Replaced.class),
-          entry("estafette.Ping", WorkerMessage.Ping.class), entry("estafette.EvaluateCopy", WorkerMessage.EvaluateCopy.class),
+          entry("estafette.Ping", WorkerMessage.Ping.class),
+          entry("estafette.EvaluateCopy", WorkerMessage.EvaluateCopy.class),
           entry("estafette.ModelPromised", WorkerMessage.ModelPromised.class),
           entry("estafette.PrepareScorer", WorkerMessage.PrepareScorer.class),
           entry("estafette.MeasureHeldOut", WorkerMessage.MeasureHeldOut.class),

@@ -43,7 +43,6 @@ public record RegisteredWorker(
     return endpoint.guest() != 0;
   }
 
-
   /** Whether it shares the coordinator's machine, so that no line lies between them. */
   public boolean isBeside() {
     return !guest() && endpoint.onThisMachine();

@@ -19,13 +19,13 @@ import org.estafette.algorithm.peer.RoundReceipt;
 import org.estafette.channel.Endpoint;
 import org.estafette.device.DeviceUse;
 import org.estafette.fault.FaultEvent;
+import org.estafette.training.monitor.Line;
 import org.estafette.training.monitor.RunControl;
 import org.estafette.training.monitor.Validation;
 import org.estafette.training.process.ScriptLoop;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.PlainText;
 import org.estafette.training.reward.SampledGroup;
-import org.estafette.training.monitor.Line;
 import org.jspecify.annotations.Nullable;
 
 /** Messages to the run's actor. */
@@ -101,14 +101,18 @@ public sealed interface ServerMessage {
    * @param ping the stamp of the {@link WorkerMessage.Ping} that this answers; null for none
    * @param codec of the last tensor that it sent; null before the first
    * @param padding that of the ping; null for none, and from releases that drop it
-   * @param end what its machine adds to an exchange; null from a region, and from releases that cannot validate their own copy of the model either
- */ record LinkReport(
+   * @param end what its machine adds to an exchange; null from a region, and from releases that
+   *     cannot validate their own copy of the model either
+   */
+  record LinkReport(
       int slot,
       int incarnation,
       @Nullable Long ping,
       long sentBytes,
       long receivedBytes,
-      @Nullable String codec, @Nullable String padding, Line.@Nullable End end)
+      @Nullable String codec,
+      @Nullable String padding,
+      Line.@Nullable End end)
       implements ServerMessage, ControlMessage {
     /** A petabyte: far from what a sum of many could overflow with. */
     private static final long MAX_BYTES = 1L << 50;
@@ -116,7 +120,12 @@ public sealed interface ServerMessage {
     public LinkReport {
       sentBytes = Math.clamp(sentBytes, 0, MAX_BYTES);
       receivedBytes = Math.clamp(receivedBytes, 0, MAX_BYTES);
-      codec = codec == null ? null : PlainText.line(codec, PlainText.NAME); end = end == null || (end.computing() >= 0 && Double.isFinite(end.computing()) && end.window() >= 0) ? end : Line.End.FREE;
+      codec = codec == null ? null : PlainText.line(codec, PlainText.NAME);
+      end =
+          end == null
+                  || (end.computing() >= 0 && Double.isFinite(end.computing()) && end.window() >= 0)
+              ? end
+              : Line.End.FREE;
     }
   }
 

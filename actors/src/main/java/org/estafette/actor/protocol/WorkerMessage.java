@@ -292,8 +292,8 @@ public sealed interface WorkerMessage {
       implements WorkerMessage, ControlMessage {}
 
   /**
-   * Asks a script to evaluate the worker's own copy of the run's model, which spares a slow line. The
-   * answer is a {@link ServerMessage.Evaluated}.
+   * Asks a script to evaluate the worker's own copy of the run's model, which spares a slow line.
+   * The answer is a {@link ServerMessage.Evaluated}.
    */
   record EvaluateCopy(long id) implements WorkerMessage, ControlMessage {
     /** The failure in the answer of a worker that has none. */
@@ -378,8 +378,11 @@ public sealed interface WorkerMessage {
    *
    * @param digest of the parameters, by which the node tells them from those of a late frame
    * @param untrained whether they are the initial ones, which the node can make
-   * @param ownCopy whether the worker's own copy of the run's model will do, which spares a slow line
-   */ record PrepareScorer(long id, String digest, boolean untrained, boolean ownCopy) implements ForScorer {}
+   * @param ownCopy whether the worker's own copy of the run's model will do, which spares a slow
+   *     line
+   */
+  record PrepareScorer(long id, String digest, boolean untrained, boolean ownCopy)
+      implements ForScorer {}
 
   /** Measures a batch of the node's copy of the held-out data. */
   record MeasureHeldOut(long id, int index) implements ForScorer {}

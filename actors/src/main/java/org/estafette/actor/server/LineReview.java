@@ -1,17 +1,18 @@
 package org.estafette.actor.server;
 
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import org.estafette.actor.control.RegisteredWorker;
+import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.channel.ReceiveWindow;
-import java.util.Objects;
-import org.estafette.algorithm.PeerId;
-import org.estafette.actor.control.RegisteredWorker;
-import org.estafette.training.monitor.LineAdvice;
 import org.estafette.training.monitor.Line;
+import org.estafette.training.monitor.LineAdvice;
+import org.jspecify.annotations.Nullable;
+
 /**
- * Brings together what the scheduler and the pings have measured: tells the scheduler what lines and
- * processors take, and the user what holds the run back. Used by the actor's thread.
+ * Brings together what the scheduler and the pings have measured: tells the scheduler what lines
+ * and processors take, and the user what holds the run back. Used by the actor's thread.
  */
 final class LineReview {
   private final ModelSource model;

@@ -1,6 +1,5 @@
 package org.estafette.actor.server;
 
-import java.util.function.ToLongFunction;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
@@ -62,7 +62,8 @@ final class LinkMonitor {
     ping(worker, "", null, 0);
   }
 
-  void left(RegisteredWorker worker) { ends.remove(worker);
+  void left(RegisteredWorker worker) {
+    ends.remove(worker);
     links.computeIfPresent(worker.id(), (id, link) -> link.worker().equals(worker) ? null : link);
   }
 
@@ -76,12 +77,20 @@ final class LinkMonitor {
    * @param roundToEnd see {@link WorkerMessage.Ping}
    * @param slow the workers whose lines are worth a probe
    */
-  void pingAll(Function<PeerId, String> whyUnused, ToLongFunction<PeerId> roundToEnd, List<PeerId> slow) { PeerId probed = probes.next(slow.stream().filter(id -> !isBeside(id)).toList(), nanos.getAsLong() / 1e9);
+  void pingAll(
+      Function<PeerId, String> whyUnused, ToLongFunction<PeerId> roundToEnd, List<PeerId> slow) {
+    PeerId probed =
+        probes.next(slow.stream().filter(id -> !isBeside(id)).toList(), nanos.getAsLong() / 1e9);
     links.forEach((id, link) ->
-        ping(link.worker(), whyUnused.apply(id), id.equals(probed) ? probes.padding() : null, roundToEnd.applyAsLong(id)));
+        ping(
+            link.worker(),
+            whyUnused.apply(id),
+            id.equals(probed) ? probes.padding() : null,
+            roundToEnd.applyAsLong(id)));
   }
 
-  private void ping(RegisteredWorker worker, String whyUnused, @Nullable String padding, long roundToEnd) {
+  private void ping(
+      RegisteredWorker worker, String whyUnused, @Nullable String padding, long roundToEnd) {
     worker
         .actor()
         .tell(
@@ -110,7 +119,10 @@ final class LinkMonitor {
     if (link == null || link.worker().incarnation() != m.incarnation()) {
       return;
     }
-    if (m.end() != null) { ends.put(link.worker(), m.end()); } Deque<Double> roundTrips = link.roundTrips();
+    if (m.end() != null) {
+      ends.put(link.worker(), m.end());
+    }
+    Deque<Double> roundTrips = link.roundTrips();
     Long ping = m.ping();
     if (ping != null && m.padding() != null) {
       double plain = roundTrips.isEmpty() ? 0 : Collections.min(roundTrips);

@@ -179,7 +179,10 @@ final class MeanModel implements ModelSource {
     coordinator.probed(worker, bytesPerSecond);
   }
 
- @Override public void computes(PeerId worker, double seconds) { coordinator.computes(worker, seconds); }
+  @Override
+  public void computes(PeerId worker, double seconds) {
+    coordinator.computes(worker, seconds);
+  }
 
   @Override
   public void left(RegisteredWorker worker) {

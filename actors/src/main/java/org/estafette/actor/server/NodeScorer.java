@@ -221,7 +221,8 @@ final class NodeScorer implements Scorer {
     boolean toMake = isUntrained();
     Float32Vector model = Objects.requireNonNull(parameters, "nothing is loaded");
     boolean ownCopy = !toMake && nodes.copyWillDo(worker, model);
-    Evaluated ready = ask(worker, id -> new WorkerMessage.PrepareScorer(id, digest, toMake, ownCopy));
+    Evaluated ready =
+        ask(worker, id -> new WorkerMessage.PrepareScorer(id, digest, toMake, ownCopy));
     hasCopy = showsCopy(ready, 0);
     if (!(toMake || ownCopy) || !scored(ready).loaded()) {
       checked(present(nodes.send(worker, model)));

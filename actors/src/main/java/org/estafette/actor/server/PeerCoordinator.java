@@ -189,7 +189,9 @@ final class PeerCoordinator {
     membership.probed(worker, bytesPerSecond);
   }
 
- void computes(PeerId worker, double seconds) { membership.computes(worker, seconds); }
+  void computes(PeerId worker, double seconds) {
+    membership.computes(worker, seconds);
+  }
 
   // Reports.
 

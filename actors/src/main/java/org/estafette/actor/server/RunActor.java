@@ -44,7 +44,6 @@ import org.estafette.training.feature.regions.HierarchicalExchange;
 import org.estafette.training.feed.StepBudget;
 import org.estafette.training.machine.ProcessUsage;
 import org.estafette.training.model.ConfiguredModel;
-import org.estafette.training.monitor.Line;
 import org.estafette.training.monitor.LineAdvice;
 import org.estafette.training.monitor.RunControl.Reply;
 import org.estafette.training.monitor.RunMonitor;
@@ -141,7 +140,8 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   private final MemberMonitor nodes;
   private final LinkMonitor links;
   private final UnusedWorkers unused;
-  private final LineReview lines; private final SlowLines slowLines;
+  private final LineReview lines;
+  private final SlowLines slowLines;
   private final ModelSource model;
   private final WorkerRequests requests;
 
@@ -223,7 +223,8 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             new LineProbes(setup.parts().model().layout().length()),
             System::nanoTime);
     this.unused = new UnusedWorkers(monitor);
-    LineAdvice advice = new LineAdvice(
+    LineAdvice advice =
+        new LineAdvice(
             setup.parts().model().layout().length(),
             !withoutServer,
             text ->
@@ -256,7 +257,8 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         new WorkerRequests(context, setup.start().run(), setup.start().generation(), port, timeout);
     this.scoring =
         setup.parts().nodesValidate()
-            ? new ScoringNodes(context.getSelf(), requests, slowLines, log, setup.servesData().getAsBoolean())
+            ? new ScoringNodes(
+                context.getSelf(), requests, slowLines, log, setup.servesData().getAsBoolean())
             : null;
     Executor self = call -> context.getSelf().tell(new ServerMessage.ScorerCall(call));
     this.answers =
@@ -334,16 +336,8 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     return parts.engine().scores()
         ? new Evaluator(Validator.of(parts, setup.checkpoints(), true, monitor.activity()::set), io)
         : new WorkerEvaluator(
-            requests,
-            workers,
-            setup.checkpoints(),
-            parts,
-            slowLines,
-            setup.log().clock(),
-            io);
+            requests, workers, setup.checkpoints(), parts, slowLines, setup.log().clock(), io);
   }
-
-  
 
   @Override
   public Receive<ServerMessage> createReceive() {

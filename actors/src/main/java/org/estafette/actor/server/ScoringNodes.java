@@ -45,7 +45,8 @@ final class ScoringNodes implements NodeScorer.Nodes {
 
   private final ActorRef<ServerMessage> self;
   private final WorkerRequests requests;
-  private final SlowLines slowLines; private final EventLog log;
+  private final SlowLines slowLines;
+  private final EventLog log;
   private final boolean servesData;
   private final Set<RegisteredWorker> able = new LinkedHashSet<>();
   private final CompletableFuture<Boolean> begun = new CompletableFuture<>();
@@ -67,7 +68,12 @@ final class ScoringNodes implements NodeScorer.Nodes {
    * @param servesData whether nodes with data of their own may see the held-out data
    */
   ScoringNodes(
-      ActorRef<ServerMessage> self, WorkerRequests requests, SlowLines slowLines, EventLog log, boolean servesData) { this.slowLines = slowLines;
+      ActorRef<ServerMessage> self,
+      WorkerRequests requests,
+      SlowLines slowLines,
+      EventLog log,
+      boolean servesData) {
+    this.slowLines = slowLines;
     this.self = self;
     this.requests = requests;
     this.log = log;
@@ -208,7 +214,8 @@ final class ScoringNodes implements NodeScorer.Nodes {
   @Override
   public boolean copyWillDo(RegisteredWorker worker, Float32Vector parameters) {
     return Boolean.TRUE.equals(
-        onActor((CompletableFuture<@Nullable Boolean> result) -> result.complete(slowLines.copyWillDo(worker, parameters))));
+        onActor((CompletableFuture<@Nullable Boolean> result) ->
+            result.complete(slowLines.copyWillDo(worker, parameters))));
   }
 
   private @Nullable Evaluated request(RegisteredWorker worker, Duration extra, LongConsumer ask) {

@@ -1,15 +1,13 @@
 package org.estafette.actor.server;
 
-import java.util.Map;
-import org.estafette.algorithm.server.ServerSchedule;
-import java.util.HashMap;
-import org.estafette.training.monitor.ComputingTime;
-import java.util.ArrayList;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.typed.Cluster;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -39,6 +37,7 @@ import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.algorithm.server.RoundCoordinator;
 import org.estafette.algorithm.server.ScriptQueue;
 import org.estafette.algorithm.server.Server;
+import org.estafette.algorithm.server.ServerSchedule;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.server.WorkerRecord;
 import org.estafette.algorithm.train.TrainOrder;
@@ -50,6 +49,7 @@ import org.estafette.memory.Pages;
 import org.estafette.training.exchange.PortPlan;
 import org.estafette.training.fault.CrashInjection;
 import org.estafette.training.feature.paths.PathExchange;
+import org.estafette.training.monitor.ComputingTime;
 import org.estafette.training.monitor.RunControl.Reply;
 import org.jspecify.annotations.Nullable;
 
@@ -63,7 +63,7 @@ final class ServerDriver implements ModelSource {
   private final long generation;
   private final Effects effects = new ServerEffects();
   private final @Nullable UpdateMessageQueue mailbox;
-  
+
   /** What the events took in which each worker was answered. */
   private final Map<PeerId, ComputingTime> computing = new HashMap<>();
 
@@ -549,7 +549,8 @@ final class ServerDriver implements ModelSource {
         update.discard();
         return;
       }
-      CrashInjection.reached(CrashInjection.ANSWERING); answered.add(to);
+      CrashInjection.reached(CrashInjection.ANSWERING);
+      answered.add(to);
       setup
           .port()
           .send(

@@ -1,10 +1,11 @@
 package org.estafette.actor.server;
 
-import org.estafette.training.exchange.PortPlan;
-import org.estafette.training.config.RunConfig;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.memory.FlatVector;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.exchange.PortPlan;
 import org.jspecify.annotations.Nullable;
+
 /** Keeps the whole models of validations off slow lines. Used by the actor's thread. */
 final class SlowLines {
   private final RunConfig config;
@@ -28,7 +29,8 @@ final class SlowLines {
   }
 
   boolean mayBeSlow(RegisteredWorker worker) {
-    return !worker.isBeside() && (isUnmeasured(worker) || model.exchangeTimes().isSlowForModels(worker.id()));
+    return !worker.isBeside()
+        && (isUnmeasured(worker) || model.exchangeTimes().isSlowForModels(worker.id()));
   }
 
   /** Whether a whole model might hold up the worker's first exchanges for long. */
@@ -41,14 +43,16 @@ final class SlowLines {
     return links.end(worker.id()) != null && mayBeSlow(worker) && (large || !isUnmeasured(worker));
   }
 
-  /** A validation of the run's present parameters begins; null for its final ones, which are exact. */
+  /**
+   * A validation of the run's present parameters begins; null for its final ones, which are exact.
+   */
   void validating(@Nullable FlatVector parameters) {
     latest = parameters;
   }
 
   /**
-   * Whether the worker's copy may stand for these parameters. It is at most a round older, and lacks
-   * what the codec still holds back.
+   * Whether the worker's copy may stand for these parameters. It is at most a round older, and
+   * lacks what the codec still holds back.
    */
   @SuppressWarnings("ReferenceEquality")
   boolean copyWillDo(RegisteredWorker worker, FlatVector parameters) {

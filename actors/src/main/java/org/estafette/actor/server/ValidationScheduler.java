@@ -28,7 +28,8 @@ final class ValidationScheduler implements AutoCloseable {
   private final RunMonitor monitor;
   private final DoubleSupplier clock;
   private final LiveConfig config;
-  private final ModelEvaluator evaluator; private final SlowLines slowLines;
+  private final ModelEvaluator evaluator;
+  private final SlowLines slowLines;
 
   /** Null if the workers validate. */
   private final @Nullable Validator validator;
@@ -52,7 +53,9 @@ final class ValidationScheduler implements AutoCloseable {
       RunMonitor monitor,
       DoubleSupplier clock,
       LiveConfig config,
-      ModelEvaluator evaluator, SlowLines slowLines) { this.slowLines = slowLines;
+      ModelEvaluator evaluator,
+      SlowLines slowLines) {
+    this.slowLines = slowLines;
     this.context = context;
     this.model = model;
     this.monitor = monitor;
@@ -165,12 +168,14 @@ final class ValidationScheduler implements AutoCloseable {
     }
     Lease parameters =
         model.hold(Objects.requireNonNull(state.vectors().get(ServerState.PARAMETERS)));
-    slowLines.validating(last ? null : parameters.vector()); return evaluator.validate(parameters, state.version(), state.tokens(), config.now(), last);
+    slowLines.validating(last ? null : parameters.vector());
+    return evaluator.validate(parameters, state.version(), state.tokens(), config.now(), last);
   }
 
   void done(ServerMessage.Validated m) {
     inProgress = !m.over();
-    if (m.over()) { slowLines.validating(null);
+    if (m.over()) {
+      slowLines.validating(null);
       monitor.forecast().validated(clock.getAsDouble());
     }
     Validation result = m.result();

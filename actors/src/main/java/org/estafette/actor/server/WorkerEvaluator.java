@@ -1,6 +1,5 @@
 package org.estafette.actor.server;
 
-import org.estafette.actor.protocol.WorkerMessage;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -12,10 +11,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.DoubleSupplier;
-import java.util.function.Predicate;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.ModelPurpose;
 import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.record.Trend;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.model.Score;
@@ -33,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Evaluates a model that only the training processes can compute: sends the parameters to one
  * worker after another until one has validation data. Workers take turns, because evaluating
- * interrupts their training. Those on slow lines are asked last, and evaluate their own copy of the model if they can; otherwise they are asked rarely. Used by the actor's
- * thread.
+ * interrupts their training. Those on slow lines are asked last, and evaluate their own copy of the
+ * model if they can; otherwise they are asked rarely. Used by the actor's thread.
  */
 final class WorkerEvaluator implements ModelEvaluator {
   /** The most of a slow line's time that the models to validate may take. */
@@ -47,7 +46,8 @@ final class WorkerEvaluator implements ModelEvaluator {
   private final RunParts parts;
   private final SlowLines slowLines;
   private final DoubleSupplier clock;
-  private final Set<RegisteredWorker> withoutData = new HashSet<>(); private final Set<RegisteredWorker> withData = new HashSet<>();
+  private final Set<RegisteredWorker> withoutData = new HashSet<>();
+  private final Set<RegisteredWorker> withData = new HashSet<>();
 
   /** The last request to each worker. */
   private final Map<PeerId, Long> lastRequests = new HashMap<>();
@@ -107,7 +107,9 @@ final class WorkerEvaluator implements ModelEvaluator {
   }
 
   private void ask(Request request) {
-    pending = null; withoutData.retainAll(workers.evaluators()); withData.retainAll(workers.evaluators());
+    pending = null;
+    withoutData.retainAll(workers.evaluators());
+    withData.retainAll(workers.evaluators());
     RegisteredWorker worker =
         workers.evaluators().stream()
             .filter(w -> !withoutData.contains(w))
@@ -143,7 +145,10 @@ final class WorkerEvaluator implements ModelEvaluator {
               if (m != null && m.measured()) {
                 withData.add(worker);
               }
-              if (m != null && (m.measured() ? !willDo : m.failure().equals(WorkerMessage.EvaluateCopy.NO_COPY))) {
+              if (m != null
+                  && (m.measured()
+                      ? !willDo
+                      : m.failure().equals(WorkerMessage.EvaluateCopy.NO_COPY))) {
                 send(worker, request);
               } else {
                 answered(worker, m, request);
@@ -199,7 +204,9 @@ final class WorkerEvaluator implements ModelEvaluator {
             m -> {
               if (m != null && m.measured()) {
                 lowest.bestHas(new Score(m.loss(), m.accuracy()));
-                bestIsCurrent = true; withData.add(worker); ask(request);
+                bestIsCurrent = true;
+                withData.add(worker);
+                ask(request);
               } else {
                 answered(worker, m, request);
               }
@@ -225,7 +232,8 @@ final class WorkerEvaluator implements ModelEvaluator {
             Duration.ZERO,
             m -> {
               if (m != null && m.measured()) {
-                untrained.put(worker.id(), m.loss()); withData.add(worker);
+                untrained.put(worker.id(), m.loss());
+                withData.add(worker);
               }
               ask(request);
             });

@@ -1,6 +1,5 @@
 package org.estafette.actor.worker;
 
-import org.estafette.training.monitor.ComputingTime;
 import akka.actor.typed.javadsl.ActorContext;
 import java.util.List;
 import org.estafette.actor.control.PausableTimers;
@@ -13,6 +12,7 @@ import org.estafette.algorithm.Update;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
+import org.estafette.training.monitor.ComputingTime;
 import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +58,9 @@ final class LocalEffects implements Effects, AutoCloseable {
   }
 
   /** What this worker's side takes for an exchange. */
-  ComputingTime computing() { return thread.computing(); }
+  ComputingTime computing() {
+    return thread.computing();
+  }
 
   /** Whether the training thread has steps to take. */
   boolean training() {

@@ -1,6 +1,5 @@
 package org.estafette.actor.worker;
 
-import org.estafette.training.monitor.ComputingTime;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Adapter;
@@ -42,6 +41,7 @@ import org.estafette.channel.Endpoint;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
 import org.estafette.training.method.ConfiguredPeers;
+import org.estafette.training.monitor.ComputingTime;
 import org.estafette.training.transport.UpdateSink;
 import org.estafette.training.wire.Payloads;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +61,8 @@ final class PeerExchange implements WorkerExchange {
   private final ServerRegistration server;
   private final WorkerSlot slot;
   private final WorkerFaults faults;
-  private final DoubleSupplier clock; private final ComputingTime computing;
+  private final DoubleSupplier clock;
+  private final ComputingTime computing;
   private final Effects effects;
   private final UpdateSink sink;
   private final @Nullable UpdateMessageQueue mailbox;
@@ -90,7 +91,8 @@ final class PeerExchange implements WorkerExchange {
     this.server = server;
     this.slot = slot;
     this.faults = faults;
-    this.clock = clock; this.computing = local.computing();
+    this.clock = clock;
+    this.computing = local.computing();
     this.effects = new ToNeighbours(local);
     ActorRef<WorkerMessage> me = context.getSelf();
     this.sink =
@@ -331,7 +333,9 @@ final class PeerExchange implements WorkerExchange {
       faults.corrupt(trained.delta());
     }
     if (peer != null) {
-      long began = System.nanoTime(); peer.on(event, effects); computing.add(System.nanoTime() - began);
+      long began = System.nanoTime();
+      peer.on(event, effects);
+      computing.add(System.nanoTime() - began);
     } else if (event instanceof Event.Received r && r.message() instanceof Update u) {
       keepOrDiscard(u);
     }
@@ -485,9 +489,15 @@ final class PeerExchange implements WorkerExchange {
   private final class ToNeighbours extends ForwardingEffects {
     private final Effects local;
 
-ToNeighbours(Effects local) { super(local); this.local = local; }
+    ToNeighbours(Effects local) {
+      super(local);
+      this.local = local;
+    }
 
-@Override public void loadShared(Lease parameters) { local.loadShared(parameters); }
+    @Override
+    public void loadShared(Lease parameters) {
+      local.loadShared(parameters);
+    }
 
     @Override
     public void send(PeerId to, Message message) {

@@ -1,7 +1,5 @@
 package org.estafette.actor.worker;
 
-import org.estafette.channel.ReceiveWindow;
-import org.estafette.training.monitor.Line;
 import java.util.Map;
 import java.util.TreeMap;
 import org.estafette.actor.protocol.ServerMessage;
@@ -9,6 +7,8 @@ import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.worker.WorkerListener.Phase;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.train.TrainedRound;
+import org.estafette.channel.ReceiveWindow;
+import org.estafette.training.monitor.Line;
 import org.estafette.training.transport.Traffic;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +22,8 @@ final class ProgressReporter implements AutoCloseable {
   private final ServerRegistration server;
   private final WorkerSlot slot;
   private final LocalEffects local;
-  private final int window; private String run;
+  private final int window;
+  private String run;
   private Phase phase = Phase.LOADING;
   private int registration;
   private boolean hadRound;
@@ -41,7 +42,8 @@ final class ProgressReporter implements AutoCloseable {
     this.listener = setup.listener();
     this.server = server;
     this.slot = slot;
-    this.local = local; this.window = setup.port().isGuest() ? 0 : ReceiveWindow.limited();
+    this.local = local;
+    this.window = setup.port().isGuest() ? 0 : ReceiveWindow.limited();
     this.run = Long.toHexString(setup.run());
     listener.phase(setup.key(), phase);
   }
@@ -151,7 +153,8 @@ final class ProgressReporter implements AutoCloseable {
               count.sent(),
               count.received(),
               count.codec(),
-              ping == null ? null : ping.padding(), new Line.End(local.computing().seconds(), window)));
+              ping == null ? null : ping.padding(),
+              new Line.End(local.computing().seconds(), window)));
     }
   }
 

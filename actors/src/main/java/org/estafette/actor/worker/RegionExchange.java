@@ -135,7 +135,8 @@ final class RegionExchange implements AutoCloseable {
                 count.sent(),
                 count.received(),
                 count.codec(),
-                null, null));
+                null,
+                null));
       }
       case WorkerMessage.NotSent m ->
           log.warn(

@@ -215,9 +215,11 @@ final class ScoringThread extends Thread {
         load(Lease.unpooled(own));
       }
     }
-    return prepared(); }
+    return prepared();
+  }
 
- private Result prepared() { return new Result(null, new Scored(loaded != null, checksum(0), 0, null));
+  private Result prepared() {
+    return new Result(null, new Scored(loaded != null, checksum(0), 0, null));
   }
 
   private Result load(Lease model) {

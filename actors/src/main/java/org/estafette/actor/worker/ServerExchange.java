@@ -1,6 +1,5 @@
 package org.estafette.actor.worker;
 
-import org.estafette.algorithm.server.encoding.EncodingWorker;
 import akka.actor.typed.javadsl.ActorContext;
 import java.util.List;
 import java.util.TreeSet;
@@ -27,6 +26,7 @@ import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.server.InitialParameters;
 import org.estafette.algorithm.server.LocalSgdWorker;
 import org.estafette.algorithm.server.ServerWorker;
+import org.estafette.algorithm.server.encoding.EncodingWorker;
 import org.estafette.algorithm.server.region.RegionWorker;
 import org.estafette.channel.Endpoint;
 import org.estafette.memory.Lease;
@@ -240,7 +240,9 @@ final class ServerExchange implements WorkerExchange {
       }
     }
     if (participant != null) {
-      long began = System.nanoTime(); participant.on(event, effects); local.computing().add(System.nanoTime() - began);
+      long began = System.nanoTime();
+      participant.on(event, effects);
+      local.computing().add(System.nanoTime() - began);
     } else if (event instanceof Event.Received r && r.message() instanceof Update u) {
       u.discard();
     }

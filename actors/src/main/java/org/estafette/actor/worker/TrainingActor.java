@@ -1,6 +1,5 @@
 package org.estafette.actor.worker;
 
-import org.estafette.memory.Lease;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.AbstractBehavior;
@@ -28,6 +27,7 @@ import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.stage.ChainLostException;
 import org.estafette.algorithm.train.TrainedRound;
+import org.estafette.memory.Lease;
 import org.estafette.training.exchange.DecentralizedExchange;
 import org.estafette.training.machine.ProcessUsage;
 import org.estafette.training.process.ProcessFailure;
@@ -249,12 +249,14 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
       // Without its place, a script could not tell its loops. The registration is repeated.
       case WorkerMessage.Registered m when queued && !loops.hasPlaced(m.incarnation()) -> {}
       case WorkerMessage.PeerRegistered m when queued && !loops.hasPlaced(m.incarnation()) -> {}
-      case WorkerMessage.PrepareScorer m when m.ownCopy() -> slot.ask(m, exchange.modelCopy()); case WorkerMessage.ForScorer m -> slot.ask(m, null);
+      case WorkerMessage.PrepareScorer m when m.ownCopy() -> slot.ask(m, exchange.modelCopy());
+      case WorkerMessage.ForScorer m -> slot.ask(m, null);
       case WorkerMessage.UnloadScorer m -> slot.unloadScorer();
       case WorkerMessage.ScorerAnswered m -> server.tell(m.answer());
       case WorkerMessage.Graded m -> graded.accept(m.id(), m.rewards());
       case WorkerMessage.RunNamed m -> progress.runNamed(m.name());
-      case WorkerMessage.Ping m -> onPing(m); case WorkerMessage.EvaluateCopy m -> evaluateCopy(m.id());
+      case WorkerMessage.Ping m -> onPing(m);
+      case WorkerMessage.EvaluateCopy m -> evaluateCopy(m.id());
       default -> exchange.onMessage(message);
     }
     return this;
@@ -310,7 +312,8 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
         if (!current(m.registration())) {
           m.delta().close();
         } else {
-          local.roundDone(m.overlaps()); thread.computing().next();
+          local.roundDone(m.overlaps());
+          thread.computing().next();
           progress.trained(m.round(), m.result(), true);
           exchange.onEvent(
               new Event.RoundTrained(

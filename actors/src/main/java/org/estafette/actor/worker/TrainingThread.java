@@ -1,6 +1,5 @@
 package org.estafette.actor.worker;
 
-import org.estafette.training.monitor.ComputingTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -19,6 +18,7 @@ import org.estafette.algorithm.train.TrainerState;
 import org.estafette.device.Cancellation;
 import org.estafette.memory.Lease;
 import org.estafette.training.exchange.OptimizerSnapshot;
+import org.estafette.training.monitor.ComputingTime;
 import org.estafette.training.process.ExternalTrainer;
 import org.estafette.training.process.LoopContact;
 import org.jspecify.annotations.Nullable;
@@ -91,7 +91,9 @@ final class TrainingThread extends Thread {
   private final Consumer<WorkerMessage> tell;
   private final WorkerFaults faults;
   private final PauseGate gate = new PauseGate();
-  private final ComputingTime computing = new ComputingTime(); private volatile boolean ending; private volatile EndRounds toEnd = new EndRounds(0, 0);
+  private final ComputingTime computing = new ComputingTime();
+  private volatile boolean ending;
+  private volatile EndRounds toEnd = new EndRounds(0, 0);
   private volatile int registration;
   private volatile double speed = 1;
   private volatile boolean loaded;
@@ -177,7 +179,9 @@ final class TrainingThread extends Thread {
     toEnd = new EndRounds(ofRegistration, round);
   }
 
-  /** What this worker's side takes for an exchange. This thread adds the copies that it waits for. */
+  /**
+   * What this worker's side takes for an exchange. This thread adds the copies that it waits for.
+   */
   ComputingTime computing() {
     return computing;
   }
@@ -407,7 +411,9 @@ final class TrainingThread extends Thread {
       if (reportsOutOfData(t)) {
         return;
       }
-      long began = System.nanoTime(); t.loadShared(task.start()); computing.add(System.nanoTime() - began);
+      long began = System.nanoTime();
+      t.loadShared(task.start());
+      computing.add(System.nanoTime() - began);
       if (snapshot.isPresent()) {
         snapshot.get().beginRound(t, task.order());
       }
@@ -542,7 +548,10 @@ final class TrainingThread extends Thread {
     }
 
     boolean betweenSteps() {
-      if (++steps > 0) { waitAfterStep(); report(); }
+      if (++steps > 0) {
+        waitAfterStep();
+        report();
+      }
       pausedNanos += gate.pass(this::over);
       stepBegan = System.nanoTime();
       return over();
@@ -554,9 +563,11 @@ final class TrainingThread extends Thread {
       return steps > 0 && wish.registration() == roundRegistration && round <= wish.round();
     }
 
-    boolean ends() { return betweenSteps() || isCut(); }
+    boolean ends() {
+      return betweenSteps() || isCut();
+    }
 
- private boolean over() {
+    private boolean over() {
       return TrainingThread.this.over(roundRegistration);
     }
 

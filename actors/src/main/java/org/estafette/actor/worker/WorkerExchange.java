@@ -1,10 +1,10 @@
 package org.estafette.actor.worker;
 
-import org.estafette.memory.Lease;
-import org.jspecify.annotations.Nullable;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Event;
+import org.estafette.memory.Lease;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What differs between a worker with a server and one without: it holds the participant and sends

@@ -1,6 +1,5 @@
 package org.estafette.actor.worker;
 
-import org.estafette.memory.Lease;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -10,7 +9,7 @@ import java.util.function.BooleanSupplier;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.PeerId;
 import org.estafette.fault.Fault;
-import org.estafette.memory.FlatVector;
+import org.estafette.memory.Lease;
 import org.estafette.training.config.faultplan.FaultFormat;
 import org.estafette.training.fault.NodeFaults;
 import org.jspecify.annotations.Nullable;

@@ -84,12 +84,17 @@ final class WorkerSlot implements AutoCloseable {
     return Objects.requireNonNull(traffic.get());
   }
 
-  /** Passes a request of the run on to the node's scorer.
+  /**
+   * Passes a request of the run on to the node's scorer.
    *
    * @param model to load after the request, taken over; null for none
-   */ void ask(WorkerMessage.ForScorer request, @Nullable Lease model) {
+   */
+  void ask(WorkerMessage.ForScorer request, @Nullable Lease model) {
     ScoringThread.Asked as = asked;
-    if (id == null || as == null || !setup.facts().validates()) { if (model != null) { model.close(); }
+    if (id == null || as == null || !setup.facts().validates()) {
+      if (model != null) {
+        model.close();
+      }
       return;
     }
     ScoringThread scorer = scoring;
@@ -103,7 +108,11 @@ final class WorkerSlot implements AutoCloseable {
       scoring = scorer;
     }
     setup.port().register(TensorPort.evaluatorOf(id), evaluations);
-    if (model == null) { scorer.ask(as, request); } else { scorer.ask(as, request, model); }
+    if (model == null) {
+      scorer.ask(as, request);
+    } else {
+      scorer.ask(as, request, model);
+    }
   }
 
   /** Frees the model that the scorer has loaded. */

@@ -52,7 +52,9 @@ final class ControlCodecTest {
         .containsExactlyInAnyOrder(
             "ContinueText",
             "Deal",
-            "Ended", "EvaluateCopy", "Graded",
+            "Ended",
+            "EvaluateCopy",
+            "Graded",
             "HostDropped",
             "HostRegistered",
             "HostRunOver",

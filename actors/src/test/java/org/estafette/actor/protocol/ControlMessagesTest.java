@@ -22,12 +22,12 @@ import org.estafette.channel.Endpoint;
 import org.estafette.device.DeviceUse;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.ConfigWriter;
+import org.estafette.training.monitor.Line;
 import org.estafette.training.monitor.ScriptData;
 import org.estafette.training.process.LoopAnswer;
 import org.estafette.training.process.ScriptLoop;
 import org.estafette.training.record.Metric;
 import org.estafette.training.reward.SampledGroup;
-import org.estafette.training.monitor.Line;
 import org.junit.jupiter.api.Test;
 
 /** Control messages survive a round trip through CBOR. */
@@ -188,10 +188,12 @@ final class ControlMessagesTest {
                     3, 5, 0, 0, 0, Double.NaN, 0, 0, Refusal.DIVERGED, "NaN")),
             List.of(new ServerMessage.RegionNote(3, Metric.Kind.QUARANTINED, "why")),
             new ServerMessage.OpenRound(1, 2, 3, 0.5, 0)),
-        new ServerMessage.LinkReport(1, 2, Long.MIN_VALUE, 3, 4, "8-bit", "padding", new Line.End(0.25, 212_992)),
+        new ServerMessage.LinkReport(
+            1, 2, Long.MIN_VALUE, 3, 4, "8-bit", "padding", new Line.End(0.25, 212_992)),
         new ServerMessage.LinkReport(1, 2, null, 0, 0, null, null, null),
         new WorkerMessage.RunNamed("tour"),
-        new WorkerMessage.Ping(-5, "it is slow", "padding", 7), new WorkerMessage.EvaluateCopy(3),
+        new WorkerMessage.Ping(-5, "it is slow", "padding", 7),
+        new WorkerMessage.EvaluateCopy(3),
         new WorkerMessage.ModelPromised(),
         new ServerMessage.Register(
             "a", worker.getRef(), both, false, new NodeFacts("", "", "", false).validating()),

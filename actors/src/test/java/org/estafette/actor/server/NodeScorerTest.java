@@ -39,6 +39,7 @@ import org.estafette.training.run.StagedRuns;
 import org.estafette.training.run.TinyRuns;
 import org.estafette.training.validation.ModelAt;
 import org.estafette.training.validation.Validator;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -62,6 +63,9 @@ final class NodeScorerTest {
     UnaryOperator<Evaluated> answers = UnaryOperator.identity();
     int models;
 
+    /** Its worker's copy of the model, if its line is slow. */
+    @Nullable Float32Vector copy;
+
     Node(RunParts parts) {
       scorer = keep(new DirectScorer(parts));
       nodes.add(this);
@@ -82,6 +86,9 @@ final class NodeScorerTest {
     public Evaluated ask(RegisteredWorker worker, LongFunction<ForScorer> request) {
       Node node = nodes.get(worker.id().slot());
       node.requests.add(request.apply(0));
+      if (node.requests.getLast() instanceof WorkerMessage.PrepareScorer m && m.ownCopy()) {
+        return node.scorer.ask(m, node.copy);
+      }
       return node.answers.apply(node.scorer.ask(node.requests.getLast()));
     }
 
@@ -95,9 +102,12 @@ final class NodeScorerTest {
       return node.scorer.answer();
     }
 
-    @Override public boolean copyWillDo(RegisteredWorker worker, Float32Vector parameters) { return false; }
+    @Override
+    public boolean copyWillDo(RegisteredWorker worker, Float32Vector parameters) {
+      return nodes.get(worker.id().slot()).copy != null;
+    }
 
- @Override
+    @Override
     public void unload(RegisteredWorker worker) {
       nodes.get(worker.id().slot()).scorer.unload();
     }
@@ -307,5 +317,15 @@ final class NodeScorerTest {
     assertThat(
             node.scorer.ask(new WorkerMessage.MoreTokens(0, Collections.nCopies(65, 1))).failure())
         .contains("more tokens than a batch");
+  }
+
+  @Test
+  void aNodeOnASlowLineShouldMeasureItsOwnCopyAndBeSentNoModel() throws IOException {
+    RunParts parts = scratch();
+    Node node = new Node(parts);
+    node.copy = parts.model().initialParameters();
+
+    assertThat(remote(parts, true).score(2)).isEqualTo(local(parts).score(2));
+    assertThat(node.models).isZero();
   }
 }

@@ -49,4 +49,10 @@ public final class DirectScorer implements AutoCloseable {
   public void close() {
     threads.end(20);
   }
+
+  /** Asks a worker that has this copy of the model. */
+  public Evaluated ask(ForScorer request, Float32Vector copy) {
+    thread.ask(WORKER, request, Lease.unpooled(copy));
+    return answer();
+  }
 }

@@ -364,4 +364,15 @@ final class TrainingThreadTest {
     thread.endOverlap(1, 2, null, lease(100));
     thread.end();
   }
+
+  @Test
+  void aRoundThatIsCutShouldPushItsStepsAndStartNoOther() throws Exception {
+    thread.endRounds(1, 1);
+    step(1);
+
+    WorkerMessage.RoundDone done = next(WorkerMessage.RoundDone.class);
+    done.delta().close();
+    assertThat(done.result().steps()).isEqualTo(1);
+    assertThat(done.overlaps()).isFalse();
+  }
 }

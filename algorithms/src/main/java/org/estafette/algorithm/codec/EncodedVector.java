@@ -180,7 +180,10 @@ public final class EncodedVector implements Lease {
 
   @Override
   public synchronized ReadableVector values() {
-    if (vector != null) { return vector.values(); } return terms.size() == 1 ? terms.getFirst() : vector();
+    if (vector != null) {
+      return vector.values();
+    }
+    return terms.size() == 1 ? terms.getFirst() : vector();
   }
 
   @Override

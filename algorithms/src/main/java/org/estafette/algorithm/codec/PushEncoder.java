@@ -364,7 +364,9 @@ public final class PushEncoder implements PushPreparation {
    * @return the same lease, which is a {@link RoundStart} if the push needs no preparation
    */
   public synchronized Lease start(Lease parameters, long round, @Nullable PushFormat format) {
-    if (!agreed || !(codec instanceof Packing.Source)) { return parameters; }
+    if (!agreed || !(codec instanceof Packing.Source)) {
+      return parameters;
+    }
     if (codec.memory().isEmpty()) {
       return adapts() ? new RoundStart(parameters, null, false) : parameters;
     }
@@ -376,7 +378,8 @@ public final class PushEncoder implements PushPreparation {
     }
     // Without a wish, such a codec chooses by the time that the round will have taken.
     boolean certain = !adapts() || (format != null && format.bits() > 0);
-    return new RoundStart(parameters, certain && next.blocks().isFragment() ? next.blocks() : null, true);
+    return new RoundStart(
+        parameters, certain && next.blocks().isFragment() ? next.blocks() : null, true);
   }
 
   /** Whether its worker can read a {@link Series}. */

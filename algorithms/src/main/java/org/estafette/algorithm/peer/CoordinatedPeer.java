@@ -352,9 +352,12 @@ public final class CoordinatedPeer implements Peer {
       this.driver = driver;
     }
 
-    @Override public void loadShared(Lease parameters) { driver.loadShared(parameters); }
+    @Override
+    public void loadShared(Lease parameters) {
+      driver.loadShared(parameters);
+    }
 
- /** Null unless the worker chooses its steps itself. */
+    /** Null unless the worker chooses its steps itself. */
     private @Nullable TrainOrder inRun(@Nullable TrainOrder order) {
       return order != null && !leaving() && steps instanceof Steps.Own own
           ? own.inRun().apply(order)

@@ -1,6 +1,5 @@
 package org.estafette.algorithm.peer;
 
-import java.util.function.LongSupplier;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
@@ -9,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.IntToDoubleFunction;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
@@ -48,7 +48,8 @@ public final class PeerPaces {
       IntToDoubleFunction longest, double together, LongSupplier batches, boolean ownShards) {
     /** For weights that add up to 1. */
     public static final Limits NONE =
-        new Limits(_ -> Double.POSITIVE_INFINITY, Double.POSITIVE_INFINITY, () -> Long.MAX_VALUE, false);
+        new Limits(
+            _ -> Double.POSITIVE_INFINITY, Double.POSITIVE_INFINITY, () -> Long.MAX_VALUE, false);
   }
 
   final Roster roster;

@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses a {@link LinkPlan} from the times of a link, and follows a link that changes. Fewer bits
- * allow shorter rounds, but hold more of each update back for the next one. So it takes the most bits whose time on the line is short for a run of this length. The time that processors take counts only towards the length of rounds.
+ * allow shorter rounds, but hold more of each update back for the next one. So it takes the most
+ * bits whose time on the line is short for a run of this length. The time that processors take
+ * counts only towards the length of rounds.
  */
 public final class Link {
   /** When a worker can train during an exchange. */
@@ -92,7 +94,8 @@ public final class Link {
 
   private double shortestOverlap;
 
- /** What the worker's copies would add to an exchange that it did not overlap. */ private double copies;
+  /** What the worker's copies would add to an exchange that it did not overlap. */
+  private double copies;
 
   /** The link of a worker whose bits stay as they are until it {@link #adapts}. */
   public Link(LinkTimes times) {
@@ -148,7 +151,9 @@ public final class Link {
   }
 
   /** Records the seconds of the worker's copies from and to its device. */
-  public void copies(double seconds) { copies = seconds; }
+  public void copies(double seconds) {
+    copies = seconds;
+  }
 
   /** See {@link Pace#hidden}. */
   double hidden() {
@@ -191,7 +196,9 @@ public final class Link {
         boolean overlapped = plan != null && plan.overlaps();
         double stall = longestStall * step / (overlapped ? MARGIN : 1);
         // The time of an overlapped exchange leaves the copies out.
-        plan = new LinkPlan(level.bits(), fixed + bytes, fixed + bytes + (overlapped ? copies : 0) > stall);
+        plan =
+            new LinkPlan(
+                level.bits(), fixed + bytes, fixed + bytes + (overlapped ? copies : 0) > stall);
         return;
       }
     }

@@ -33,23 +33,32 @@ public record LinkTerms(
 
   /** The seconds of an exchange that ask for rounds as long as a worker's copies do. */
   public double costOfCopies() {
-    CopyCost copies = new CopyCost(parameters);
     return all.count() == 1 && !schedule.longRoundsAlone()
-        ? copies.alone()
-        : copies.amongSeveral(batches / all.fastestSpeed());
+        ? new CopyCost(parameters).alone()
+        : costAmongSeveral();
+  }
+
+  private double costAmongSeveral() {
+    return new CopyCost(parameters).amongSeveral(batches / all.fastestSpeed());
   }
 
   /** The seconds of a worker's copies in each round. */
-  public double copies() { return new CopyCost(parameters).seconds(); }
+  public double copies() {
+    return new CopyCost(parameters).seconds();
+  }
 
   /** What an overlapped exchange of so many seconds is worth. */
   public double costOfHidden(double seconds) {
     return Math.max(COST_OF_HIDDEN * seconds, costOfCopies());
   }
 
-  /** The seconds that an overlapped round must last for the sake of a worker's copies. */
+  /**
+   * The seconds that an overlapped round must last for the sake of a worker's copies. An
+   * asynchronous server plans with this only once a second worker is there, so a lone worker's does
+   * not count.
+   */
   public double shortestOverlap() {
-    return costOfCopies() / USUAL_SHARE;
+    return (synchronous ? costOfCopies() : costAmongSeveral()) / USUAL_SHARE;
   }
 
   /**

@@ -69,9 +69,11 @@ final class SharedLink implements Links {
       return;
     }
     link.record(quickest);
-    link.times.computes(peers.stream().mapToDouble(peer -> peer.link().times.computing).max().orElse(0));
+    link.times.computes(
+        peers.stream().mapToDouble(peer -> peer.link().times.computing).max().orElse(0));
     double promised = peers.stream().mapToDouble(this::probedSeconds).max().orElse(0);
-    double seconds = (quickest.seconds() - link.times.computing) * bits / quickest.bits() / promised;
+    double seconds =
+        (quickest.seconds() - link.times.computing) * bits / quickest.bits() / promised;
     if (seconds > 0) {
       perProbedSecond.record(new Transfer(bits, seconds));
     }

@@ -39,7 +39,9 @@ public record Wait(double at, Supplier<String> text, @Nullable Transfer exchange
     if (plan.isTooFar(pace) && link.isMostlyComputing()) {
       return of(
           at,
-          "copying, encoding and adding its update takes as long as %.0f steps of the fastest worker (expected at most %.0f for the whole exchange), so it would come too late to help; more free cores or fewer trained parameters would help",
+          "copying, encoding and adding its update takes as long as %.0f steps of the fastest"
+              + " worker (expected at most %.0f for the whole exchange), so it would come too late"
+              + " to help; more free cores or fewer trained parameters would help",
           link.computing / step,
           plan.longestExchange() / margin / step);
     }
@@ -55,7 +57,9 @@ public record Wait(double at, Supplier<String> text, @Nullable Transfer exchange
         late,
         plan.limit() / step / (plan.waits(pace) ? 1 : margin),
         plan.runSteps() < FEWEST_ROUNDS * late && late <= MOST_STEPS ? "a longer run or " : "",
-        plan.shortest(pace) > 2 * pace.seconds(pace.smallest()) && !link.isMostlyComputing() ? LINK : PROCESSOR);
+        plan.shortest(pace) > 2 * pace.seconds(pace.smallest()) && !link.isMostlyComputing()
+            ? LINK
+            : PROCESSOR);
   }
 
   /** Its round has been out for so many seconds, in which the fastest takes so many steps. */

@@ -1,8 +1,8 @@
 package org.estafette.algorithm.server;
 
 import static org.estafette.algorithm.scheduler.Constants.COST_OF_HIDDEN;
-import static org.estafette.algorithm.scheduler.Constants.MOST_STEPS;
 import static org.estafette.algorithm.scheduler.Constants.EXCHANGES_OF_A_CUT_ROUND;
+import static org.estafette.algorithm.scheduler.Constants.MOST_STEPS;
 
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
@@ -162,11 +162,8 @@ final class RoundScheduler {
     boolean shared =
         origin == Origin.COMMON || (origin == Origin.PREFETCHED && common.includes(worker));
     worker.timings.codec.begins(shared ? OptionalLong.of(common.takeTurn()) : OptionalLong.empty());
-    worker.link().copies(linkTerms.copies()); double shortest = linkTerms.shortestOverlap();
-    if (shortest != worker.link().shortestOverlap()) {
-      // For all, or what suited a lone worker would stretch the first rounds with a newcomer.
-      scheduled.all().forEach(each -> each.link().shortestOverlap(shortest));
-    }
+    worker.link().copies(linkTerms.copies());
+    worker.link().shortestOverlap(linkTerms.shortestOverlap());
     scheduled.weighting().assigned(worker, scheduled);
 
     if (origin != Origin.PREFETCHED) {
@@ -190,19 +187,24 @@ final class RoundScheduler {
     Work wanted = offer(worker, shard, roster.plan().seconds(), at).work();
     int steps = sharing.grantOverlapped(worker, wanted, at);
     if (steps != 0) {
-      worker.prefetch(reserve(worker, shard, wanted.withSteps(steps))); noteLoneRound(worker, worker.roundNumber() + 1, steps);
+      worker.prefetch(reserve(worker, shard, wanted.withSteps(steps)));
+      noteLoneRound(worker, worker.roundNumber() + 1, steps);
     }
   }
 
   private void noteLoneRound(KnownWorker worker, long number, int steps) {
-    if (active.count() == 1 && steps > MOST_STEPS && plan.localSteps() instanceof LocalSteps.ByCost) {
+    if (active.count() == 1
+        && steps > MOST_STEPS
+        && plan.localSteps() instanceof LocalSteps.ByCost) {
       worker.lastLoneRound = number;
     }
   }
 
   /** See {@link ServerSchedule#roundToEnd}. */
   long roundToEnd(@Nullable KnownWorker worker) {
-    return worker != null && active.count() > 1 && worker.roundNumber() <= worker.lastLoneRound ? worker.lastLoneRound : 0;
+    return worker != null && active.count() > 1 && worker.roundNumber() <= worker.lastLoneRound
+        ? worker.lastLoneRound
+        : 0;
   }
 
   /** See {@link ServerSchedule#standsFor}. */

@@ -1,21 +1,26 @@
 package org.estafette.algorithm.server;
 
-import org.estafette.algorithm.PeerId;
 import java.util.Optional;
+import org.estafette.algorithm.PeerId;
+
 /**
- * What a driver tells a server's scheduler besides the messages, and asks of it. A user's own server
- * has no scheduler, and nothing happens then.
+ * What a driver tells a server's scheduler besides the messages, and asks of it. A user's own
+ * server has no scheduler, and nothing happens then.
  */
 public final class ServerSchedule {
   private ServerSchedule() {}
 
   private static Optional<AbstractServer> inner(Server server) {
-    return ForwardingServer.innermost(server) instanceof AbstractServer inner ? Optional.of(inner) : Optional.empty();
+    return ForwardingServer.innermost(server) instanceof AbstractServer inner
+        ? Optional.of(inner)
+        : Optional.empty();
   }
 
   /** Says what the processors of a worker and of the server take for an exchange. */
   public static void computes(Server server, PeerId worker, double seconds) {
-    inner(server).map(own -> own.workers.find(worker)).ifPresent(known -> known.link().times.computes(seconds));
+    inner(server)
+        .map(own -> own.workers.find(worker))
+        .ifPresent(known -> known.link().times.computes(seconds));
   }
 
   /** Has a simulated server plan for the copies of a model with so many parameters. */

@@ -1,6 +1,5 @@
 package org.estafette.algorithm.server;
 
-import org.estafette.algorithm.train.Difference;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,6 +21,7 @@ import org.estafette.algorithm.scheduler.LongRoundMomentum;
 import org.estafette.algorithm.server.parameters.CoverageParts;
 import org.estafette.algorithm.server.parameters.GlobalParameters;
 import org.estafette.algorithm.server.parameters.ParameterSnapshots;
+import org.estafette.algorithm.train.Difference;
 import org.estafette.memory.Coverage;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
@@ -196,7 +196,9 @@ final class WholeModel implements SharedModel {
   private void add(Lease push, double factor, Effects effects) {
     if (push.values() instanceof PackedVector packed) {
       parameters.add(packed, factor, push, effects);
-    } else if (push.values() instanceof Difference difference) { parameters.add(difference, factor, effects); } else {
+    } else if (push.values() instanceof Difference difference) {
+      parameters.add(difference, factor, effects);
+    } else {
       parameters.forWriting(effects).axpy(factor, push.vector());
     }
   }

@@ -1,16 +1,17 @@
 package org.estafette.algorithm.train;
 
-import org.estafette.memory.ReadableVector;
-import org.estafette.memory.Precision;
 import java.util.function.Supplier;
 import org.estafette.memory.Blocks;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
+import org.estafette.memory.Precision;
+import org.estafette.memory.ReadableVector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pseudo-gradient Δ = start − end that is not computed until it is read, so that a codec, or a server in the same process, can compute it on the way. Thread-safe.
+ * A pseudo-gradient Δ = start − end that is not computed until it is read, so that a codec, or a
+ * server in the same process, can compute it on the way. Thread-safe.
  *
  * <p>If it has only a {@link #fragment}, Δ is zero elsewhere, and the trainer keeps its steps there
  * for a later push. The holder of {@link #start} may then change that fragment of it in place, and
@@ -22,7 +23,8 @@ public final class Difference implements Lease, ReadableVector {
   private final @Nullable Blocks fragment;
   private final Supplier<Lease> leases;
   private @Nullable Lease computed;
-  private @Nullable Double squaredNorm; private int holders = 1;
+  private @Nullable Double squaredNorm;
+  private int holders = 1;
 
   /** Reads the two sides of a difference. */
   @FunctionalInterface
@@ -64,9 +66,15 @@ public final class Difference implements Lease, ReadableVector {
     return this;
   }
 
-  @Override public long length() { return end.length(); }
+  @Override
+  public long length() {
+    return end.length();
+  }
 
-  @Override public Precision precision() { return Precision.FLOAT32; }
+  @Override
+  public Precision precision() {
+    return Precision.FLOAT32;
+  }
 
   private boolean isLazyAndWhole() {
     return computed == null && fragment == null;
@@ -74,7 +82,9 @@ public final class Difference implements Lease, ReadableVector {
 
   @Override
   public synchronized double get(long index) {
-    return isLazyAndWhole() ? (float) (start.vector().get(index) - end.get(index)) : vector().get(index);
+    return isLazyAndWhole()
+        ? (float) (start.vector().get(index) - end.get(index))
+        : vector().get(index);
   }
 
   @Override
@@ -97,7 +107,9 @@ public final class Difference implements Lease, ReadableVector {
     if (fragment != null) {
       return fragment.isFinite(end);
     }
-    return start instanceof RoundStart wish && wish.encodes() ? end.isFinite() : Double.isFinite(squaredNorm());
+    return start instanceof RoundStart wish && wish.encodes()
+        ? end.isFinite()
+        : Double.isFinite(squaredNorm());
   }
 
   /** into ← x + factor·Δ. They may be the same vector. */

@@ -6,13 +6,14 @@ import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parameters from which a round starts, for a worker whose push needs no preparation, and can be read straight from
- * the trainer's vectors. A trainer may answer it with a {@link Difference}.
+ * The parameters from which a round starts, for a worker whose push needs no preparation, and can
+ * be read straight from the trainer's vectors. A trainer may answer it with a {@link Difference}.
  *
  * @param lease taken over
  * @param fragment the only blocks that the round's push will send; null if it may send any
  * @param encodes whether the push is expected to be encoded
- */ public record RoundStart(Lease lease, @Nullable Blocks fragment, boolean encodes) implements Lease {
+ */
+public record RoundStart(Lease lease, @Nullable Blocks fragment, boolean encodes) implements Lease {
   @Override
   public FlatVector vector() {
     return lease.vector();

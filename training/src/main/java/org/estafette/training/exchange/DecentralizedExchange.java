@@ -302,7 +302,8 @@ public final class DecentralizedExchange extends Exchange {
             ? heldNeighbours()
             : Math.max(neighbours(), isElastic() ? elasticNeighbours(LARGE_GRAPH) : 0);
     long all = PER_NEIGHBOUR * most * local + served + 2L;
-    return PortPlan.holding((int) Math.min(Integer.MAX_VALUE, all)).withSpares(setup().plan(), local, 1);
+    return PortPlan.holding((int) Math.min(Integer.MAX_VALUE, all))
+        .withSpares(setup().plan(), local, 1);
   }
 
   /** The most workers that one worker hears from. */

@@ -1,11 +1,12 @@
 package org.estafette.training.monitor;
 
-import java.util.Collections;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
+
 /**
- * The time that one side's processor takes for an exchange. A busy core or a cold compiler only ever
- * adds to it, so the least of the latest few counts. Thread-safe.
+ * The time that one side's processor takes for an exchange. A busy core or a cold compiler only
+ * ever adds to it, so the least of the latest few counts. Thread-safe.
  */
 public final class ComputingTime {
   private static final int REMEMBERED = 3;

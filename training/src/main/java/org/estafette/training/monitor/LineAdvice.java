@@ -1,7 +1,5 @@
 package org.estafette.training.monitor;
 
-import org.estafette.channel.ReceiveWindow;
-import java.util.Optional;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.ArrayList;
@@ -10,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -18,10 +17,12 @@ import java.util.stream.Collectors;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.algorithm.scheduler.Transfer;
+import org.estafette.channel.ReceiveWindow;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says when exchanges hold a run back: whether a line, a processor or a socket buffer sets the limit, whose it is, and what would help. Each remedy is named once.
+ * Says when exchanges hold a run back: whether a line, a processor or a socket buffer sets the
+ * limit, whose it is, and what would help. Each remedy is named once.
  */
 public final class LineAdvice {
   private static final double SECONDS_BETWEEN_REVIEWS = 10;
@@ -110,20 +111,28 @@ public final class LineAdvice {
   /** Null if nothing that is measured explains the time. */
   private @Nullable Finding find(List<Use> slow) {
     List<Use> computing =
-        slow.stream().filter(use -> ROUGHLY * use.line().computing() > use.exchange().seconds()).toList();
-    List<Use> sending = slow.stream().filter(use -> use.line().exists() && !computing.contains(use)).toList();
+        slow.stream()
+            .filter(use -> ROUGHLY * use.line().computing() > use.exchange().seconds())
+            .toList();
+    List<Use> sending =
+        slow.stream().filter(use -> use.line().exists() && !computing.contains(use)).toList();
     Finding ofLines = sending.isEmpty() ? null : findLine(sending);
     return ofLines != null || computing.isEmpty() ? ofLines : findProcessor(computing);
   }
 
   private static Finding findProcessor(List<Use> slow) {
-    double ofWorker = slow.stream().mapToDouble(use -> use.line().worker().computing()).max().orElseThrow();
-    double ofCoordinator = slow.stream().mapToDouble(use -> use.line().coordinator().computing()).max().orElseThrow();
+    double ofWorker =
+        slow.stream().mapToDouble(use -> use.line().worker().computing()).max().orElseThrow();
+    double ofCoordinator =
+        slow.stream().mapToDouble(use -> use.line().coordinator().computing()).max().orElseThrow();
     return new Finding(
         ofCoordinator > ofWorker
             ? "the coordinator's processor"
             : (slow.size() == 1 ? "the processor of " : "the processors of ") + names(slow),
-        String.format(Locale.ROOT, "copying, encoding and adding an update takes %.2g s", Math.max(ofWorker, ofCoordinator)),
+        String.format(
+            Locale.ROOT,
+            "copying, encoding and adding an update takes %.2g s",
+            Math.max(ofWorker, ofCoordinator)),
         "more free cores or fewer trained parameters, as with LoRA,");
   }
 
@@ -138,12 +147,18 @@ public final class LineAdvice {
     }
     return new Finding(
         ofWorker > 0 ? "the socket buffer of " + use.worker() : "the coordinator's socket buffer",
-        String.format(Locale.ROOT, "its %d KiB let only %s through a round trip of %.0f ms", window >> 10, megabits(most), 1e3 * line.roundTrip()),
+        String.format(
+            Locale.ROOT,
+            "its %d KiB let only %s through a round trip of %.0f ms",
+            window >> 10,
+            megabits(most),
+            1e3 * line.roundTrip()),
         ReceiveWindow.REMEDY + " on that machine");
   }
 
   private @Nullable Finding findLine(List<Use> slow) {
-    Optional<Finding> buffer = slow.stream().map(this::findBuffer).filter(Objects::nonNull).findFirst();
+    Optional<Finding> buffer =
+        slow.stream().map(this::findBuffer).filter(Objects::nonNull).findFirst();
     if (buffer.isPresent()) {
       return buffer.get();
     }
@@ -174,7 +189,9 @@ public final class LineAdvice {
     if (!narrow.isEmpty()) {
       return new Finding(
           (narrow.size() == 1 ? "the line of " : "the lines of ") + names(narrow),
-          "only " + megabits(narrow.stream().mapToDouble(this::speed).min().orElseThrow()) + " get through",
+          "only "
+              + megabits(narrow.stream().mapToDouble(this::speed).min().orElseThrow())
+              + " get through",
           "a faster line or fewer trained parameters, as with LoRA,");
     }
     // A line that is full carries at least as much for all workers as it does for one probe.
@@ -197,7 +214,9 @@ public final class LineAdvice {
   /** A short probe is disturbed by the exchanges themselves, which show what does get through. */
   private double speed(Use use) {
     double probed = use.line().bytesPerSecond();
-    if (!(carried(use) > 0)) { return probed; }
+    if (!(carried(use) > 0)) {
+      return probed;
+    }
     // Two peers send half as much as a crowd does, each way.
     return withServer ? carried(use) : Math.max(probed, carried(use) / 2);
   }

@@ -86,7 +86,8 @@ final class ProcessTrainer implements ExternalTrainer {
 
   private long scheduleSteps;
   private LearningRate schedule;
-  private boolean stopsRun; private boolean evaluates = true;
+  private boolean stopsRun;
+  private boolean evaluates = true;
   private String warning = "";
   private double allBatches;
   private long allTokens;
@@ -205,7 +206,8 @@ final class ProcessTrainer implements ExternalTrainer {
     if (report.path("state").isObject()) {
       state.accept(report.path("state"));
     }
-    warning = report.path("warning").asText(); evaluates = report.path("evaluates").asBoolean(true);
+    warning = report.path("warning").asText();
+    evaluates = report.path("evaluates").asBoolean(true);
     if (!exiting()) {
       showWarning();
     }
@@ -583,8 +585,10 @@ final class ProcessTrainer implements ExternalTrainer {
    */
   @Override
   public @Nullable Score evaluate(FlatVector parameters) {
-    if (exiting() || (!evaluates && !last)) { return null; // That spares a third shared vector.
- } Float32Vector evaluated = vectors.evaluated();
+    if (exiting() || (!evaluates && !last)) {
+      return null; // That spares a third shared vector.
+    }
+    Float32Vector evaluated = vectors.evaluated();
     if (evaluated == null) {
       throw new IllegalStateException(
           Platform.current().sharedMemory().name()

@@ -212,9 +212,11 @@ final class SimulatedPeers
     return parts.peers().stepsDone(ledger, monitor.now().localSteps(), monitor.now().tokens());
   }
 
-  void computes(PeerId worker, double seconds) { membership.computes(worker, seconds); }
+  void computes(PeerId worker, double seconds) {
+    membership.computes(worker, seconds);
+  }
 
- ExchangeTimes exchangeTimes() {
+  ExchangeTimes exchangeTimes() {
     return membership.exchangeTimes();
   }
 

@@ -1,7 +1,5 @@
 package org.estafette.training.simulation;
 
-import org.estafette.algorithm.server.ServerSchedule;
-import org.estafette.simulation.ProcessorTime;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -22,6 +20,7 @@ import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.random.KeyedNoise;
 import org.estafette.algorithm.server.ScheduleState;
 import org.estafette.algorithm.server.Server;
+import org.estafette.algorithm.server.ServerSchedule;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.server.ServerWorker;
 import org.estafette.algorithm.server.SharedModules;
@@ -39,6 +38,7 @@ import org.estafette.simulation.Link;
 import org.estafette.simulation.Links;
 import org.estafette.simulation.MessageLoss;
 import org.estafette.simulation.PeerSimulator;
+import org.estafette.simulation.ProcessorTime;
 import org.estafette.simulation.ServerSimulator;
 import org.estafette.simulation.SimulatedServerParts;
 import org.estafette.simulation.SimulatedWorkerParts;
@@ -116,6 +116,7 @@ public final class SimulatedRun implements AutoCloseable {
   private final @Nullable Supplier<LocalTrainer> standIns;
 
   private final LineAdvice advice;
+
   /** How many times as large the model is that this one stands for. */
   private final double scale;
 
@@ -200,7 +201,8 @@ public final class SimulatedRun implements AutoCloseable {
     this.encoders = new PushEncoder[servers + trainers.length];
     this.nextValidation = validationTokens();
     this.advice =
-        new LineAdvice( Math.round(scale * parts.model().layout().length()),
+        new LineAdvice(
+            Math.round(scale * parts.model().layout().length()),
             !config.withoutServer(),
             text -> monitor.event(now(), Metric.RunKind.NOTE, EventTopic.LINK.text(text)));
 
@@ -216,9 +218,13 @@ public final class SimulatedRun implements AutoCloseable {
   }
 
   private static void checkLines(RunConfig config, SimulatedRegions places) {
-    if (config.simulation().parameters() > 0 && (places.count() > 1 || places.servers() != null || config.simulation().stages().chains() > 0)) {
+    if (config.simulation().parameters() > 0
+        && (places.count() > 1
+            || places.servers() != null
+            || config.simulation().stages().chains() > 0)) {
       throw new ConfigException(
-          "estafette.simulation.parameters in a run with regions or stages (expected 0 there, since their processor time has not been measured; scale the bandwidths instead)");
+          "estafette.simulation.parameters in a run with regions or stages (expected 0 there, since"
+              + " their processor time has not been measured; scale the bandwidths instead)");
     }
     if (config.simulation().lines() == null) {
       return;
@@ -333,9 +339,13 @@ public final class SimulatedRun implements AutoCloseable {
         IntStream.range(0, nodes.size())
             .mapToObj(i -> new SimulationPlan.Join(nodes.get(i).at(), config.workers().count() + i))
             .toList(),
-        faults, lines, new ProcessorTime(s.parameters())); }
+        faults,
+        lines,
+        new ProcessorTime(s.parameters()));
+  }
 
-  private Link link(double latency, double bandwidth) { return new Link(latency, bandwidth == 0 ? 0 : scale * Float.BYTES / bandwidth);
+  private Link link(double latency, double bandwidth) {
+    return new Link(latency, bandwidth == 0 ? 0 : scale * Float.BYTES / bandwidth);
   }
 
   private Link between(int from, int to, Link usual) {
@@ -573,7 +583,10 @@ public final class SimulatedRun implements AutoCloseable {
       if (config.simulation().parameters() > 0) {
         tellComputing();
       }
-      advice.review(now(), peers == null ? server()::exchangeTimes : peers::exchangeTimes, this::lineAtFullSize);
+      advice.review(
+          now(),
+          peers == null ? server()::exchangeTimes : peers::exchangeTimes,
+          this::lineAtFullSize);
       progress.accept(simulator.now());
       if (handled == 0) {
         break; // No events are left: all workers are gone.
@@ -677,13 +690,16 @@ public final class SimulatedRun implements AutoCloseable {
   }
 
   /**
-   * Whether the simulation cannot be saved and resumed. This is the case with faults, nodes, shared lines or processor time, without a server, with overlapped exchange or servers of regions (the workers are
-   * never at rest), and with secure aggregation (which keeps secrets).
+   * Whether the simulation cannot be saved and resumed. This is the case with faults, nodes, shared
+   * lines or processor time, without a server, with overlapped exchange or servers of regions (the
+   * workers are never at rest), and with secure aggregation (which keeps secrets).
    */
   public boolean cannotResume() {
     return !faults.isEmpty()
         || !nodes.isEmpty()
-        || lines != null || config.simulation().parameters() > 0 || overlapped
+        || lines != null
+        || config.simulation().parameters() > 0
+        || overlapped
         || config.exchange().overlap() == ExchangeSection.Overlap.ON
         || parts.plan().has(Privacy.MASKS)
         || regions != null

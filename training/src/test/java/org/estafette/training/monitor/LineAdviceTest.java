@@ -76,4 +76,50 @@ final class LineAdviceTest {
 
     assertThat(said).isEmpty();
   }
+
+  private void ends(int slot, Line.End worker, Line.End coordinator) {
+    lines.computeIfPresent(PeerId.worker(slot), (_, line) -> line.between(worker, coordinator));
+  }
+
+  @Test
+  void aSlowProcessorShouldBeNamedInPlaceOfAnIdleLine() {
+    worker(1, 4, 0.5, 0.01);
+    ends(1, new Line.End(0.5, 0), new Line.End(2.5, 0));
+    review(2);
+
+    assertThat(said)
+        .singleElement()
+        .asString()
+        .contains("the coordinator's processor", "takes 2.5 s", "more free cores");
+  }
+
+  @Test
+  void theSpeedOfALineShouldLeaveOutComputingAndNotRestOnADisturbedProbe() {
+    worker(1, 5, 0.05, 0);
+    ends(1, new Line.End(1, 0), Line.End.FREE);
+    review(2);
+
+    assertThat(said).singleElement().asString().contains("only 0.5 Mbit/s get through");
+  }
+
+  @Test
+  void aSmallSocketBufferShouldBeNamedWithItsRemedy() {
+    worker(1, 4.5, 100, 0.5);
+    ends(1, new Line.End(0, 32 << 10), Line.End.FREE);
+    review(2);
+
+    assertThat(said)
+        .singleElement()
+        .asString()
+        .contains("the socket buffer of worker-1: its 32 KiB let only 0.52 Mbit/s", "rmem_max");
+  }
+
+  @Test
+  void aWorkerBesideTheServerShouldHaveNoLineToBlame() {
+    worker(0, 4, 0.5, 0.01);
+    lines.put(PeerId.worker(0), Line.NONE);
+    review(3);
+
+    assertThat(said).isEmpty();
+  }
 }

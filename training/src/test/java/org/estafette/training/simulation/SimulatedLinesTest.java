@@ -3,6 +3,7 @@ package org.estafette.training.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -257,5 +258,34 @@ final class SimulatedLinesTest {
         SCHEDULED + "tokens=25600 model.gpt.width=48 strategy=relay @upload=4e3 @download=4e3";
 
     assertThat(run(peers + " checkpoint.every=5s").ended()).isLessThan(1.05 * run(peers).ended());
+  }
+
+  @Test
+  void aMiniatureShouldLoadTheLinesAsItsModelWouldAndPayForItsProcessors() throws Exception {
+    Outcome plain = run(HOMES);
+    double parameters = plain.model() / Float.BYTES;
+    double[] trained = new double[2];
+    for (int i = 0; i < trained.length; i++) {
+      double scale = i == 0 ? 2 : 1e9 / parameters;
+      trained[i] =
+          run("simulation.parameters="
+                  + scale * parameters
+                  + " @upload="
+                  + scale * 1e4
+                  + " @download="
+                  + scale * 4e4)
+              .trained();
+    }
+
+    assertThat(trained[0]).isCloseTo(plain.trained(), withinPercentage(0.1));
+    // Each of a worker's five rounds copies a billion parameters more than ten times.
+    assertThat(trained[1]).isGreaterThan(plain.trained() + 5 * 2);
+  }
+
+  @Test
+  void guestsShouldBeSlowerThanMembersWithRelay() throws Exception {
+    String relay = HOMES + "strategy=relay @first-beside=true @coordinator-upload=1e4 ";
+
+    assertThat(run(relay + "@guests=true").trained()).isGreaterThan(1.1 * run(relay).trained());
   }
 }

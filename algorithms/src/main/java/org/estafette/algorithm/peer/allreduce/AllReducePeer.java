@@ -1,9 +1,5 @@
 package org.estafette.algorithm.peer.allreduce;
 
-import org.estafette.memory.Precision;
-import org.estafette.memory.VectorPool;
-import org.estafette.memory.Blocks;
-import java.util.ArrayList;
 import static org.estafette.algorithm.scheduler.Constants.LATER_HOP;
 import static org.estafette.algorithm.scheduler.Constants.LATE_STEPS;
 import static org.estafette.algorithm.scheduler.Constants.MOST_TIMEOUTS;
@@ -11,6 +7,7 @@ import static org.estafette.algorithm.scheduler.Constants.STEP_AHEAD;
 import static org.estafette.algorithm.scheduler.Constants.TIMEOUTS_AFTER_JOIN;
 
 import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -35,10 +32,13 @@ import org.estafette.algorithm.peer.PeerPlan;
 import org.estafette.algorithm.peer.RoundOrders;
 import org.estafette.algorithm.peer.RoundPace;
 import org.estafette.algorithm.scheduler.Transfer;
+import org.estafette.memory.Blocks;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Lease;
+import org.estafette.memory.Precision;
+import org.estafette.memory.VectorPool;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,8 +68,11 @@ final class AllReducePeer implements Peer {
 
   private final PeerPlan plan;
   private final SlicedModel model;
-  
-  /** Messages use only the start of a vector, so they stay out of the pool whose vectors are used whole. */
+
+  /**
+   * Messages use only the start of a vector, so they stay out of the pool whose vectors are used
+   * whole.
+   */
   private final VectorPool messages;
 
   private final RoundOrders orders;
@@ -132,7 +135,8 @@ final class AllReducePeer implements Peer {
 
   AllReducePeer(PeerPlan plan, Layout layout, Float32Vector first, boolean joins) {
     this.plan = plan;
-    this.model = new SlicedModel(layout, first, !joins); this.messages = VectorPool.unbounded("slices", Precision.FLOAT32, first.length()).keeping(1);
+    this.model = new SlicedModel(layout, first, !joins);
+    this.messages = VectorPool.unbounded("slices", Precision.FLOAT32, first.length()).keeping(1);
     this.orders = new RoundOrders(new RoundPace(plan.steps(), 1, plan.scheduleStride()));
     this.inStep = !joins;
   }
@@ -257,7 +261,8 @@ final class AllReducePeer implements Peer {
       patience = Math.min(MOST_TIMEOUTS, 2 * patience);
     }
     MemorySegment bytes = packed.segment().asSlice(0, PrefixLease.bytes(share.values()));
-    try { model.receive(at, position, bytes);
+    try {
+      model.receive(at, position, bytes);
       return null;
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
       return new Outcome.Refused(Refusal.WRONG_SHAPE, "damaged slices: " + e.getMessage());
@@ -293,7 +298,8 @@ final class AllReducePeer implements Peer {
           limitWait(effects);
         }
         if (!training && unsent == null && carried == null && model.isComplete()) {
-          effects.load(model.parameters()); train(effects);
+          effects.load(model.parameters());
+          train(effects);
         }
         return;
       }
@@ -303,7 +309,7 @@ final class AllReducePeer implements Peer {
   private void train(Effects effects) {
     long done = exchanging ? roundInProgress() : round;
     training = true;
-    
+
     effects.train(done + 1, orders.order(self.slot(), done));
   }
 
@@ -374,10 +380,13 @@ final class AllReducePeer implements Peer {
       if (waiting != null) {
         sums.add(new Blocks.Sum(waiting, waiting, 1, delta));
       }
-      boolean trainsAhead = overlaps && workers.size() > 1 && model.isComplete() && roundInProgress() < plan.rounds();
+      boolean trainsAhead =
+          overlaps && workers.size() > 1 && model.isComplete() && roundInProgress() < plan.rounds();
       if (trainsAhead) {
         // Part of an update is noise, which the next steps would undo a second time.
-        sums.add(new Blocks.Sum(delta, model.parameters(), -STEP_AHEAD, waiting == null ? delta : waiting));
+        sums.add(
+            new Blocks.Sum(
+                delta, model.parameters(), -STEP_AHEAD, waiting == null ? delta : waiting));
       }
       Blocks.of(delta.length()).sums(sums);
       if (trainsAhead) {
@@ -390,7 +399,8 @@ final class AllReducePeer implements Peer {
   private void send(Effects effects) {
     int hop = position.hop();
     Lease message = messages.lease();
-    long bytes = model.compose(position, bitsOfExchange, ((Float32Vector) message.vector()).segment());
+    long bytes =
+        model.compose(position, bitsOfExchange, ((Float32Vector) message.vector()).segment());
     effects.send(
         workers.get(hops.to(hop)),
         new NeighbourShare(

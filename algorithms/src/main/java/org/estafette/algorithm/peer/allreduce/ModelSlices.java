@@ -1,25 +1,17 @@
 package org.estafette.algorithm.peer.allreduce;
 
-import java.util.Set;
-import org.estafette.memory.Blocks;
-import org.estafette.memory.ReadableVector;
-import org.estafette.memory.PackedVector;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT_UNALIGNED;
 import static java.lang.foreign.ValueLayout.JAVA_LONG_UNALIGNED;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT_UNALIGNED;
 
 import java.lang.foreign.MemorySegment;
-import java.util.Map;
-import org.estafette.algorithm.codec.CodecProvider;
-import org.estafette.algorithm.codec.EightBitProvider;
-import org.estafette.algorithm.codec.FourBitProvider;
-import org.estafette.algorithm.codec.OneBitProvider;
-import org.estafette.algorithm.codec.PushCodec;
-import org.estafette.algorithm.codec.TwoBitProvider;
-import org.estafette.algorithm.method.OptionValues;
+import java.util.Set;
+import org.estafette.memory.Blocks;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
+import org.estafette.memory.PackedVector;
+import org.estafette.memory.ReadableVector;
 
 /**
  * The slices of a model, and the records in which they travel. A message is a row of records. Each
@@ -176,7 +168,9 @@ record ModelSlices(long length, int count) {
   private long updateBytes(Head head) {
     return head.bits() == 0
         ? 0
-        : head.bits() == PLAIN ? Float.BYTES * size(head.slice()) : PackedVector.bytes(blocks(head), head.bits());
+        : head.bits() == PLAIN
+            ? Float.BYTES * size(head.slice())
+            : PackedVector.bytes(blocks(head), head.bits());
   }
 
   private Blocks blocks(Head head) {

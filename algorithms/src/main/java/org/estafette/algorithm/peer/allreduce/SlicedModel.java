@@ -1,14 +1,13 @@
 package org.estafette.algorithm.peer.allreduce;
 
-import org.estafette.memory.Blocks;
-import org.estafette.memory.Pages;
 import java.lang.foreign.MemorySegment;
 import java.util.BitSet;
 import org.estafette.algorithm.peer.allreduce.ModelSlices.Exact;
 import org.estafette.algorithm.peer.allreduce.ModelSlices.Head;
-import org.estafette.memory.FlatVector;
+import org.estafette.memory.Blocks;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
+import org.estafette.memory.Pages;
 import org.estafette.memory.TensorSpec;
 
 /**
@@ -49,7 +48,8 @@ final class SlicedModel {
     this.layout = layout;
     this.x = x;
     this.unsent = Float32Vector.allocate(x.length());
-    this.relayed = Float32Vector.allocate(x.length()); Pages.release(relayed); // Encoded records use little of it.
+    this.relayed = Float32Vector.allocate(x.length());
+    Pages.release(relayed); // Encoded records use little of it.
 
     this.slices = new ModelSlices(x.length(), 1);
     missing.set(0, !known);
@@ -136,8 +136,7 @@ final class SlicedModel {
     return bytes;
   }
 
-  private long giveAway(
-      Position at, int slice, double bits, MemorySegment record) {
+  private long giveAway(Position at, int slice, double bits, MemorySegment record) {
     long checksum = checksum(at, slice);
     Head head =
         ownerLacks.get(slice) && !missing.get(slice)
@@ -257,6 +256,4 @@ final class SlicedModel {
       inRelayed.set(offset);
     }
   }
-
-  
 }

@@ -401,7 +401,10 @@ public final class EncodingServer extends ForwardingServer {
                           && holder.turn != NO_ROUND
                           && sameParameters(holder.shard, newcomer.shard)))
           // Others may be those of a worker on a fast link, which nobody will bring up to date.
-          .filter(model -> model.reachesInitial() || usualEncoder(model) != null)
+          .filter(model ->
+              model.reachesInitial()
+                  || usualEncoder(model) != null
+                  || model.is(answer.model().parameters()))
           .sorted(Comparator.comparingInt(model -> -holdersOf(model).size()))
           .toList();
     }

@@ -333,7 +333,8 @@ public final class EncodingWorker extends ForwardingWorker {
     @Override
     public void loadShared(Lease parameters) {
       if (encoder.memory().isEmpty()) {
-        begin(parameters.retain()); } else {
+        begin(parameters.retain());
+      } else {
         load(parameters.vector());
       }
     }
@@ -354,7 +355,8 @@ public final class EncodingWorker extends ForwardingWorker {
 
     /** Takes over the lease. */
     private void begin(Lease start) {
-      try (Lease round = assigned == null ? start : encoder.start(start, assigned.round(), assigned.format())) {
+      try (Lease round =
+          assigned == null ? start : encoder.start(start, assigned.round(), assigned.format())) {
         driver.loadShared(round);
       }
     }

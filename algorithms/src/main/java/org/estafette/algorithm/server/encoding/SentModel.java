@@ -38,6 +38,12 @@ final class SentModel {
     return parameters;
   }
 
+  /** Whether it is the very vector of that lease. */
+  @SuppressWarnings("ReferenceEquality")
+  boolean is(Lease other) {
+    return parameters.vector() == other.vector();
+  }
+
   long position() {
     return position;
   }

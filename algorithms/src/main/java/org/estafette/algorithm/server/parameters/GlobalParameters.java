@@ -1,10 +1,10 @@
 package org.estafette.algorithm.server.parameters;
 
-import org.estafette.algorithm.train.Difference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.estafette.algorithm.Effects;
+import org.estafette.algorithm.train.Difference;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;

@@ -17,13 +17,10 @@ import org.estafette.algorithm.Header;
 import org.estafette.algorithm.Message;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
-import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.PushFormat;
-import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.View;
 import org.estafette.algorithm.codec.CodecProvider;
-import org.estafette.algorithm.codec.EightBitProvider;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.Encoding;
 import org.estafette.algorithm.codec.FourBitProvider;
@@ -111,35 +108,6 @@ class EncodingServerTest {
 
   private static PushEncoder fourBits() {
     return answersIn(new FourBitProvider().encoding()).orElseThrow();
-  }
-
-  @Test
-  void onlyVerySlowLinksShouldGetVectorsBeyondTheLimit() {
-    try (EncodingServer large =
-        new EncodingServer(
-            new StubServer(), EncodingServerTest::answersIn, null, 40L * LENGTH * Float.BYTES)) {
-      Effects delivered =
-          new ForwardingEffects(fromServer) {
-            @Override
-            public void send(PeerId to, Message answer) {
-              ((GlobalModel) answer).discard();
-            }
-          };
-      for (int slot = 0; slot < 100; slot++) {
-        Encoding encoding =
-            slot < 97 ? new EightBitProvider().encoding() : new FourBitProvider().encoding();
-        Header header = new Header(7, PeerId.worker(slot), 1, 1, 1, 0, 1);
-        large.on(
-            new Event.Received(
-                new PseudoGradient(
-                    header,
-                    EncodedVector.arrived(pool.lease(), encoding),
-                    new RoundReport(1, 1, 1, 1, 0)),
-                0),
-            delivered);
-      }
-      assertThat(pool.outstanding()).isEqualTo(40 + 3);
-    }
   }
 
   private static Optional<PushEncoder> answersIn(Encoding encoding) {

@@ -26,7 +26,11 @@ final class SimulatedLinesSection {
           "The first worker is on the coordinator's machine, and reaches others over its line.");
 
   private static final Option<Boolean> GUESTS =
-      Option.flag("simulation.lines.guests", false, "The other machines are guests, whose messages to each other pass through the coordinator.");
+      Option.flag(
+          "simulation.lines.guests",
+          false,
+          "The other machines are guests, whose messages to each other pass through the"
+              + " coordinator.");
 
   static final Keys KEYS =
       new Keys()
@@ -54,7 +58,8 @@ final class SimulatedLinesSection {
     Line coordinator = line(v.get(COORDINATOR_UPLOAD), v.get(COORDINATOR_DOWNLOAD));
     if (usual.equals(Line.UNLIMITED)
         && coordinator.equals(Line.UNLIMITED)
-        && !v.get(FIRST_BESIDE) && !v.get(GUESTS)
+        && !v.get(FIRST_BESIDE)
+        && !v.get(GUESTS)
         && nodes.stream().allMatch(node -> node.upload() == null && node.download() == null)) {
       return null;
     }

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * {@code estafette.simulation}; times are in seconds.
  *
  * @param lines null if each pair has a link of its own
- * @param parameters that the model stands for; 0 if it stands for itself, and costs no processor time
+ * @param parameters that the model stands for; 0 if it stands for itself, and costs no processor
+ *     time
  */
 public record SimulationSection(
     double latency,
@@ -25,7 +26,8 @@ public record SimulationSection(
     List<SimulationPlan.Death> deaths,
     List<Node> nodes,
     SimulatedStagesSection stages,
-    SimulationPlan.@Nullable Lines lines, long parameters) {
+    SimulationPlan.@Nullable Lines lines,
+    long parameters) {
   /**
    * A machine with one worker that joins the run. Tuning does not know of it.
    *
@@ -50,8 +52,13 @@ public record SimulationSection(
   private static final Option<Double> SERVER_SECONDS =
       seconds("simulation.server-seconds", "Time the server takes per update.");
   private static final Option<Double> PARAMETERS =
-      Option.number("simulation.parameters", 0, Range.within(0, 1e13),
-          "Parameters of the model that this one stands for, such as 135e6. Tensors then count as that large, and exchanges cost the processor time that `dev/bench full-size` has measured. 0: the model's own size, at no cost.");
+      Option.number(
+          "simulation.parameters",
+          0,
+          Range.within(0, 1e13),
+          "Parameters of the model that this one stands for, such as 135e6. Tensors then count as"
+              + " that large, and exchanges cost the processor time that `dev/bench full-size` has"
+              + " measured. 0: the model's own size, at no cost.");
 
   private static final Option<Double> JITTER =
       Option.number(
@@ -119,7 +126,9 @@ public record SimulationSection(
         v.get(FIXED_SHARE),
         deaths,
         nodes,
-        SimulatedStagesSection.read(v, workers, v.get(BANDWIDTH), v.get(LATENCY)), lines, Math.round(v.get(PARAMETERS)));
+        SimulatedStagesSection.read(v, workers, v.get(BANDWIDTH), v.get(LATENCY)),
+        lines,
+        Math.round(v.get(PARAMETERS)));
   }
 
   /** Whether any link or line has a limit. */
