@@ -1,5 +1,6 @@
 package org.estafette.memory;
 
+import org.jspecify.annotations.Nullable;
 import java.lang.foreign.MemorySegment;
 import java.lang.ref.Reference;
 import java.util.Arrays;
@@ -262,7 +263,7 @@ public final class Blocks {
   }
 
   @Override
-  public boolean equals(Object other) {
+  public boolean equals(@Nullable Object other) {
     return other instanceof Blocks that
         && fragments == that.fragments
         && turn == that.turn
