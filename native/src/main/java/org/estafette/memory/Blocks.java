@@ -1,6 +1,5 @@
 package org.estafette.memory;
 
-import org.jspecify.annotations.Nullable;
 import java.lang.foreign.MemorySegment;
 import java.lang.ref.Reference;
 import java.util.Arrays;
@@ -13,6 +12,7 @@ import org.estafette.kernel.KernelCall;
 import org.estafette.kernel.OuterKernels;
 import org.estafette.kernel.Piece;
 import org.estafette.kernel.Quantizer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The blocks of a vector that an exchange carries: all of them, or one fragment. Work goes through

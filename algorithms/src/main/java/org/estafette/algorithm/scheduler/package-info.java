@@ -5,12 +5,13 @@
  *
  * <ol>
  *   <li><b>What a worker costs.</b> {@link StepTimes} estimates its step on a batch of any size,
- *       and {@link LinkTimes} its exchange, with the part that processors take. Together they are its {@link Pace}.
- *   <li><b>Its bits.</b> A {@link Link} takes the most bits whose time on the line is short for a run of
- *       this length, and overlaps an exchange of more than a quarter of a step. A server's workers
- *       have {@link OwnLinks}, and peers one {@link SharedLink}. Until its link is measured, a
- *       server's worker picks a codec itself, and offers the initial parameters to spare the link a
- *       whole model.
+ *       and {@link LinkTimes} its exchange, with the part that processors take. Together they are
+ *       its {@link Pace}.
+ *   <li><b>Its bits.</b> A {@link Link} takes the most bits whose time on the line is short for a
+ *       run of this length, and overlaps an exchange of more than a quarter of a step. A server's
+ *       workers have {@link OwnLinks}, and peers one {@link SharedLink}. Until its link is
+ *       measured, a server's worker picks a codec itself, and offers the initial parameters to
+ *       spare the link a whole model.
  *   <li><b>The round.</b> {@link RoundLength} tries a few lengths, and takes the one in which the
  *       run learns fastest: one step if the others can cut their batches to fit, and more if they
  *       cannot, or if exchanges or {@linkplain CopyCost copies} are slow. If no batch was chosen, a
@@ -18,7 +19,8 @@
  *       gradients is stale.
  *   <li><b>Its work.</b> Each worker gets an {@link Offer} of the steps, or parts of batches, that
  *       fit into the round. With an asynchronous server, one that does not fit or is not punctual
- *       takes rounds of its own. A lone worker's rounds are kept short while a newcomer is awaited, and end when it is there.
+ *       takes rounds of its own. A lone worker's rounds are kept short while a newcomer is awaited,
+ *       and end when it is there.
  *   <li><b>Who waits.</b> A worker gets a {@link Wait}, with the reason that users read, if its
  *       step or its exchange takes so long that it would use up samples and teach nothing. In
  *       synchronous rounds, and so among peers, it waits if the round is better without it. A peer
