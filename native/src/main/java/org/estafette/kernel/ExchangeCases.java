@@ -2,6 +2,7 @@ package org.estafette.kernel;
 
 import static org.estafette.kernel.KernelCase.exact;
 
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
 
@@ -26,6 +27,7 @@ final class ExchangeCases {
         exact("fill", (k, o) -> k.fill(o.floats(N), N, 0.3f)),
         exact("scale", (k, o) -> k.scale(o.floats(N), N, 0.3f)),
         exact("axpy", (k, o) -> k.axpy(o.floats(N), o.floats(N), N, 0.3f)),
+        exact("addScaled", (k, o) -> k.addScaled(o.floats(N), o.floats(N), o.floats(N), N, 0.3f)),
         exact("difference", (k, o) -> k.difference(o.floats(N), o.floats(N), o.floats(N), N)),
         exact(
             "weightedSum",
@@ -90,7 +92,18 @@ final class ExchangeCases {
     int n = BinQuantizer.BLOCK + 19;
     MemorySegment encoded = o.bytes(codec.bytes(n));
     codec.encode(o.floats(n), o.floats(n), n, encoded.address());
-    codec.decode(encoded, o.floats(n), n);
+    codec.decode(
+        encoded,
+        o.floats(n),
+        n); // The vector loop leaves the scratch alone, so it is not among the results.
+    try (Arena arena = Arena.ofConfined()) {
+      codec.addBlock(
+          encoded.address(),
+          BinQuantizer.BLOCK,
+          0.3f,
+          o.floats(n),
+          arena.allocate(4L * n, 64).address());
+    }
   }
 
   private static void topK(TopK codec, RandomOperands o) {

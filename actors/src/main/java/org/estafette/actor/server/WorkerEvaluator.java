@@ -110,6 +110,7 @@ final class WorkerEvaluator implements ModelEvaluator {
     pending = null;
     withoutData.retainAll(workers.evaluators());
     withData.retainAll(workers.evaluators());
+    bestIsCurrent = bestIsCurrent || !lowest.hasBest();
     RegisteredWorker worker =
         workers.evaluators().stream()
             .filter(w -> !withoutData.contains(w))
@@ -119,12 +120,17 @@ final class WorkerEvaluator implements ModelEvaluator {
             .orElse(null);
     if (worker == null) {
       skip(request);
-    } else if (slowLines.copyWillDo(worker, request.parameters().vector())
+    } else if (copyWillDo(worker, request)
         || (slowLines.asksForCopy(worker) && !withData.contains(worker))) {
       askForCopy(worker, request);
     } else {
       send(worker, request);
     }
+  }
+
+  /** The best model of an earlier start must first be measured on the present data. */
+  private boolean copyWillDo(RegisteredWorker worker, Request request) {
+    return bestIsCurrent && slowLines.copyWillDo(worker, request.parameters().vector());
   }
 
   private void skip(Request request) {
@@ -135,7 +141,7 @@ final class WorkerEvaluator implements ModelEvaluator {
 
   /** Even a copy that is too old shows whether the script evaluates at all. */
   private void askForCopy(RegisteredWorker worker, Request request) {
-    boolean willDo = slowLines.copyWillDo(worker, request.parameters().vector());
+    boolean willDo = copyWillDo(worker, request);
     pending = request.parameters();
     long id =
         requests.await(

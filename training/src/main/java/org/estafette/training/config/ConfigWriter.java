@@ -57,6 +57,9 @@ public final class ConfigWriter {
   /** No release before 0.8.0 knows this one, which most runs leave at its default. */
   private static final List<String> CHECKPOINTS = List.of(ROOT + "checkpoint.older");
 
+  /** The same for the one that only a simulation of a larger model sets. */
+  private static final List<String> MINIATURE = List.of(ROOT + "simulation.parameters");
+
   private ConfigWriter() {}
 
   /**
@@ -72,7 +75,7 @@ public final class ConfigWriter {
       }
     }
     for (List<String> keys :
-        List.of(RECENT, CHECKPOINTS, LINES, PRETRAINING, JOBS, SCRIPTS, POSITION)) {
+        List.of(RECENT, CHECKPOINTS, LINES, PRETRAINING, JOBS, SCRIPTS, POSITION, MINIATURE)) {
       all = withoutUnused(keys, all);
     }
     // An earlier standby must refuse epochs and fine-tunes, whose parts of batches it would

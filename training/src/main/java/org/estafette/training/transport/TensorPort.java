@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
@@ -77,6 +78,19 @@ public final class TensorPort implements AutoCloseable {
 
   /** For pushes and answers that are far shorter than a vector. */
   private final PacketPools small = new PacketPools();
+
+  /** A sender and a destination. */
+  private record Way(long sender, long destination) {
+    Way(FrameHeader header) {
+      this(header.sender(), header.destination());
+    }
+  }
+
+  /**
+   * Those whose latest tensor could stay encoded. Any other may need a whole vector however short
+   * it is, so it has to wait for one.
+   */
+  private final Set<Way> packed = ConcurrentHashMap.newKeySet();
 
   private final @Nullable PushTurns turns;
   private final boolean handsOver;
@@ -552,8 +566,7 @@ public final class TensorPort implements AutoCloseable {
     }
 
     private boolean isSmall(FrameHeader header, long payloadBytes) {
-      int server = PeerId.SERVER.slot();
-      return (header.destination() == server || header.sender() == server)
+      return packed.contains(new Way(header))
           && PackedVector.isSmall(payloadBytes, payloads.length());
     }
 
@@ -628,7 +641,10 @@ public final class TensorPort implements AutoCloseable {
             header.destination() == PeerId.SERVER.slot()
                 || isRegion(header.destination() - REGION_OFFSET));
         update = payloads.view(read, payloadBytes, outgoing::lease);
-        if (update == null) {
+        if (update != null) {
+          packed.add(new Way(header));
+        } else {
+          packed.remove(new Way(header));
           owned = inWholeVector(payload, payloadBytes);
           synchronized (payloads) { // Each guest's frames arrive on a thread of their own.
             update = payloads.unpack(UpdateCodec.read(meta, owned), payloadBytes);

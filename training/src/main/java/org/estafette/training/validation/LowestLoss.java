@@ -80,6 +80,12 @@ public final class LowestLoss {
     }
   }
 
+  /** Whether there is a best model, of this start or of an earlier one. */
+  public synchronized boolean hasBest() {
+    readOnce();
+    return best != null;
+  }
+
   /** Takes the score that the {@link #bestParameters} have on the present data. */
   public synchronized void bestHas(Score score) {
     best = best == null ? null : best.with(scores(0, score));
