@@ -10,6 +10,7 @@ import torch
 
 import tiny_models
 from engine_node import ADAMW, EngineError, Node, batch
+from estafette_engine.crossing import parts_of
 from estafette_engine.model import LanguageModel
 
 BATCHES = [batch([(list(range(first, first + 9)), 3)]) for first in (5, 50, 90)]
@@ -60,3 +61,13 @@ def test_vectors_pass_through_a_mapped_file(model: Path, tmp_path: Path) -> None
     assert node.ask("get")["vector"].equal(2 * values)
     node.ask("put", mapped=True)
     assert node.ask("get")["vector"].equal(values)
+
+
+def test_the_fragments_of_a_vector_have_each_element_of_its_tensors_once() -> None:
+    vector = torch.zeros(16)
+    for turn in range(2):
+        # The first tensor has three blocks and a short one, and padding follows it.
+        tensors = [[0, 7, turn], [8, 6, turn]]
+        for part in parts_of(vector, {"block": 2, "every": 2, "tensors": tensors}):
+            part += turn + 1
+    assert vector.tolist() == [1, 1, 2, 2, 1, 1, 2, 0, 1, 1, 2, 2, 1, 1, 0, 0]

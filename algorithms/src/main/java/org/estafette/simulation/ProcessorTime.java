@@ -11,7 +11,7 @@ import org.estafette.memory.Lease;
 
 /**
  * What exchanges cost the processors of a simulated run, for a model of so many parameters. The
- * figures are those of {@code dev/bench full-size}, in plain copies of the model.
+ * figures are in plain copies of the model, and were fitted to {@code dev/bench full-size}.
  *
  * @param parameters that the simulated model stands for; 0 if exchanges cost nothing
  */
@@ -29,7 +29,7 @@ public record ProcessorTime(long parameters) {
   private static final double OF_SERVER = 3;
 
   /** A peer's for handing a round's update to the exchange, and loading the next model. */
-  private static final double OF_ROUND = 10;
+  private static final double OF_ROUND = 17;
 
   /** The seconds for sending or receiving this message. */
   double of(PeerId who, Message message) {
