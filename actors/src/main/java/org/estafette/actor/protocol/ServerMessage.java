@@ -101,8 +101,8 @@ public sealed interface ServerMessage {
    * @param ping the stamp of the {@link WorkerMessage.Ping} that this answers; null for none
    * @param codec of the last tensor that it sent; null before the first
    * @param padding that of the ping; null for none, and from releases that drop it
-   * @param end what its machine adds to an exchange; null from a region, and from releases that
-   *     cannot validate their own copy of the model either
+   * @param end what its machine adds to an exchange; null from a region, and from releases before
+   *     0.8.0. Only a worker that sends it can validate its own copy of the model
    */
   record LinkReport(
       int slot,

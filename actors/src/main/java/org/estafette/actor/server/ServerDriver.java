@@ -64,7 +64,7 @@ final class ServerDriver implements ModelSource {
   private final Effects effects = new ServerEffects();
   private final @Nullable UpdateMessageQueue mailbox;
 
-  /** What the events took in which each worker was answered. */
+  /** The time that the server takes to compute each worker's answer. */
   private final Map<PeerId, ComputingTime> computing = new HashMap<>();
 
   private final List<PeerId> answered = new ArrayList<>();

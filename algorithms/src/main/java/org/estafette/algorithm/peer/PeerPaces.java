@@ -41,7 +41,7 @@ public final class PeerPaces {
    * @param longest by the number of workers, the largest factor, beyond which a worker would
    *     overshoot before its update spreads
    * @param together the most that all updates of a round weigh
-   * @param batches of the whole run, which only a script's first steps tell
+   * @param batches of the whole run; with a script, they are known only after its first steps
    * @param ownShards whether each worker has other data, so that all steps count alike
    */
   public record Limits(

@@ -54,8 +54,8 @@ public record LinkTerms(
 
   /**
    * The seconds that an overlapped round must last for the sake of a worker's copies. An
-   * asynchronous server plans with this only once a second worker is there, so a lone worker's does
-   * not count.
+   * asynchronous server uses it only for common rounds, so it must not follow the long rounds of a
+   * lone worker.
    */
   public double shortestOverlap() {
     return (synchronous ? costOfCopies() : costAmongSeveral()) / USUAL_SHARE;

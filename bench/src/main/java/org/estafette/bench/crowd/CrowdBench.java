@@ -3,7 +3,6 @@ package org.estafette.bench.crowd;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,6 +13,7 @@ import java.util.Map;
 import org.estafette.bench.Benchmarks;
 import org.estafette.bench.Machine;
 import org.estafette.kernel.ComputeThreads;
+import org.estafette.platform.Platform;
 
 /**
  * Measures what a common round costs the coordinator, with senders that replay their pushes. Each
@@ -99,7 +99,7 @@ public final class CrowdBench {
     return new ObjectMapper().readValue(output, Row.class);
   }
 
-  private static Row measure(String codec, int workers, int parameters) throws IOException {
+  private static Row measure(String codec, int workers, int parameters) {
     ComputeThreads.setDefault(Runtime.getRuntime().availableProcessors());
     var system =
         (com.sun.management.OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
@@ -112,8 +112,7 @@ public final class CrowdBench {
       }
     }
     Arrays.sort(seconds);
-    String status = Files.readString(Path.of("/proc/self/status"));
-    long peak = 1024 * Long.parseLong(status.replaceAll("(?s).*VmHWM:\\s*(\\d+).*", "$1"));
+    long peak = Platform.current().memory().peak().orElseThrow();
     return new Row(
         codec, workers, List.of(seconds[0], seconds[ROUNDS / 2], seconds[ROUNDS - 1]), peak);
   }

@@ -28,7 +28,7 @@ public final class ComputingTime {
     }
   }
 
-  /** 0 until a few exchanges have ended, since the first ones set much up. */
+  /** 0 until a few exchanges have ended, since the first ones also allocate memory. */
   public synchronized double seconds() {
     return latest.size() < REMEMBERED ? 0 : Collections.min(latest) / 1e9;
   }

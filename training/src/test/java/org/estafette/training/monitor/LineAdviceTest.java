@@ -118,6 +118,8 @@ final class LineAdviceTest {
   void aWorkerBesideTheServerShouldHaveNoLineToBlame() {
     worker(0, 4, 0.5, 0.01);
     lines.put(PeerId.worker(0), Line.NONE);
+    // If both counted, they would seem to fill the coordinator's line together.
+    worker(1, 8, 1, 0.01);
     review(3);
 
     assertThat(said).isEmpty();
