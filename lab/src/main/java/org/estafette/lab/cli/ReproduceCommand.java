@@ -106,7 +106,8 @@ public final class ReproduceCommand implements Callable<Integer>, CommandProvide
               + machines.typed()
               + " (expected these only for machines and rewards)");
     }
-    to.println("  " + experiment.about());
+    experiment = experiment.keepingRunsIn(folder.resolve("runs"));
+to.println("  " + experiment.about());
     long start = System.nanoTime();
     ExperimentResult findings =
         experiment.run(

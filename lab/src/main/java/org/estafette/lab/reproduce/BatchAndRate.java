@@ -1,5 +1,7 @@
 package org.estafette.lab.reproduce;
 
+import java.util.Locale;
+import java.util.function.ToDoubleFunction;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -18,10 +20,17 @@ record BatchAndRate(int batch, int level) {
     return 0.02 * Math.pow(2, level / 2.0);
   }
 
-  /** The next rates, with this batch. */
+  /** The settings of one optimizer, which has the weight decay that tuning gives a crowd. */
+Map<String, String> alone() { return Map.of("inner.rate", Double.toString(rate()), "inner.weight-decay", "0.03"); }
+
+/** The next rates, with this batch. */
   List<BatchAndRate> otherRates() {
     return List.of(new BatchAndRate(batch, level - 1), new BatchAndRate(batch, level + 1));
   }
+
+/** The same, and the next batches, whose best rate grows with their root. */
+List<BatchAndRate> otherRatesAndBatches() {
+ return List.of(new BatchAndRate(batch, level - 1), new BatchAndRate(batch, level + 1), new BatchAndRate(Math.max(1, batch / 2), level - 1), new BatchAndRate(2 * batch, level + 1)); }
 
   /** The same, and twice the batch. A longer run never does better with a smaller one. */
   List<BatchAndRate> otherRatesOrLargerBatch() {
@@ -33,13 +42,10 @@ record BatchAndRate(int batch, int level) {
   }
 
   /** Moves on to the neighbour with the lowest loss, until none is better. */
-  BatchAndRate search(
-      Function<BatchAndRate, List<BatchAndRate>> neighbours,
-      Function<BatchAndRate, Future<VirtualRun>> start) {
-    Map<BatchAndRate, Future<VirtualRun>> tried = new HashMap<>();
+  <R> BatchAndRate search( Function<BatchAndRate, List<BatchAndRate>> neighbours, Function<BatchAndRate, Future<R>> start, ToDoubleFunction<R> loss) { Map<BatchAndRate, Future<R>> tried = new HashMap<>();
     Comparator<BatchAndRate> byLoss =
         Comparator.comparingDouble(
-            setting -> VirtualRun.await(Objects.requireNonNull(tried.get(setting))).loss());
+            setting -> loss.applyAsDouble(VirtualRun.await(Objects.requireNonNull(tried.get(setting)))));
     BatchAndRate best = this;
     while (true) {
       tried.computeIfAbsent(best, start);
@@ -52,4 +58,7 @@ record BatchAndRate(int batch, int level) {
       best = other;
     }
   }
+
+
+@Override public String toString() { return String.format(Locale.ROOT, "%d sequences at a rate of %.2g", batch, rate()); }
 }

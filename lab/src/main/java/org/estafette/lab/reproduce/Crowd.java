@@ -1,5 +1,6 @@
 package org.estafette.lab.reproduce;
 
+import java.util.HashMap;
 import com.typesafe.config.ConfigUtil;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -50,21 +51,14 @@ record Crowd(String name, List<Double> speeds) {
   }
 
   /**
-   * Trains with one optimizer, which has the weight decay that tuning gives a crowd.
+   * Trains with one optimizer.
    *
    * @param speed in sequences a second
    */
   static VirtualRun alone(
       String text, long seed, BatchAndRate setting, long sequences, double speed)
       throws UnreadableDataException {
-    Map<String, String> settings =
-        Map.of(
-            "inner.rate",
-            Double.toString(setting.rate()),
-            "inner.weight-decay",
-            "0.03",
-            "workers.step-seconds",
-            Double.toString(setting.batch() / speed));
+    Map<String, String> settings = new HashMap<>(setting.alone()); settings.put("workers.step-seconds", Double.toString(setting.batch() / speed));
     long steps = Math.max(1, Math.round((double) sequences / setting.batch()));
     return equal(1).train(text, seed, setting.batch(), steps * setting.batch(), settings);
   }

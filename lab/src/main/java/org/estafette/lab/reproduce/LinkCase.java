@@ -1,62 +1,68 @@
 package org.estafette.lab.reproduce;
 
+import java.util.stream.IntStream;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
-
 /**
- * A crowd in which each machine has a line of its own, with 0.1 steps of latency.
+ * A crowd in which every machine has one line, and the fastest is the coordinator. Steps vary by a
+ * tenth, and exchanges cost the processors what they do at full size.
  *
- * @param cost the steps of the fastest machine in which a whole model goes up and comes down
+ * @param guests whether the machines reach only the coordinator, and not each other
  */
-record LinkCase(Crowd crowd, int cost, Coordinator coordinator) {
+record LinkCase(Crowd crowd, Line line, Workload work, boolean guests) {
+
   static final Crowd FOUR = new Crowd("four", List.of(1.0, 0.77, 0.38, 0.17));
   static final Crowd SIXTEEN =
       new Crowd("sixteen", IntStream.range(0, 16).mapToObj(i -> Math.pow(8, -i / 15.0)).toList());
 
-  /** The cases for which there are goals. */
-  static final List<LinkCase> CELLS =
-      List.of(
-          new LinkCase(FOUR, 30),
-          new LinkCase(FOUR, 240),
-          new LinkCase(SIXTEEN, 30),
-          new LinkCase(SIXTEEN, 240));
+  /** The Mbit/s of a machine's line in its two directions. */
+  record Line(int up, int down) {
 
-  enum Coordinator {
-    APART("has an unlimited line"),
-    ON_LIKE_LINE("has such a line too"),
-    FASTEST("is the fastest machine and has an unlimited line");
+    static final Line GIGABIT = new Line(1000, 1000);
+    static final Line OFFICE = new Line(100, 100);
+    static final Line HOME = new Line(20, 100);
 
-    final String text;
+    /** The steps of the fastest machine in which a whole model goes up and comes down. */
+    double cost() {
+      return Workload.STANDS_FOR * Float.SIZE * (1e-6 / up + 1e-6 / down) / Workload.STEP_SECONDS;
+    }
 
-    Coordinator(String text) {
-      this.text = text;
+    @Override
+    public String toString() {
+      return up == down ? Integer.toString(up) : up + " and " + down;
     }
   }
 
-  LinkCase(Crowd crowd, int cost) {
-    this(crowd, cost, Coordinator.APART);
+  LinkCase(Crowd crowd, Line line, Workload work) {
+    this(crowd, line, work, false);
   }
 
-  /** The settings for a model of so many bytes, whose fastest step takes a second. */
-  Map<String, String> settings(long modelBytes) {
-    String speed = Long.toString(2 * modelBytes / cost);
-    String ofCoordinator = coordinator == Coordinator.ON_LIKE_LINE ? speed : "0";
-    return Map.of(
-        "workers.step-seconds", "1",
-        "simulation.latency", "100ms",
-        "simulation.lines.upload", speed,
-        "simulation.lines.download", speed,
-        "simulation.lines.coordinator-upload", ofCoordinator,
-        "simulation.lines.coordinator-download", ofCoordinator,
-        "simulation.lines.first-beside", Boolean.toString(coordinator == Coordinator.FASTEST));
+  LinkCase asGuests() {
+    return new LinkCase(crowd, line, work, true);
+  }
+
+  /** The settings of a run with the defaults. */
+  Map<String, String> settings(String text, long seed) {
+    long sequences = Math.round(crowd.totalSpeed() * work.steps()) * work.batch();
+    Map<String, String> all = work.settings(crowd, text, seed, work.batch(), sequences);
+    all.put("simulation.parameters", Long.toString(Workload.STANDS_FOR));
+    all.put("simulation.latency", "40ms");
+    all.put("simulation.jitter", "0.1");
+    all.put("simulation.lines.first-beside", "true");
+    all.put("simulation.lines.guests", Boolean.toString(guests));
+    for (String machine : List.of("simulation.lines.", "simulation.lines.coordinator-")) {
+      all.put(machine + "upload", bytes(line.up()));
+      all.put(machine + "download", bytes(line.down()));
+    }
+    return all;
+  }
+
+  private static String bytes(int megabits) {
+    return Long.toString(megabits * 1_000_000L / Byte.SIZE);
   }
 
   @Override
   public String toString() {
-    return crowd.name()
-        + " at "
-        + cost
-        + (coordinator == Coordinator.APART ? "" : ", the coordinator " + coordinator.text);
+    return crowd.name() + (guests ? " guests" : "") + " on " + line + " Mbit/s, " + work;
   }
 }

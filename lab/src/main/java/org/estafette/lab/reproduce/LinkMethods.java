@@ -1,5 +1,7 @@
 package org.estafette.lab.reproduce;
 
+import org.jspecify.annotations.Nullable;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -16,11 +18,13 @@ import org.estafette.lab.experiment.ExperimentResult.Table;
 
 /** Our default against the published methods for poor links, each with tuned settings. */
 final class LinkMethods implements Experiment {
-  private final String text;
+  private final String text; private final @Nullable Path folder;
 
-  LinkMethods(String text) {
-    this.text = text;
-  }
+LinkMethods(String text) { this(text, null); }
+
+private LinkMethods(String text, @Nullable Path folder) { this.text = text; this.folder = folder; }
+
+@Override public Experiment keepingRunsIn(Path other) { return new LinkMethods(text, other); }
 
   @Override
   public String name() {
@@ -39,13 +43,14 @@ final class LinkMethods implements Experiment {
         Stream.of(PublishedMethod.values()).filter(m -> m != PublishedMethod.DILOCO).toList();
     List<Claim> claims = new ArrayList<>();
     List<List<Object>> rows = new ArrayList<>();
-    try (LinkRuns runs = new LinkRuns(text, effort, progress)) {
-      for (LinkCase links :
-          effort.quick() ? List.of(new LinkCase(LinkCase.FOUR, 30)) : LinkCase.CELLS) {
+    Workload work = Workload.tiny(effort.quick() ? 250 : 1000);
+List<LinkCase> cases = Stream.of(LinkCase.FOUR, LinkCase.SIXTEEN).flatMap(crowd -> Stream.of(LinkCase.Line.GIGABIT, LinkCase.Line.OFFICE).map(line -> new LinkCase(crowd, line, work))).toList();
+try (LinkRuns runs = new LinkRuns(text, effort, progress, folder)) { LoneMachine alone = LoneMachine.tuned(runs, work);
+for (LinkCase links : effort.quick() ? cases.subList(0, 1) : cases) {
         Map<PublishedMethod, Future<LinkRuns.Speedups>> started = new LinkedHashMap<>();
         methods.forEach(
-            method -> started.put(method, runs.start(links, () -> method.tune(links, runs))));
-        LinkRuns.Speedups ours = VirtualRun.await(runs.start(links, Map::of));
+            method -> started.put(method, runs.measure(links, () -> method.tune(links, runs, alone), alone, runs.seeds())));
+        LinkRuns.Speedups ours = VirtualRun.await(runs.measure(links, Map::of, alone, runs.seeds()));
         progress.line(links + ", the default: " + ours);
         rows.add(List.of(links.toString(), "the default", ours.mean(), ours.toString(), ""));
         started.forEach((method, future) -> {
@@ -70,8 +75,8 @@ final class LinkMethods implements Experiment {
     Table table =
         new Table(
             "methods",
-            LinkRuns.MODEL,
-            List.of("machines and cost", "method", "speedup", "each seed", "tuned settings"),
+            "The speedup over the fastest machine alone",
+            List.of("case", "method", "speedup", "each seed", "tuned settings"),
             rows);
     return new ExperimentResult(claims, List.of(table), List.of());
   }

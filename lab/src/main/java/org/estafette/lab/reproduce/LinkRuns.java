@@ -1,85 +1,89 @@
 package org.estafette.lab.reproduce;
 
-import java.util.HashMap;
-import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.Optional;
 import java.util.concurrent.Future;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.LongStream;
-import org.estafette.algorithm.data.ReadProgress;
-import org.estafette.format.data.file.UnreadableDataException;
-import org.estafette.lab.experiment.Experiment;
-import org.estafette.memory.Layout;
-import org.estafette.training.config.ConfigReader;
-import org.estafette.training.config.RunConfig;
+import org.estafette.kernel.ComputeThreads;
 import org.estafette.training.run.RunBuilder;
+import java.util.stream.Collectors;
+import java.util.Locale;
+import org.estafette.platform.Platform;
+import java.util.stream.LongStream;
+import java.util.concurrent.ConcurrentHashMap;
 import org.estafette.training.run.RunParts;
-
-/** Trains a tiny GPT over poor links, and measures that against the fastest machine alone. */
+import java.util.Map;
+import java.util.concurrent.Executors;
+import org.jspecify.annotations.Nullable;
+import java.util.SortedMap;
+import java.util.function.Supplier;
+import org.estafette.training.config.RunConfig;
+import org.estafette.memory.Layout;
+import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.training.config.ConfigReader;
+import org.estafette.format.data.file.UnreadableDataException;
+import java.util.concurrent.ExecutorService;
+import java.util.List;
+import java.io.IOException;
+import java.util.TreeMap;
+import java.nio.file.Path;
+import org.estafette.lab.reproduce.TimeAlone.End;
+import org.estafette.lab.experiment.Experiment;
+/**
+ * Simulates the runs of an experiment on lines, each of them once and on one core, and measures them
+ * against the fastest machine alone. Thread-safe.
+ */
 final class LinkRuns implements AutoCloseable {
-  static final String MODEL =
-      "A GPT of one layer, " + Crowd.WIDTH + " wide, with a context of 32 and a batch of 4";
 
-  private static final int BATCH = 4;
+  /** The share of the crowd's whole speed that it is first taken to gain. */
+  private static final double LIKELY_SHARE = 0.6;
 
-  /** The lone machine's runs, as multiples of the usual length. */
-  private static final List<Double> LENGTHS =
-      List.of(1 / 64.0, 1 / 16.0, 0.25, 0.5, 1.0, 2.0, 4.0, 8.0);
+  final String text;
 
-  private final ExecutorService pool =
-      Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());
-  private final String text;
-  private final int steps;
+  private final ExecutorService cores =
+      Executors.newFixedThreadPool(Platform.current().machine().processors());
+
+  /** Searches only wait for runs, so that they can all ask for theirs at once. */
+  private final ExecutorService searches = Executors.newCachedThreadPool();
+
   private final Experiment.Effort effort;
-  private final Layout layout;
-  private final Map<Long, Baseline> alone = new HashMap<>();
+  private final Experiment.Progress progress;
+  private final @Nullable KeptRuns<End> kept;
+  private final Map<Map<String, String>, Future<End>> started = new ConcurrentHashMap<>();
 
-  /** Tunes the lone machine's rate for each length, and runs it for all seeds. */
-  LinkRuns(String text, Experiment.Effort effort, Experiment.Progress progress) {
+  /** @param folder keeps finished runs; null to keep none */
+  LinkRuns(String text, Experiment.Effort effort, Experiment.Progress progress, @Nullable Path folder) {
     this.text = text;
     this.effort = effort;
-    this.steps = effort.quick() ? 250 : 1000;
-    this.layout = VirtualRun.await(pool.submit(this::readLayout));
-    BatchAndRate setting = new BatchAndRate(BATCH, 0);
-    for (double length : LENGTHS) {
-      long sequences = Math.round(length * steps) * BATCH;
-      Map<BatchAndRate, Future<VirtualRun>> tried = new HashMap<>();
-      setting =
-          setting.search(
-              BatchAndRate::otherRates,
-              rate -> tried.computeIfAbsent(rate, _ -> alone(tuningSeed(), rate, sequences)));
-      Map<Long, Future<VirtualRun>> runs =
-          new HashMap<>(Map.of(tuningSeed(), Objects.requireNonNull(tried.get(setting))));
-      for (long seed : seeds()) {
-        runs.put(seed, alone(seed, setting, sequences));
-      }
-      runs.forEach((seed, run) ->
-          alone.computeIfAbsent(seed, _ -> new Baseline()).add(VirtualRun.await(run)));
-      progress.line(
-          String.format(
-              Locale.ROOT,
-              "one machine, %,d steps: rate %.2g, %s",
-              sequences / BATCH,
-              setting.rate(),
-              VirtualRun.await(Objects.requireNonNull(tried.get(setting)))));
-    }
+    this.progress = progress;
+    this.kept = folder == null ? null : new KeptRuns<>(folder, End.class);
   }
 
-  private Layout readLayout() throws UnreadableDataException {
-    RunConfig config =
-        ConfigReader.read(null, Crowd.equal(1).settings(text, 0, BATCH, BATCH, Map.of()));
-    try (RunParts parts = RunBuilder.open(config, ReadProgress.NONE, _ -> {})) {
-      return parts.model().layout();
-    }
+  /** Begins a run, unless it has been begun or kept. */
+  Future<End> start(String name, Map<String, String> settings) {
+    return started.computeIfAbsent(
+        Map.copyOf(settings), own -> cores.submit(() -> keptOrNew(name, new TreeMap<>(own))));
   }
 
-  private Future<VirtualRun> alone(long seed, BatchAndRate setting, long sequences) {
-    return pool.submit(() -> Crowd.alone(text, seed, setting, sequences, BATCH));
+  private End keptOrNew(String name, SortedMap<String, String> settings) throws IOException {
+    if (kept == null) {
+      return simulate(name, settings);
+    }
+    Path file = kept.file(settings, !"1".equals(settings.get("workers.count")));
+    Optional<End> before = kept.read(file);
+    if (before.isPresent()) {
+      return before.get();
+    }
+    End end = simulate(name, settings);
+    kept.write(file, settings, end);
+    return end;
+  }
+
+  private End simulate(String name, Map<String, String> settings) throws UnreadableDataException {
+    try (var _ = ComputeThreads.use(1)) {
+      VirtualRun run = VirtualRun.of(name, settings);
+      progress.line(name + ", seed " + settings.get("seed") + ": " + run);
+      // A run that has diverged loses every comparison.
+      return new End(run.seconds(), Double.isNaN(run.loss()) ? Double.POSITIVE_INFINITY : run.loss());
+    }
   }
 
   /** Searches have a seed of their own, or the luckiest setting would keep its luck. */
@@ -88,58 +92,57 @@ final class LinkRuns implements AutoCloseable {
   }
 
   List<Long> seeds() {
-    return LongStream.rangeClosed(1, effort.quick() ? 1 : 3)
-        .mapToObj(i -> effort.seed() + i)
-        .toList();
+    return LongStream.rangeClosed(1, effort.quick() ? 1 : 3).mapToObj(i -> effort.seed() + i).toList();
   }
 
-  Layout layout() {
-    return layout;
-  }
-
-  /** Trains on what the crowd can compute during the usual length, and returns the speedup. */
-  double speedup(LinkCase links, Map<String, String> method, long seed) {
-    Map<String, String> settings = new HashMap<>(links.settings(Float.BYTES * layout.length()));
-    settings.putAll(method);
-    long sequences = Math.round(links.crowd().totalSpeed() * steps) * BATCH;
-    try {
-      VirtualRun run = links.crowd().train(text, seed, BATCH, sequences, settings);
-      return Double.isFinite(run.loss())
-          ? Objects.requireNonNull(alone.get(seed)).secondsTo(run.loss()) / run.seconds()
-          : 0;
+  Layout layout(LinkCase links) {
+    RunConfig config = ConfigReader.read(null, links.settings(text, 0));
+    try (RunParts parts = RunBuilder.open(config, ReadProgress.NONE, _ -> {})) {
+      return parts.model().layout();
     } catch (UnreadableDataException e) {
       throw new IllegalStateException(e);
     }
   }
 
+  /** The lone machine's time to the loss of a run with that method, divided by the run's time. */
+  double speedup(LinkCase links, Map<String, String> method, LoneMachine alone, long seed) {
+    Map<String, String> settings = links.settings(text, seed);
+    settings.putAll(method);
+    End run = VirtualRun.await(start(links.toString(), settings));
+    double likely = LIKELY_SHARE * links.crowd().totalSpeed();
+    return Double.isFinite(run.loss()) ? alone.secondsTo(run.loss(), seed, likely) / run.seconds() : 0;
+  }
+
   /**
-   * Starts the runs of all seeds.
+   * Begins to measure a method.
    *
-   * @param method gives the settings, on the thread of these runs
+   * @param method gives its settings, and may search for them
    */
-  Future<Speedups> start(LinkCase links, Supplier<Map<String, String>> method) {
-    return pool.submit(() -> {
-      Map<String, String> settings = method.get();
-      return new Speedups(
-          seeds().stream().map(seed -> speedup(links, settings, seed)).toList(), settings);
-    });
+  Future<Speedups> measure(
+      LinkCase links, Supplier<Map<String, String>> method, LoneMachine alone, List<Long> seeds) {
+    return searches.submit(
+        () -> {
+          Map<String, String> settings = method.get();
+          return new Speedups(
+              seeds.stream().map(seed -> speedup(links, settings, alone, seed)).toList(), settings);
+        });
   }
 
   record Speedups(List<Double> ofSeeds, Map<String, String> settings) {
+
     double mean() {
       return ofSeeds.stream().mapToDouble(s -> s).average().orElseThrow();
     }
 
     @Override
     public String toString() {
-      return ofSeeds.stream()
-          .map(s -> String.format(Locale.ROOT, "%.2f", s))
-          .collect(Collectors.joining(", "));
+      return ofSeeds.stream().map(s -> String.format(Locale.ROOT, "%.2f", s)).collect(Collectors.joining(", "));
     }
   }
 
   @Override
   public void close() {
-    pool.shutdownNow();
+    searches.shutdownNow();
+    cores.shutdownNow();
   }
 }

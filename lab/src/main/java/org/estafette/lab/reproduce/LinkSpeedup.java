@@ -1,214 +1,183 @@
 package org.estafette.lab.reproduce;
 
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.concurrent.Future;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.Map;
+import org.estafette.Progress;
+import org.jspecify.annotations.Nullable;
+import org.estafette.lab.experiment.ExperimentResult;
+import org.estafette.lab.experiment.Experiment.Effort;
+import java.util.Comparator;
+import java.util.function.Function;
+import java.util.function.BiConsumer;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.nio.file.Path;
 import java.util.Set;
-import java.util.concurrent.Future;
-import java.util.stream.Stream;
 import org.estafette.lab.experiment.Experiment;
-import org.estafette.lab.experiment.ExperimentResult;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.lab.experiment.ExperimentResult.Figure;
 import org.estafette.lab.experiment.ExperimentResult.Series;
 import org.estafette.lab.experiment.ExperimentResult.Table;
-
+import org.estafette.lab.reproduce.LinkCase.Line;
 /** The speedup of unequal machines by the bandwidth of their lines. */
 final class LinkSpeedup implements Experiment {
-  /** On slow links, these two are the same all-reduce. */
-  private static final String PEERS = "gossip and relay";
 
-  private static final List<String> STRATEGIES = List.of("async", "sync", PEERS);
-  private static final List<String> DRAWN = List.of("async", PublishedMethod.DILOCO.title, PEERS);
-
-  /** For async, in the order of {@link LinkCase#CELLS}. */
-  private static final List<Double> GOALS = List.of(1.9, 1.5, 3.5, 2.5);
-
-  private static final double SHARE_OF_GOAL = 0.8;
   private static final double LEAST_SPEEDUP = 0.95;
+  private static final double MOST_ERROR = 0.03;
+  private static final List<Line> LINES = List.of(Line.HOME, Line.OFFICE, Line.GIGABIT);
 
-  /** Of a link of cost 1, for 150 million parameters and steps of 0.4 seconds. */
-  private static final double MEGABITS = 2 * 150 * Float.SIZE / 0.4;
+  /** How the updates travel. */
+  private enum Way {
+    DEFAULT("the default"),
+    RENTED("a rented coordinator"),
+    RELAY("relay"),
+    RIVAL(PublishedMethod.STREAMING_DILOCO.title);
 
-  private static final LinkCase SHARED =
-      new LinkCase(LinkCase.SIXTEEN, 240, LinkCase.Coordinator.ON_LIKE_LINE);
+    final String title;
 
-  private record Row(LinkCase links, String method) {
-    @Override
-    public String toString() {
-      return links + ", " + method;
+    Way(String title) { this.title = title; }
+
+    Map<String, String> settings(LinkCase links, LinkRuns runs, LoneMachine alone) {
+      return switch (this) {
+        case DEFAULT -> Map.of();
+        // It has a gigabit and no worker, so the fastest machine needs its own line too.
+        case RENTED -> Map.of(
+            "simulation.lines.first-beside", "false",
+            "simulation.lines.coordinator-upload", "125000000",
+            "simulation.lines.coordinator-download", "125000000");
+        case RELAY -> Map.of("strategy", "relay");
+        case RIVAL -> PublishedMethod.STREAMING_DILOCO.tune(links, runs, alone);
+      };
     }
+  }
+
+  private record Row(LinkCase links, Way way) {
+    @Override public String toString() { return links + ", " + way.title; }
   }
 
   private final String text;
+  private final @Nullable Path folder;
 
-  LinkSpeedup(String text) {
-    this.text = text;
+  LinkSpeedup(String text) { this(text, null); }
+
+  private LinkSpeedup(String text, @Nullable Path folder) { this.text = text; this.folder = folder; }
+
+  @Override public Experiment keepingRunsIn(Path other) { return new LinkSpeedup(text, other); }
+
+  @Override public String name() { return "links"; }
+
+  @Override public String about() {
+    return "How much sooner unequal machines with one line each reach a loss than the fastest" + " alone.";
   }
 
-  @Override
-  public String name() {
-    return "links";
-  }
-
-  @Override
-  public String about() {
-    return "How much sooner unequal machines on poor links reach a loss than the fastest alone,"
-        + " with a server, gossip, relay and DiLoCo.";
-  }
-
-  @Override
-  public ExperimentResult run(Effort effort, Progress progress) {
-    Crowd drawn = LinkCase.FOUR;
-    List<Integer> costs = effort.quick() ? List.of(240, 30) : List.of(800, 240, 30, 8);
+  @Override public ExperimentResult run(Effort effort, Progress progress) {
+    Workload usual = Workload.tiny(effort.quick() ? 250 : 1000);
     Map<Row, LinkRuns.Speedups> results = new LinkedHashMap<>();
-    try (LinkRuns runs = new LinkRuns(text, effort, progress)) {
+    List<Claim> claims = new ArrayList<>();
+    try (LinkRuns runs = new LinkRuns(text, effort, progress, folder)) {
+      Map<Workload, LoneMachine> alone = new HashMap<>();
       Map<Row, Future<LinkRuns.Speedups>> started = new LinkedHashMap<>();
-      for (Row row : rows(effort.quick(), drawn, costs)) {
-        started.put(
-            row,
-            runs.start(
-                row.links(),
-                () ->
-                    STRATEGIES.contains(row.method())
-                        ? Map.of("strategy", row.method().equals(PEERS) ? "relay" : row.method())
-                        : PublishedMethod.DILOCO.tune(row.links(), runs)));
+      for (Row row : rows(usual, effort.quick())) {
+        LoneMachine lone = alone.computeIfAbsent(row.links().work(), work -> LoneMachine.tuned(runs, work));
+        started.put(row, runs.measure(row.links(), () -> row.way().settings(row.links(), runs, lone), lone, runs.seeds()));
       }
-      started.forEach((row, future) -> {
-        results.put(row, VirtualRun.await(future));
-        progress.line(row + ": " + results.get(row));
-      });
+      started.forEach((row, future) -> results.put(row, VirtualRun.await(future)));
+      claims.add(neverWorse(results));
+      if (!effort.quick()) {
+        goals(usual).forEach((row, goal) -> {
+          double mean = mean(results, row);
+          claims.add(Claim.ofGoal(row + ": " + goal, mean >= goal, "%.2f", mean));
+        });
+        double error = Objects.requireNonNull(alone.get(usual)).error(runs.seeds());
+        claims.add(Claim.ofGoal("interpolating the lone machine's time errs by less than 3 %", error < MOST_ERROR, "at most %.1f %%", 100 * error));
+      }
     }
-    Map<Row, Double> means = new LinkedHashMap<>();
-    results.forEach((row, speedups) -> means.put(row, speedups.mean()));
-    return new ExperimentResult(
-        effort.quick() ? List.of(neverWorse(means)) : claims(means),
-        List.of(table(results)),
-        List.of(figure(drawn, costs, means)));
+    return new ExperimentResult(claims, List.of(table(results)), List.of(figure(usual, results)));
   }
 
-  private static Set<Row> rows(boolean quick, Crowd drawn, List<Integer> costs) {
+  private static Set<Row> rows(Workload usual, boolean quick) {
     Set<Row> rows = new LinkedHashSet<>();
-    List<LinkCase> cases = new ArrayList<>(quick ? List.of() : LinkCase.CELLS);
-    cases.add(new LinkCase(LinkCase.FOUR, 2400, LinkCase.Coordinator.FASTEST));
-    if (!quick) {
-      cases.add(new LinkCase(LinkCase.FOUR, 800, LinkCase.Coordinator.FASTEST));
-      cases.add(new LinkCase(LinkCase.SIXTEEN, 2400, LinkCase.Coordinator.FASTEST));
+    for (Crowd crowd : quick ? List.of(LinkCase.FOUR) : List.of(LinkCase.FOUR, LinkCase.SIXTEEN)) {
+      for (Line line : LINES.reversed()) {
+        LinkCase links = new LinkCase(crowd, line, usual);
+        rows.add(new Row(links, Way.DEFAULT));
+        rows.add(new Row(links.asGuests(), Way.DEFAULT));
+        if (!quick) {
+          rows.add(new Row(links, Way.RELAY));
+          rows.add(new Row(links.asGuests(), Way.RELAY));
+        }
+        if (!quick && crowd.equals(LinkCase.FOUR)) {
+          rows.add(new Row(links, Way.RIVAL));
+        }
+        if (!quick && line.equals(Line.HOME)) {
+          rows.add(new Row(links.asGuests(), Way.RENTED));
+        }
+      }
     }
-    cases.forEach(links -> STRATEGIES.forEach(strategy -> rows.add(new Row(links, strategy))));
     if (!quick) {
-      Stream.of("async", PEERS).forEach(strategy -> rows.add(new Row(SHARED, strategy)));
+      rows.add(new Row(longAtHome(), Way.DEFAULT));
+      rows.add(new Row(longAtHome().asGuests(), Way.DEFAULT));
+      rows.add(new Row(longAtHome().asGuests(), Way.RENTED));
     }
-    costs.forEach(
-        cost -> DRAWN.forEach(method -> rows.add(new Row(new LinkCase(drawn, cost), method))));
     return rows;
   }
 
-  private static double mean(Map<Row, Double> means, LinkCase links, String method) {
-    return Objects.requireNonNull(means.get(new Row(links, method)));
+  private static LinkCase longAtHome() {
+    return new LinkCase(LinkCase.FOUR, Line.HOME, Workload.tiny(8000));
   }
 
-  private static List<Claim> claims(Map<Row, Double> means) {
-    List<Claim> claims = new ArrayList<>(List.of(neverWorse(means)));
-    for (int i = 0; i < GOALS.size(); i++) {
-      LinkCase links = LinkCase.CELLS.get(i);
-      double goal = GOALS.get(i);
-      double async = mean(means, links, "async");
-      double others =
-          STRATEGIES.stream().skip(1).mapToDouble(s -> mean(means, links, s)).min().orElseThrow();
-      claims.add(
-          Claim.ofGoal(
-              links
-                  + ": async has "
-                  + goal
-                  + ", and the other strategies "
-                  + SHARE_OF_GOAL
-                  + " of that",
-              async >= goal && others >= SHARE_OF_GOAL * goal,
-              "%.2f, and at least %.2f",
-              async,
-              others));
-    }
-    double relay = mean(means, SHARED, PEERS);
-    double server = mean(means, SHARED, "async");
-    claims.add(
-        Claim.ofGoal(
-            SHARED + ": relay has 2, and 1.3 times the speedup of the server",
-            relay >= Math.max(2, 1.3 * server),
-            "%.2f against %.2f",
-            relay,
-            server));
-    return claims;
+  private static Map<Row, Double> goals(Workload usual) {
+    Map<Row, Double> goals = new LinkedHashMap<>();
+    goals.put(new Row(new LinkCase(LinkCase.FOUR, Line.GIGABIT, usual), Way.DEFAULT), 1.9);
+    goals.put(new Row(new LinkCase(LinkCase.FOUR, Line.OFFICE, usual), Way.DEFAULT), 1.6);
+    goals.put(new Row(new LinkCase(LinkCase.FOUR, Line.HOME, usual), Way.DEFAULT), 1.15);
+    goals.put(new Row(longAtHome(), Way.DEFAULT), 1.6);
+    goals.put(new Row(new LinkCase(LinkCase.SIXTEEN, Line.GIGABIT, usual), Way.DEFAULT), 3.6);
+    goals.put(new Row(new LinkCase(LinkCase.SIXTEEN, Line.OFFICE, usual), Way.DEFAULT), 2.3);
+    goals.put(new Row(new LinkCase(LinkCase.SIXTEEN, Line.OFFICE, usual), Way.RELAY), 2.2);
+    return goals;
   }
 
-  private static Claim neverWorse(Map<Row, Double> means) {
-    Map.Entry<Row, Double> worst =
-        means.entrySet().stream()
-            .filter(e -> e.getKey().links().coordinator() == LinkCase.Coordinator.FASTEST)
-            .min(Map.Entry.comparingByValue())
-            .orElseThrow();
-    return Claim.ofGoal(
-        "if the fastest machine is the coordinator, every strategy has at least " + LEAST_SPEEDUP,
-        worst.getValue() >= LEAST_SPEEDUP,
-        "at worst %.2f (%s)",
-        worst.getValue(),
-        worst.getKey());
+  private static double mean(Map<Row, LinkRuns.Speedups> results, Row row) {
+    return Objects.requireNonNull(results.get(row)).mean();
+  }
+
+  private static Claim neverWorse(Map<Row, LinkRuns.Speedups> results) {
+    Row worst = results.keySet().stream().filter(row -> row.way() == Way.DEFAULT || row.way() == Way.RELAY)
+        .min(Comparator.comparingDouble(row -> mean(results, row))).orElseThrow();
+    return Claim.ofGoal("the default and relay have at least " + LEAST_SPEEDUP + ", also if all are guests",
+        mean(results, worst) >= LEAST_SPEEDUP, "at worst %.2f (%s)", mean(results, worst), worst);
   }
 
   private static Table table(Map<Row, LinkRuns.Speedups> results) {
     List<List<Object>> rows = new ArrayList<>();
     results.forEach((row, speedups) -> {
       LinkCase links = row.links();
-      String tuned =
-          STRATEGIES.contains(row.method())
-              ? ""
-              : PublishedMethod.DILOCO.describe(links, speedups.settings());
-      rows.add(
-          List.of(
-              links.crowd().name(),
-              links.cost(),
-              links.coordinator().text,
-              row.method(),
-              speedups.mean(),
-              speedups.toString(),
-              tuned));
+      rows.add(List.of(links.crowd().name(), links.line().toString(), links.guests() ? "guests" : "members", links.work().steps(),
+          row.way().title, speedups.mean(), speedups.toString(),
+          row.way() == Way.RIVAL ? PublishedMethod.STREAMING_DILOCO.describe(links, speedups.settings()) : ""));
     });
-    return new Table(
-        "links",
-        LinkRuns.MODEL
-            + "; a link's cost is the steps in which a whole model goes up and comes down",
-        List.of(
-            "machines",
-            "cost",
-            "the coordinator",
-            "method",
-            "speedup",
-            "each seed",
-            "tuned settings"),
-        rows);
+    return new Table("links", "The speedup over the fastest machine alone",
+        List.of("machines", "Mbit/s up and down", "the others are", "steps", "method", "speedup", "each seed", "tuned settings"), rows);
   }
 
-  private static Figure figure(Crowd crowd, List<Integer> costs, Map<Row, Double> means) {
-    List<Double> megabits = costs.stream().map(cost -> MEGABITS / cost).toList();
+  private static Figure figure(Workload usual, Map<Row, LinkRuns.Speedups> results) {
+    List<Double> megabits = LINES.stream().map(line -> (double) line.up()).toList();
     List<Series> curves = new ArrayList<>();
-    for (String method : DRAWN) {
-      curves.add(
-          new Series(
-              method.equals("async") ? "server" : method,
-              megabits,
-              costs.stream().map(cost -> mean(means, new LinkCase(crowd, cost), method)).toList()));
+    BiConsumer<String, Function<Line, Row>> draw = (name, row) -> {
+      if (results.containsKey(row.apply(Line.HOME))) {
+        curves.add(new Series(name, megabits, LINES.stream().map(line -> mean(results, row.apply(line))).toList()));
+      }
+    };
+    for (Crowd crowd : List.of(LinkCase.SIXTEEN, LinkCase.FOUR)) {
+      draw.accept(crowd.name(), line -> new Row(new LinkCase(crowd, line, usual), Way.DEFAULT));
+      draw.accept(crowd.name() + " as guests", line -> new Row(new LinkCase(crowd, line, usual, true), Way.DEFAULT));
     }
-    curves.add(new Series("one machine", megabits, Collections.nCopies(costs.size(), 1.0)));
-    return new Figure(
-        "A tiny GPT on " + crowd.name() + " simulated machines",
-        "Mbit/s of each line, scaled to 150M parameters and steps of 0.4 s",
-        "speedup over the fastest",
-        true,
-        true,
-        curves);
+    draw.accept("four, " + Way.RIVAL.title, line -> new Row(new LinkCase(LinkCase.FOUR, line, usual), Way.RIVAL));
+    return new Figure("A tiny GPT on simulated machines", "Mbit/s of each upload, scaled to 150M parameters and steps of 0.4 s", "speedup over the fastest", true, true, curves);
   }
 }

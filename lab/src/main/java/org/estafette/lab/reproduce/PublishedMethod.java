@@ -1,5 +1,6 @@
 package org.estafette.lab.reproduce;
 
+import java.util.function.Supplier;
 import com.typesafe.config.ConfigUtil;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -10,7 +11,7 @@ import org.estafette.memory.Layout;
 
 /**
  * A published method for poor links. Each gets Muon, all shards, and steps by speed, so that only
- * the exchange differs from ours. Its rounds, rates and momentum are tuned.
+ * the exchange differs from ours. The papers sum their updates by an all-reduce, for which a server with an unlimited line stands here. Its rounds, rates and momentum are tuned.
  */
 enum PublishedMethod {
   DILOCO("DiLoCo", 1, Map.of("strategy", "sync", "outer.rule", "nesterov")),
@@ -69,7 +70,7 @@ enum PublishedMethod {
 
   private List<Axis> axes(LinkCase links) {
     List<Integer> rounds = List.of(1, 2, 4, 8, 15, 30, 60, 120, 240, 480, 960);
-    int first = (int) rounds.stream().filter(steps -> steps < round * links.cost()).count();
+    int first = (int) rounds.stream().filter(steps -> steps < round * links.line().cost()).count();
     int workers = links.crowd().speeds().size();
     List<Axis> axes = new ArrayList<>();
     axes.add(new Axis(ROUND, rounds, Math.min(first, rounds.size() - 1)));
@@ -89,7 +90,7 @@ enum PublishedMethod {
     return axes;
   }
 
-  private Map<String, String> fixed(Layout layout) {
+  private Map<String, String> fixed(Supplier<Layout> layout) {
     Map<String, String> settings =
         new HashMap<>(
             Map.of(
@@ -102,7 +103,7 @@ enum PublishedMethod {
                 "exchange.overlap",
                 "false",
                 "shards.choice",
-                "least-visited"));
+                "least-visited", "simulation.lines.coordinator-upload", "0", "simulation.lines.coordinator-download", "0"));
     settings.putAll(own);
     if ("sync".equals(own.get("strategy"))) {
       // Only this schedule gives synchronous workers steps by speed.
@@ -110,17 +111,17 @@ enum PublishedMethod {
     }
     if (this == HELOCO) {
       settings.put("outer.weight", "auto");
-      settings.put("outer.options." + HeLoCo.STARTS, ConfigUtil.quoteString(HeLoCo.starts(layout)));
+      settings.put("outer.options." + HeLoCo.STARTS, ConfigUtil.quoteString(HeLoCo.starts(layout.get())));
     }
     return settings;
   }
 
   /** Moves along each axis in turn, for as long as the speedup rises, and returns the settings. */
-  Map<String, String> tune(LinkCase links, LinkRuns runs) {
+  Map<String, String> tune(LinkCase links, LinkRuns runs, LoneMachine alone) {
     List<Axis> axes = axes(links);
-    Map<String, String> best = fixed(runs.layout());
+    Map<String, String> best = fixed(() -> runs.layout(links));
     axes.forEach(axis -> best.put(axis.key(), axis.values().get(axis.first()).toString()));
-    double most = runs.speedup(links, best, runs.tuningSeed());
+    double most = runs.speedup(links, best, alone, runs.tuningSeed());
     for (Axis axis : axes) {
       int at = axis.first();
       for (int direction : List.of(1, -1)) {
@@ -129,7 +130,7 @@ enum PublishedMethod {
             i += direction) {
           Map<String, String> tried = new HashMap<>(best);
           tried.put(axis.key(), axis.values().get(i).toString());
-          double speedup = runs.speedup(links, tried, runs.tuningSeed());
+          double speedup = runs.speedup(links, tried, alone, runs.tuningSeed());
           if (speedup > most) {
             most = speedup;
             at = i;

@@ -1,0 +1,56 @@
+package org.estafette.lab.reproduce;
+
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+/**
+ * A byte-level GPT and the length of its training. Its exchanges take as long as those of 150 million
+ * parameters, and the fastest machine needs 0.4 seconds for a step.
+ *
+ * @param batch the sequences of a step
+ * @param steps of the fastest machine, during which a crowd could compute the run's tokens
+ */
+record Workload(int layers, int width, int context, int batch, int steps) {
+
+  static final long STANDS_FOR = 150_000_000;
+  static final double STEP_SECONDS = 0.4;
+
+  private static final int BYTES = 256;
+
+  /** From this width on, products in bfloat16 save time where the processor has them. */
+  private static final int WIDE = 128;
+
+  /** The model of one layer on which lines are compared. */
+  static Workload tiny(int steps) {
+    return new Workload(1, Crowd.WIDTH, 32, 4, steps);
+  }
+
+  /** A model of two layers that the crowd trains on 20 tokens for each parameter. */
+  static Workload computeOptimal(Crowd crowd, int width, int batch) {
+    int context = 64;
+    double tokens = 20.0 * new Workload(2, width, context, batch, 0).parameters();
+    return new Workload(2, width, context, batch, (int) (tokens / (crowd.totalSpeed() * batch * context)));
+  }
+
+  /** Without biases and norms. */
+  long parameters() {
+    return (12L * layers * width + BYTES + context) * width;
+  }
+
+  /** The settings for a crowd that trains on so many sequences, in batches of that size. */
+  Map<String, String> settings(Crowd crowd, String text, long seed, int ofStep, long sequences) {
+    Map<String, String> own = new HashMap<>();
+    own.put("model.gpt.layers", Integer.toString(layers));
+    own.put("model.gpt.width", Integer.toString(width));
+    own.put("model.context", Integer.toString(context));
+    own.put("tokens", Long.toString(sequences * context));
+    own.put("workers.step-seconds", Double.toString(STEP_SECONDS * ofStep / batch));
+    own.put("compute.precision", width >= WIDE ? "auto" : "float32");
+    return crowd.settings(text, seed, ofStep, sequences, own);
+  }
+
+  @Override
+  public String toString() {
+    return String.format(Locale.ROOT, "%,d parameters for %,d steps", parameters(), steps);
+  }
+}
