@@ -61,8 +61,8 @@ public final class ReproduceCommand implements Callable<Integer>, CommandProvide
       paramLabel = "PATH",
       description =
           "For relay-cifar: the folder of CIFAR-10's binary version. Default: generated images. For"
-              + " speedup, crowds, links, link-methods, compression, stages and paths: a text."
-              + " Default: the JDK's sources. For machines: chats. For rewards: problems.")
+              + " speedup, crowds, links, link-methods, ladder, compression, stages and paths: a"
+              + " text. Default: the JDK's sources. For machines: chats. For rewards: problems.")
   @Nullable Path data;
 
   @Option(
@@ -107,7 +107,7 @@ public final class ReproduceCommand implements Callable<Integer>, CommandProvide
               + " (expected these only for machines and rewards)");
     }
     experiment = experiment.keepingRunsIn(folder.resolve("runs"));
-to.println("  " + experiment.about());
+    to.println("  " + experiment.about());
     long start = System.nanoTime();
     ExperimentResult findings =
         experiment.run(

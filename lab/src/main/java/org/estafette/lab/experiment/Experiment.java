@@ -1,6 +1,7 @@
 package org.estafette.lab.experiment;
 
 import java.nio.file.Path;
+
 /** A published comparison that can be run again. */
 public interface Experiment {
   /** Its name on the command line. */
@@ -17,8 +18,10 @@ public interface Experiment {
    */
   ExperimentResult run(Effort effort, Progress progress);
 
-/** The same experiment, which keeps finished runs in that folder if they take long. */
-default Experiment keepingRunsIn(Path folder) { return this; }
+  /** The same experiment, which keeps finished runs in that folder if they take long. */
+  default Experiment keepingRunsIn(Path folder) {
+    return this;
+  }
 
   /**
    * How much of an experiment is run.

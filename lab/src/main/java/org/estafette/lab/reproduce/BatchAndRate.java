@@ -1,14 +1,14 @@
 package org.estafette.lab.reproduce;
 
-import java.util.Locale;
-import java.util.function.ToDoubleFunction;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
 
 /**
  * A batch and a learning rate for one optimizer, and the search for the best of them.
@@ -21,16 +21,23 @@ record BatchAndRate(int batch, int level) {
   }
 
   /** The settings of one optimizer, which has the weight decay that tuning gives a crowd. */
-Map<String, String> alone() { return Map.of("inner.rate", Double.toString(rate()), "inner.weight-decay", "0.03"); }
+  Map<String, String> alone() {
+    return Map.of("inner.rate", Double.toString(rate()), "inner.weight-decay", "0.03");
+  }
 
-/** The next rates, with this batch. */
+  /** The next rates, with this batch. */
   List<BatchAndRate> otherRates() {
     return List.of(new BatchAndRate(batch, level - 1), new BatchAndRate(batch, level + 1));
   }
 
-/** The same, and the next batches, whose best rate grows with their root. */
-List<BatchAndRate> otherRatesAndBatches() {
- return List.of(new BatchAndRate(batch, level - 1), new BatchAndRate(batch, level + 1), new BatchAndRate(Math.max(1, batch / 2), level - 1), new BatchAndRate(2 * batch, level + 1)); }
+  /** The same, and the next batches, whose best rate grows with their root. */
+  List<BatchAndRate> otherRatesAndBatches() {
+    return List.of(
+        new BatchAndRate(batch, level - 1),
+        new BatchAndRate(batch, level + 1),
+        new BatchAndRate(Math.max(1, batch / 2), level - 1),
+        new BatchAndRate(2 * batch, level + 1));
+  }
 
   /** The same, and twice the batch. A longer run never does better with a smaller one. */
   List<BatchAndRate> otherRatesOrLargerBatch() {
@@ -42,10 +49,14 @@ List<BatchAndRate> otherRatesAndBatches() {
   }
 
   /** Moves on to the neighbour with the lowest loss, until none is better. */
-  <R> BatchAndRate search( Function<BatchAndRate, List<BatchAndRate>> neighbours, Function<BatchAndRate, Future<R>> start, ToDoubleFunction<R> loss) { Map<BatchAndRate, Future<R>> tried = new HashMap<>();
+  <R> BatchAndRate search(
+      Function<BatchAndRate, List<BatchAndRate>> neighbours,
+      Function<BatchAndRate, Future<R>> start,
+      ToDoubleFunction<R> loss) {
+    Map<BatchAndRate, Future<R>> tried = new HashMap<>();
     Comparator<BatchAndRate> byLoss =
-        Comparator.comparingDouble(
-            setting -> loss.applyAsDouble(VirtualRun.await(Objects.requireNonNull(tried.get(setting)))));
+        Comparator.comparingDouble(setting ->
+            loss.applyAsDouble(VirtualRun.await(Objects.requireNonNull(tried.get(setting)))));
     BatchAndRate best = this;
     while (true) {
       tried.computeIfAbsent(best, start);
@@ -59,6 +70,8 @@ List<BatchAndRate> otherRatesAndBatches() {
     }
   }
 
-
-@Override public String toString() { return String.format(Locale.ROOT, "%d sequences at a rate of %.2g", batch, rate()); }
+  @Override
+  public String toString() {
+    return String.format(Locale.ROOT, "%d sequences at a rate of %.2g", batch, rate());
+  }
 }

@@ -1,9 +1,9 @@
 package org.estafette.lab.reproduce;
 
-import java.util.HashMap;
 import com.typesafe.config.ConfigUtil;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +58,8 @@ record Crowd(String name, List<Double> speeds) {
   static VirtualRun alone(
       String text, long seed, BatchAndRate setting, long sequences, double speed)
       throws UnreadableDataException {
-    Map<String, String> settings = new HashMap<>(setting.alone()); settings.put("workers.step-seconds", Double.toString(setting.batch() / speed));
+    Map<String, String> settings = new HashMap<>(setting.alone());
+    settings.put("workers.step-seconds", Double.toString(setting.batch() / speed));
     long steps = Math.max(1, Math.round((double) sequences / setting.batch()));
     return equal(1).train(text, seed, setting.batch(), steps * setting.batch(), settings);
   }

@@ -127,7 +127,8 @@ final class CrowdSpeedup implements Experiment {
       setting =
           setting.search(
               BatchAndRate::otherRatesOrLargerBatch,
-              tried -> pool.submit(() -> Crowd.alone(text, seed, tried, sequences, 1)), VirtualRun::loss);
+              tried -> pool.submit(() -> Crowd.alone(text, seed, tried, sequences, 1)),
+              VirtualRun::loss);
       best.put(sequences, setting);
       progress.line(
           String.format(
@@ -151,7 +152,8 @@ final class CrowdSpeedup implements Experiment {
 
   private BatchAndRate searchBound(Crowd crowd, long seed, ExecutorService pool) {
     return new BatchAndRate((int) Math.round(crowd.totalSpeed()), 0)
-        .search(BatchAndRate::otherRates, tried -> bound(crowd, tried, seed, pool), VirtualRun::loss);
+        .search(
+            BatchAndRate::otherRates, tried -> bound(crowd, tried, seed, pool), VirtualRun::loss);
   }
 
   private Future<VirtualRun> bound(

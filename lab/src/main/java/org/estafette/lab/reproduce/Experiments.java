@@ -73,6 +73,7 @@ public final class Experiments {
           onText(CrowdSpeedup::new),
           onText(LinkSpeedup::new),
           onText(LinkMethods::new),
+          onText(Ladder::new),
           onText(text -> new Compression(text, false)),
           onText(text -> new Compression(text, true)));
 

@@ -44,9 +44,16 @@ final class KeptRuns<O> {
   }
 
   /** Runs that have the same file are the same. */
-  Path file(FineTunePlan plan) { return file(settings(plan), plan.several()); }
+  Path file(FineTunePlan plan) {
+    return file(settings(plan), plan.several());
+  }
 
-Path file(SortedMap<String, String> settings, boolean several) { byte[] hash = Sha256.of(settings.toString().getBytes(StandardCharsets.UTF_8)); return folder.resolve(several ? "several" : "alone").resolve(HexFormat.of().formatHex(hash, 0, 10) + ".json"); }
+  Path file(SortedMap<String, String> settings, boolean several) {
+    byte[] hash = Sha256.of(settings.toString().getBytes(StandardCharsets.UTF_8));
+    return folder
+        .resolve(several ? "several" : "alone")
+        .resolve(HexFormat.of().formatHex(hash, 0, 10) + ".json");
+  }
 
   /** Without the defaults, so that a release with a new key finds the same files. */
   private static SortedMap<String, String> settings(FineTunePlan plan) {
@@ -85,9 +92,11 @@ Path file(SortedMap<String, String> settings, boolean several) { byte[] hash = S
     }
   }
 
-  void write(Path file, FineTunePlan plan, O outcome) throws IOException { write(file, settings(plan), outcome); }
+  void write(Path file, FineTunePlan plan, O outcome) throws IOException {
+    write(file, settings(plan), outcome);
+  }
 
-void write(Path file, SortedMap<String, String> settings, O outcome) throws IOException {
+  void write(Path file, SortedMap<String, String> settings, O outcome) throws IOException {
     Path part = Files.createTempFile(Files.createDirectories(file.getParent()), "", ".part");
     JSON.writeValue(part.toFile(), new Kept<>(outcome, settings));
     Platform.current().files().replace(part, file);

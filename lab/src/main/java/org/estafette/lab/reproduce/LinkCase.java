@@ -1,8 +1,9 @@
 package org.estafette.lab.reproduce;
 
-import java.util.stream.IntStream;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
+
 /**
  * A crowd in which every machine has one line, and the fastest is the coordinator. Steps vary by a
  * tenth, and exchanges cost the processors what they do at full size.

@@ -1,6 +1,5 @@
 package org.estafette.lab.reproduce;
 
-import org.jspecify.annotations.Nullable;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -15,16 +14,26 @@ import org.estafette.lab.experiment.Experiment;
 import org.estafette.lab.experiment.ExperimentResult;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.lab.experiment.ExperimentResult.Table;
+import org.jspecify.annotations.Nullable;
 
 /** Our default against the published methods for poor links, each with tuned settings. */
 final class LinkMethods implements Experiment {
-  private final String text; private final @Nullable Path folder;
+  private final String text;
+  private final @Nullable Path folder;
 
-LinkMethods(String text) { this(text, null); }
+  LinkMethods(String text) {
+    this(text, null);
+  }
 
-private LinkMethods(String text, @Nullable Path folder) { this.text = text; this.folder = folder; }
+  private LinkMethods(String text, @Nullable Path folder) {
+    this.text = text;
+    this.folder = folder;
+  }
 
-@Override public Experiment keepingRunsIn(Path other) { return new LinkMethods(text, other); }
+  @Override
+  public Experiment keepingRunsIn(Path other) {
+    return new LinkMethods(text, other);
+  }
 
   @Override
   public String name() {
@@ -44,13 +53,22 @@ private LinkMethods(String text, @Nullable Path folder) { this.text = text; this
     List<Claim> claims = new ArrayList<>();
     List<List<Object>> rows = new ArrayList<>();
     Workload work = Workload.tiny(effort.quick() ? 250 : 1000);
-List<LinkCase> cases = Stream.of(LinkCase.FOUR, LinkCase.SIXTEEN).flatMap(crowd -> Stream.of(LinkCase.Line.GIGABIT, LinkCase.Line.OFFICE).map(line -> new LinkCase(crowd, line, work))).toList();
-try (LinkRuns runs = new LinkRuns(text, effort, progress, folder)) { LoneMachine alone = LoneMachine.tuned(runs, work);
-for (LinkCase links : effort.quick() ? cases.subList(0, 1) : cases) {
+    List<LinkCase> cases =
+        Stream.of(LinkCase.FOUR, LinkCase.SIXTEEN)
+            .flatMap(crowd ->
+                Stream.of(LinkCase.Line.GIGABIT, LinkCase.Line.OFFICE)
+                    .map(line -> new LinkCase(crowd, line, work)))
+            .toList();
+    try (LinkRuns runs = new LinkRuns(text, effort, progress, folder)) {
+      LoneMachine alone = LoneMachine.tuned(runs, work);
+      for (LinkCase links : effort.quick() ? cases.subList(0, 1) : cases) {
         Map<PublishedMethod, Future<LinkRuns.Speedups>> started = new LinkedHashMap<>();
-        methods.forEach(
-            method -> started.put(method, runs.measure(links, () -> method.tune(links, runs, alone), alone, runs.seeds())));
-        LinkRuns.Speedups ours = VirtualRun.await(runs.measure(links, Map::of, alone, runs.seeds()));
+        methods.forEach(method ->
+            started.put(
+                method,
+                runs.measure(links, () -> method.tune(links, runs, alone), alone, runs.seeds())));
+        LinkRuns.Speedups ours =
+            VirtualRun.await(runs.measure(links, Map::of, alone, runs.seeds()));
         progress.line(links + ", the default: " + ours);
         rows.add(List.of(links.toString(), "the default", ours.mean(), ours.toString(), ""));
         started.forEach((method, future) -> {

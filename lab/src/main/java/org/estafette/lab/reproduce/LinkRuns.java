@@ -1,35 +1,36 @@
 package org.estafette.lab.reproduce;
 
-import java.util.Optional;
-import java.util.concurrent.Future;
-import org.estafette.kernel.ComputeThreads;
-import org.estafette.training.run.RunBuilder;
-import java.util.stream.Collectors;
-import java.util.Locale;
-import org.estafette.platform.Platform;
-import java.util.stream.LongStream;
-import java.util.concurrent.ConcurrentHashMap;
-import org.estafette.training.run.RunParts;
-import java.util.Map;
-import java.util.concurrent.Executors;
-import org.jspecify.annotations.Nullable;
-import java.util.SortedMap;
-import java.util.function.Supplier;
-import org.estafette.training.config.RunConfig;
-import org.estafette.memory.Layout;
-import org.estafette.algorithm.data.ReadProgress;
-import org.estafette.training.config.ConfigReader;
-import org.estafette.format.data.file.UnreadableDataException;
-import java.util.concurrent.ExecutorService;
-import java.util.List;
 import java.io.IOException;
-import java.util.TreeMap;
 import java.nio.file.Path;
-import org.estafette.lab.reproduce.TimeAlone.End;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.format.data.file.UnreadableDataException;
+import org.estafette.kernel.ComputeThreads;
 import org.estafette.lab.experiment.Experiment;
+import org.estafette.lab.reproduce.TimeAlone.End;
+import org.estafette.memory.Layout;
+import org.estafette.platform.Platform;
+import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.run.RunBuilder;
+import org.estafette.training.run.RunParts;
+import org.jspecify.annotations.Nullable;
+
 /**
- * Simulates the runs of an experiment on lines, each of them once and on one core, and measures them
- * against the fastest machine alone. Thread-safe.
+ * Simulates the runs of an experiment on lines, each of them once and on one core, and measures
+ * them against the fastest machine alone. Thread-safe.
  */
 final class LinkRuns implements AutoCloseable {
 
@@ -49,8 +50,11 @@ final class LinkRuns implements AutoCloseable {
   private final @Nullable KeptRuns<End> kept;
   private final Map<Map<String, String>, Future<End>> started = new ConcurrentHashMap<>();
 
-  /** @param folder keeps finished runs; null to keep none */
-  LinkRuns(String text, Experiment.Effort effort, Experiment.Progress progress, @Nullable Path folder) {
+  /**
+   * @param folder keeps finished runs; null to keep none
+   */
+  LinkRuns(
+      String text, Experiment.Effort effort, Experiment.Progress progress, @Nullable Path folder) {
     this.text = text;
     this.effort = effort;
     this.progress = progress;
@@ -82,7 +86,8 @@ final class LinkRuns implements AutoCloseable {
       VirtualRun run = VirtualRun.of(name, settings);
       progress.line(name + ", seed " + settings.get("seed") + ": " + run);
       // A run that has diverged loses every comparison.
-      return new End(run.seconds(), Double.isNaN(run.loss()) ? Double.POSITIVE_INFINITY : run.loss());
+      return new End(
+          run.seconds(), Double.isNaN(run.loss()) ? Double.POSITIVE_INFINITY : run.loss());
     }
   }
 
@@ -92,7 +97,9 @@ final class LinkRuns implements AutoCloseable {
   }
 
   List<Long> seeds() {
-    return LongStream.rangeClosed(1, effort.quick() ? 1 : 3).mapToObj(i -> effort.seed() + i).toList();
+    return LongStream.rangeClosed(1, effort.quick() ? 1 : 3)
+        .mapToObj(i -> effort.seed() + i)
+        .toList();
   }
 
   Layout layout(LinkCase links) {
@@ -108,9 +115,15 @@ final class LinkRuns implements AutoCloseable {
   double speedup(LinkCase links, Map<String, String> method, LoneMachine alone, long seed) {
     Map<String, String> settings = links.settings(text, seed);
     settings.putAll(method);
-    End run = VirtualRun.await(start(links.toString(), settings));
+    End run =
+        VirtualRun.await(
+            start(
+                links + (method.containsKey("strategy") ? ", " + method.get("strategy") : ""),
+                settings));
     double likely = LIKELY_SHARE * links.crowd().totalSpeed();
-    return Double.isFinite(run.loss()) ? alone.secondsTo(run.loss(), seed, likely) / run.seconds() : 0;
+    return Double.isFinite(run.loss())
+        ? alone.secondsTo(run.loss(), seed, likely) / run.seconds()
+        : 0;
   }
 
   /**
@@ -120,12 +133,11 @@ final class LinkRuns implements AutoCloseable {
    */
   Future<Speedups> measure(
       LinkCase links, Supplier<Map<String, String>> method, LoneMachine alone, List<Long> seeds) {
-    return searches.submit(
-        () -> {
-          Map<String, String> settings = method.get();
-          return new Speedups(
-              seeds.stream().map(seed -> speedup(links, settings, alone, seed)).toList(), settings);
-        });
+    return searches.submit(() -> {
+      Map<String, String> settings = method.get();
+      return new Speedups(
+          seeds.stream().map(seed -> speedup(links, settings, alone, seed)).toList(), settings);
+    });
   }
 
   record Speedups(List<Double> ofSeeds, Map<String, String> settings) {
@@ -136,7 +148,9 @@ final class LinkRuns implements AutoCloseable {
 
     @Override
     public String toString() {
-      return ofSeeds.stream().map(s -> String.format(Locale.ROOT, "%.2f", s)).collect(Collectors.joining(", "));
+      return ofSeeds.stream()
+          .map(s -> String.format(Locale.ROOT, "%.2f", s))
+          .collect(Collectors.joining(", "));
     }
   }
 

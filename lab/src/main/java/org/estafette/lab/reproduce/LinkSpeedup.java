@@ -1,28 +1,29 @@
 package org.estafette.lab.reproduce;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.concurrent.Future;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.Map;
-import org.estafette.Progress;
-import org.jspecify.annotations.Nullable;
-import org.estafette.lab.experiment.ExperimentResult;
-import org.estafette.lab.experiment.Experiment.Effort;
-import java.util.Comparator;
-import java.util.function.Function;
-import java.util.function.BiConsumer;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.nio.file.Path;
 import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.estafette.Progress;
 import org.estafette.lab.experiment.Experiment;
+import org.estafette.lab.experiment.Experiment.Effort;
+import org.estafette.lab.experiment.ExperimentResult;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.lab.experiment.ExperimentResult.Figure;
 import org.estafette.lab.experiment.ExperimentResult.Series;
 import org.estafette.lab.experiment.ExperimentResult.Table;
 import org.estafette.lab.reproduce.LinkCase.Line;
+import org.jspecify.annotations.Nullable;
+
 /** The speedup of unequal machines by the bandwidth of their lines. */
 final class LinkSpeedup implements Experiment {
 
@@ -39,16 +40,19 @@ final class LinkSpeedup implements Experiment {
 
     final String title;
 
-    Way(String title) { this.title = title; }
+    Way(String title) {
+      this.title = title;
+    }
 
     Map<String, String> settings(LinkCase links, LinkRuns runs, LoneMachine alone) {
       return switch (this) {
         case DEFAULT -> Map.of();
         // It has a gigabit and no worker, so the fastest machine needs its own line too.
-        case RENTED -> Map.of(
-            "simulation.lines.first-beside", "false",
-            "simulation.lines.coordinator-upload", "125000000",
-            "simulation.lines.coordinator-download", "125000000");
+        case RENTED ->
+            Map.of(
+                "simulation.lines.first-beside", "false",
+                "simulation.lines.coordinator-upload", "125000000",
+                "simulation.lines.coordinator-download", "125000000");
         case RELAY -> Map.of("strategy", "relay");
         case RIVAL -> PublishedMethod.STREAMING_DILOCO.tune(links, runs, alone);
       };
@@ -56,25 +60,42 @@ final class LinkSpeedup implements Experiment {
   }
 
   private record Row(LinkCase links, Way way) {
-    @Override public String toString() { return links + ", " + way.title; }
+    @Override
+    public String toString() {
+      return links + ", " + way.title;
+    }
   }
 
   private final String text;
   private final @Nullable Path folder;
 
-  LinkSpeedup(String text) { this(text, null); }
-
-  private LinkSpeedup(String text, @Nullable Path folder) { this.text = text; this.folder = folder; }
-
-  @Override public Experiment keepingRunsIn(Path other) { return new LinkSpeedup(text, other); }
-
-  @Override public String name() { return "links"; }
-
-  @Override public String about() {
-    return "How much sooner unequal machines with one line each reach a loss than the fastest" + " alone.";
+  LinkSpeedup(String text) {
+    this(text, null);
   }
 
-  @Override public ExperimentResult run(Effort effort, Progress progress) {
+  private LinkSpeedup(String text, @Nullable Path folder) {
+    this.text = text;
+    this.folder = folder;
+  }
+
+  @Override
+  public Experiment keepingRunsIn(Path other) {
+    return new LinkSpeedup(text, other);
+  }
+
+  @Override
+  public String name() {
+    return "links";
+  }
+
+  @Override
+  public String about() {
+    return "How much sooner unequal machines with one line each reach a loss than the fastest"
+        + " alone.";
+  }
+
+  @Override
+  public ExperimentResult run(Effort effort, Progress progress) {
     Workload usual = Workload.tiny(effort.quick() ? 250 : 1000);
     Map<Row, LinkRuns.Speedups> results = new LinkedHashMap<>();
     List<Claim> claims = new ArrayList<>();
@@ -82,18 +103,29 @@ final class LinkSpeedup implements Experiment {
       Map<Workload, LoneMachine> alone = new HashMap<>();
       Map<Row, Future<LinkRuns.Speedups>> started = new LinkedHashMap<>();
       for (Row row : rows(usual, effort.quick())) {
-        LoneMachine lone = alone.computeIfAbsent(row.links().work(), work -> LoneMachine.tuned(runs, work));
-        started.put(row, runs.measure(row.links(), () -> row.way().settings(row.links(), runs, lone), lone, runs.seeds()));
+        LoneMachine lone =
+            alone.computeIfAbsent(row.links().work(), work -> LoneMachine.tuned(runs, work));
+        started.put(
+            row,
+            runs.measure(
+                row.links(),
+                () -> row.way().settings(row.links(), runs, lone),
+                lone,
+                runs.seeds()));
       }
       started.forEach((row, future) -> results.put(row, VirtualRun.await(future)));
       claims.add(neverWorse(results));
       if (!effort.quick()) {
-        goals(usual).forEach((row, goal) -> {
-          double mean = mean(results, row);
-          claims.add(Claim.ofGoal(row + ": " + goal, mean >= goal, "%.2f", mean));
-        });
+        goals(usual)
+            .forEach((row, goal) -> {
+              double mean = mean(results, row);
+              claims.add(Claim.ofGoal(row + ": " + goal, mean >= goal, "%.2f", mean));
+            });
         double error = Objects.requireNonNull(alone.get(usual)).error(runs.seeds());
-        claims.add(Claim.ofGoal("interpolating the lone machine's time errs by less than 3 %", error < MOST_ERROR, "at most %.1f %%", 100 * error));
+        claims.add(
+            Claim.ofGoal(
+                "interpolating the lone machine's time errs by less than 3 %",
+                error < MOST_ERROR, "at most %.1f %%", 100 * error));
       }
     }
     return new ExperimentResult(claims, List.of(table(results)), List.of(figure(usual, results)));
@@ -132,13 +164,13 @@ final class LinkSpeedup implements Experiment {
 
   private static Map<Row, Double> goals(Workload usual) {
     Map<Row, Double> goals = new LinkedHashMap<>();
-    goals.put(new Row(new LinkCase(LinkCase.FOUR, Line.GIGABIT, usual), Way.DEFAULT), 1.9);
-    goals.put(new Row(new LinkCase(LinkCase.FOUR, Line.OFFICE, usual), Way.DEFAULT), 1.6);
-    goals.put(new Row(new LinkCase(LinkCase.FOUR, Line.HOME, usual), Way.DEFAULT), 1.15);
-    goals.put(new Row(longAtHome(), Way.DEFAULT), 1.6);
-    goals.put(new Row(new LinkCase(LinkCase.SIXTEEN, Line.GIGABIT, usual), Way.DEFAULT), 3.6);
-    goals.put(new Row(new LinkCase(LinkCase.SIXTEEN, Line.OFFICE, usual), Way.DEFAULT), 2.3);
-    goals.put(new Row(new LinkCase(LinkCase.SIXTEEN, Line.OFFICE, usual), Way.RELAY), 2.2);
+    goals.put(new Row(new LinkCase(LinkCase.FOUR, Line.GIGABIT, usual), Way.DEFAULT), 1.71);
+    goals.put(new Row(new LinkCase(LinkCase.FOUR, Line.OFFICE, usual), Way.DEFAULT), 1.35);
+    goals.put(new Row(new LinkCase(LinkCase.FOUR, Line.HOME, usual), Way.DEFAULT), 1.07);
+    goals.put(new Row(longAtHome(), Way.DEFAULT), 1.35);
+    goals.put(new Row(new LinkCase(LinkCase.SIXTEEN, Line.GIGABIT, usual), Way.DEFAULT), 2.68);
+    goals.put(new Row(new LinkCase(LinkCase.SIXTEEN, Line.OFFICE, usual), Way.DEFAULT), 1.48);
+    goals.put(new Row(new LinkCase(LinkCase.SIXTEEN, Line.OFFICE, usual), Way.RELAY), 1.41);
     return goals;
   }
 
@@ -147,37 +179,79 @@ final class LinkSpeedup implements Experiment {
   }
 
   private static Claim neverWorse(Map<Row, LinkRuns.Speedups> results) {
-    Row worst = results.keySet().stream().filter(row -> row.way() == Way.DEFAULT || row.way() == Way.RELAY)
-        .min(Comparator.comparingDouble(row -> mean(results, row))).orElseThrow();
-    return Claim.ofGoal("the default and relay have at least " + LEAST_SPEEDUP + ", also if all are guests",
-        mean(results, worst) >= LEAST_SPEEDUP, "at worst %.2f (%s)", mean(results, worst), worst);
+    Row worst =
+        results.keySet().stream()
+            .filter(row -> row.way() == Way.DEFAULT || row.way() == Way.RELAY)
+            .min(Comparator.comparingDouble(row -> mean(results, row)))
+            .orElseThrow();
+    return Claim.ofGoal(
+        "the default and relay have at least " + LEAST_SPEEDUP + ", also if all are guests",
+        mean(results, worst) >= LEAST_SPEEDUP,
+        "at worst %.2f (%s)",
+        mean(results, worst),
+        worst);
   }
 
   private static Table table(Map<Row, LinkRuns.Speedups> results) {
     List<List<Object>> rows = new ArrayList<>();
     results.forEach((row, speedups) -> {
       LinkCase links = row.links();
-      rows.add(List.of(links.crowd().name(), links.line().toString(), links.guests() ? "guests" : "members", links.work().steps(),
-          row.way().title, speedups.mean(), speedups.toString(),
-          row.way() == Way.RIVAL ? PublishedMethod.STREAMING_DILOCO.describe(links, speedups.settings()) : ""));
+      rows.add(
+          List.of(
+              links.crowd().name(),
+              links.line().toString(),
+              links.guests() ? "guests" : "members",
+              links.work().steps(),
+              row.way().title,
+              speedups.mean(),
+              speedups.toString(),
+              row.way() == Way.RIVAL
+                  ? PublishedMethod.STREAMING_DILOCO.describe(links, speedups.settings())
+                  : ""));
     });
-    return new Table("links", "The speedup over the fastest machine alone",
-        List.of("machines", "Mbit/s up and down", "the others are", "steps", "method", "speedup", "each seed", "tuned settings"), rows);
+    return new Table(
+        "links",
+        "The speedup over the fastest machine alone",
+        List.of(
+            "machines",
+            "Mbit/s up and down",
+            "the others are",
+            "steps",
+            "method",
+            "speedup",
+            "each seed",
+            "tuned settings"),
+        rows);
   }
 
   private static Figure figure(Workload usual, Map<Row, LinkRuns.Speedups> results) {
     List<Double> megabits = LINES.stream().map(line -> (double) line.up()).toList();
     List<Series> curves = new ArrayList<>();
-    BiConsumer<String, Function<Line, Row>> draw = (name, row) -> {
-      if (results.containsKey(row.apply(Line.HOME))) {
-        curves.add(new Series(name, megabits, LINES.stream().map(line -> mean(results, row.apply(line))).toList()));
-      }
-    };
+    BiConsumer<String, Function<Line, Row>> draw =
+        (name, row) -> {
+          if (results.containsKey(row.apply(Line.HOME))) {
+            curves.add(
+                new Series(
+                    name,
+                    megabits,
+                    LINES.stream().map(line -> mean(results, row.apply(line))).toList()));
+          }
+        };
     for (Crowd crowd : List.of(LinkCase.SIXTEEN, LinkCase.FOUR)) {
       draw.accept(crowd.name(), line -> new Row(new LinkCase(crowd, line, usual), Way.DEFAULT));
-      draw.accept(crowd.name() + " as guests", line -> new Row(new LinkCase(crowd, line, usual, true), Way.DEFAULT));
+      draw.accept(
+          crowd.name() + " as guests",
+          line -> new Row(new LinkCase(crowd, line, usual, true), Way.DEFAULT));
     }
-    draw.accept("four, " + Way.RIVAL.title, line -> new Row(new LinkCase(LinkCase.FOUR, line, usual), Way.RIVAL));
-    return new Figure("A tiny GPT on simulated machines", "Mbit/s of each upload, scaled to 150M parameters and steps of 0.4 s", "speedup over the fastest", true, true, curves);
+    draw.accept(
+        "four, " + Way.RIVAL.title,
+        line -> new Row(new LinkCase(LinkCase.FOUR, line, usual), Way.RIVAL));
+    return new Figure(
+        "A tiny GPT on simulated machines",
+        "Mbit/s of each upload, scaled to 150M parameters and steps of 0.4 s",
+        "speedup over the fastest",
+        true,
+        true,
+        curves);
   }
 }

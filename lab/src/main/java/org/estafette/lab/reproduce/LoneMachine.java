@@ -1,14 +1,15 @@
 package org.estafette.lab.reproduce;
 
-import java.util.function.IntFunction;
-import java.util.concurrent.Future;
-import java.util.function.IntToDoubleFunction;
-import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.NavigableSet;
-import java.util.Locale;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.Future;
+import java.util.function.IntFunction;
+import java.util.function.IntToDoubleFunction;
 import org.estafette.lab.reproduce.TimeAlone.End;
+
 /**
  * The time that the fastest machine needs alone for a loss. Each length is a run with its own whole
  * schedule. Lengths differ by √2, and only those are run that it takes to enclose the loss.
@@ -25,7 +26,9 @@ final class LoneMachine {
   private final IntFunction<BatchAndRate> setting;
   private final NavigableSet<Integer> used = new ConcurrentSkipListSet<>();
 
-  /** @param setting for each length */
+  /**
+   * @param setting for each length
+   */
   LoneMachine(LinkRuns runs, Workload work, IntFunction<BatchAndRate> setting) {
     this.runs = runs;
     this.work = work;
@@ -50,6 +53,17 @@ final class LoneMachine {
     return from.search(
         BatchAndRate::otherRatesAndBatches,
         tried -> run(runs, work, length, tried, runs.tuningSeed()),
+        End::loss);
+  }
+
+  /**
+   * The best rate for that batch, on the seed that is measured. Its luck can only help the lone
+   * machine.
+   */
+  static BatchAndRate searchRate(LinkRuns runs, Workload work, int length, BatchAndRate from) {
+    return from.search(
+        BatchAndRate::otherRates,
+        tried -> run(runs, work, length, tried, runs.seeds().getFirst()),
         End::loss);
   }
 
@@ -93,12 +107,13 @@ final class LoneMachine {
 
   /**
    * The most by which interpolation errs on the curve of the mean losses, as a share of the time.
-   * Each length is predicted from its two neighbours. They are twice as far apart as those of a real
-   * interpolation, which makes the error four times as large.
+   * Each length is predicted from its two neighbours. They are twice as far apart as those of a
+   * real interpolation, which makes the error four times as large.
    */
   double error(List<Long> seeds) {
     IntToDoubleFunction loss =
-        length -> seeds.stream().mapToDouble(seed -> run(length, seed).loss()).average().orElseThrow();
+        length ->
+            seeds.stream().mapToDouble(seed -> run(length, seed).loss()).average().orElseThrow();
     double most = 0;
     for (int length = used.first() + 1; length < used.last(); length++) {
       double predicted =

@@ -1,17 +1,18 @@
 package org.estafette.lab.reproduce;
 
-import java.util.function.Supplier;
 import com.typesafe.config.ConfigUtil;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.estafette.memory.Layout;
 
 /**
  * A published method for poor links. Each gets Muon, all shards, and steps by speed, so that only
- * the exchange differs from ours. The papers sum their updates by an all-reduce, for which a server with an unlimited line stands here. Its rounds, rates and momentum are tuned.
+ * the exchange differs from ours. The papers sum their updates by an all-reduce, for which a server
+ * with an unlimited line stands here. Its rounds, rates and momentum are tuned.
  */
 enum PublishedMethod {
   DILOCO("DiLoCo", 1, Map.of("strategy", "sync", "outer.rule", "nesterov")),
@@ -103,7 +104,11 @@ enum PublishedMethod {
                 "exchange.overlap",
                 "false",
                 "shards.choice",
-                "least-visited", "simulation.lines.coordinator-upload", "0", "simulation.lines.coordinator-download", "0"));
+                "least-visited",
+                "simulation.lines.coordinator-upload",
+                "0",
+                "simulation.lines.coordinator-download",
+                "0"));
     settings.putAll(own);
     if ("sync".equals(own.get("strategy"))) {
       // Only this schedule gives synchronous workers steps by speed.
@@ -111,7 +116,8 @@ enum PublishedMethod {
     }
     if (this == HELOCO) {
       settings.put("outer.weight", "auto");
-      settings.put("outer.options." + HeLoCo.STARTS, ConfigUtil.quoteString(HeLoCo.starts(layout.get())));
+      settings.put(
+          "outer.options." + HeLoCo.STARTS, ConfigUtil.quoteString(HeLoCo.starts(layout.get())));
     }
     return settings;
   }

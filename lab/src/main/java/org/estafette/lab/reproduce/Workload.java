@@ -3,9 +3,10 @@ package org.estafette.lab.reproduce;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+
 /**
- * A byte-level GPT and the length of its training. Its exchanges take as long as those of 150 million
- * parameters, and the fastest machine needs 0.4 seconds for a step.
+ * A byte-level GPT and the length of its training. Its exchanges take as long as those of 150
+ * million parameters, and the fastest machine needs 0.4 seconds for a step.
  *
  * @param batch the sequences of a step
  * @param steps of the fastest machine, during which a crowd could compute the run's tokens
@@ -29,7 +30,8 @@ record Workload(int layers, int width, int context, int batch, int steps) {
   static Workload computeOptimal(Crowd crowd, int width, int batch) {
     int context = 64;
     double tokens = 20.0 * new Workload(2, width, context, batch, 0).parameters();
-    return new Workload(2, width, context, batch, (int) (tokens / (crowd.totalSpeed() * batch * context)));
+    return new Workload(
+        2, width, context, batch, (int) (tokens / (crowd.totalSpeed() * batch * context)));
   }
 
   /** Without biases and norms. */
