@@ -313,6 +313,26 @@ def test_two_homes_train_through_wireguard(network: Network) -> None:
 
 
 @pytest.mark.nightly
+def test_a_paired_machine_is_a_member_only_if_both_owners_ask(network: Network) -> None:
+    desktop = Desktop(network.add("desktop"))
+    mini, laptop = network.add("mini"), network.add("laptop")
+    line = desktop.invite()
+    willing = pair(mini, line, "--route", "direct", "--workers", 1)
+    other = pair(laptop, line, "--workers", 1)
+
+    desktop.train(*ENDLESS, "--machines", "--set", "gateway.machines-direct=true")
+    desktop.until_pushed(mini, laptop)
+    assert re.search("joined .*, over UDP", willing.screen)
+    assert re.search("joined .*, over TLS", other.screen) and "over UDP" not in other.screen
+    desktop.stop()
+    until_idle(willing)
+
+    desktop.train(*ENDLESS, "--machines")
+    willing.until(lambda: "gateway.machines-direct=true" in willing.screen, "it says what it needs")
+    assert willing.screen.count("over UDP") == 1
+
+
+@pytest.mark.nightly
 def test_every_trial_of_a_sweep_has_the_machines(network: Network) -> None:
     desktop, laptop = Desktop(network.add("desktop")), network.add("laptop")
     node = pair(laptop, desktop.invite())

@@ -33,8 +33,9 @@ SHAPE = dict(
 MILLION_PARAMETERS = 135
 STEP_SECONDS = (0.4, 0.52)
 MOST_STEPS = sum(STEP_SECONDS[0] / seconds for seconds in STEP_SECONDS)
-#: The scheduler plans for a run in which the faster machine takes 1,000 steps of 8,192 tokens.
-TOKENS = round(1000 * MOST_STEPS) * 8192
+#: The scheduler plans for a run in which the faster machine takes 1,000 steps.
+STEPS = round(1000 * MOST_STEPS)
+TOKENS_OF_STEP = 8192
 PORT = 25520
 #: Until both machines have taken a step.
 START_SECONDS = 300
@@ -66,6 +67,10 @@ class Run:
         self.trainer, self.way = row.split("-")
         self.launcher, self.folder, self.settings = launcher, folder, settings
         self.processes: list[Any] = []
+        self.step_seconds = list(STEP_SECONDS)
+        self.million_parameters = MILLION_PARAMETERS
+        self.address = lines.address(0)
+        self.tokens = STEPS * TOKENS_OF_STEP
 
     def measure(self, prefixes: list[list[str]], seconds: float) -> Figures:
         """The first half of the time is for settling down, and the second counts."""
@@ -90,8 +95,8 @@ class Run:
             }
 
     def _coordinator(self) -> list[str]:
-        words = ["train", "--plain", "--out", "run", "--tokens", str(TOKENS), "--workers", "1"]
-        words += ["--host", lines.address(0), "--port", str(PORT)]
+        words = ["train", "--plain", "--out", "run", "--tokens", str(self.tokens), "--workers", "1"]
+        words += ["--host", self.address, "--port", str(PORT)]
         words += ["--invite"] * (self.way == "guest")
         for setting in ["strategy=relay"] * (self.way == "relay") + list(self.settings):
             words += ["--set", setting]
@@ -105,7 +110,7 @@ class Run:
         if self.way != "guest":
             while not (self.folder / "run/metrics.jsonl").exists():
                 self._sleep(0.5)
-            return [*words, f"{lines.address(0)}:{PORT}"]
+            return [*words, f"{self.address}:{PORT}"]
         invitation = self.folder / "run/invitation.txt"
         while not (invitation.exists() and invitation.read_text().endswith("\n")):
             self._sleep(0.5)
@@ -126,7 +131,7 @@ class Run:
     @contextlib.contextmanager
     def _started(self, machine: int, prefix: list[str], words: list[str]) -> Iterator[None]:
         name = self.folder / str(machine)
-        seconds = str(STEP_SECONDS[machine])
+        seconds = str(self.step_seconds[machine])
         environment = os.environ | {"ESTAFETTE_CACHE": f"{name}.cache", "STAND_IN_SECONDS": seconds}
         if self.trainer == "engine":
             python = name.with_suffix(".python")
@@ -137,7 +142,8 @@ class Run:
             words = [*words, "--engine", "torch", "--device", "cpu"]
         else:
             script = [sys.executable, str(Path(__file__).with_name("sleeping_script.py"))]
-            words = [*words, "--", *script, f"{name}.steps", seconds, str(MILLION_PARAMETERS)]
+            size = str(self.million_parameters)
+            words = [*words, "--", *script, f"{name}.steps", seconds, size]
         with open(f"{name}.out", "wb") as output:
             # The prefix and the launcher replace themselves, so this process becomes the JVM.
             process = psutil.Popen(
@@ -159,13 +165,16 @@ class Run:
             raise RuntimeError(f"a process has ended; read the files *.out in {self.folder}")
 
     def _steps(self) -> list[int]:
-        files = [self.folder / f"{machine}.steps" for machine in (0, 1)]
+        files = [self.folder / f"{machine}.steps" for machine in range(len(self.step_seconds))]
         return [file.stat().st_size if file.exists() else 0 for file in files]
 
-    def _read(self) -> Reading:
+    def _records(self) -> list[Figures]:
         # The last line may not be complete yet.
         text = (self.folder / "run/metrics.jsonl").read_text()
-        records = [json.loads(line) for line in text.split("\n")[:-1]]
+        return [json.loads(line) for line in text.split("\n")[:-1]]
+
+    def _read(self) -> Reading:
+        records = self._records()
         remote = [r["worker"] for r in records if not r.get("machine", {}).get("local", True)]
         return Reading(
             time.monotonic(),
@@ -199,24 +208,29 @@ def simulated(way: str, megabits: float, settings: Sequence[str]) -> Figures:
     keys = [
         f"simulation.parameters={MILLION_PARAMETERS}e6", "simulation.lines.first-beside=true",
         f"simulation.lines.upload={megabits * 1e6 / 8}",
-        f"simulation.lines.download={megabits * 1e6 / 8}", "model.gpt.layers=1",
-        "model.gpt.width=64", f"workers.step-seconds={STEP_SECONDS[0]}",
+        f"simulation.lines.download={megabits * 1e6 / 8}",
+        f"workers.step-seconds={STEP_SECONDS[0]}",
         f"workers.speeds={[STEP_SECONDS[0] / seconds for seconds in STEP_SECONDS]}",
         *["strategy=relay"] * (way == "relay"), *settings]
-    with tempfile.TemporaryDirectory() as folder:
-        subprocess.run(
-            [ROOT / "estafette", "simulate", "--plain", "--out", f"{folder}/run", "--workers", "2",
-             "--data", ROOT / "docs/data/alice.txt", "--context", "32", "--batch", "1",
-             "--tokens", str(TOKENS // 256), *(f"--set={key}" for key in keys)],
-            check=True, stdout=subprocess.DEVNULL)
-        records = map(json.loads, Path(folder, "run/metrics.jsonl").read_text().splitlines())
-        pushes = [record for record in records if record["type"] == "push"]
+    pushes = [record for record in simulate(2, STEPS, keys) if record["type"] == "push"]
     counted = pushes[len(pushes) // 4 : -len(pushes) // 4]
     seconds = counted[-1]["seconds"] - counted[0]["seconds"]
     return {
         "steps": sum(push["steps"] for push in counted[1:]) * STEP_SECONDS[0] / seconds,
         "mean_round": statistics.mean(push["steps"] for push in counted),
     }
+
+
+def simulate(workers: int, steps: int, keys: Sequence[str]) -> list[Figures]:
+    """The metrics of a miniature whose batches cannot be divided, as the script's cannot."""
+    with tempfile.TemporaryDirectory() as folder:
+        subprocess.run(
+            [ROOT / "estafette", "simulate", "--plain", "--out", f"{folder}/run",
+             "--workers", str(workers), "--data", ROOT / "docs/data/alice.txt", "--context", "32",
+             "--batch", "1", "--tokens", str(32 * steps), "--set=model.gpt.layers=1",
+             "--set=model.gpt.width=64", *(f"--set={key}" for key in keys)],
+            check=True, stdout=subprocess.DEVNULL)
+        return list(map(json.loads, Path(folder, "run/metrics.jsonl").read_text().splitlines()))
 
 
 def peak_bytes(pid: int) -> int:

@@ -7,6 +7,7 @@ import org.estafette.algorithm.NeighbourShare;
 import org.estafette.algorithm.PrefixLease;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.codec.EncodedVector;
+import org.estafette.algorithm.server.direct.DirectWire;
 import org.estafette.memory.Coverage;
 import org.estafette.memory.Lease;
 
@@ -34,6 +35,9 @@ public record Link(double latency, double secondsPerElement) {
 
   /** Seconds that a message takes. */
   double delay(Message message) {
+    if (DirectWire.size(message) != null) {
+      return latency; // Only shared lines have a direct exchange.
+    }
     return latency
         + switch (message) {
           case GlobalModel m -> secondsPerElement * elements(m.parameters());
@@ -46,6 +50,10 @@ public record Link(double latency, double secondsPerElement) {
 
   /** Bytes of the tensor that a message carries; the rest is too small to count. */
   static long tensorBytes(Message message) {
+    DirectWire.Size direct = DirectWire.size(message);
+    if (direct != null) {
+      return direct.tensorBytes();
+    }
     return switch (message) {
       case GlobalModel m -> bytes(m.parameters());
       case PseudoGradient p -> bytes(p);

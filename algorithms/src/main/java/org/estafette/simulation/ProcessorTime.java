@@ -7,6 +7,7 @@ import org.estafette.algorithm.NeighbourShare;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PrefixLease;
 import org.estafette.algorithm.PseudoGradient;
+import org.estafette.algorithm.server.direct.DirectWire;
 import org.estafette.memory.Lease;
 
 /**
@@ -28,11 +29,20 @@ public record ProcessorTime(long parameters) {
   /** A server's for checking and adding a push, and again for encoding an answer. */
   private static final double OF_SERVER = 3;
 
+  /** Either side's for a slice of a direct exchange, in copies of that slice. */
+  private static final double OF_SLICE = 2;
+
   /** A peer's for handing a round's update to the exchange, and loading the next model. */
   private static final double OF_ROUND = 17;
 
   /** The seconds for sending or receiving this message. */
   double of(PeerId who, Message message) {
+    DirectWire.Size direct = DirectWire.size(message);
+    if (direct != null) {
+      // A head stands for the worker's encoding, and an answer for its adding, as without slices.
+      double each = DirectWire.isShare(message) ? OF_SLICE : who.isServer() ? 0 : OF_WORKER;
+      return copies(direct.share() * each);
+    }
     return switch (message) {
       case PseudoGradient p -> ofTensor(who, p.delta());
       case GlobalModel m -> ofTensor(who, m.parameters());

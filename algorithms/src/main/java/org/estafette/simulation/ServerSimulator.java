@@ -18,6 +18,7 @@ import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.server.ServerWorker;
 import org.estafette.algorithm.server.WorkerRecord;
+import org.estafette.algorithm.server.direct.DirectWire;
 import org.estafette.algorithm.server.region.RegionServer;
 import org.estafette.fault.FaultEvent;
 import org.estafette.history.HistoryListener;
@@ -137,7 +138,9 @@ public final class ServerSimulator extends Simulator<ServerWorker> {
     }
     setup.mailbox().advancedTo(server.counter());
     injector.versionReached(server.version());
-    if (setup.secondsPerUpdate() > 0 && event instanceof Event.Received(Update update, double at)) {
+    if (setup.secondsPerUpdate() > 0
+        && event instanceof Event.Received(Update update, double at)
+        && !DirectWire.isShare(update)) {
       int updates = update instanceof MergedPush m ? m.members().size() : 1;
       serverNode.busyUntil = at + updates * setup.secondsPerUpdate();
       schedule(

@@ -1,12 +1,12 @@
 package org.estafette.simulation;
 
-import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Message;
 import org.estafette.algorithm.NeighbourModel;
 import org.estafette.algorithm.NeighbourShare;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Update;
+import org.estafette.algorithm.server.direct.DirectWire;
 import org.estafette.fault.ActiveFaults;
 import org.jspecify.annotations.Nullable;
 
@@ -43,10 +43,10 @@ final class SimulatedNetwork {
     boolean repeated = false;
     if (message instanceof Update update) {
       simulator.history.sent(simulator.now, to, update);
-      if (update instanceof PseudoGradient push && to.isServer()) {
-        pushBytes += Link.bytes(push);
-      } else if (update instanceof GlobalModel model && from.id.isServer()) {
-        answerBytes += Link.bytes(model.parameters());
+      if (to.isServer() && (update instanceof PseudoGradient || DirectWire.isShare(update))) {
+        pushBytes += Link.tensorBytes(update);
+      } else if (from.id.isServer()) {
+        answerBytes += Link.tensorBytes(update);
       }
       long number = message.header().sequence();
       int sender = from.id.slot() + plan.workers() * (from.incarnation - 1);

@@ -18,6 +18,7 @@ import org.estafette.algorithm.Update;
 import org.estafette.algorithm.View;
 import org.estafette.algorithm.mailbox.Admission;
 import org.estafette.algorithm.mailbox.UpdateQueue;
+import org.estafette.algorithm.server.direct.DirectWire;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.fault.ActiveFaults;
@@ -208,7 +209,7 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
     SimulatedNode<P> sender = node(message.header().sender());
     sender.knownIncarnation = Math.max(sender.knownIncarnation, message.header().incarnation());
     UpdateQueue mailbox = node.mailbox;
-    if (mailbox == null || !(message instanceof Update update)) {
+    if (mailbox == null || !(message instanceof Update update) || DirectWire.isShare(message)) {
       tell(node, new Event.Received(message, now));
       return;
     }

@@ -93,6 +93,59 @@ public final class Blocks {
     return new Blocks(offsets, sizes, length, count, number);
   }
 
+  /**
+   * One of so many slices of about equal length, as blocks of the vector that {@link #cut} gives.
+   * Slices begin at the same elements in all fragments. Those of a tiny vector may be empty.
+   */
+  public Blocks slice(int number, int count) {
+    return between(boundary(number, count), boundary(number + 1, count));
+  }
+
+  /** A view of the elements of a {@link #slice}. */
+  public Float32Vector cut(Float32Vector whole, int number, int count) {
+    address(whole);
+    long from = boundary(number, count);
+    return Float32Vector.wrap(
+        whole
+            .segment()
+            .asSlice(Float.BYTES * from, Float.BYTES * (boundary(number + 1, count) - from)));
+  }
+
+  /** The blocks of all slices before that one. */
+  Blocks beforeSlice(int number, int count) {
+    return between(0, boundary(number, count));
+  }
+
+  private long boundary(int slice, int count) {
+    long element = length * slice / count;
+    int span = lastAtOrBelow(offsets, element);
+    long within = Math.ceilDiv(element - offsets[span], SIZE) * SIZE;
+    if (within < sizes[span]) {
+      return offsets[span] + within;
+    }
+    return span + 1 < offsets.length ? offsets[span + 1] : length;
+  }
+
+  private Blocks between(long from, long to) {
+    long skipped = 0;
+    for (int span = 0; span < sizes.length; span++) {
+      skipped += Math.ceilDiv(Math.clamp(from - offsets[span], 0, sizes[span]), SIZE);
+    }
+    int[] spans =
+        IntStream.range(0, sizes.length)
+            .filter(span -> offsets[span] < to && offsets[span] + sizes[span] > from)
+            .toArray();
+    return new Blocks(
+        IntStream.of(spans).mapToLong(span -> Math.max(0, offsets[span] - from)).toArray(),
+        IntStream.of(spans)
+            .mapToLong(
+                span -> Math.min(to, offsets[span] + sizes[span]) - Math.max(from, offsets[span]))
+            .toArray(),
+        to - from,
+        fragments,
+        Math.floorMod(turn - skipped, fragments));
+  }
+
   /** Whether it leaves blocks out. */
   public boolean isFragment() {
     return fragments > 1;
@@ -118,7 +171,8 @@ public final class Blocks {
     return Map.of("block", SIZE, "every", fragments, "tensors", tensors);
   }
 
-  long length() {
+  /** The elements of the vector that it is of. */
+  public long length() {
     return length;
   }
 

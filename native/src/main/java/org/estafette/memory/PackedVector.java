@@ -18,6 +18,7 @@ public final class PackedVector implements ReadableVector {
   private static final OuterKernels KERNELS = OuterKernels.best();
 
   private final Blocks blocks;
+  private final int bits;
   private final Quantizer quantizer;
   private final long[] starts;
   private final long blockBytes;
@@ -30,6 +31,7 @@ public final class PackedVector implements ReadableVector {
    */
   public PackedVector(Blocks blocks, int bits, MemorySegment memory) {
     this.blocks = blocks;
+    this.bits = bits;
     this.quantizer = Quantizer.of(bits);
     this.starts = blocks.encodedOffsets(quantizer);
     this.blockBytes = quantizer.bytes(Blocks.SIZE);
@@ -58,6 +60,24 @@ public final class PackedVector implements ReadableVector {
   /** The bytes that it takes. */
   public long byteSize() {
     return bytes.byteSize();
+  }
+
+  /** The bits of an element. */
+  public int bits() {
+    return bits;
+  }
+
+  /** Its bytes; not a copy. */
+  public MemorySegment segment() {
+    return bytes;
+  }
+
+  /** A view of a {@link Blocks#slice}, whose bytes lie in a row. */
+  public PackedVector slice(int number, int count) {
+    return new PackedVector(
+        blocks.slice(number, count),
+        bits,
+        bytes.asSlice(bytes(blocks.beforeSlice(number, count), bits)));
   }
 
   private long block(int span, long index) {
@@ -175,6 +195,16 @@ public final class PackedVector implements ReadableVector {
     Reference.reachabilityFence(a);
     Reference.reachabilityFence(b);
     return spoiled == 0;
+  }
+
+  /** Makes all its values zero, for which not every quantizer has bytes of zero. */
+  @SuppressWarnings("restricted")
+  public void clear() {
+    blocks.each((span, index, _, n, scratch) -> {
+      MemorySegment.ofAddress(scratch).reinterpret((long) Float.BYTES * n).fill((byte) 0);
+      quantizer.encodeBlock(0, scratch, n, block(span, index));
+      return 0;
+    });
   }
 
   /** x ← x + factor·this. */

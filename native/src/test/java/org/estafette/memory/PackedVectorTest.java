@@ -104,4 +104,23 @@ final class PackedVectorTest {
     assertThat(empty(Blocks.of(LENGTH).fragment(0, 4), 1).encode(values, null, null)).isTrue();
     assertThat(empty(Blocks.of(LENGTH).fragment(1, 4), 1).encode(values, null, null)).isFalse();
   }
+
+  @ParameterizedTest
+  @CsvSource({"1, 1, 3", "1, 4, 5", "2, 2, 17", "4, 1, 50"})
+  void slicesShouldDecodeToThePartsOfTheWhole(int bits, int fragments, int slices) {
+    Blocks blocks = Blocks.of(LENGTH).fragment(fragments - 1, fragments);
+    PackedVector packed = empty(blocks, bits);
+    packed.encode(random(1), null, null);
+    Float32Vector joined = random(2);
+
+    for (int slice = 0; slice < slices; slice++) {
+      packed.slice(slice, slices).decode(blocks.cut(joined, slice, slices));
+    }
+    assertSame(joined, decoded(packed));
+
+    packed.slice(1, slices).clear();
+    blocks.cut(joined, 1, slices).fill(0);
+    joined.axpy(-1, decoded(packed));
+    assertThat(joined.squaredNorm()).isZero();
+  }
 }

@@ -107,7 +107,13 @@ final class DirectCalls {
   /** Answers {@link #OFFER} for paired machines, which so never get a key of the cluster. */
   static byte[] onlyGuests(Caller caller, byte[] request) throws IOException {
     String seen = caller.address().getHostAddress();
-    return write(new Offer(seen, "paired machines always take this route", null, null, 0));
+    return write(
+        new Offer(
+            seen,
+            "the run keeps paired machines as guests (it needs --set gateway.machines-direct=true)",
+            null,
+            null,
+            0));
   }
 
   private Offer offer(Caller caller) {

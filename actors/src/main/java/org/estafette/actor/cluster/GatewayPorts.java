@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Predicate;
 import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.gateway.Gateway;
 import org.estafette.actor.gateway.Greeting;
@@ -43,6 +42,7 @@ final class GatewayPorts {
   // Guarded by this object.
   private final Deque<Runnable> closers = new ArrayDeque<>();
   private @Nullable Gateway gateway;
+  private @Nullable Map<String, Services.Call> direct;
   private boolean closed;
 
   /** What the owner of a port does every second. */
@@ -88,12 +88,27 @@ final class GatewayPorts {
     return OptionalInt.of(opened.port());
   }
 
+  /** Whether any port admits the invitation or the paired machine with that id. */
+  boolean admits(String id) {
+    return admitting.stream().anyMatch(from -> from.valid(id));
+  }
+
+  /** The calls by which a node becomes a member. All ports share them, and so one limit. */
+  synchronized Map<String, Services.Call> directCalls() {
+    if (direct == null) {
+      direct =
+          DirectCalls.of(
+              run.config(), run.description(), () -> NodeActorSystem.members(run.system()).count());
+    }
+    return direct;
+  }
+
   /** The gateway, which the first port starts. */
   synchronized Gateway gateway() {
     if (gateway != null) {
       return gateway;
     }
-    Predicate<String> valid = id -> admitting.stream().anyMatch(from -> from.valid(id));
+
     Gateway guests =
         new Gateway(
             run.system(),
@@ -101,7 +116,7 @@ final class GatewayPorts {
             run.tensors(),
             run.server(),
             run.hosts()::tell,
-            valid,
+            this::admits,
             Gateway.TICK);
     run.system()
         .scheduler()

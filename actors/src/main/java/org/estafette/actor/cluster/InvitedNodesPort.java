@@ -3,10 +3,8 @@ package org.estafette.actor.cluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import org.estafette.actor.https.Services;
 import org.estafette.training.config.section.ClusterSection;
 import org.estafette.training.invitation.GatewayAddress;
 import org.estafette.training.invitation.Invitation;
@@ -56,12 +54,11 @@ final class InvitedNodesPort {
   }
 
   private synchronized void open(Invitations admitted, String host, int number) {
-    Map<String, Services.Call> calls =
-        DirectCalls.of(
-            run.config(), run.description(), () -> NodeActorSystem.members(run.system()).count());
-    OptionalInt port = ports.listen(admitted, host, number, calls, () -> {});
+    OptionalInt port = ports.listen(admitted, host, number, ports.directCalls(), () -> {});
     if (port.isPresent()) {
-      RevokedMembers.remove(run.system(), admitted::valid);
+      RevokedMembers.remove(
+          run.system(),
+          run.config().network().gateway().machinesDirect() ? ports::admits : admitted::valid);
       invitations = admitted;
       bound.complete(port.getAsInt());
     }

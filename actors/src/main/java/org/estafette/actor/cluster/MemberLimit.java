@@ -8,14 +8,19 @@ import org.estafette.training.plan.EngineKind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the cluster of a run with a server small. Members keep connections to each other, whose
- * number grows with the square of theirs, and all tensors go to the coordinator anyway.
- * Thread-safe.
+ * Keeps the cluster of a run with a server within what its coordinator can admit. Members keep
+ * connections to each other, whose number grows with the square of theirs. Thread-safe.
  */
 final class MemberLimit {
 
   /** A node that was admitted so long ago is in the cluster, or will not come. */
   private static final long ENTRY_NANOS = 30_000_000_000L;
+
+  /**
+   * So many share a direct exchange's slices; a further one would spare the coordinator's line
+   * less.
+   */
+  private static final int MOST = 32;
 
   private final boolean applies;
 
@@ -33,7 +38,7 @@ final class MemberLimit {
             && config.network().gateway().direct() != GatewaySection.Direct.ALWAYS
             && EngineKind.of(config) != EngineKind.CHAIN
             && Stream.of("regions.names", "paths.servers").allMatch(config::hasDefault);
-    this.most = Math.clamp(2L * cores, 4, 12);
+    this.most = Math.clamp(2L * cores, 4, MOST);
     this.members = members;
     this.nanoTime = nanoTime;
   }

@@ -2,6 +2,7 @@ package org.estafette.actor.cluster;
 
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.estafette.actor.gateway.Greeting;
@@ -81,11 +82,13 @@ final class PairedMachinesPort {
 
   private void open(PairedMachines paired, MachineRoll roll) {
     Map<String, Services.Call> calls =
-        Map.of(
-            DirectCalls.OFFER,
-            DirectCalls::onlyGuests,
-            Greeting.CALL,
-            (caller, request) -> roll.greet(caller.invitation(), Greeting.read(request)).bytes());
+        new HashMap<>(
+            run.config().network().gateway().machinesDirect()
+                ? ports.directCalls()
+                : Map.of(DirectCalls.OFFER, DirectCalls::onlyGuests));
+    calls.put(
+        Greeting.CALL,
+        (caller, request) -> roll.greet(caller.invitation(), Greeting.read(request)).bytes());
     String host = run.config().network().gateway().bindHost();
     // The roll is saved before the port is closed, which lets the next run write.
     ports.listen(paired.invitations(), host, paired.port(), calls, () -> save(roll));

@@ -74,7 +74,7 @@ final class RouteChoice implements AutoCloseable {
                   invitation.addresses().getFirst().toString(),
                   plan.access().host(),
                   plan.overrides())
-              .routed(new RouteRequest(route.mode(), invitation, route.ownRun()));
+              .routed(new RouteRequest(route.mode(), invitation, route.ownRun(), route.paired()));
     }
   }
 
@@ -171,9 +171,14 @@ final class RouteChoice implements AutoCloseable {
 
   private Way invited(Dialer gateway, RunConfig own) throws IOException {
     RouteRequest.Mode mode = plan.access().route().mode();
-    if (mode == RouteRequest.Mode.TLS) {
+    boolean unasked = mode == RouteRequest.Mode.AUTO && plan.access().route().paired();
+    if (mode == RouteRequest.Mode.TLS || unasked) {
       DirectCalls.askForOffer(gateway); // Only to see that it answers.
-      return new AsGuest(gateway, MemberRoute.FORCED);
+      return new AsGuest(
+          gateway,
+          unasked
+              ? "paired machines take this route, unless they have --route direct"
+              : MemberRoute.FORCED);
     }
     return switch (DirectTrial.run(gateway, plan, own)) {
       case DirectTrial.Guest no when mode == RouteRequest.Mode.DIRECT -> {

@@ -11,8 +11,17 @@ import org.jspecify.annotations.Nullable;
  * @param invitation null for a node that joins by address
  * @param ownRun whether its user has started the run too, so that the run's paths may be opened
  *     here
+ * @param paired whether the machine joins runs unasked, and so is a member only if its owner says
+ *     so
  */
-public record RouteRequest(Mode mode, @Nullable Invitation invitation, boolean ownRun) {
+public record RouteRequest(
+    Mode mode, @Nullable Invitation invitation, boolean ownRun, boolean paired) {
+
+  /** For a machine that is not paired. */
+  public RouteRequest(Mode mode, @Nullable Invitation invitation, boolean ownRun) {
+    this(mode, invitation, ownRun, false);
+  }
+
   /** A node that joins by address, and takes the route that works. */
   public static final RouteRequest DEFAULT = new RouteRequest(Mode.AUTO, null);
 

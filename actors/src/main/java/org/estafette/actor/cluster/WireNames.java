@@ -74,6 +74,7 @@ final class WireNames {
           entry("estafette.FilePiece", FileMessage.Piece.class),
           // To a worker.
           entry("estafette.RunNamed", WorkerMessage.RunNamed.class),
+          entry("estafette.Members", WorkerMessage.Members.class),
           entry("estafette.Replaced", WorkerMessage.Replaced.class),
           entry("estafette.Ping", WorkerMessage.Ping.class),
           entry("estafette.EvaluateCopy", WorkerMessage.EvaluateCopy.class),

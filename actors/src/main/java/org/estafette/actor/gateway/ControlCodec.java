@@ -62,7 +62,9 @@ final class ControlCodec {
       new ControlCodec(
           Stream.of(
                   records(LinkMessage.FromGateway.class),
-                  records(WorkerMessage.class).filter(c -> c != WorkerMessage.LiveWorkers.class),
+                  records(WorkerMessage.class)
+                      .filter(c ->
+                          c != WorkerMessage.LiveWorkers.class && c != WorkerMessage.Members.class),
                   records(HostMessage.ToHost.class))
               .flatMap(Function.identity()));
 

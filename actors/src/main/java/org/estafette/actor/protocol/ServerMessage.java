@@ -37,6 +37,9 @@ public sealed interface ServerMessage {
   /** A node asks for the description of the run. */
   record DescribeRun(ActorRef<RunDescription> replyTo) implements ServerMessage, ControlMessage {}
 
+  /** A message of a direct exchange has arrived, which no mailbox policy sees. */
+  record DirectArrived(Update update) implements ServerMessage {}
+
   /**
    * A worker registers.
    *

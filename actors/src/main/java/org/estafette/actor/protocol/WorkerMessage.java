@@ -111,6 +111,14 @@ public sealed interface WorkerMessage {
   }
 
   /**
+   * The workers with which one may exchange directly. Only those that have offered to do so get
+   * this, so neither guests nor earlier releases do.
+   *
+   * @param endpoints by slot
+   */
+  record Members(Map<Integer, Endpoint> endpoints) implements WorkerMessage, ControlMessage {}
+
+  /**
    * How to reach a worker.
    *
    * @param actor for control messages

@@ -134,6 +134,13 @@ interface ModelSource extends AutoCloseable {
   /** Whether a checkpoint can be taken now; false while an open round holds pushes. */
   boolean atRest();
 
+  /**
+   * Whether pushes that count are still on their way between the workers, which takes only moments.
+   */
+  default boolean isExchanging() {
+    return false;
+  }
+
   /** Whether fetching the state now would take too much of slow lines. */
   default boolean sparesLines() {
     return false;

@@ -34,6 +34,7 @@ import org.estafette.actor.record.Verdict;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.algorithm.server.ServerState;
+import org.estafette.algorithm.server.direct.DirectWire;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.exchange.CentralExchange;
 import org.estafette.training.exchange.DecentralizedExchange;
@@ -297,8 +298,18 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     if (model.loops().isPresent()) {
       monitor.follow(dividing);
     }
-    this.sink = new UpdateSink(u -> context.getSelf().tell(new ServerMessage.Deliver(u)));
+    this.sink =
+        new UpdateSink(u ->
+            context
+                .getSelf()
+                .tell(
+                    DirectWire.isShare(u)
+                        ? new ServerMessage.DirectArrived(u)
+                        : new ServerMessage.Deliver(u)));
     port.register(PeerId.SERVER, sink);
+    if (model instanceof ServerDriver) {
+      port.register(TensorPort.directOf(PeerId.SERVER), sink);
+    }
     validations.startWithUntrained(
         scoring == null ? CompletableFuture.completedFuture(true) : scoring.begun());
     model.start();
@@ -449,7 +460,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
 
   /** After each message: starts any work that has become due. */
   private void runDueWork() {
-    if (lastRounds != null && lastRounds.areIn(workers)) {
+    if (lastRounds != null && lastRounds.areIn(workers) && !model.isExchanging()) {
       stop(RunEnd.INTERRUPTED);
     }
     if (ending == null) {
@@ -459,8 +470,10 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     setup.checkpoints().optimizerSnapshot().ifPresent(s -> s.serve(monitor.now().localSteps()));
     if (ending == null) {
       setup.faults().version(monitor.now().version());
-      RegisteredWorker stopping = setup.budget().measuresTokens() ? scripts.stoppedBy() : null;
-      if (length.isReached() || model.finished() || scripts.completed()) {
+      RegisteredWorker stopping =
+          setup.budget().measuresTokens() && !model.isExchanging() ? scripts.stoppedBy() : null;
+      if (!model.isExchanging()
+          && (length.isReached() || model.finished() || scripts.completed())) {
         end(RunEnd.FINISHED);
       } else if (stopping != null) {
         note("the script of " + stopping.id() + " has stopped the run");

@@ -40,6 +40,8 @@ import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerSchedule;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.server.WorkerRecord;
+import org.estafette.algorithm.server.direct.DirectWire;
+import org.estafette.algorithm.server.encoding.EncodingServer;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.history.AssignedSteps;
 import org.estafette.memory.FlatVector;
@@ -51,6 +53,9 @@ import org.estafette.training.fault.CrashInjection;
 import org.estafette.training.feature.paths.PathExchange;
 import org.estafette.training.monitor.ComputingTime;
 import org.estafette.training.monitor.RunControl.Reply;
+import org.estafette.training.record.EventTopic;
+import org.estafette.training.record.Metric;
+import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
 
 /** The model of a run with a server: drives the {@link Server} participant that owns it. */
@@ -68,6 +73,7 @@ final class ServerDriver implements ModelSource {
   private final Map<PeerId, ComputingTime> computing = new HashMap<>();
 
   private final List<PeerId> answered = new ArrayList<>();
+  private final DirectMembers members;
   private boolean unregisteredJoined;
   private boolean ended;
 
@@ -109,6 +115,7 @@ final class ServerDriver implements ModelSource {
     this.workers = workers;
     this.server = server;
     this.generation = generation;
+    this.members = new DirectMembers(workers);
     ResumeVerification.check(resume, generation, setup.log(), server);
     if (PortPlan.builtIn(setup.config())) {
       server.shareParameters();
@@ -280,6 +287,7 @@ final class ServerDriver implements ModelSource {
           tell(new Event.Received(m.update(), now()));
         }
       }
+      case ServerMessage.DirectArrived m -> on(new ServerMessage.Deliver(m.update()));
       case ServerMessage.PullRequest m -> tell(new Event.Received(pull(m), now()));
       case ServerMessage.Keys m ->
           tell(
@@ -319,7 +327,7 @@ final class ServerDriver implements ModelSource {
     }
   }
 
-  private static Pull pull(ServerMessage.PullRequest m) {
+  private Pull pull(ServerMessage.PullRequest m) {
     Header h =
         new Header(
             m.run(),
@@ -331,10 +339,11 @@ final class ServerDriver implements ModelSource {
             m.diverged());
     // Null from releases that do not report codecs.
     List<String> codecs = m.codecs() == null ? List.of() : m.codecs();
-    return new Pull(h, m.secondsPerStep(), m.diverged() != 0, codecs);
+    return new Pull(h, m.secondsPerStep(), m.diverged() != 0, members.pulled(h.sender(), codecs));
   }
 
   private void peersChanged() {
+    members.changed();
     tell(new Event.PeersChanged(view(), now()));
   }
 
@@ -360,6 +369,11 @@ final class ServerDriver implements ModelSource {
     }
     if (mailbox != null) {
       mailbox.advancedTo(server.counter());
+    }
+    if (server instanceof EncodingServer encoding) {
+      encoding
+          .takeNotes()
+          .forEach(text -> setup.log().event(Metric.RunKind.NOTE, EventTopic.LINK.text(text)));
     }
     if (unregisteredJoined) {
       unregisteredJoined = false;
@@ -456,6 +470,11 @@ final class ServerDriver implements ModelSource {
   }
 
   @Override
+  public boolean isExchanging() {
+    return server instanceof EncodingServer encoding && encoding.isExchanging();
+  }
+
+  @Override
   public ServerState current(boolean now) {
     return server.state();
   }
@@ -547,6 +566,16 @@ final class ServerDriver implements ModelSource {
       RegisteredWorker worker = workers.find(to);
       if (worker == null) {
         update.discard();
+        return;
+      }
+      if (DirectWire.isShare(update)) {
+        setup
+            .port()
+            .send(
+                worker.endpoint(),
+                TensorPort.directOf(to),
+                update,
+                _ -> {}); // The exchange copes with a loss.
         return;
       }
       CrashInjection.reached(CrashInjection.ANSWERING);

@@ -23,9 +23,12 @@ import org.estafette.algorithm.Update;
 import org.estafette.algorithm.View;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.PushEncoder;
+import org.estafette.algorithm.server.ForwardingWorker;
 import org.estafette.algorithm.server.InitialParameters;
 import org.estafette.algorithm.server.LocalSgdWorker;
 import org.estafette.algorithm.server.ServerWorker;
+import org.estafette.algorithm.server.direct.DirectWire;
+import org.estafette.algorithm.server.direct.DirectWorker;
 import org.estafette.algorithm.server.encoding.EncodingWorker;
 import org.estafette.algorithm.server.region.RegionWorker;
 import org.estafette.channel.Endpoint;
@@ -51,6 +54,8 @@ final class ServerExchange implements WorkerExchange {
   private final @Nullable PushEncoder encoder;
 
   private final Supplier<@Nullable InitialParameters> ofScript;
+
+  private final MemberLinks members;
 
   private @Nullable Endpoint serverEndpoint;
 
@@ -87,6 +92,7 @@ final class ServerExchange implements WorkerExchange {
     this.clock = clock;
     this.encoder = encoder;
     this.effects = new ToServer(local);
+    this.members = new MemberLinks(setup.port());
     this.sink = update -> inbox.add(new WorkerMessage.Arrived(update));
   }
 
@@ -95,6 +101,7 @@ final class ServerExchange implements WorkerExchange {
     switch (message) {
       case WorkerMessage.Registered m -> onRegistered(m);
       case WorkerMessage.Keys m -> onKeys(m);
+      case WorkerMessage.Members m -> members.update(m.endpoints());
       case WorkerMessage.RegisterAgain m when !setup.region().isEmpty() -> {
         local.giveUp("its region has lost its server");
         local.roundOver();
@@ -116,7 +123,9 @@ final class ServerExchange implements WorkerExchange {
 
   @Override
   public @Nullable Lease modelCopy() {
-    return participant instanceof EncodingWorker encoding ? encoding.lastAnswer() : null;
+    return participant instanceof EncodingWorker || participant instanceof DirectWorker
+        ? ((ForwardingWorker) participant).lastAnswer()
+        : null;
   }
 
   private void onRegistered(WorkerMessage.Registered w) {
@@ -148,9 +157,13 @@ final class ServerExchange implements WorkerExchange {
     setup.port().connect(serverEndpoint);
     local.roundOver();
     setup.port().register(id, sink);
+    setup.port().register(TensorPort.directOf(id), sink);
 
     negotiateCodec(w);
-    participant = inRegion(newWorker());
+    // Other members would see what a worker learns from data of its own.
+    boolean direct = !setup.port().isGuest() && !setup.facts().ownData();
+    participant =
+        inRegion(direct ? setup.parts().servers().reachingOthers(newWorker()) : newWorker());
     context
         .getLog()
         .info(
@@ -287,6 +300,7 @@ final class ServerExchange implements WorkerExchange {
     PeerId self = slot.id();
     if (self != null) {
       setup.port().unregister(self, sink);
+      setup.port().unregister(TensorPort.directOf(self), sink);
     }
     if (participant != null) {
       participant.close();
@@ -320,6 +334,10 @@ final class ServerExchange implements WorkerExchange {
 
     @Override
     public void send(PeerId to, Message message) {
+      if (message instanceof Update share && DirectWire.isShare(share)) {
+        sendShare(to, share);
+        return;
+      }
       askedAt = clock.getAsDouble();
       switch (message) {
         case Pull p when !faults.passes(to) -> {}
@@ -347,6 +365,14 @@ final class ServerExchange implements WorkerExchange {
                 .send(serverEndpoint, to, u, why -> me.tell(new WorkerMessage.NotSent(why)));
           }
         }
+      }
+    }
+
+    private void sendShare(PeerId to, Update share) {
+      if (to.isServer() && serverEndpoint != null) {
+        setup.port().send(serverEndpoint, TensorPort.directOf(to), share, _ -> {});
+      } else {
+        members.send(to, share);
       }
     }
 

@@ -22,6 +22,7 @@ import org.estafette.actor.protocol.ServerMessage.ProcessEnd;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Event;
+import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.model.Score;
@@ -301,7 +302,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
         }
       }
       case WorkerMessage.Arrived m -> {
-        if (leaving && exchange instanceof ServerExchange) {
+        if (leaving && exchange instanceof ServerExchange && m.update() instanceof GlobalModel) {
           m.update().discard(); // The last push has been answered.
           deregister(null);
           return Behaviors.stopped();

@@ -14,7 +14,8 @@ final class MemberLimitTest {
 
   @ParameterizedTest
   @CsvSource({
-    "strategy, async, 64, 11",
+    "strategy, async, 6, 11",
+    "strategy, async, 64, 30",
     "strategy, sync, 2, 3",
     "strategy, gossip, 2, 30",
     "gateway.direct, always, 2, 30"

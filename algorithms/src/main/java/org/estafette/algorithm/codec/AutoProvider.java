@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.memory.FlatVector;
@@ -29,33 +31,45 @@ import org.jspecify.annotations.Nullable;
  */
 @AutoService(CodecProvider.class)
 public final class AutoProvider implements CodecProvider {
-  private static final List<CodecProvider> CODECS =
+  static final List<CodecProvider> CODECS =
       List.of(
           new EightBitProvider(),
           new FourBitProvider(),
           new TwoBitProvider(),
           new OneBitProvider(),
+          new FragmentsProvider(),
           new FragmentsProvider());
 
   /** The bits that each of these codecs sends for a parameter. */
-  private static final List<Double> BITS = List.of(8.0, 4.0, 2.0, 1.0, 0.25);
+  static final List<Double> BITS = List.of(8.0, 4.0, 2.0, 1.0, 0.5, 0.25);
 
-  /** Only the scheduler chooses this one. */
-  private static final int FOUR_BITS = 1;
+  /** Only the scheduler chooses these, and halves only for a direct exchange. */
+  private static final Set<Double> SCHEDULED_BITS = Set.of(4.0, 0.5);
 
   private static final double SHARE_OF_ROUND = 0.1;
 
   /** The rest is for latency, encoding, and steps that are shorter than the last. */
   private static final double SHARE_OF_STEP = 0.7;
 
-  /** The bits for a parameter in an encoding that this codec writes; NaN for any other. */
+  /** The fewest bits for a parameter in an encoding that this codec writes; NaN for any other. */
   public static double bitsOf(Encoding encoding) {
-    for (int i = 0; i < CODECS.size(); i++) {
-      if (CODECS.get(i).encoding().equals(encoding)) {
-        return BITS.get(i);
-      }
-    }
-    return Double.NaN;
+    int last = CODECS.stream().map(CodecProvider::encoding).toList().lastIndexOf(encoding);
+    return last < 0 ? Double.NaN : BITS.get(last);
+  }
+
+  /** The codec at that place of the list, for a vector of which the rest is kept. */
+  static PushCodec codec(int index, Request request) {
+    CodecProvider provider = CODECS.get(index);
+    Request own =
+        new Request(
+                request.layout(),
+                request.seed(),
+                OptionValues.of(provider.methodInfo().options(), Map.of()))
+            .with(true)
+            .on(request.kernels());
+    return BITS.get(index) < 1
+        ? FragmentsProvider.inOneBit(own, (int) (1 / BITS.get(index)))
+        : provider.create(own);
   }
 
   @Override
@@ -99,16 +113,7 @@ public final class AutoProvider implements CodecProvider {
       this.flushEvery = request.flushEvery();
       this.errors = request.errors();
       this.codecs =
-          CODECS.stream()
-              .map(p ->
-                  p.create(
-                      new Request(
-                              layout,
-                              request.seed(),
-                              OptionValues.of(p.methodInfo().options(), Map.of()))
-                          .with(true)
-                          .on(request.kernels())))
-              .toList();
+          IntStream.range(0, CODECS.size()).mapToObj(index -> codec(index, request)).toList();
     }
 
     @Override
@@ -148,8 +153,8 @@ public final class AutoProvider implements CodecProvider {
     private boolean suits(int codec) {
       return bits > 0
           ? BITS.get(codec) <= bits
-          : codec != FOUR_BITS
-              && fitsLink(codecs.get(codec).maxBytes(), overlaps || codec == codecs.size() - 2);
+          : !SCHEDULED_BITS.contains(BITS.get(codec))
+              && fitsLink(codecs.get(codec).maxBytes(), overlaps || BITS.get(codec) == 1);
     }
 
     /** An accumulated error must still be sent, so there is no way back to float32. */

@@ -60,6 +60,11 @@ public final class FragmentsProvider implements PackedProvider {
     return Optional.of(create(request));
   }
 
+  /** A codec with so many fragments of one bit. */
+  static PushCodec inOneBit(Request request, int count) {
+    return new Codec(request.kernels(), request.layout(), count, 1);
+  }
+
   private static final class Codec extends KernelCodec implements Packing.Source {
     private final Blocks all;
     private final CodecOps kernels;

@@ -519,6 +519,19 @@ public final class PushEncoder implements PushPreparation {
     free(push);
   }
 
+  /**
+   * Adds a {@linkplain Blocks#slice slice} of an applied push, which never reached the model, to
+   * the error.
+   */
+  public synchronized void takeBack(PackedVector push, int slice, int slices) {
+    if (codec.memory().get(ErrorFeedback.ERROR) instanceof Float32Vector error) {
+      journal.begin();
+      push.slice(slice, slices).addTo(push.blocks().cut(error, slice, slices), 1);
+      journal.changedOnly(push.blocks());
+      journal.end();
+    }
+  }
+
   /** Drops the unanswered pushes and calls {@link PushCodec#forget}. */
   public synchronized void forget() {
     unanswered.forEach(PushEncoder::free);

@@ -1,6 +1,7 @@
 package org.estafette.algorithm.guard;
 
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import org.estafette.memory.ReadableVector;
 
 /**
@@ -31,6 +32,11 @@ public final class CoordinateSample {
 
   public int size() {
     return coordinates.length;
+  }
+
+  /** The coordinates that it reads. */
+  public LongStream coordinates() {
+    return LongStream.of(coordinates);
   }
 
   /**

@@ -62,7 +62,7 @@ final class DirectionHistory {
 
   /** For vectors of {@code length} elements. */
   DirectionHistory(long length, long seed) {
-    sample = new CoordinateSample(length, SAMPLE, seed);
+    sample = sample(length, seed);
     push = new double[sample.size()];
     sum = new double[sample.size()];
   }
@@ -202,5 +202,9 @@ final class DirectionHistory {
   /** Mean pairwise cosine of the others; NaN with fewer than two. */
   double agreement() {
     return agreement;
+  }
+
+  static CoordinateSample sample(long length, long seed) {
+    return new CoordinateSample(length, SAMPLE, seed);
   }
 }

@@ -46,6 +46,9 @@ final class KnownPeer implements TimedWorker {
   /** The exchange of that round; null if its method does not compress. */
   @Nullable Transfer transfer;
 
+  /** Its latest round, if that was an all-reduce in which it has missed nobody; otherwise 0. */
+  long reduced;
+
   /** Null until it has been given one. */
   @Nullable RoundPace pace;
 

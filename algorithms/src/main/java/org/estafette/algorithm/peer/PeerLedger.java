@@ -134,6 +134,11 @@ public final class PeerLedger {
     return holders.passedOn(worker) && leaving().isEmpty() && hasHolderBesides(List.of(worker));
   }
 
+  /** See {@link ModelHolders#reduced}. */
+  void reduced(PeerId worker) {
+    holders.reduced(worker);
+  }
+
   /** The number of workers that it {@link #has}. */
   int size() {
     return members.size();

@@ -18,6 +18,7 @@ import org.estafette.algorithm.scheduler.LinkPlan;
 import org.estafette.algorithm.scheduler.Sketcher;
 import org.estafette.algorithm.scheduler.Transfer;
 import org.estafette.algorithm.scheduler.Wait;
+import org.estafette.algorithm.scheduler.Work;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Precision;
 import org.jspecify.annotations.Nullable;
@@ -159,6 +160,7 @@ public final class PeerMembership {
       compare(peer.id, receipt.sketch());
     }
     peer.transfer = receipt == null ? null : receipt.transfer();
+    peer.reduced = peer.transfer != null && round.held() == 0 ? round.round() : 0;
     paces.finished(peer, round.report(), share, at);
     List<KnownPeer> heard = those(p -> p.place == Place.IN && p.rounds > 0);
     if (paces.isDue(heard, ledger.size(), round.fresh() == 0)) {
@@ -167,10 +169,28 @@ public final class PeerMembership {
       paces.change(heard, workers::pace);
     }
     leaveOutIfSlow(peer, at);
+    leaveOutFar(round.round(), at);
     if (receipt != null) { // It may have been the first to get a slow neighbour's last round.
       those(p -> receipt.averaged().containsKey(p.id.slot())).forEach(p -> leaveOutIfSlow(p, at));
     }
     return true;
+  }
+
+  /** Every change of the graph costs an exchange, so those on slow lines go together. */
+  private void leaveOutFar(long round, double at) {
+    List<KnownPeer> far = those(p -> p.place == Place.IN && isFar(paces.review(p)));
+    List<KnownPeer> heirs =
+        far.isEmpty()
+            ? List.of()
+            : those(p -> p.place == Place.IN && p.reduced >= round && paces.review(p) == null);
+    if (!heirs.isEmpty() && far.stream().allMatch(p -> p.reduced <= heirs.getFirst().reduced)) {
+      ledger.reduced(heirs.getFirst().id);
+      far.forEach(p -> leaveOutIfSlow(p, at));
+    }
+  }
+
+  private static boolean isFar(@Nullable Wait wait) {
+    return wait != null && wait.exchange() != null;
   }
 
   private List<KnownPeer> those(Predicate<KnownPeer> condition) {
@@ -240,7 +260,12 @@ public final class PeerMembership {
     if (peer == null || peer.place == Place.IN) {
       return;
     }
-    peer.times.set(secondsPerStep);
+    // One lucky step must not make it the fastest, for whose sake the others wait.
+    if (isFar(peer.wait)) {
+      peer.times.record(Work.whole(1), secondsPerStep);
+    } else {
+      peer.times.set(secondsPerStep);
+    }
     peer.inARow = sound ? peer.inARow + 1 : 0;
     if (peer.place == Place.QUARANTINED && peer.inARow >= IN_A_ROW) {
       workers.decided(new Decision.Released(worker, IN_A_ROW, ""));

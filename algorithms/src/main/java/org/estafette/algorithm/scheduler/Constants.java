@@ -34,8 +34,14 @@ public final class Constants {
   /** A step that changes by a larger factor replaces the mean. For real machines; frozen. */
   static final double USUAL_FACTOR = 3;
 
-  /** The share of its time by which a step must be predictable in a common round: 0 and 9 %. */
-  static final double PUNCTUAL = 0.125;
+  /**
+   * The share of its time by which a step must be predictable in a common round. With 0.125, steps
+   * that vary by a tenth often fall out of it.
+   */
+  static final double PUNCTUAL = 0.2;
+
+  /** That share before it is measured. One step counts with at most twice as much. */
+  static final double FIRST_ERROR = 0.125;
 
   /** The harmless error in the share of a step that a smaller batch does not save: 10 and 6 %. */
   static final double ROUGHLY = 0.2;
@@ -119,7 +125,7 @@ public final class Constants {
   // What a worker's copies cost. Simulated models are too small to meet these; all are frozen.
 
   /** Fewer parameters are copied too quickly to matter. An estimate. */
-  static final long MANY_PARAMETERS = 1 << 23;
+  public static final long MANY_PARAMETERS = 1 << 23;
 
   /** Seconds for copying a parameter in both directions, at 4 GB/s. */
   static final double COPY_SECONDS = 2e-9;
@@ -151,6 +157,12 @@ public final class Constants {
   static final double ONE_BIT_STEPS = 3;
 
   /**
+   * The same with half of the model in one bit, which loses less than a quarter if it is rounded
+   * twice.
+   */
+  static final double HALF_BIT_STEPS = 4.5;
+
+  /**
    * Exchanges within which giving up more bits shows them to be a mistake, and the factor on the
    * pause until the next try. For real machines, whose lines let short bursts through.
    */
@@ -173,8 +185,11 @@ public final class Constants {
 
   // Who waits.
 
-  /** Steps of the longest exchange that still helps. With 10, peers lose 78 and 32 %. */
+  /** Steps of the longest exchange that still helps. At 8.6 steps, four machines gain nothing. */
   static final double MOST_EXCHANGE_STEPS = 8;
+
+  /** The same for peers, whose steps also stop between rounds. With 8, four guests lose 13 %. */
+  static final double MOST_SHARED_STEPS = 5.6;
 
   /** The factor by which a time must beat its limit to undo a decision: 12 and 9 %. */
   static final double MARGIN = 1.2;
@@ -190,6 +205,31 @@ public final class Constants {
 
   /** Seconds of grace before a late round is repeated. For real machines; frozen. */
   public static final double PATIENCE = 5;
+
+  // When workers exchange directly. All but the first are for faults and real machines.
+
+  /** Bits below which a link is worth sparing. With 8, the server's line is short enough. */
+  public static final double DIRECT_BELOW_BITS = 8;
+
+  /** The factor on the usual time of a phase for which a late slice is awaited. */
+  static final double LATE_SLICE = 1.5;
+
+  /** The share of the time in which half of the sums came, for which the others are awaited. */
+  static final double LATE_SUM = 0.75;
+
+  /** Seconds for which anything is awaited beyond that, since it may have waited for a core. */
+  static final double LEAST_LATE = 0.25;
+
+  /** Exchanges in a row in which the same must happen before it is taken for more than chance. */
+  static final int EXCHANGES_IN_A_ROW = 3;
+
+  /** What is left of failures after a success, so that one in every second exchange counts too. */
+  static final double FORGIVEN = 0.8;
+
+  /**
+   * Exchanges for which a worker that has failed is first left out. The pause doubles each time.
+   */
+  static final int FIRST_PAUSE = 16;
 
   // When a peer is given up. All are estimates for real machines.
 

@@ -2,6 +2,7 @@ package org.estafette.algorithm.scheduler;
 
 import static org.estafette.algorithm.scheduler.Constants.BRIEF_RISE;
 import static org.estafette.algorithm.scheduler.Constants.COMPRESSED_STEPS;
+import static org.estafette.algorithm.scheduler.Constants.HALF_BIT_STEPS;
 import static org.estafette.algorithm.scheduler.Constants.MARGIN;
 import static org.estafette.algorithm.scheduler.Constants.ONE_BIT_STEPS;
 import static org.estafette.algorithm.scheduler.Constants.PLAIN_STEPS;
@@ -32,6 +33,9 @@ public final class Link {
    */
   private record Level(double bits, double steps) {}
 
+  /** Half of the model in one bit, which only a direct exchange knows. */
+  private static final double HALF = 0.5;
+
   private static final List<Level> LEVELS =
       List.of(
           new Level(Float.SIZE, PLAIN_STEPS),
@@ -39,6 +43,7 @@ public final class Link {
           new Level(4, COMPRESSED_STEPS),
           new Level(2, COMPRESSED_STEPS),
           new Level(1, ONE_BIT_STEPS),
+          new Level(HALF, HALF_BIT_STEPS),
           new Level(Transfer.FEWEST_BITS, Double.POSITIVE_INFINITY));
 
   /** A worker that compresses its pushes owes its error, so float32 is ruled out. */
@@ -94,6 +99,9 @@ public final class Link {
 
   private double shortestOverlap;
 
+  /** Whether the latest exchange was a direct one. A simulation with those is never saved. */
+  private boolean direct;
+
   /** What the worker's copies would add to an exchange that it did not overlap. */
   private double copies;
 
@@ -129,6 +137,15 @@ public final class Link {
   public void restart(boolean adapts) {
     levels = adapts ? COMPRESSED : only(Float.SIZE);
     restore(NEW);
+  }
+
+  /** Records whether the worker's pushes go to the owners of their slices. */
+  public void direct(boolean is) {
+    direct = is;
+  }
+
+  boolean isDirect() {
+    return direct;
   }
 
   /** Records when the worker can overlap. */
@@ -179,6 +196,8 @@ public final class Link {
     if (known == null || !(step > 0)) {
       return;
     }
+    List<Level> levels =
+        this.levels.stream().filter(level -> direct || level.bits() != HALF).toList();
     for (int i = 0; i < levels.size(); i++) {
       Level level = levels.get(i);
       if (level.bits() > known.bits() && !changes.mayRise(known) && i + 1 < levels.size()) {

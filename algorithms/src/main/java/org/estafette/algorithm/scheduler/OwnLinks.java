@@ -24,7 +24,8 @@ record OwnLinks(double longestStall, boolean synchronous) implements Links {
     }
     double margin = PlannedRoster.marginOf(worker);
     return (worker.mayWait() && plan.seconds() > COLD_SECONDS ? pace.dispensable() : pace)
-        .withExchange(margin * plan.stall(), margin * worker.link().hidden());
+        .withExchange(margin * plan.stall(), margin * worker.link().hidden())
+        .withDirect(worker.link().isDirect());
   }
 
   @Override

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  *     has been out for a while; infinite if no help can be expected from the worker
  * @param hidden the time of an exchange during which the worker takes the next round's steps. Its
  *     rounds cannot be shorter
+ * @param direct whether it exchanges directly with others, which they can only do at the same time
  */
 public record Pace(
     double step,
@@ -25,7 +26,8 @@ public record Pace(
     boolean punctual,
     boolean mayWait,
     double leastStep,
-    double hidden) {
+    double hidden,
+    boolean direct) {
   /** Keeps rounding errors from dropping a sample that fits exactly. */
   private static final double TIE = 1e-6;
 
@@ -37,7 +39,7 @@ public record Pace(
       double exchange,
       boolean punctual,
       boolean mayWait) {
-    this(step, fixedShare, parts, exchange, punctual, mayWait, Double.POSITIVE_INFINITY, 0);
+    this(step, fixedShare, parts, exchange, punctual, mayWait, Double.POSITIVE_INFINITY, 0, false);
   }
 
   /** Whether the worker's speed has been measured or announced. */
@@ -100,27 +102,43 @@ public record Pace(
         punctual,
         mayWait,
         leastStep,
-        hidden);
+        hidden,
+        direct);
   }
 
   /** The same worker with other times for an exchange. */
   public Pace withExchange(double stall, double overlapped) {
-    return new Pace(step, fixedShare, parts, stall, punctual, mayWait, leastStep, overlapped);
+    return new Pace(
+        step, fixedShare, parts, stall, punctual, mayWait, leastStep, overlapped, direct);
+  }
+
+  /** The same worker if it does or does not exchange directly. */
+  Pace withDirect(boolean is) {
+    return new Pace(step, fixedShare, parts, exchange, punctual, mayWait, leastStep, hidden, is);
   }
 
   /** The same worker if the run can do without it, however little is known of its steps. */
   Pace dispensable() {
-    return new Pace(step, fixedShare, parts, exchange, punctual, true, leastStep, hidden);
+    return new Pace(step, fixedShare, parts, exchange, punctual, true, leastStep, hidden, direct);
   }
 
   /** The same worker with another time for a step. */
   public Pace withStep(double other) {
     return new Pace(
-        other, fixedShare, parts, exchange, punctual, mayWait, Double.POSITIVE_INFINITY, hidden);
+        other,
+        fixedShare,
+        parts,
+        exchange,
+        punctual,
+        mayWait,
+        Double.POSITIVE_INFINITY,
+        hidden,
+        direct);
   }
 
   /** The same worker if all that is known of its step is that it takes at least so long. */
   Pace withStepOfAtLeast(double seconds) {
-    return new Pace(Double.NaN, fixedShare, parts, exchange, punctual, mayWait, seconds, hidden);
+    return new Pace(
+        Double.NaN, fixedShare, parts, exchange, punctual, mayWait, seconds, hidden, direct);
   }
 }

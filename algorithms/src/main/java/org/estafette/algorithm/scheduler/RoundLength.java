@@ -1,5 +1,6 @@
 package org.estafette.algorithm.scheduler;
 
+import static org.estafette.algorithm.scheduler.Constants.BRIEF_STEP;
 import static org.estafette.algorithm.scheduler.Constants.CHANCE;
 import static org.estafette.algorithm.scheduler.Constants.COST_OF_LENGTH;
 import static org.estafette.algorithm.scheduler.Constants.CRITICAL_CROWD;
@@ -52,8 +53,16 @@ final class RoundLength {
     Pace fastest = paces.stream().min(Comparator.comparingDouble(Pace::step)).orElse(null);
     if (fastest == null
         || timing == Timing.FREE
-        || (timing == Timing.DEADLINE && (paces.size() == 1 || !fastest.punctual()))) {
+        || (timing == Timing.DEADLINE
+            && (paces.size() == 1
+                || !(fastest.punctual() || paces.stream().anyMatch(Pace::direct))))) {
       return free;
+    }
+    if (timing == Timing.SYNCHRONOUS
+        && paces.size() == 1
+        && all.size() > 1
+        && fastest.exchange() > BRIEF_STEP) {
+      return aloneForNow(free, fastest);
     }
     Candidate best = new Candidate(0, 0, 0);
     for (int steps : stepsToTry(paces, fastest, free.runSteps())) {
@@ -66,6 +75,20 @@ final class RoundLength {
       }
     }
     return free.withRound(timing, best.steps(), best.seconds(), tolerated(paces, fastest));
+  }
+
+  /**
+   * A worker whose fellows all wait has nobody to merge with, so its steps should seldom stop for
+   * that.
+   */
+  private RoundPlan aloneForNow(RoundPlan free, Pace worker) {
+    int usual =
+        Math.max(stepsForLink(worker, worker), stepsToHide(worker, worker, free.runSteps()));
+
+    int steps =
+        Math.max(usual, (int) Math.min(MOST_STEPS_FOR_ALL, free.runSteps() / FEWEST_ROUNDS));
+    return free.withRound(
+        timing, steps, worker.roundSeconds(Work.whole(steps)), tolerated(List.of(worker), worker));
   }
 
   /**
@@ -99,13 +122,30 @@ final class RoundLength {
     return (int) Math.ceil(steps - SLACK);
   }
 
+  private static int stepsToFit(Pace pace, Pace fastest) {
+    return (int)
+        Math.ceil(
+            (pace.roundSeconds(pace.smallest()) - fastest.exchange()) / fastest.step() - SLACK);
+  }
+
   private Set<Integer> stepsToTry(List<Pace> paces, Pace fastest, double runSteps) {
     int fewest = Math.max(stepsForLink(fastest, fastest), stepsToHide(fastest, fastest, runSteps));
+    // A direct exchange begins when a round ends, so at least one of its members must fit in.
+    fewest =
+        Math.max(
+            fewest,
+            paces.stream()
+                .filter(Pace::direct)
+                .mapToInt(pace -> stepsToFit(pace, fastest))
+                .min()
+                .orElse(0));
     Set<Integer> steps = new TreeSet<>(List.of(fewest));
     for (int more = fewest + 1; more <= Math.min(MOST_STEPS, runSteps / FEWEST_ROUNDS); more++) {
       steps.add(more);
     }
-    paces.forEach(pace -> steps.add(Math.max(fewest, stepsToHide(pace, fastest, runSteps))));
+    for (Pace pace : paces) {
+      steps.add(Math.max(fewest, stepsToHide(pace, fastest, runSteps)));
+    }
     if (timing == Timing.SYNCHRONOUS) {
       Pace farthest = Collections.max(paces, Comparator.comparingDouble(Pace::exchange));
       steps.add(Math.max(fewest, stepsForLink(farthest, fastest)));
@@ -136,9 +176,11 @@ final class RoundLength {
         outside += freshness * WORTH_IF_LATE / pace.step();
       }
     }
-    double length = Math.max(1, (seconds - fastest.exchange()) / fastest.step());
-    double effective = (inRound / seconds + outside) * fastest.step();
-    double gain = effective / Math.hypot(1, effective / CRITICAL_CROWD);
+    double training = seconds - fastest.exchange();
+    double length = Math.max(1, training / fastest.step());
+    double effective = (inRound / training + outside) * fastest.step();
+    // More workers add less and less, but time in which all of them wait is lost in full.
+    double gain = effective / Math.hypot(1, effective / CRITICAL_CROWD) * training / seconds;
     return new Candidate(steps, seconds, gain * Math.pow(length, -COST_OF_LENGTH));
   }
 
@@ -158,7 +200,9 @@ final class RoundLength {
   /** A worker's work in a round with a deadline; null if rounds of its own are worth more. */
   static @Nullable Work sharedWork(Pace pace, double seconds) {
     Work work =
-        pace.punctual() && hides(pace, seconds) ? pace.fit(seconds - pace.exchange()) : null;
+        (pace.punctual() || pace.direct()) && hides(pace, seconds)
+            ? pace.fit(seconds - pace.exchange())
+            : null;
     return work != null && work.batches() * pace.step() >= WORTH_IF_LATE * seconds ? work : null;
   }
 }

@@ -1,7 +1,7 @@
 package org.estafette.algorithm.scheduler;
 
 import static org.estafette.algorithm.scheduler.Constants.BRIEF_EXCHANGE;
-import static org.estafette.algorithm.scheduler.Constants.MOST_EXCHANGE_STEPS;
+import static org.estafette.algorithm.scheduler.Constants.MOST_SHARED_STEPS;
 import static org.estafette.algorithm.scheduler.Constants.SHARED_MARGIN;
 
 import java.util.Collection;
@@ -33,6 +33,13 @@ final class SharedLink implements Links {
   private final LinkTimes perProbedSecond = new LinkTimes();
 
   /**
+   * The peers of the latest exchange that counted there, and whether any waits because of its line.
+   */
+  private int timedAmong;
+
+  private boolean anyFar;
+
+  /**
    * @param parameters that travel; 0 for a method whose lines are not judged
    * @param chosen the bits that the user has chosen
    */
@@ -53,7 +60,12 @@ final class SharedLink implements Links {
     LinkPlan plan = link.plan();
     return plan == null
         ? pace.withExchange(overheads.usualSeconds(), 0)
-        : pace.withExchange(plan.stall(), plan.hidden());
+        : pace.withExchange(plan.overlaps() ? pause(plan) : plan.stall(), plan.hidden());
+  }
+
+  /** No overlap hides the time in which a peer hands its update over and loads the next model. */
+  private double pause(LinkPlan plan) {
+    return Math.min(overheads.quickest(Double.POSITIVE_INFINITY), plan.seconds());
   }
 
   @Override
@@ -74,7 +86,10 @@ final class SharedLink implements Links {
     double promised = peers.stream().mapToDouble(this::probedSeconds).max().orElse(0);
     double seconds =
         (quickest.seconds() - link.times.computing) * bits / quickest.bits() / promised;
-    if (seconds > 0) {
+    // Guests share the coordinator's line, so what a few of them take says nothing about those who
+    // wait.
+    if (seconds > 0 && (peers.size() >= timedAmong || !anyFar)) {
+      timedAmong = peers.size();
       perProbedSecond.record(new Transfer(bits, seconds));
     }
   }
@@ -88,7 +103,7 @@ final class SharedLink implements Links {
   public Map<TimedWorker, Wait> holdingUp(
       List<? extends TimedWorker> workers, Supplier<RoundPlan> plan, double now) {
     RoundPlan run = plan.get();
-    double longest = Math.max(BRIEF_EXCHANGE, run.scaled(MOST_EXCHANGE_STEPS));
+    double longest = Math.max(BRIEF_EXCHANGE, run.scaled(MOST_SHARED_STEPS));
     Map<TimedWorker, Wait> far = new HashMap<>();
     for (TimedWorker worker : workers) {
       Transfer exchange = exchange(worker);
@@ -96,6 +111,7 @@ final class SharedLink implements Links {
         far.put(worker, Wait.slowLine(now, exchange, longest / SHARED_MARGIN, run.fastestStep()));
       }
     }
+    anyFar = !far.isEmpty();
     List<? extends TimedWorker> known = workers.stream().filter(w -> w.speed() > 0).toList();
     if (far.isEmpty() || known.isEmpty()) {
       return Map.of();

@@ -31,4 +31,9 @@ public final class Sketcher {
     }
     return sketch;
   }
+
+  /** The coordinates that it reads. */
+  public CoordinateSample sample() {
+    return sample;
+  }
 }

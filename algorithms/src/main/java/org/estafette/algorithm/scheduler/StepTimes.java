@@ -5,6 +5,7 @@ import static org.estafette.algorithm.scheduler.Constants.CHANCE;
 import static org.estafette.algorithm.scheduler.Constants.COLD_ROUNDS;
 import static org.estafette.algorithm.scheduler.Constants.COLD_SECONDS;
 import static org.estafette.algorithm.scheduler.Constants.FADING;
+import static org.estafette.algorithm.scheduler.Constants.FIRST_ERROR;
 import static org.estafette.algorithm.scheduler.Constants.PUNCTUAL;
 import static org.estafette.algorithm.scheduler.Constants.REMEMBERED_STEPS;
 import static org.estafette.algorithm.scheduler.Constants.ROUGHLY;
@@ -23,8 +24,8 @@ public final class StepTimes {
   private double step = Double.NaN;
   private double fixedShare;
 
-  /** The usual error of the estimate, as a share of it. A worker must first prove punctual. */
-  private double error = PUNCTUAL;
+  /** The usual error of the estimate, as a share of it. */
+  private double error = FIRST_ERROR;
 
   /** The step with which one on a batch of another size is compared. */
   private double lastShare = 1;
@@ -56,7 +57,7 @@ public final class StepTimes {
   }
 
   /** Takes in a round whose steps took so many seconds together. */
-  void record(Work work, double total) {
+  public void record(Work work, double total) {
     record(work, total, 0);
   }
 
@@ -80,7 +81,7 @@ public final class StepTimes {
     if (expected > 0 && !isOtherSize(work.share())) {
       // One pause must not make a worker look unpunctual.
       double off = Math.max(Math.abs(Math.log(seconds / expected)), delay / total);
-      error += (Math.min(off, 2 * PUNCTUAL) - error) / (1 + REMEMBERED_STEPS);
+      error += (Math.min(off, 2 * FIRST_ERROR) - error) / (1 + REMEMBERED_STEPS);
     }
     updateFixedShare(work.share(), seconds);
     double whole = wholeStep(work, total);
@@ -156,6 +157,6 @@ public final class StepTimes {
   /** Forgets everything, because another worker has taken this one's place. */
   public void forget() {
     step = Double.NaN;
-    restore(new State(0, PUNCTUAL, 1, 0));
+    restore(new State(0, FIRST_ERROR, 1, 0));
   }
 }

@@ -3,6 +3,7 @@ package org.estafette.algorithm.scheduler;
 import static org.estafette.algorithm.scheduler.Constants.FIRST_DELAY;
 import static org.estafette.algorithm.scheduler.Constants.FRESH_STEPS;
 import static org.estafette.algorithm.scheduler.Constants.LEAST_OUTER_RATE;
+import static org.estafette.algorithm.scheduler.Constants.MOST_STEPS;
 import static org.estafette.algorithm.scheduler.Constants.RATE_OF_NOISE;
 import static org.estafette.algorithm.scheduler.Constants.UNKNOWN_PACE;
 import static org.estafette.algorithm.scheduler.Constants.USUAL_STEP_TOKENS;
@@ -160,8 +161,25 @@ public final class Weights implements Weighting {
     }
     InFlight flight = sender.inFlight();
     double tokensOfStep = report.tokens() / (report.steps() * round.share());
-    return agreement.weight(flight.own(), flight.sum(), flight.squares())
+    return Math.max(
+            agreement.weight(flight.own(), flight.sum(), flight.squares()),
+            majority(sender, workers))
         * outerRate(squares * tokensOfStep, longest, plan);
+  }
+
+  /**
+   * A long round's share of all steps that were taken or begun meanwhile, if it has twice as many
+   * as all others; otherwise 0. Without this, it would leave room for workers who came only for a
+   * step or two.
+   */
+  private static double majority(ScheduledWorker sender, ScheduledWorkers workers) {
+    Round round = sender.round();
+    double others = workers.stepsDone() - round.doneBefore();
+    for (ScheduledWorker worker : workers.all()) {
+      others += worker != sender && worker.training() ? worker.round().steps() : 0;
+    }
+    double share = round.work().batches() / (round.work().batches() + others);
+    return round.steps() > MOST_STEPS && share > 2 / 3.0 && !sender.suspect() ? share : 0;
   }
 
   @Override

@@ -26,6 +26,7 @@ final class CommonRound {
   private final Set<KnownWorker> members = new HashSet<>();
   private double deadline = Double.NaN;
   private long turn;
+  private long begun;
 
   /** Whether a worker has got this turn. */
   private boolean taken;
@@ -38,12 +39,18 @@ final class CommonRound {
 
   /** Plans anew, and begins a common round if the plan has one. */
   void begin(double now) {
+    begun++;
     slowWorkers.replan(now);
     members.clear();
     turn += taken ? 1 : 0;
     taken = false;
     RoundPlan plan = roster.plan();
     deadline = plan.common() ? now + plan.seconds() : Double.NaN;
+  }
+
+  /** How often it has begun anew, with or without a deadline. */
+  long begun() {
+    return begun;
   }
 
   /** Whether a round has begun, even if it {@linkplain #isOver is over}. */

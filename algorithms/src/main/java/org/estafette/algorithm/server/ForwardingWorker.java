@@ -2,6 +2,8 @@ package org.estafette.algorithm.server;
 
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Event;
+import org.estafette.memory.Lease;
+import org.jspecify.annotations.Nullable;
 
 /** Forwards every call. For workers that wrap another one: override what should differ. */
 public class ForwardingWorker implements ServerWorker {
@@ -35,5 +37,10 @@ public class ForwardingWorker implements ServerWorker {
   @Override
   public void close() {
     to.close();
+  }
+
+  /** The parameters of the latest answer, for the caller to close; null unless they are kept. */
+  public @Nullable Lease lastAnswer() {
+    return to instanceof ForwardingWorker wrapper ? wrapper.lastAnswer() : null;
   }
 }

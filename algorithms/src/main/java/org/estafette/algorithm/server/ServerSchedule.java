@@ -1,7 +1,9 @@
 package org.estafette.algorithm.server;
 
 import java.util.Optional;
+import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.PeerId;
+import org.estafette.memory.FlatVector;
 
 /**
  * What a driver tells a server's scheduler besides the messages, and asks of it. A user's own
@@ -34,5 +36,20 @@ public final class ServerSchedule {
    */
   public static long roundToEnd(Server server, PeerId worker) {
     return inner(server).map(own -> own.scheduler.roundToEnd(own.workers.find(worker))).orElse(0L);
+  }
+
+  /**
+   * A number that changes in each event in which the server ends a common round or a grace window.
+   */
+  public static long roundsBegun(Server server) {
+    return inner(server).map(own -> own.common.begun()).orElse(0L);
+  }
+
+  /**
+   * The parameters of a server with one whole model, for adding what {@linkplain Outline outlines}
+   * stood for.
+   */
+  public static FlatVector parametersToChange(Server server, Effects effects) {
+    return ((WholeModel) inner(server).orElseThrow().model).toChange(effects);
   }
 }

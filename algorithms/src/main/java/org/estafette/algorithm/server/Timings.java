@@ -88,11 +88,21 @@ final class Timings {
     return cycle() > CHANCE * report.seconds() ? cycle() : Math.min(exchange(), cycle()) / CHANCE;
   }
 
-  /** Measures the link by the round that was just pushed, which came in that encoding. */
-  void measureLink(Round round, RoundReport report, @Nullable Encoding encoding) {
+  /**
+   * Measures the link by the round that was just pushed.
+   *
+   * @param outline null unless the push is in a direct exchange
+   */
+  void measureLink(
+      Round round, RoundReport report, @Nullable Encoding encoding, @Nullable Outline outline) {
     double exchange =
         Math.max(0, round.prefetched() ? hiddenExchange(report) : cycle() - report.seconds());
-    codec.pushed(encoding, exchange);
+    if (outline != null) {
+      codec.pushed(encoding, Double.NaN);
+      codec.exchanged(outline.exchange());
+    } else {
+      codec.pushed(encoding, exchange);
+    }
     if (!warmingUp) {
       link.times.measured(round, cycle(), report.seconds(), exchange);
       predictable = true;

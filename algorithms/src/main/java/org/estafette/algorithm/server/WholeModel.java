@@ -150,6 +150,12 @@ final class WholeModel implements SharedModel {
     snapshots.dropNewest();
   }
 
+  /** The parameters, to be changed without a push. */
+  FlatVector toChange(Effects effects) {
+    dropCopies();
+    return parameters.forWriting(effects);
+  }
+
   @Override
   public double commonWeight(double amongAll) {
     return amongAll;
@@ -196,6 +202,8 @@ final class WholeModel implements SharedModel {
   private void add(Lease push, double factor, Effects effects) {
     if (push.values() instanceof PackedVector packed) {
       parameters.add(packed, factor, push, effects);
+    } else if (push.values() instanceof Outline outline) {
+      outline.apply(factor);
     } else if (push.values() instanceof Difference difference) {
       parameters.add(difference, factor, effects);
     } else {

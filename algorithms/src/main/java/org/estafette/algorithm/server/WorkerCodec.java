@@ -110,6 +110,7 @@ public final class WorkerCodec {
    * @param seconds in which the latest answer and one push have travelled; NaN if unknown
    */
   void pushed(@Nullable Encoding encoding, double seconds) {
+    link.direct(false);
     // A codec that never changes needs no true size.
     double bits = adapts && encoding != null ? AutoProvider.bitsOf(encoding) : Float.SIZE;
     compresses = encoding != null && !earlierRelease;
@@ -128,6 +129,18 @@ public final class WorkerCodec {
     // An answer is encoded as its push was, but the first after float32 is whole.
     answerBits = pushBits == Float.SIZE ? Float.SIZE : bits;
     pushBits = bits;
+  }
+
+  /**
+   * Takes in an exchange among the workers. It is the same for all, so that they choose the same
+   * bits. The worker's next push to the server alone follows an answer that did not take its link.
+   */
+  void exchanged(@Nullable Transfer common) {
+    link.direct(true);
+    answerBits = Double.NaN;
+    if (common != null) {
+      link.record(common);
+    }
   }
 
   /**

@@ -89,8 +89,8 @@ final class RosterTest {
     assertThat(reason(roster, far))
         .startsWith("an exchange over its line takes as long as 10 steps");
     far.link().times.probed(200);
-    assertThat(reason(roster, far)).contains("5 steps", "expected at most 3");
-    far.link().times.probed(400);
+    assertThat(reason(roster, far)).contains("5 steps", "expected at most 2");
+    far.link().times.probed(600);
     assertThat(reason(roster, far)).isEqualTo("takes part");
   }
 

@@ -125,7 +125,7 @@ class LateRoundsTest {
     KnownWorker worker = workers.add(PeerId.worker(slot));
     RoundReport report = new RoundReport(1, 1, step, 1, 0);
     worker.timings.pushed(report, 1, step + exchange);
-    worker.timings.measureLink(worker.round(), report, null);
+    worker.timings.measureLink(worker.round(), report, null, null);
     return worker;
   }
 

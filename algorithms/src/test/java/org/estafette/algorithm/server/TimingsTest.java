@@ -40,7 +40,7 @@ final class TimingsTest {
       timings.sent(now);
       now += Math.max(report.seconds(), exchange);
       timings.pushed(report, 1, now);
-      timings.measureLink(OVERLAPPED, report, new OneBitProvider().encoding());
+      timings.measureLink(OVERLAPPED, report, new OneBitProvider().encoding(), null);
     }
     return timings.link.times.usualSeconds();
   }

@@ -262,7 +262,8 @@ public final class NodeCommand implements Callable<Integer>, TrainingProgram.Own
               .training(
                   program.given() ? run -> processes(name, log, run, overrides) : run -> null,
                   listener);
-      plan = plan.routed(new RouteRequest(route.mode, invitation));
+      boolean paired = waitingParent != null || (invitation != null && invitation.isPairing());
+      plan = plan.routed(new RouteRequest(route.mode, invitation, invitation == null, paired));
       plan = modules ? plan.forModules() : plan;
       System.out.println("  joining   " + Secrets.hidden(where) + " as " + name);
       if (log != null) {
@@ -306,11 +307,11 @@ public final class NodeCommand implements Callable<Integer>, TrainingProgram.Own
    * @param line null if the machine is paired already
    */
   private int asPaired(@Nullable Invitation line) throws IOException, InterruptedException {
-    if (standby != null || region.given() || route.mode == RouteRequest.Mode.DIRECT) {
+    if (standby != null || region.given()) {
       throw new ConfigException(
-          (standby != null ? "--standby" : region.given() ? "a region" : "--route direct")
-              + " on a paired machine (expected none: it is a guest, and never a member of the"
-              + " cluster); join with the run's address or its own invitation");
+          (standby != null ? "--standby" : "a region")
+              + " on a paired machine (expected none: it only lends its workers to a run); join"
+              + " with the run's address or its own invitation");
     }
     List<String> typed = TypedOptions.except(Set.of("--join", "--stay", "--service"), spec);
     typed.removeIf(option -> option.matches("--set=(estafette\\.)?cluster\\.join=.*"));

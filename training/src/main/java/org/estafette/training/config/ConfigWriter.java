@@ -60,6 +60,9 @@ public final class ConfigWriter {
   /** The same for the one that only a simulation of a larger model sets. */
   private static final List<String> MINIATURE = List.of(ROOT + "simulation.parameters");
 
+  /** The same for the one that only a run with paired members sets. */
+  private static final List<String> PAIRED = List.of(ROOT + "gateway.machines-direct");
+
   private ConfigWriter() {}
 
   /**
@@ -75,7 +78,8 @@ public final class ConfigWriter {
       }
     }
     for (List<String> keys :
-        List.of(RECENT, CHECKPOINTS, LINES, PRETRAINING, JOBS, SCRIPTS, POSITION, MINIATURE)) {
+        List.of(
+            RECENT, CHECKPOINTS, LINES, PRETRAINING, JOBS, SCRIPTS, POSITION, MINIATURE, PAIRED)) {
       all = withoutUnused(keys, all);
     }
     // An earlier standby must refuse epochs and fine-tunes, whose parts of batches it would

@@ -3,6 +3,7 @@ package org.estafette.training.exchange;
 import java.util.Map;
 import java.util.Optional;
 import org.estafette.algorithm.codec.PushEncoder;
+import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.random.KeyedNoise;
 import org.estafette.algorithm.server.InitialParameters;
@@ -18,15 +19,21 @@ import org.estafette.memory.Precision;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.engine.Engine;
 import org.estafette.training.feature.privacy.ConfiguredPrivacy;
+import org.estafette.training.method.ConfiguredMailbox;
 import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.plan.ExchangeKind;
+import org.estafette.training.plan.Refinement;
 import org.estafette.training.plan.RunPlan;
+import org.estafette.training.plan.SharedModelKind;
 import org.jspecify.annotations.Nullable;
 
 /** Updates meet at a server: as they arrive, or in synchronous rounds. */
 public non-sealed class CentralExchange extends Exchange {
   /** How long the first synchronous round waits for all workers. */
   protected static final double QUORUM_SECONDS = 30;
+
+  /** With fewer parameters, the messages of a direct exchange would be mostly heads. */
+  private static final long FEWEST_FOR_DIRECT = 1 << 20;
 
   private final RunConfig config;
 
@@ -50,7 +57,8 @@ public non-sealed class CentralExchange extends Exchange {
   public Server newServer(long run, Float32Vector parameters, byte[] key) {
     ServerPlan plan = serverPlan(run);
     if (setup().plan().exchange() != ExchangeKind.SYNC) {
-      return encoding(new ParameterServer(plan, parameters, newOuter()));
+      Server server = new ParameterServer(plan, parameters, newOuter());
+      return mayBeDirect() ? setup().codecs().direct(server, run) : encoding(server);
     }
     ConfiguredPrivacy privacy = setup().privacy();
     return encoding(
@@ -63,6 +71,35 @@ public non-sealed class CentralExchange extends Exchange {
                 privacy.noisyMean(key).orElseGet(() -> ConfiguredMethods.aggregation(config)),
                 config.workers().count(),
                 QUORUM_SECONDS)));
+  }
+
+  /**
+   * Whether members may {@linkplain org.estafette.algorithm.server.direct exchange directly}. The
+   * server must do nothing with a push but check, weigh and add it, and nobody else may need to see
+   * it whole.
+   */
+  public final boolean mayBeDirect() {
+    RunPlan plan = setup().plan();
+    return plan.exchange() == ExchangeKind.ASYNC
+        && plan.sharedModel() == SharedModelKind.WHOLE
+        && !plan.engine().hasCore()
+        && !setup().model().modular()
+        && config.server().outer().byAgreement()
+        && config.exchange().codec().name().equals("auto")
+        && !config.exchange().onDevice()
+        && config.exchange().flushEvery() == 0
+        && !plan.has(Refinement.COMPENSATION)
+        && config.hasDefault("privacy.personal")
+        && !config.output().history().record()
+        && !ConfiguredMailbox.usersOwn(config)
+        && setup().codecs().parameters() >= FEWEST_FOR_DIRECT
+        && ConfiguredMethods.outer(config, 1, Precision.FLOAT32) instanceof LinearOuter outer
+        && outer.isPlain();
+  }
+
+  /** Has a worker that can reach the other members offer to exchange directly, if the run may. */
+  public final ServerWorker reachingOthers(ServerWorker worker) {
+    return mayBeDirect() ? setup().codecs().direct(worker) : worker;
   }
 
   /** The plan of the server of run {@code run}. */

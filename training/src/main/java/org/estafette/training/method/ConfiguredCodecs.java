@@ -16,6 +16,8 @@ import org.estafette.algorithm.method.OptionValues;
 import org.estafette.algorithm.server.InitialParameters;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerWorker;
+import org.estafette.algorithm.server.direct.DirectRounds;
+import org.estafette.algorithm.server.direct.DirectWorker;
 import org.estafette.algorithm.server.encoding.EncodingServer;
 import org.estafette.algorithm.server.encoding.EncodingWorker;
 import org.estafette.device.CodecOps;
@@ -91,7 +93,27 @@ public final class ConfiguredCodecs {
 
   /** A server that encodes its answers as its workers encode their pushes. */
   public Server encoding(Server plain) {
-    return new EncodingServer(plain, this::answers, initial);
+    return new EncodingServer(plain, this::answers, initial, parameters(), null);
+  }
+
+  /** The same for a server whose workers may exchange directly. */
+  public Server direct(Server plain, long run) {
+    return new EncodingServer(
+        plain, this::answers, initial, parameters(), new DirectRounds(run, layout, config.seed()));
+  }
+
+  /**
+   * Has a worker that encodes its pushes offer to exchange them directly; any other stays as it is.
+   */
+  public ServerWorker direct(ServerWorker worker) {
+    return worker instanceof EncodingWorker encoding
+        ? new DirectWorker(encoding, encoding::takeBack, layout, config.seed())
+        : worker;
+  }
+
+  /** The parameters of the model, or of the one that a simulation stands for. */
+  public long parameters() {
+    return Math.max(layout.length(), config.simulation().parameters());
   }
 
   /** A worker that encodes its pushes, and reads such a server's answers. */

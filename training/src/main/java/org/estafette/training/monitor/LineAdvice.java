@@ -200,8 +200,8 @@ public final class LineAdvice {
         ? new Finding(
             "the coordinator's line",
             slow.size() + " workers share " + megabits(together),
-            "strategy = relay, which spreads the traffic over all lines, or a coordinator with a"
-                + " faster line")
+            "a coordinator with a faster line, or members in place of guests, since those can"
+                + " exchange directly,")
         : null;
   }
 

@@ -147,6 +147,7 @@ public final class UnusedKeys {
           new Rule(
               "gateway.bind-host", "--invite or --machines", c -> c.network().gateway().open()),
           new Rule("gateway.await-machines", "--machines", c -> c.network().gateway().machines()),
+          new Rule("gateway.machines-direct", "--machines", c -> c.network().gateway().machines()),
           new Rule("gateway.direct", "--invite", c -> c.network().gateway().enabled()),
           new Rule(
               "exchange.codec",

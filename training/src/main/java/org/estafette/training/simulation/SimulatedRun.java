@@ -25,6 +25,7 @@ import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.server.ServerWorker;
 import org.estafette.algorithm.server.SharedModules;
 import org.estafette.algorithm.server.WorkerRecord;
+import org.estafette.algorithm.server.encoding.EncodingServer;
 import org.estafette.algorithm.server.region.RegionWorker;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.TrainedRound;
@@ -416,8 +417,11 @@ public final class SimulatedRun implements AutoCloseable {
     }
     // As among real machines, the server has to find out how fast each is.
     double seconds = nodes.isEmpty() ? stepSeconds(slot) : Double.NaN;
+    ServerWorker worker =
+        parts.servers().newWorker(RUN, timeout, seconds, encoder, key(slot, incarnation));
+    boolean member = lines != null && !lines.guests() && !(lines.firstBeside() && slot == 0);
     return new SimulatedWorkerParts<>(
-        parts.servers().newWorker(RUN, timeout, seconds, encoder, key(slot, incarnation)),
+        member ? parts.servers().reachingOthers(worker) : worker,
         trainer(slot, encoder),
         stepTime(slot, incarnation));
   }
@@ -580,6 +584,11 @@ public final class SimulatedRun implements AutoCloseable {
         peers.carryForCheckpoint();
       }
       monitor.reviewMachines(now(), this::whyUnused);
+      if (peers == null && server() instanceof EncodingServer encoding) {
+        encoding
+            .takeNotes()
+            .forEach(text -> monitor.event(now(), Metric.RunKind.NOTE, EventTopic.LINK.text(text)));
+      }
       if (config.simulation().parameters() > 0) {
         tellComputing();
       }

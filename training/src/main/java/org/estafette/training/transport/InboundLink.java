@@ -4,6 +4,8 @@ import java.lang.foreign.MemorySegment;
 import org.estafette.algorithm.Packet;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
+import org.estafette.memory.SizedPools;
+import org.estafette.memory.WatchedLease;
 import org.estafette.training.transport.PacketFrames.Kind;
 import org.estafette.training.transport.PacketFrames.Meta;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +19,7 @@ final class InboundLink {
   /** What a packet counts for, apart from its payload, until its receiver has seen it. */
   private static final long PACKET_BYTES = 2L * Packet.MAX_HEAD;
 
-  private final PacketPools pools;
+  private final SizedPools pools;
   private final MemoryBudget.Account memory;
   private final Sink sink;
   private final @Nullable Arrived[] waiting = new Arrived[PacketFrames.WINDOW];
@@ -46,7 +48,7 @@ final class InboundLink {
 
   private record Arrived(Meta meta, Lease payload, long bytes) {}
 
-  InboundLink(PacketPools pools, MemoryBudget.Account memory, Sink sink) {
+  InboundLink(SizedPools pools, MemoryBudget.Account memory, Sink sink) {
     this.pools = pools;
     this.memory = memory;
     this.sink = sink;

@@ -2,6 +2,7 @@ package org.estafette.training.transport;
 
 import java.util.concurrent.CompletableFuture;
 import org.estafette.memory.Lease;
+import org.estafette.memory.SizedPools;
 import org.estafette.training.transport.PacketFrames.Kind;
 
 /**
@@ -28,7 +29,7 @@ final class LinkProbe {
    *
    * @throws java.util.concurrent.CancellationException if the link is closed
    */
-  static LinkSpeed measure(OutboundLink link, PacketPools pools) {
+  static LinkSpeed measure(OutboundLink link, SizedPools pools) {
     try (Lease zeros = pools.leaseBytes(PacketFrames.MAX_BYTES)) {
       zeros.vector().fill(0); // It may hold a packet that was meant for another host.
       seconds(link, zeros, 0); // The stream may have to connect first.

@@ -16,6 +16,7 @@ import org.estafette.channel.SendCallback;
 import org.estafette.channel.SendOutcome;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
+import org.estafette.memory.SizedPools;
 import org.estafette.training.transport.PacketFrames.Meta;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +39,7 @@ public final class PacketPort {
 
   final long run;
   final Patience patience;
-  final PacketPools pools = new PacketPools();
+  final SizedPools pools = new SizedPools();
 
   /** For the packets that have arrived, until their receivers close them. */
   final MemoryBudget received;

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.estafette.algorithm.Update;
 import org.jspecify.annotations.Nullable;
 
@@ -39,8 +40,8 @@ final class Sinks implements AutoCloseable {
     return sinks.get(destination);
   }
 
-  int size() {
-    return sinks.size();
+  long count(LongPredicate destinations) {
+    return sinks.keySet().stream().filter(destinations::test).count();
   }
 
   /**

@@ -17,8 +17,10 @@ import org.estafette.algorithm.MergedPush;
 import org.estafette.algorithm.NeighbourModel;
 import org.estafette.algorithm.NeighbourShare;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.PrefixLease;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Update;
+import org.estafette.algorithm.server.direct.DirectWire;
 import org.estafette.channel.ChannelConfig;
 import org.estafette.channel.ChannelListener;
 import org.estafette.channel.ChannelStats;
@@ -33,6 +35,7 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.PackedVector;
 import org.estafette.memory.Precision;
+import org.estafette.memory.SizedPools;
 import org.estafette.memory.VectorPool;
 import org.estafette.training.exchange.PortPlan;
 import org.estafette.training.fault.FaultInjectingSender;
@@ -59,6 +62,15 @@ public final class TensorPort implements AutoCloseable {
   /** Added to the slot of a region's server for the pushes of its workers. */
   private static final int REGION_OFFSET = 1 << 29;
 
+  /** Added to the slot of a worker, or the server's, for the messages of a direct exchange. */
+  private static final int DIRECT_OFFSET = 1 << 27;
+
+  /**
+   * Those messages that a node holds before their senders have to wait: many rounds' of many
+   * members.
+   */
+  private static final int MOST_DIRECT = 4096;
+
   /** A vector of which a quarter still measures a link well. */
   private static final long MEASURABLE_BYTES = 4 << 20;
 
@@ -77,7 +89,9 @@ public final class TensorPort implements AutoCloseable {
   private final VectorPool pushes;
 
   /** For pushes and answers that are far shorter than a vector. */
-  private final PacketPools small = new PacketPools();
+  private final SizedPools small = new SizedPools();
+
+  private final SizedPools direct = new SizedPools();
 
   /** A sender and a destination. */
   private record Way(long sender, long destination) {
@@ -201,7 +215,9 @@ public final class TensorPort implements AutoCloseable {
 
   private PeerId peerAt(long address) {
     int host = PacketFrames.host(address);
-    return host < 0 ? new PeerId((int) address) : packets.peer(host);
+    return host < 0
+        ? new PeerId((int) (isDirect(address) ? address - DIRECT_OFFSET : address))
+        : packets.peer(host);
   }
 
   /** Carries the packets of the hosts at this node. */
@@ -302,6 +318,18 @@ public final class TensorPort implements AutoCloseable {
     return new PeerId(REGION_OFFSET + region.slot());
   }
 
+  /**
+   * The destination for a participant's {@linkplain DirectWire#isShare slices and orders}. These
+   * pass no mailbox, and take only as much memory as they have bytes.
+   */
+  public static PeerId directOf(PeerId participant) {
+    return new PeerId(DIRECT_OFFSET + participant.slot());
+  }
+
+  private static boolean isDirect(long destination) {
+    return destination >= DIRECT_OFFSET + PeerId.SERVER.slot() && destination < 2L * DIRECT_OFFSET;
+  }
+
   private static boolean isRegion(long slot) {
     return slot == (int) slot && new PeerId((int) slot).isRegion();
   }
@@ -312,6 +340,7 @@ public final class TensorPort implements AutoCloseable {
    */
   private boolean measuresLink(FrameHeader header) {
     return header.sender() == PeerId.SERVER.slot()
+        && !isDirect(header.destination())
         && (!servesRegion || isRegion(header.destination()));
   }
 
@@ -346,7 +375,7 @@ public final class TensorPort implements AutoCloseable {
     if (h.sender().isServer()) {
       // Like the pushes that are counted, those of the main server only.
       answerBytes.addAndGet(!servesRegion || destination.isRegion() ? bytes : 0);
-    } else if (!servesRegion || h.sender().isRegion()) {
+    } else if ((!servesRegion || h.sender().isRegion()) && !DirectWire.isShare(update)) {
       lastSent = bytes;
     }
     boolean local = to.equals(endpoint());
@@ -403,7 +432,7 @@ public final class TensorPort implements AutoCloseable {
    * size of the last push, and that a push may have to wait for its turn at the server.
    */
   public double exchangeSeconds() {
-    long frames = 2L * sinks.size();
+    long frames = 2L * sinks.count(destination -> !isDirect(destination));
     return link.queuedSeconds()
         + link.secondsFor(frames * lastSent, frames * Float.BYTES * incoming.length());
   }
@@ -424,6 +453,7 @@ public final class TensorPort implements AutoCloseable {
         + pushes.outstanding()
         + outgoing.outstanding()
         + small.leased()
+        + direct.leased()
         + carrier.leased()
         + packets.leased();
   }
@@ -551,6 +581,12 @@ public final class TensorPort implements AutoCloseable {
       if (PacketFrames.is(header)) {
         return packets.lease(payloadBytes);
       }
+      if (isDirect(header.destination())) {
+        // A vector that is too short refuses the frame.
+        return direct.leased() < MOST_DIRECT
+            ? direct.leaseBytes(Math.min(payloadBytes, payloads.plainBytes() / 2))
+            : null;
+      }
       if (isSmall(header, payloadBytes)) {
         // They need no turns, and a common round keeps those of all its workers.
         return small.leased() < Math.max(MOST_SMALL, incoming.capacity())
@@ -636,6 +672,10 @@ public final class TensorPort implements AutoCloseable {
             || own.run() != run) {
           throw new IllegalStateException("its sender or run differs from the frame's");
         }
+        if (isDirect(header.destination())) {
+          deliverDirect(header, update, payloadBytes, sink);
+          return;
+        }
         check(
             update,
             header.destination() == PeerId.SERVER.slot()
@@ -660,6 +700,20 @@ public final class TensorPort implements AutoCloseable {
         owned.close();
         drop(header, String.valueOf(e.getMessage()));
       }
+    }
+
+    private void deliverDirect(
+        FrameHeader frame, Update update, long bytes, Consumer<Update> sink) {
+      if (!(update instanceof NeighbourShare share && DirectWire.isShare(share))) {
+        throw new IllegalStateException(
+            update.getClass().getSimpleName() + " (expected a message of a direct exchange)");
+      }
+      int slot = (int) (frame.destination() - DIRECT_OFFSET);
+      pushBytes.addAndGet(slot == PeerId.SERVER.slot() ? bytes : 0);
+      traffic.received(slot, bytes);
+      sink.accept(
+          new NeighbourShare(
+              share.header(), share.tag(), new PrefixLease(share.values(), bytes / Float.BYTES)));
     }
 
     /** Takes over a lease, and returns one whose vector has room for the decoded tensor. */

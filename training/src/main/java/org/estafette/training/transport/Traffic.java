@@ -7,6 +7,7 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.Encoding;
+import org.estafette.algorithm.server.direct.DirectWire;
 import org.estafette.training.wire.Payloads;
 import org.estafette.training.wire.UpdateCodec;
 import org.jspecify.annotations.Nullable;
@@ -42,8 +43,10 @@ public final class Traffic {
     if (counter != null) {
       long bytes = Payloads.packedBytes(update);
       Encoding encoding = EncodedVector.encoding(UpdateCodec.payload(update));
-      String codec = encoding == null ? "none" : encoding.codec();
-      counter.updateAndGet(c -> new Count(c.sent() + bytes, c.received(), codec));
+      String codec =
+          DirectWire.isShare(update) ? null : encoding == null ? "none" : encoding.codec();
+      counter.updateAndGet(
+          c -> new Count(c.sent() + bytes, c.received(), codec == null ? c.codec() : codec));
     }
   }
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.NeighbourShare;
@@ -17,6 +18,7 @@ import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.Encoding;
 import org.estafette.algorithm.codec.PushDecoder;
 import org.estafette.algorithm.codec.Series;
+import org.estafette.algorithm.server.direct.DirectWire;
 import org.estafette.kernel.BlockQuantizer;
 import org.estafette.memory.Coverage;
 import org.estafette.memory.FlatVector;
@@ -158,6 +160,9 @@ public final class Payloads {
   public @Nullable Update view(UpdateCodec.Read read, long bytes, Supplier<Lease> leases)
       throws UnreadableUpdateException {
     Encoding encoding = read.encoding();
+    if (DirectWire.ENCODING.equals(encoding)) {
+      return asItIs(read.update(), bytes);
+    }
     // Only an answer can be a series, and only a difference is added to something.
     boolean suits =
         read.update() instanceof GlobalModel model
@@ -178,6 +183,23 @@ public final class Payloads {
       case PseudoGradient push -> new PseudoGradient(push.header(), packed, push.report());
       case GlobalModel m ->
           new GlobalModel(m.header(), packed, m.answers(), m.outcome(), m.assignment(), m.base());
+      default -> null;
+    };
+  }
+
+  /** Only its participant can read a head, or an answer that names sums. */
+  private static @Nullable Update asItIs(Update update, long bytes) {
+    Lease memory = UpdateCodec.payload(update);
+    LongFunction<Lease> kept =
+        base ->
+            new EncodedVector(
+                memory,
+                new EncodedVector.Payload(DirectWire.ENCODING, memory.retain(), bytes, base));
+    return switch (update) {
+      case PseudoGradient push -> new PseudoGradient(push.header(), kept.apply(0), push.report());
+      case GlobalModel m ->
+          new GlobalModel(
+              m.header(), kept.apply(m.base()), m.answers(), m.outcome(), m.assignment(), m.base());
       default -> null;
     };
   }

@@ -47,7 +47,7 @@ final class LineAdviceTest {
   }
 
   @Test
-  void workersThatShareTheCoordinatorsLineShouldBeToldOfRelay() {
+  void workersThatShareTheCoordinatorsLineShouldBeToldOfMembers() {
     for (int slot = 0; slot < 8; slot++) {
       worker(slot, 8, 2, 0.01);
     }
@@ -56,7 +56,7 @@ final class LineAdviceTest {
     assertThat(said)
         .singleElement()
         .asString()
-        .contains("the coordinator's line: 8 workers share 2 Mbit/s", "strategy = relay");
+        .contains("the coordinator's line: 8 workers share 2 Mbit/s", "members in place of guests");
   }
 
   @Test

@@ -288,4 +288,24 @@ final class SimulatedLinesTest {
 
     assertThat(run(relay + "@guests=true").trained()).isGreaterThan(1.1 * run(relay).trained());
   }
+
+  @Test
+  void guestsThatHoldUpAnAllReduceShouldLeaveItTogether() throws Exception {
+    Outcome relay =
+        run(
+            SCHEDULED
+                + "strategy=relay relay.form=all-reduce workers.count=16 tokens=32000"
+                + " model.gpt.width=64 workers.step-seconds=0.4 simulation.parameters=150000000"
+                + " @first-beside=true @guests=true @upload=25e6 @download=25e6"
+                + " @coordinator-upload=25e6 @coordinator-download=25e6");
+
+    assertThat(relay.metrics())
+        .filteredOn(m ->
+            m instanceof Metric.WorkerEvent e
+                && e.worker().equals("worker-0")
+                && e.reason().startsWith("neighbours"))
+        .singleElement()
+        .asString()
+        .contains("neighbours are now  (");
+  }
 }

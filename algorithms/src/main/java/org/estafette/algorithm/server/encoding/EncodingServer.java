@@ -1,19 +1,18 @@
 package org.estafette.algorithm.server.encoding;
 
+import static org.estafette.algorithm.scheduler.Constants.MANY_PARAMETERS;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.SequencedMap;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Function;
 import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.Effects;
@@ -28,17 +27,22 @@ import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.Encoding;
 import org.estafette.algorithm.codec.FourBitProvider;
+import org.estafette.algorithm.codec.FragmentsProvider;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.codec.Series;
 import org.estafette.algorithm.server.ForwardingServer;
 import org.estafette.algorithm.server.InitialParameters;
 import org.estafette.algorithm.server.Release;
 import org.estafette.algorithm.server.Server;
+import org.estafette.algorithm.server.ServerSchedule;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.server.WorkerRecord;
+import org.estafette.algorithm.server.direct.DirectRounds;
+import org.estafette.algorithm.server.direct.DirectWire;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
+import org.estafette.memory.PackedVector;
 import org.estafette.memory.VectorPool;
 import org.jspecify.annotations.Nullable;
 
@@ -62,23 +66,24 @@ import org.jspecify.annotations.Nullable;
  * SentModel} of the others. A common round's answer is encoded once for all of them, and one that
  * has missed some gets them as a {@link Series}. A worker that waits, or that keeps to other rounds
  * or bits than the others, goes on with a copy.
+ *
+ * <p>Workers that can {@linkplain GroupAnswers exchange directly} share theirs however small it is.
+ * One that has others gets the difference in 4 bits, and then counts as having the same. The tenth
+ * that this leaves out is that of a few rounds, and only moves the point at which that worker takes
+ * its gradients.
  */
 public final class EncodingServer extends ForwardingServer {
   private static final String KNOWN = "known-";
   private static final String HAS_INITIAL = "@initial";
   private static final String TURN = "turn-";
 
-  /** The number of the worker's round is its turn. */
-  private static final long OWN_TURN = -1;
-
-  /** Its latest answer had no round, and it has sent nothing since. */
-  private static final long NO_ROUND = -2;
-
   /**
    * A difference from the initial parameters, or from those before a wait, holds much of what the
    * run has learned. 4 bits keep about 99 % of its energy.
    */
   private static final Encoding LONG_GAP = new FourBitProvider().encoding();
+
+  private static final Encoding SHORTEST = new FragmentsProvider().encoding();
 
   /** Newcomers share the parameters of others once all of these would take more. */
   private static final long MOST_KNOWN_BYTES = 640L << 20;
@@ -92,46 +97,16 @@ public final class EncodingServer extends ForwardingServer {
   private final Function<Encoding, Optional<PushEncoder>> encoders;
 
   private final @Nullable InitialParameters initial;
-  private final long mostKnownBytes;
-  private final Map<PeerId, Receiver> receivers = new HashMap<>();
-  private final Map<SentModel, List<Receiver>> holders = new LinkedHashMap<>();
+  private final Receivers receivers;
+  private final @Nullable GroupAnswers group;
+
+  /** Whether a fragment is long enough for a newcomer to measure its link by. */
+  private final boolean large;
+
   private @Nullable PushEncoder ofLongGaps;
 
-  /** A worker that can receive differences. */
-  private static final class Receiver {
-    /** Encodes its answers; null until a push arrives whose encoding suits answers. */
-    private @Nullable PushEncoder encoder;
-
-    /** Null if it is not recorded which parameters it has. */
-    private @Nullable SentModel known;
-
-    /** Its position in those once the latest answer has arrived. */
-    private long position;
-
-    /** Whether it may share them. */
-    private boolean shares;
-
-    /** Its latest answers in a row that it got alone, or in other bits than it sends. */
-    private int misfits;
-
-    /** Sequence number of the latest answer. */
-    private long answer;
-
-    /** Sequence number of the message that it answers. */
-    private long request;
-
-    /** The shard of the latest answer that had a round. */
-    private int shard;
-
-    /** The turn that its next push takes, {@link #OWN_TURN} or {@link #NO_ROUND}. */
-    private long turn = OWN_TURN;
-
-    /** Whether it has offered the initial parameters. */
-    private boolean hasInitial;
-  }
-
-  /** An answer that is yet to be encoded. */
-  private record Answer(PeerId to, Receiver receiver, GlobalModel model) {}
+  /** The time of the latest event. */
+  private double latest;
 
   /**
    * Wraps a server.
@@ -155,85 +130,125 @@ public final class EncodingServer extends ForwardingServer {
     this(server, encoders, initial, MOST_KNOWN_BYTES);
   }
 
+  /**
+   * The same for a model of a known size.
+   *
+   * @param parameters of the model, or of the one that a simulation stands for
+   * @param direct null unless workers may exchange directly, which needs a server that only adds up
+   *     pushes
+   */
+  public EncodingServer(
+      Server server,
+      Function<Encoding, Optional<PushEncoder>> encoders,
+      @Nullable InitialParameters initial,
+      long parameters,
+      @Nullable DirectRounds direct) {
+    this(server, encoders, initial, MOST_KNOWN_BYTES, parameters >= MANY_PARAMETERS, direct);
+  }
+
   EncodingServer(
       Server server,
       Function<Encoding, Optional<PushEncoder>> encoders,
       @Nullable InitialParameters initial,
       long mostKnownBytes) {
+    this(server, encoders, initial, mostKnownBytes, false, null);
+  }
+
+  private EncodingServer(
+      Server server,
+      Function<Encoding, Optional<PushEncoder>> encoders,
+      @Nullable InitialParameters initial,
+      long mostKnownBytes,
+      boolean large,
+      @Nullable DirectRounds direct) {
     super(server);
-    this.mostKnownBytes = mostKnownBytes;
+    this.receivers = new Receivers(mostKnownBytes);
+    this.group = direct == null ? null : new GroupAnswers(direct, server, receivers);
+    this.large = large;
     this.encoders = encoders;
     this.initial = initial;
   }
 
   @Override
   public void on(Event event, Effects effects) {
+    EncodingEffects encoding = new EncodingEffects(effects, event.at());
+    latest = event.at();
+    long rounds = ServerSchedule.roundsBegun(this);
+    Event passed = group != null && group.takes(event, effects) ? null : outlined(event);
+    if (passed != null) {
+      record(passed);
+      super.on(passed, encoding);
+    }
+    encoding.sendShared(ServerSchedule.roundsBegun(this) != rounds);
+  }
+
+  /** The event with outlines in place of heads; null if nothing is left of it. */
+  private @Nullable Event outlined(Event event) {
+    List<PseudoGradient> pushes =
+        switch (event) {
+          case Event.Received(PseudoGradient push, double _) -> List.of(push);
+          case Event.Received(MergedPush merged, double _) -> merged.members();
+          default -> List.of();
+        };
+    if (group == null || pushes.isEmpty()) {
+      return event;
+    }
+    DirectRounds direct = group.rounds;
+    List<PseudoGradient> sound =
+        pushes.stream().map(direct::pushed).filter(Objects::nonNull).toList();
+    return sound.isEmpty()
+        ? null
+        : new Event.Received(
+            sound.size() == 1 ? sound.getFirst() : new MergedPush(sound), event.at());
+  }
+
+  private void record(Event event) {
     switch (event) {
+      case Event.Started e when group != null -> group.rounds.started(e.view().generation());
       case Event.Received(Pull pull, double at) -> {
-        forget(pull.header().sender());
+        receivers.forget(pull.header().sender());
         if (!pull.codecs().isEmpty()) {
           Receiver receiver = new Receiver();
           receiver.hasInitial = initial != null && initial.offeredBy(pull);
 
           receiver.shares = pull.codecs().contains(Series.ENCODING.toString());
-          receivers.put(pull.header().sender(), receiver);
+          receiver.direct = group != null && group.rounds.pulled(pull);
+          receivers.byWorker.put(pull.header().sender(), receiver);
         }
       }
       case Event.Received(PseudoGradient push, double at) -> pushed(push);
       case Event.Received(MergedPush merged, double at) -> merged.members().forEach(this::pushed);
-      case Event.PeersChanged e ->
-          receivers.keySet().stream()
-              .filter(worker -> !e.view().live().contains(worker))
-              .toList()
-              .forEach(this::forget);
+      case Event.PeersChanged e -> {
+        receivers.byWorker.keySet().stream()
+            .filter(worker -> !e.view().live().contains(worker))
+            .toList()
+            .forEach(receivers::forget);
+        if (group != null) {
+          group.rounds.retain(e.view().live());
+        }
+      }
       default -> {}
     }
-    EncodingEffects encoding = new EncodingEffects(effects);
-    super.on(event, encoding);
-    encoding.sendShared();
   }
 
-  private void forget(PeerId worker) {
-    Receiver receiver = receivers.remove(worker);
-    if (receiver != null) {
-      setKnown(receiver, null);
-    }
+  /** Whether a direct exchange is under way, whose pushes count but are not in the model yet. */
+  public boolean isExchanging() {
+    return group != null && group.rounds.isRunning();
   }
 
-  /** Records that the worker has the newest parameters of that model. */
-  private void setKnown(Receiver receiver, @Nullable SentModel model) {
-    SentModel before = receiver.known;
-    if (model != null) {
-      holders.computeIfAbsent(model, _ -> new ArrayList<>()).add(receiver);
-      receiver.position = model.position();
-    }
-    receiver.known = model;
-    if (before != null) {
-      holdersOf(before).remove(receiver);
-      trim(before);
-    }
+  /** What the user should be told of the direct exchange, since the last call. */
+  public List<String> takeNotes() {
+    return group == null ? List.of() : group.rounds.takeNotes();
   }
 
-  private List<Receiver> holdersOf(SentModel model) {
-    return Objects.requireNonNull(holders.get(model));
+  @Override
+  public boolean atRest() {
+    return super.atRest() && !isExchanging();
   }
 
-  private void trim(SentModel model) {
-    OptionalLong needed = holdersOf(model).stream().mapToLong(holder -> holder.position).min();
-    if (needed.isPresent()) {
-      model.trim(needed.getAsLong(), isFull(model.parameters().vector()));
-    } else {
-      holders.remove(model);
-      model.close();
-    }
-  }
-
-  private boolean isFull(FlatVector parameters) {
-    return (holders.size() + 1L) * Float.BYTES * parameters.length() > mostKnownBytes;
-  }
-
-  private boolean isShared(Receiver receiver) {
-    return receiver.known != null && holdersOf(receiver.known).size() > 1;
+  @Override
+  public boolean finished() {
+    return super.finished() && (group == null || !group.isBusy());
   }
 
   /** Nothing is kept for a worker whose pushes are not encoded, for example on a fast link. */
@@ -241,12 +256,13 @@ public final class EncodingServer extends ForwardingServer {
     PeerId worker = push.header().sender();
     Encoding encoding = EncodedVector.encoding(push.delta());
     if (encoding == null) {
-      forget(worker);
+      receivers.forget(worker);
       return;
     }
-    Receiver receiver = receivers.computeIfAbsent(worker, w -> new Receiver());
+    Receiver receiver = receivers.byWorker.computeIfAbsent(worker, w -> new Receiver());
+    receiver.direct = group != null && group.rounds.hasOffered(worker);
     receiver.hasInitial &= initial != null && initial.lasts();
-    receiver.turn = Math.max(receiver.turn, OWN_TURN);
+    receiver.turn = Math.max(receiver.turn, Receiver.OWN_TURN);
     if (receiver.encoder == null || !receiver.encoder.encoding().equals(encoding)) {
       receiver.encoder = encoders.apply(encoding).orElse(null);
     }
@@ -259,30 +275,67 @@ public final class EncodingServer extends ForwardingServer {
     /** The models that have moved to the parameters of these answers. */
     private final Set<SentModel> advanced = new HashSet<>();
 
-    EncodingEffects(Effects to) {
-      super(to);
+    private final Effects driver;
+    private final double now;
+
+    EncodingEffects(Effects driver, double now) {
+      super(driver);
+      this.driver = driver;
+      this.now = now;
     }
 
     @Override
     public void send(PeerId to, Message message) {
-      Receiver receiver = receivers.get(to);
+      Receiver receiver = receivers.byWorker.get(to);
       if (receiver == null
           || !(message instanceof GlobalModel model)
           || !(model.parameters().vector() instanceof Float32Vector)) {
+        beforeAnswer(to);
         super.send(to, message);
-      } else if (isShared(receiver)) {
+      } else if (receivers.isShared(receiver) || (receiver.direct && receiver.known != null)) {
         shared.add(new Answer(to, receiver, model));
       } else {
-        super.send(to, encoded(new Answer(to, receiver, model), false));
+        deliver(new Answer(to, receiver, model), false);
       }
     }
 
-    void sendShared() {
+    /**
+     * @param endsRound whether the server has ended a round in this event
+     */
+    void sendShared(boolean endsRound) {
+      if (group != null) {
+        if (endsRound) {
+          group.review(now);
+        }
+        group.regroup(now, driver);
+        shared.removeIf(answer -> group.holds(answer, endsRound));
+        shared.replaceAll(group::between);
+      }
       List<@Nullable SentModel> models = new ArrayList<>();
       shared.forEach(answer -> models.add(answer.receiver().known));
       for (Answer answer : shared) {
-        boolean together = Collections.frequency(models, answer.receiver().known) > 1;
-        super.send(answer.to(), encoded(answer, together));
+        deliver(answer, Collections.frequency(models, answer.receiver().known) > 1);
+      }
+      if (group != null) {
+        group.advance(now, driver, answer -> deliver(answer, true));
+      }
+    }
+
+    private void deliver(Answer answer, boolean together) {
+      GlobalModel encoded = encoded(answer, together);
+      if (group != null && answer.receiver().direct) {
+        if (!DirectWire.carries(encoded)) {
+          group.rounds.fetches(answer.to());
+        }
+        group.regroup(now, driver); // Its next push depends on the parameters that it has now.
+      }
+      beforeAnswer(answer.to());
+      super.send(answer.to(), encoded);
+    }
+
+    private void beforeAnswer(PeerId to) {
+      if (group != null) {
+        group.rounds.beforeAnswer(to, driver);
       }
     }
 
@@ -300,7 +353,7 @@ public final class EncodingServer extends ForwardingServer {
       boolean whole = repeated || !sameParameters(shard, receiver.shard);
       boolean woken =
           repeated
-              && receiver.turn == NO_ROUND
+              && receiver.turn == Receiver.NO_ROUND
               && next != null
               && next.format() != null
               && sameParameters(shard, receiver.shard);
@@ -312,7 +365,9 @@ public final class EncodingServer extends ForwardingServer {
       // The header carries the next round's number, and this answers the round before.
       long turn = receiver.turn < 0 ? model.header().round() - 1 : receiver.turn;
       receiver.turn =
-          next == null ? NO_ROUND : next.format() == null ? OWN_TURN : next.format().turn();
+          next == null
+              ? Receiver.NO_ROUND
+              : next.format() == null ? Receiver.OWN_TURN : next.format().turn();
       PushEncoder encoder =
           woken
               ? forLongGaps()
@@ -321,30 +376,82 @@ public final class EncodingServer extends ForwardingServer {
       if (known == null || encoder == null) {
         sent = first(answer, fromInitial);
       } else {
+        GlobalModel direct = group == null ? null : forGroup(group, answer, known, base, woken);
         encoder.round(turn, Double.NaN);
-        boolean suits =
-            together
-                && receiver.encoder != null
-                && receiver.encoder.encoding().equals(encoder.encoding());
-        receiver.misfits = suits ? 0 : receiver.misfits + 1;
-        // A worker that is late on its own makes do with what the others have got.
-        boolean advances =
-            receiver.position == known.position() || (together && !advanced.contains(known));
-        sent =
-            advances && !advance(answer, known, encoder)
-                ? whole(answer)
-                : since(receiver.position, base, answer, known);
+        sent = direct != null ? direct : difference(answer, encoder, base, together);
       }
-      if (isShared(receiver) && (next == null || receiver.misfits >= MOST_MISFITS)) {
-        setKnown(receiver, Objects.requireNonNull(receiver.known).fork());
+      if (receivers.isShared(receiver) && (next == null || receiver.misfits >= MOST_MISFITS)) {
+        receivers.fork(receiver);
       }
+      return sent;
+    }
+
+    private GlobalModel difference(
+        Answer answer, PushEncoder encoder, long base, boolean together) {
+      Receiver receiver = answer.receiver();
+      SentModel known = Objects.requireNonNull(receiver.known);
+      boolean suits =
+          together
+              && receiver.encoder != null
+              && receiver.encoder.encoding().equals(encoder.encoding());
+      receiver.misfits = suits ? 0 : receiver.misfits + 1;
+      // A worker that is late on its own makes do with what the others have got.
+      boolean advances =
+          receiver.position == known.position() || (together && !advanced.contains(known));
+      return advances && !advance(answer, known, encoder)
+          ? whole(answer)
+          : since(receiver.position, base, answer, known);
+    }
+
+    /**
+     * The answer to a worker that has the group's parameters, or is to get them; otherwise null.
+     */
+    private @Nullable GlobalModel forGroup(
+        GroupAnswers group, Answer answer, SentModel known, long base, boolean woken) {
+      Receiver receiver = answer.receiver();
+      long missed = known.position() - receiver.position;
+      boolean member = group.rounds.isMember(answer.to());
+      if (group.owns(known) && (member || missed > 0)) {
+        Lease names = group.rounds.naming(answer.to(), missed, base);
+        List<PackedVector> lacking =
+            names == null ? group.rounds.leaveBehind(answer.to(), missed, now) : List.of();
+        if (!lacking.isEmpty()) {
+          // All that it has missed would take as long to send as it took to miss, so it goes on
+          // from where it is.
+          receivers.setKnown(receiver, known.before(lacking, this::lease));
+          return null;
+        }
+        GlobalModel sent =
+            names == null ? since(receiver.position, base, answer, known) : answer.with(names);
+        if (names != null) {
+          receivers.setKnown(receiver, known);
+        }
+        receiver.misfits = member ? 0 : MOST_MISFITS;
+        return sent;
+      }
+      SentModel common = woken || missed > 0 ? null : group.toJoin(answer, now);
+      PushEncoder encoder = common == null ? null : forLongGaps();
+      if (common == null || encoder == null) {
+        if (group.owns(known)) {
+          receivers.fork(receiver);
+        }
+        return null;
+      }
+      SentModel own = receivers.isShared(receiver) ? receivers.fork(receiver) : known;
+      Answer joining = new Answer(answer.to(), receiver, answer.with(common.parameters().retain()));
+      GlobalModel sent =
+          advance(joining, own, encoder)
+              ? since(receiver.position, base, joining, own)
+              : whole(joining);
+      receivers.setKnown(receiver, common);
+      receiver.misfits = 0;
       return sent;
     }
 
     /** For the encoding in which most of the model's workers push. */
     private @Nullable PushEncoder usualEncoder(SentModel model) {
       Map<Encoding, List<PushEncoder>> alike = new LinkedHashMap<>();
-      for (Receiver holder : holdersOf(model)) {
+      for (Receiver holder : receivers.holdersOf(model)) {
         if (holder.encoder != null) {
           alike
               .computeIfAbsent(holder.encoder.encoding(), _ -> new ArrayList<>())
@@ -360,7 +467,7 @@ public final class EncodingServer extends ForwardingServer {
     /** The answer to a worker that has none to build on. */
     private GlobalModel first(Answer answer, boolean fromInitial) {
       Receiver receiver = answer.receiver();
-      setKnown(receiver, null);
+      receivers.setKnown(receiver, null);
       receiver.misfits = 0;
       List<SentModel> open = toShare(answer);
       for (SentModel model : open) {
@@ -369,17 +476,20 @@ public final class EncodingServer extends ForwardingServer {
         }
       }
       if (open.size() >= (fromInitial ? FEW_MODELS : 1)) {
-        setKnown(receiver, open.getFirst());
-        return with(open.getFirst().parameters().retain(), answer.model());
+        receivers.setKnown(receiver, open.getFirst());
+        return answer.with(open.getFirst().parameters().retain());
       }
-      PushEncoder encoder = fromInitial ? forLongGaps() : null;
+      // Before the first push there is no difference to send.
+      boolean untrained = large && answer.model().header().version() == 0;
+      PushEncoder encoder =
+          !fromInitial ? null : untrained ? encoders.apply(SHORTEST).orElse(null) : forLongGaps();
       Float32Vector start =
           encoder == null || initial == null ? null : initial.values().orElse(null);
       if (encoder == null || start == null) {
         return whole(answer);
       }
       SentModel own = new SentModel(VectorPool.adopt("initial parameters", start), true);
-      setKnown(receiver, own);
+      receivers.setKnown(receiver, own);
       return advance(answer, own, encoder)
           ? since(0, InitialParameters.BASE, answer, own)
           : whole(answer);
@@ -389,23 +499,24 @@ public final class EncodingServer extends ForwardingServer {
     private List<SentModel> toShare(Answer answer) {
       Receiver newcomer = answer.receiver();
       if (!newcomer.shares
-          || newcomer.turn == NO_ROUND
-          || !isFull(answer.model().parameters().vector())) {
+          || newcomer.turn == Receiver.NO_ROUND
+          || !(newcomer.direct || receivers.isFull(answer.model().parameters().vector()))) {
         return List.of();
       }
-      return holders.keySet().stream()
+      return receivers.models().stream()
           .filter(model ->
-              holdersOf(model).stream()
+              receivers.holdersOf(model).stream()
                   .allMatch(holder ->
                       holder.shares
-                          && holder.turn != NO_ROUND
+                          && (holder.direct || receivers.isFull(model.parameters().vector()))
+                          && holder.turn != Receiver.NO_ROUND
                           && sameParameters(holder.shard, newcomer.shard)))
           // Others may be those of a worker on a fast link, which nobody will bring up to date.
           .filter(model ->
               model.reachesInitial()
                   || usualEncoder(model) != null
                   || model.is(answer.model().parameters()))
-          .sorted(Comparator.comparingInt(model -> -holdersOf(model).size()))
+          .sorted(Comparator.comparingInt(model -> -receivers.holdersOf(model).size()))
           .toList();
     }
 
@@ -415,7 +526,7 @@ public final class EncodingServer extends ForwardingServer {
       if (known.advance(x, encoder, answer.to(), answer.model().header(), this::lease)) {
         return true;
       }
-      List.copyOf(holdersOf(known)).forEach(holder -> setKnown(holder, null));
+      List.copyOf(receivers.holdersOf(known)).forEach(holder -> receivers.setKnown(holder, null));
       return false;
     }
 
@@ -427,19 +538,14 @@ public final class EncodingServer extends ForwardingServer {
       Lease parameters =
           new EncodedVector(
               known.parameters().retain(), known.payload(position, base, this::lease));
-      setKnown(answer.receiver(), known);
-      return with(parameters, answer.model());
+      receivers.setKnown(answer.receiver(), known);
+      return answer.with(parameters);
     }
 
     private GlobalModel whole(Answer answer) {
-      setKnown(answer.receiver(), new SentModel(answer.model().parameters().retain(), false));
+      receivers.setKnown(
+          answer.receiver(), new SentModel(answer.model().parameters().retain(), false));
       return answer.model();
-    }
-
-    private static GlobalModel with(Lease parameters, GlobalModel model) {
-      model.discard();
-      return new GlobalModel(
-          model.header(), parameters, model.answers(), model.outcome(), model.assignment());
     }
 
     private @Nullable PushEncoder forLongGaps() {
@@ -457,17 +563,17 @@ public final class EncodingServer extends ForwardingServer {
   public ServerState exactState() {
     ServerState state = super.exactState();
     SequencedMap<String, FlatVector> vectors = new LinkedHashMap<>(state.vectors());
-    new TreeMap<>(receivers)
-        .forEach((worker, r) -> {
-          if (r.known != null && r.position == r.known.position()) {
-            Object encoding = r.encoder == null ? "" : r.encoder.encoding();
-            String offered =
-                (r.hasInitial ? HAS_INITIAL : "") + (r.turn == OWN_TURN ? "" : "@" + TURN + r.turn);
-            vectors.put(
-                KNOWN + worker.slot() + "@" + r.answer + "@" + r.request + "@" + encoding + offered,
-                r.known.parameters().vector());
-          }
-        });
+    receivers.byWorker.forEach((worker, r) -> {
+      if (r.known != null && r.position == r.known.position()) {
+        Object encoding = r.encoder == null ? "" : r.encoder.encoding();
+        String offered =
+            (r.hasInitial ? HAS_INITIAL : "")
+                + (r.turn == Receiver.OWN_TURN ? "" : "@" + TURN + r.turn);
+        vectors.put(
+            KNOWN + worker.slot() + "@" + r.answer + "@" + r.request + "@" + encoding + offered,
+            r.known.parameters().vector());
+      }
+    });
     return state.with(vectors);
   }
 
@@ -484,7 +590,7 @@ public final class EncodingServer extends ForwardingServer {
         });
     super.restore(state.with(others));
     for (WorkerRecord worker : state.workers()) {
-      Receiver receiver = receivers.get(PeerId.worker(worker.slot()));
+      Receiver receiver = receivers.byWorker.get(PeerId.worker(worker.slot()));
       if (receiver != null) {
         receiver.shard = worker.busyShard();
       }
@@ -505,22 +611,24 @@ public final class EncodingServer extends ForwardingServer {
     }
     FlatVector copy = vector.precision().zeros(vector.length());
     copy.copyFrom(vector);
-    setKnown(receiver, new SentModel(Lease.unpooled(copy), false));
-    receivers.put(PeerId.worker(Integer.parseInt(name[0])), receiver);
+    receivers.setKnown(receiver, new SentModel(Lease.unpooled(copy), false));
+    receivers.byWorker.put(PeerId.worker(Integer.parseInt(name[0])), receiver);
   }
 
   @Override
   public Release release(PeerId worker, String by, Effects effects) {
-    EncodingEffects encoding = new EncodingEffects(effects);
+    EncodingEffects encoding = new EncodingEffects(effects, latest);
     Release result = super.release(worker, by, encoding);
-    encoding.sendShared();
+    encoding.sendShared(false);
     return result;
   }
 
   @Override
   public void close() {
-    receivers.values().forEach(receiver -> setKnown(receiver, null));
-    receivers.clear();
+    List.copyOf(receivers.byWorker.keySet()).forEach(receivers::forget);
+    if (group != null) {
+      group.rounds.close();
+    }
     super.close();
   }
 }

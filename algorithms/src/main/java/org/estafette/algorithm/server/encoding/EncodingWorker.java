@@ -214,7 +214,13 @@ public final class EncodingWorker extends ForwardingWorker {
     encoder.idle(); // The push is in flight and the next round has begun.
   }
 
-  /** The parameters of the latest answer, for the caller to close; null unless they are kept. */
+  /** See {@link PushEncoder#takeBack}. */
+  public void takeBack(PackedVector push, int slice, int slices) {
+    encoder.takeBack(push, slice, slices);
+    dropStart();
+  }
+
+  @Override
   public @Nullable Lease lastAnswer() {
     return received == null || received.parameters == null ? null : received.parameters.retain();
   }
@@ -439,6 +445,7 @@ public final class EncodingWorker extends ForwardingWorker {
 
   private void returned(SentPush push, PushReturn why) {
     encoder.returned(push, why);
+
     dropStart();
   }
 

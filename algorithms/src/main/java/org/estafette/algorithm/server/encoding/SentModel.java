@@ -11,6 +11,7 @@ import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.codec.Series;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
+import org.estafette.memory.PackedVector;
 
 /**
  * The parameters that one or several workers have been sent, and the latest differences that led to
@@ -53,6 +54,15 @@ final class SentModel {
     return new SentModel(parameters.retain(), false);
   }
 
+  /**
+   * A model of its own for a worker that lacks these latest differences, as far as rounding allows.
+   */
+  SentModel before(List<PackedVector> latest, Supplier<Lease> leases) {
+    Lease earlier = parameters.retain().toChange(leases);
+    latest.forEach(difference -> difference.addTo((Float32Vector) earlier.vector(), -1));
+    return new SentModel(earlier, false);
+  }
+
   /** Whether it has all differences since that position. */
   boolean reaches(long from) {
     return from >= position - log.size();
@@ -80,9 +90,21 @@ final class SentModel {
       dropBefore(position);
       return false;
     }
+    record(difference);
+    return true;
+  }
+
+  /** Takes over a difference that others have encoded, and that has these values. */
+  void add(EncodedVector.Payload difference, PackedVector values, Supplier<Lease> leases) {
+    parameters = parameters.toChange(leases);
+    values.addTo((Float32Vector) parameters.vector(), 1);
+    position++;
+    record(difference);
+  }
+
+  private void record(EncodedVector.Payload difference) {
     log.add(difference);
     logBytes += Series.bytes(difference);
-    return true;
   }
 
   /** Whether the differences since that position are there, and shorter than whole parameters. */

@@ -240,17 +240,20 @@ final class CrowdRules {
         && !reducesAll(run);
   }
 
+  static boolean mayHaveSlowLinks(Draft run) {
+    return Membership.of(run).takesOtherMachines()
+        || run.has(Preset.JOB)
+        || SimulationSection.limitsBandwidth(run.values());
+  }
+
   /** Whether the user has asked peers for a codec, or their links may turn out slow. */
   private static boolean mayCompress(Draft run) {
-    boolean mayBeSlow =
-        Membership.of(run).takesOtherMachines()
-            || run.has(Preset.JOB)
-            || SimulationSection.limitsBandwidth(run.values());
+
     return run.isNew()
         && hasUsualPeers(run)
         && run.hasDefault("mailbox")
         && (run.isOpen("exchange.codec")
-            ? mayBeSlow && byAgreement(run)
+            ? mayHaveSlowLinks(run) && byAgreement(run)
             : run.text("exchange.codec").matches("auto|[1248]-bit"));
   }
 

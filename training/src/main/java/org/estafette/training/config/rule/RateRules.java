@@ -37,6 +37,13 @@ final class RateRules {
 
   private static final int MUON_WIDTH = 64;
 
+  /**
+   * Fitted to the best rates of GPTs of up to 0.4 million parameters, in runs of up to 8,000 steps.
+   */
+  private static final double STEPS_AT_FULL_RATE = 150;
+
+  private static final double LEAST_SHARE_OF_RATE = 1 / 3.0;
+
   /** The rates for a stored model or a table, and the factors on them. They need no tuning. */
   static final List<Rule> DEFAULTS =
       Rule.when(
@@ -72,7 +79,12 @@ final class RateRules {
               TuningRules::tunesMuon,
               RateRules::muonRate,
               "the learning rate %sfalls for wider models")
-          .naming(run -> CrowdRules.byAgreement(run) ? "" : "rises with more workers and ")
+          .naming(run ->
+              !CrowdRules.byAgreement(run)
+                  ? "rises with more workers and "
+                  : shareForLongRounds(run) < 1
+                      ? "is lower in a long run between machines, and "
+                      : "")
           .listed();
 
   /** A rate of {@code scale} / width, because wider models need less. */
@@ -146,7 +158,26 @@ final class RateRules {
     return twoDigits(
         MUON_RATE
             * (CrowdRules.byAgreement(run) ? 1 : Math.pow(run.workers(), 0.2))
+            * shareForLongRounds(run)
             * Math.sqrt((double) MUON_WIDTH / Math.max(MUON_WIDTH, width(run))));
+  }
+
+  /**
+   * The best rate falls as a run gets longer. In short rounds the outer rate sees to that. A slow
+   * link leaves a worker on its own for tens of steps, whose noise no later mean takes back.
+   */
+  private static double shareForLongRounds(Draft run) {
+    // The rate must not jump when a resume extends a run, or opens it to other machines.
+    if (!run.isNew()
+        || !CrowdRules.byAgreement(run)
+        || !CrowdRules.mayHaveSlowLinks(run)
+        || !TuningRules.countsTokens(run)) {
+      return 1;
+    }
+    double steps =
+        run.values().get(RunKeys.TOKENS)
+            / (TuningRules.stepTokens(run) * CrowdRules.effectiveWorkers(run));
+    return Math.clamp(Math.cbrt(STEPS_AT_FULL_RATE / steps), LEAST_SHARE_OF_RATE, 1);
   }
 
   /** That of a model without a config.json; 0 if it does not tell. */

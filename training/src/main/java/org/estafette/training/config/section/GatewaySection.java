@@ -18,6 +18,7 @@ import org.estafette.training.config.key.SectionReader;
  * @param port empty for "auto"
  * @param bindHost the address to listen at; 0.0.0.0 stands for all, also those of IPv6
  * @param machines whether paired machines can join, at a port of their own
+ * @param machinesDirect whether they may become members
  * @param awaitMachines how long the run's start waits for them
  */
 public record GatewaySection(
@@ -27,6 +28,7 @@ public record GatewaySection(
     String bindHost,
     Direct direct,
     boolean machines,
+    boolean machinesDirect,
     Duration awaitMachines) {
   /** The port that "auto" tries first, and that of an address without one. */
   public static final int DEFAULT_PORT = 25443;
@@ -69,6 +71,14 @@ public record GatewaySection(
   private static final Option<Boolean> MACHINES =
       Option.flag("gateway.machines", false, "Accept the paired machines: `train --machines`.")
           .in(Scope.MACHINE);
+  private static final Option<Boolean> MACHINES_DIRECT =
+      Option.flag(
+              "gateway.machines-direct",
+              false,
+              "Paired machines that have --route direct become members, with all that SECURITY.md"
+                  + " says of those. The run then also has an invitation.")
+          .in(Scope.MACHINE);
+
   private static final Option<Duration> AWAIT_MACHINES =
       Option.duration(
               "gateway.await-machines",
@@ -81,18 +91,22 @@ public record GatewaySection(
   public static final Keys KEYS =
       new Keys()
           .section("gateway", "The TLS port for invited nodes (docs/machines.md).")
-          .add(ENABLED, HOST, PORT, BIND_HOST, DIRECT, MACHINES, AWAIT_MACHINES);
+          .add(ENABLED, HOST, PORT, BIND_HOST, DIRECT, MACHINES, MACHINES_DIRECT, AWAIT_MACHINES);
 
   public static GatewaySection read(SectionReader v) {
     List<String> hosts =
         Arrays.stream(v.get(HOST).split(",")).map(String::strip).filter(a -> !a.isEmpty()).toList();
+
+    boolean machinesDirect = v.get(MACHINES_DIRECT) && v.get(MACHINES);
+    // Members need the keys and the address that a run makes for its invitation.
     return new GatewaySection(
-        v.get(ENABLED),
+        v.get(ENABLED) || machinesDirect,
         hosts,
         v.get(PORT),
         v.get(BIND_HOST),
         v.get(DIRECT),
         v.get(MACHINES),
+        machinesDirect,
         v.get(AWAIT_MACHINES));
   }
 

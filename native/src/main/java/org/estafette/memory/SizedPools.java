@@ -1,14 +1,11 @@
-package org.estafette.training.transport;
+package org.estafette.memory;
 
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.estafette.memory.Lease;
-import org.estafette.memory.Precision;
-import org.estafette.memory.VectorPool;
 
-/** Vectors for the payloads of packets, from a pool for each size. Thread-safe. */
-final class PacketPools {
+/** Vectors for messages of any length, from a pool for each size. Thread-safe. */
+public final class SizedPools {
   private static final long SMALLEST = 256;
 
   /** If more than this lies unused, as after the sizes have changed, the pools start afresh. */
@@ -18,7 +15,7 @@ final class PacketPools {
   private final AtomicInteger leased = new AtomicInteger();
 
   /** A vector that is at least that long, and at most an eighth longer unless it is tiny. */
-  Lease lease(long elements) {
+  public Lease lease(long elements) {
     long step = Math.max(SMALLEST, Long.highestOneBit(elements) / 8);
     long length = Math.max(1, Math.ceilDiv(elements, step)) * step;
     Lease lease = pool(length).lease();
@@ -26,18 +23,18 @@ final class PacketPools {
     return new WatchedLease(lease, leased::decrementAndGet);
   }
 
-  Lease leaseBytes(long bytes) {
+  public Lease leaseBytes(long bytes) {
     return lease(Math.ceilDiv(bytes, Float.BYTES));
   }
 
   private synchronized VectorPool pool(long length) {
     VectorPool pool = pools.get(length);
     if (pool == null || pool.outstanding() == pool.made()) {
-      if (pools.values().stream().mapToLong(PacketPools::idleBytes).sum() > MAX_IDLE_BYTES) {
+      if (pools.values().stream().mapToLong(SizedPools::idleBytes).sum() > MAX_IDLE_BYTES) {
         pools.clear();
       }
       return pools.computeIfAbsent(
-          length, n -> VectorPool.unbounded("packets", Precision.FLOAT32, n));
+          length, n -> VectorPool.unbounded("messages", Precision.FLOAT32, n));
     }
     return pool;
   }
@@ -47,7 +44,7 @@ final class PacketPools {
   }
 
   /** Vectors in use. */
-  int leased() {
+  public int leased() {
     return leased.get();
   }
 }

@@ -1,16 +1,14 @@
-package org.estafette.training.transport;
+package org.estafette.memory;
 
 import java.util.concurrent.atomic.AtomicInteger;
-import org.estafette.memory.FlatVector;
-import org.estafette.memory.Lease;
 
 /** Takes over a lease, and says when its last holder has closed it. */
-final class WatchedLease implements Lease {
+public final class WatchedLease implements Lease {
   private final Lease lease;
   private final Runnable released;
   private final AtomicInteger holders = new AtomicInteger(1);
 
-  WatchedLease(Lease lease, Runnable released) {
+  public WatchedLease(Lease lease, Runnable released) {
     this.lease = lease;
     this.released = released;
   }

@@ -1,0 +1,71 @@
+"""Machines on slow lines exchange their updates directly, and a guest takes part beside them."""
+
+from __future__ import annotations
+
+import signal
+
+import pytest
+
+import samples
+from joining import join_line, until_pushed
+from launcher import Command, settings
+from machines import Link, Machine, Network
+from runs import RunFolder
+
+pytestmark = [pytest.mark.nightly, pytest.mark.scalar_kernels]
+
+INTERRUPTED = 130
+LINE = Link(megabits=10, round_trip_ms=20)
+#: 1.3 million parameters; a smaller model always goes through the coordinator.
+GPT = settings({
+    "model.gpt.layers": 2, "model.gpt.heads": 4, "model.gpt.width": 224, "model.context": 8,
+    "inner.optimizer": "adamw", "inner.rate": 1e-3, "schedule.warmup": 0, "tuning": "on",
+    "model.batch": 2, "evaluation.sample": 0, "evaluation.batches": 4, "management.port": 0,
+    "workers.speeds": [0.2] * 4,  # Most of the time they wait, and leave the cores free.
+})
+DIRECT = "the members exchange their updates directly"
+
+
+def test_members_spare_the_coordinator_while_one_dies_and_another_joins(network: Network) -> None:
+    desktop = network.add("desktop", link=LINE)
+    run = RunFolder(desktop.folder / "run")
+    train = desktop.start(
+        "train", "--data", samples.write_text(desktop.folder / "text.txt"), "--tokens", 10**6,
+        "--invite", "--nodes-only", "--workers", 4, "--out", run.path, *GPT,
+    )
+    line = [*join_line(train), "--workers", 1, "--threads", 1]
+    a, b, c = (network.add(name, link=LINE) for name in "abc")
+
+    def join(machine: Machine) -> Command:
+        """One at a time, because JVMs that start together starve each other."""
+        node = machine.start(*line)
+        until_pushed(node, run)
+        return node
+
+    first, second, victim = map(join, (a, b, c))
+    guest = join(network.add("guest", link=LINE, behind_router=True))
+
+    def all_push(*nodes: Command, count: int) -> None:
+        since = len(run.metrics())
+        for node in nodes:
+            until_pushed(node, run, count, since)
+
+    train.until(lambda: DIRECT in train.screen, "they exchange directly")
+    all_push(first, second, victim, guest, count=2)
+    assert "over UDP" in first.screen and "over TLS" in guest.screen
+
+    # Through a server, a member would send no more than the coordinator receives from it.
+    before = [machine.traffic() for machine in (desktop, a, b, c)]
+    all_push(first, second, victim, count=4)
+    after = [machine.traffic() for machine in (desktop, a, b, c)]
+    members_sent = sum(new[1] - old[1] for old, new in zip(before[1:], after[1:]))
+    assert after[0][0] - before[0][0] < 0.8 * members_sent
+
+    c.signal(signal.SIGKILL)
+    all_push(first, second, guest, count=2)
+    newcomer = join(network.add("d", link=LINE))
+    all_push(first, second, guest, newcomer, count=2)
+
+    train.signal(signal.SIGINT)
+    train.wait(INTERRUPTED)
+    assert run.summary()["validation_loss"] < 3, "an untrained model has 5.5"

@@ -1,0 +1,128 @@
+package org.estafette.algorithm.codec;
+
+import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.estafette.algorithm.method.OptionValues;
+import org.estafette.memory.Blocks;
+import org.estafette.memory.Layout;
+import org.estafette.memory.Lease;
+import org.estafette.memory.PackedVector;
+import org.jspecify.annotations.Nullable;
+
+/** The forms in which {@link AutoProvider} packs a vector, numbered alike on all machines. */
+public final class AutoFormats {
+
+  private final List<Format> all = new ArrayList<>();
+
+  /** One of them. */
+  public static final class Format {
+    private final int number;
+    private final double bits;
+    private final int turn;
+    private final Encoding encoding;
+    private final Packing packing;
+
+    private Format(int number, double bits, int turn, Encoding encoding, Packing packing) {
+      this.bits = bits;
+      this.turn = turn;
+      this.number = number;
+      this.encoding = encoding;
+      this.packing = packing;
+    }
+
+    public int number() {
+      return number;
+    }
+
+    /** The number of its fragment; 0 if it has all. */
+    public int turn() {
+      return turn;
+    }
+
+    public Encoding encoding() {
+      return encoding;
+    }
+
+    /** For each parameter; below 1 for a fragment. */
+    public double bits() {
+      return bits;
+    }
+
+    /** The share of the parameters that it carries. */
+    public double share() {
+      return Math.min(1, bits());
+    }
+
+    public Blocks blocks() {
+      return packing.blocks();
+    }
+
+    /** The length of a whole message. */
+    public long bytes() {
+      return packing.bytes();
+    }
+
+    /** Writes the header of a message, and returns its values for the caller to write. */
+    public PackedVector begin(MemorySegment message) {
+      return packing.begin(message);
+    }
+
+    /** The length of a {@linkplain Blocks#slice slice}. */
+    public long bytes(int slice, int slices) {
+      return PackedVector.bytes(blocks().slice(slice, slices), packing.bits());
+    }
+
+    /** A view of the bytes of a slice; null if they are too many or too few. */
+    public @Nullable PackedVector view(int slice, int slices, MemorySegment bytes) {
+      return bytes.byteSize() == bytes(slice, slices)
+          ? new PackedVector(blocks().slice(slice, slices), packing.bits(), bytes)
+          : null;
+    }
+  }
+
+  public AutoFormats(Layout layout) {
+    CodecProvider.Request request =
+        new CodecProvider.Request(layout, 0, OptionValues.of(List.of(), Map.of()));
+    for (int index = 0; index < AutoProvider.CODECS.size(); index++) {
+      PushCodec codec = AutoProvider.codec(index, request);
+      double bits = AutoProvider.BITS.get(index);
+      for (int turn = 0; turn * bits < 1; turn++) {
+        codec.round(turn, Double.NaN);
+        all.add(
+            new Format(
+                all.size(),
+                bits,
+                turn,
+                AutoProvider.CODECS.get(index).encoding(),
+                Objects.requireNonNull(Packing.of(codec))));
+      }
+    }
+  }
+
+  /**
+   * @throws IndexOutOfBoundsException if there is none with that number
+   */
+  public Format numbered(int number) {
+    return all.get(number);
+  }
+
+  /** The one with the fewest bytes. */
+  public Format smallest() {
+    return all.getLast();
+  }
+
+  /** That of a tensor; null if it is not packed in one of them. */
+  public @Nullable Format of(Lease tensor) {
+    List<PackedVector> terms = EncodedVector.packed(tensor);
+    return all.stream()
+        .filter(format ->
+            terms.size() == 1
+                && format.packing.bits() == terms.getFirst().bits()
+                && format.blocks().equals(terms.getFirst().blocks()))
+        .findFirst()
+        .orElse(null);
+  }
+}

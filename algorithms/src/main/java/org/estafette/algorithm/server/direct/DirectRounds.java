@@ -1,0 +1,613 @@
+package org.estafette.algorithm.server.direct;
+
+import static org.estafette.algorithm.scheduler.Constants.DIRECT_BELOW_BITS;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.estafette.algorithm.Effects;
+import org.estafette.algorithm.Event;
+import org.estafette.algorithm.Header;
+import org.estafette.algorithm.NeighbourShare;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.PseudoGradient;
+import org.estafette.algorithm.Pull;
+import org.estafette.algorithm.PushFormat;
+import org.estafette.algorithm.codec.AutoFormats;
+import org.estafette.algorithm.codec.AutoFormats.Format;
+import org.estafette.algorithm.codec.EncodedVector;
+import org.estafette.algorithm.scheduler.DirectPlan;
+import org.estafette.algorithm.scheduler.Transfer;
+import org.estafette.algorithm.server.Outline;
+import org.estafette.algorithm.server.direct.DirectMessage.Call;
+import org.estafette.algorithm.server.direct.DirectMessage.Change;
+import org.estafette.algorithm.server.direct.DirectMessage.Changes;
+import org.estafette.algorithm.server.direct.DirectMessage.Head;
+import org.estafette.algorithm.server.direct.DirectMessage.Partition;
+import org.estafette.algorithm.server.direct.DirectMessage.Place;
+import org.estafette.algorithm.server.direct.DirectMessage.Slice;
+import org.estafette.algorithm.server.direct.DirectMessage.Source;
+import org.estafette.algorithm.server.direct.DirectMessage.Sum;
+import org.estafette.algorithm.server.direct.DirectMessage.Term;
+import org.estafette.algorithm.server.direct.DirectMessage.Want;
+import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Layout;
+import org.estafette.memory.Lease;
+import org.estafette.memory.PackedVector;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The server's side of the direct exchange. It collects the pushes that the server has accepted,
+ * has their owners sum them, and decides which sums count. One exchange runs at a time.
+ */
+public final class DirectRounds {
+
+  /**
+   * The most exchanges whose sums it can still name or send again, if they take less than 8 bits
+   * together.
+   */
+  static final int KEPT_EXCHANGES = 16;
+
+  /** The pushes of a worker that can await their receipt. */
+  static final int KEPT_RECEIPTS = 8;
+
+  /**
+   * The exchanges for which a push waits for the turn of its fragment, or a silent member gets
+   * sums.
+   */
+  static final int MOST_WAIT = 4;
+
+  /** A sum is at most so many times as long as all that went into the latest exchanges. */
+  private static final double LONGEST_SUM = 4;
+
+  private static final String TIMER = "sums";
+
+  /**
+   * How a worker has cut its latest push; the partition is null if that went to the server alone.
+   */
+  private record Cut(Format format, @Nullable Partition partition) {}
+
+  /** A push that the server has accepted, and that no exchange has carried yet. */
+  private record Accepted(Term term, Cut cut, double norm, long before) {}
+
+  /** Takes the result of an exchange. */
+  public interface Model {
+
+    /** The server's parameters, which are about to change. */
+    Float32Vector toChange();
+
+    /** Takes over what the exchange adds to the members' parameters, encoded and as values. */
+    void changed(EncodedVector.Payload difference, PackedVector values);
+  }
+
+  private final long length;
+  private final AutoFormats formats;
+  private final long[] coordinates;
+  private final DirectPlan plan = new DirectPlan();
+  private final DirectWire wire = new DirectWire();
+  private final DirectGroup group;
+  private final SliceOwner owner;
+  private final Map<PeerId, Cut> cuts = new HashMap<>();
+  private final List<Accepted> accepted = new ArrayList<>();
+  private final Deque<Exchange> recent = new ArrayDeque<>();
+  private final List<String> notes = new ArrayList<>();
+
+  private Header self;
+  private @Nullable Exchange running;
+  private long exchanges;
+  private double slack;
+  private boolean hasHalf;
+  private boolean overdue;
+  private double mostNorm;
+  private boolean announced;
+
+  /**
+   * @param seed the run's
+   */
+  public DirectRounds(long run, Layout layout, long seed) {
+    this.length = layout.length();
+    this.formats = new AutoFormats(layout);
+    this.coordinates = Outline.coordinates(length, seed);
+    this.group = new DirectGroup(plan, wire);
+    this.owner = new SliceOwner(formats, wire);
+    this.self = new Header(run, PeerId.SERVER, 0, 0, 0, 0, 0);
+  }
+
+  /** The server begins a generation. */
+  public void started(long generation) {
+    self = new Header(self.run(), PeerId.SERVER, 0, 0, generation, 0, 0);
+  }
+
+  /** Takes in a pull, and says whether its worker can take part. */
+  public boolean pulled(Pull pull) {
+    boolean offers = pull.codecs().contains(DirectWire.ENCODING.toString());
+    if (offers) {
+      group.heard(pull.header(), false, exchanges);
+    }
+    cuts.remove(pull.header().sender());
+    return offers;
+  }
+
+  /** Whether the worker has said that it can take part. */
+  public boolean hasOffered(PeerId worker) {
+    return group.isLive(worker);
+  }
+
+  /** Only these workers are left. */
+  public void retain(Set<PeerId> live) {
+    group.retain(live);
+    cuts.keySet().retainAll(live);
+  }
+
+  /** Takes over a push, and returns it as the server can check it; null if it is a damaged head. */
+  public @Nullable PseudoGradient pushed(PseudoGradient push) {
+    Header from = push.header();
+    if (group.isLive(from.sender())) {
+      group.heard(from, true, exchanges);
+    }
+    if (!DirectWire.carries(push)) {
+      plan.pushedAlone(from.sender());
+      Format format = group.isLive(from.sender()) ? formats.of(push.delta()) : null;
+      cuts.compute(from.sender(), (_, _) -> format == null ? null : new Cut(format, null));
+      return push;
+    }
+    try {
+      DirectWire.Read read = DirectWire.read(push);
+      return read != null && read.message() instanceof Head head && push.report().coverage().isAll()
+          ? outlined(push, head)
+          : null;
+    } catch (IllegalArgumentException | IndexOutOfBoundsException damaged) {
+      return null;
+    } finally {
+      push.discard();
+    }
+  }
+
+  private PseudoGradient outlined(PseudoGradient push, Head head) {
+    Header from = push.header();
+    Cut cut =
+        new Cut(
+            formats.numbered(head.format()),
+            Objects.requireNonNullElse(group.numbered(head.partition()), Partition.NONE));
+    Source source = new Source(from.sender(), from.incarnation(), from.sequence());
+    double norm = Math.sqrt(head.sample().squaredNorm());
+    Outline outline =
+        new Outline(
+            length,
+            coordinates,
+            head.sample(),
+            plan.latest(),
+            factor -> accepted.add(new Accepted(new Term(source, factor), cut, norm, exchanges)));
+    cuts.put(from.sender(), cut);
+    return new PseudoGradient(
+        from, EncodedVector.arrived(outline, cut.format().encoding()), push.report());
+  }
+
+  /** Whether the worker would be a member if it had the same parameters as the others. */
+  public boolean wants(PeerId worker, double now) {
+    Cut cut = cuts.get(worker);
+    boolean slow =
+        cut == null || cut.partition() != null || cut.format().bits() < DIRECT_BELOW_BITS;
+    return group.isLive(worker) && slow && plan.admits(worker, now);
+  }
+
+  /** Whether this is the better way for such workers. */
+  public boolean isChosen() {
+    return plan.isDirect();
+  }
+
+  /** Takes in what the exchanges of those take who go through the server. */
+  public void review(Supplier<Map<PeerId, Transfer>> times, double now) {
+    if (!plan.isDirect() || plan.awaitsProof()) {
+      Map<PeerId, Transfer> all = new TreeMap<>(times.get());
+      all.forEach(plan::ownLink);
+      all.keySet().removeIf(worker -> !wants(worker, now));
+      plan.throughServer(List.copyOf(all.values()));
+    }
+  }
+
+  /** Makes a group of these workers, who have the same parameters. */
+  public void regroup(List<PeerId> able, double now, Effects effects) {
+    group.regroup(able, now, self, effects);
+    if (running == null && !group.partition().owners().contains(PeerId.SERVER)) {
+      owner.dropRest();
+    }
+    giveBack(push -> group.members().isEmpty() || !isUsable(push.cut().partition()));
+  }
+
+  private boolean isUsable(@Nullable Partition partition) {
+    return partition != null && group.numbered(partition.number()) != null;
+  }
+
+  private void giveBack(Predicate<Accepted> which) {
+    BitSet whole = new BitSet();
+    whole.set(0);
+    accepted.stream().filter(which).forEach(push -> settle(push.term().source(), 1, whole));
+    accepted.removeIf(which);
+  }
+
+  private void settle(Source push, int slices, BitSet lost) {
+    if (!group.add(push, slices, lost) && !lost.isEmpty()) {
+      String note =
+          push.sender()
+              + " is gone, and "
+              + (lost.cardinality() == slices ? "" : "a part of ")
+              + "its last push has not reached the model, although its steps count";
+      if (!notes.contains(note)) {
+        notes.add(note);
+      }
+    }
+  }
+
+  public boolean isMember(PeerId worker) {
+    return group.members().contains(worker);
+  }
+
+  /** Whether there are members, or an exchange of former ones has yet to end. */
+  public boolean isActive() {
+    return isRunning() || !group.members().isEmpty();
+  }
+
+  public boolean isRunning() {
+    return running != null;
+  }
+
+  /**
+   * Whether no exchange has begun since the member's push before its latest, as when it keeps
+   * missing the rounds.
+   */
+  public boolean isStalledFor(PeerId member) {
+    return !isRunning()
+        && accepted.stream()
+                .filter(push ->
+                    push.before() == exchanges && push.term().source().sender().equals(member))
+                .count()
+            > 1;
+  }
+
+  /** Whether an exchange can bring the worker its answer. */
+  public boolean canAnswer(PeerId worker) {
+    return isMember(worker) && cuts.containsKey(worker);
+  }
+
+  /**
+   * Begins an exchange, in the form in which most of these workers have pushed.
+   *
+   * @param waiting at least one, and only those that it {@link #canAnswer}
+   * @param known the parameters that the members have
+   */
+  public void begin(
+      List<PeerId> waiting,
+      Float32Vector parameters,
+      Float32Vector known,
+      double now,
+      Effects effects) {
+    List<Cut> latest =
+        waiting.stream()
+            .map(worker -> Objects.requireNonNull(cuts.get(worker)))
+            .map(cut -> isUsable(cut.partition()) ? cut : new Cut(cut.format(), group.partition()))
+            .toList();
+    Cut usual =
+        Collections.max(latest, Comparator.comparingInt(cut -> Collections.frequency(latest, cut)));
+    List<Accepted> carried = accepted.stream().filter(push -> push.cut().equals(usual)).toList();
+    accepted.removeAll(carried);
+    Exchange exchange =
+        new Exchange(
+            ++exchanges,
+            usual.format(),
+            Objects.requireNonNull(usual.partition()),
+            carried.stream().map(Accepted::term).toList(),
+            group.receivers(exchanges),
+            now,
+            wire);
+    giveBack(push -> push.before() + MOST_WAIT <= exchanges);
+    double norm =
+        exchange.contribute(parameters, known)
+            + carried.stream()
+                .mapToDouble(push -> Math.abs(push.term().factor()) * push.norm())
+                .sum();
+    // An owner's rest comes from earlier exchanges, and fades within a few turns of its fragment.
+    mostNorm = Math.max(LONGEST_SUM * norm, mostNorm * (1 - 1.0 / KEPT_RECEIPTS / MOST_WAIT));
+    slack = plan.slack(waiting);
+    for (int slice = 0; slice < exchange.slices(); slice++) {
+      call(exchange, slice, now, effects);
+    }
+    running = exchange;
+    hasHalf = false;
+    overdue = false;
+    double limit = plan.limit(usual.format().bits(), slack);
+    if (Double.isFinite(limit)) {
+      effects.setTimer(TIMER, limit);
+    }
+  }
+
+  private void call(Exchange exchange, int slice, double now, Effects effects) {
+    PeerId to = exchange.partition.owners().get(slice);
+    Call call = exchange.call(slice, plan.patience(exchange.format.bits(), slack));
+    NeighbourShare own =
+        wire.share(
+            self,
+            new Slice(exchange.number),
+            exchange.own(slice),
+            exchange.format,
+            exchange.slices());
+    if (to.isServer()) {
+      owner.called(call, now, effects);
+      received(own, now, effects);
+    } else if (group.isLive(to)) {
+      effects.send(to, wire.share(self, call));
+      effects.send(to, own);
+    } else {
+      own.discard();
+    }
+  }
+
+  /** Takes over an event that concerns only the direct exchange, and says whether it was one. */
+  public boolean takes(Event event, Effects effects) {
+    switch (event) {
+      case Event.TimerFired e when e.timer().equals(TIMER) -> overdue = true;
+      case Event.TimerFired e when e.timer().equals(SliceOwner.TIMER) -> owner.timedOut();
+      case Event.Received(NeighbourShare share, double now) when DirectWire.isShare(share) ->
+          received(share, now, effects);
+      default -> {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void received(NeighbourShare share, double now, Effects effects) {
+    PeerId sender = share.header().sender();
+    DirectWire.Read read =
+        share.header().generation() == self.generation() && group.isLive(sender)
+            ? DirectWire.read(share)
+            : null;
+    if (read != null && read.message() instanceof Sum sum && running != null) {
+      running.received(sender, sum, read.tensor(), mostNorm, now);
+    } else if (read != null && read.message() instanceof Slice slice) {
+      owner.received(
+          new Source(sender, share.header().incarnation(), slice.of()),
+          share.values().retain(),
+          read.tensor(),
+          now);
+    } else if (read != null && read.message() instanceof Want want) {
+      recent.forEach(exchange -> sendAgain(exchange, sender, want, now, effects));
+    }
+    share.discard();
+  }
+
+  /**
+   * A member's own timeout has passed. Until an exchange has been timed, that is the only limit.
+   */
+  public void askedAgain() {
+    overdue |= plan.latest() == null;
+  }
+
+  /**
+   * A member that lacks most sums has a slow line. One that lacks a few cannot reach their owners.
+   */
+  private void sendAgain(Exchange exchange, PeerId to, Want want, double now, Effects effects) {
+    List<Place> places =
+        want.places().stream()
+            .filter(place -> place.exchange() == exchange.number && exchange.has(place.slice()))
+            .distinct()
+            .toList();
+    for (Place place : places) {
+      effects.send(
+          to,
+          wire.share(
+              self,
+              new Sum(place, new BitSet(), 0, 0),
+              exchange.values().slice(place.slice(), exchange.slices()).segment(),
+              exchange.format,
+              exchange.slices()));
+    }
+    if (2 * places.size() > exchange.slices()) {
+      tookPart(to, false, now);
+    } else {
+      places.forEach(
+          place -> plan.summed(exchange.partition.owners().get(place.slice()), false, now));
+    }
+  }
+
+  private void tookPart(PeerId member, boolean inTime, double now) {
+    boolean admitted = plan.admits(member, now);
+    plan.tookPart(member, inTime, now);
+    if (admitted && !plan.admits(member, now)) {
+      notes.add(leaves(member));
+    }
+  }
+
+  /** Ends the exchange if it has all sums that are in time, and says whether it has. */
+  public boolean advance(Model model, double now, Effects effects) {
+    Exchange exchange = running;
+    if (exchange == null) {
+      return false;
+    }
+    owner.advance(
+        now,
+        effects,
+        (call, sum, values) -> {
+          if (call.place().exchange() == exchange.number) {
+            NeighbourShare share =
+                wire.share(self, sum, values.segment(), exchange.format, exchange.slices());
+            call.receivers().forEach(receiver -> effects.send(receiver, DirectWire.copy(share)));
+            received(share, now, effects);
+          }
+        });
+    long awaited =
+        IntStream.range(0, exchange.slices())
+            .filter(slice ->
+                !exchange.has(slice) && group.isLive(exchange.partition.owners().get(slice)))
+            .count();
+    if (awaited > 0 && !overdue) {
+      if (!hasHalf && exchange.arrivedFromMembers() >= awaited) {
+        hasHalf = true;
+        effects.setTimer(TIMER, DirectPlan.afterHalf(now - exchange.beganAt, slack));
+      }
+      return false;
+    }
+    effects.cancelTimer(TIMER);
+    running = null;
+    exchange.addTo(model.toChange());
+    model.changed(exchange.difference(), exchange.values());
+    exchange.ended();
+    judge(exchange, now);
+    recent.add(exchange);
+    while (recent.size() > KEPT_EXCHANGES
+        || (recent.size() > 2
+            && recent.stream().mapToLong(kept -> kept.format.bytes()).sum() > length)) {
+      recent.remove().close();
+    }
+    return true;
+  }
+
+  private void judge(Exchange exchange, double now) {
+    DirectPlan.Times times = exchange.times();
+    if (times != null) {
+      plan.exchanged(times);
+    }
+
+    for (int term = 0; term < exchange.terms.size(); term++) {
+      Source push = exchange.terms.get(term).source();
+      settle(push, exchange.slices(), exchange.lost(term));
+      tookPart(push.sender(), !exchange.wasLate(term), now);
+    }
+    for (int slice = 0; slice < exchange.slices(); slice++) {
+      PeerId owner = exchange.partition.owners().get(slice);
+      if (exchange.has(slice)) {
+        plan.summed(owner, exchange.isComplete(slice), now);
+      } else if (group.isLive(owner)) {
+        plan.failed(owner, now);
+      }
+    }
+    if (times != null && !announced) {
+      announced = true;
+      notes.add("the members exchange their updates directly, which spares the coordinator's line");
+    }
+    if (!plan.isDirect()) {
+      announced = false;
+      notes.add(
+          "all updates go through the coordinator, whose line is wide enough to be the faster way");
+    }
+  }
+
+  /** The form that follows the exchange which has just ended. */
+  public PushFormat next() {
+    return after(recent.getLast().format, recent.getLast().format);
+  }
+
+  /**
+   * The form of a member's next push if no exchange answers it; null if it has not pushed in one.
+   */
+  public @Nullable PushFormat next(PeerId member) {
+    Cut cut = isMember(member) ? cuts.get(member) : null;
+    return cut == null
+        ? null
+        : after(
+            cut.format(),
+            running != null
+                ? running.format
+                : recent.isEmpty() ? cut.format() : recent.getLast().format);
+  }
+
+  private static PushFormat after(Format pushed, Format usual) {
+    return new PushFormat(usual.bits(), pushed.turn() + 1L);
+  }
+
+  /** The members' parameters have changed in another way than by an exchange. */
+  public void forgetExchanges() {
+    recent.forEach(Exchange::close);
+    recent.clear();
+  }
+
+  /** Records that the worker is sent the members' parameters by the server. */
+  public void fetches(PeerId worker) {
+    group.fetches(worker, exchanges);
+  }
+
+  /**
+   * Gives up on a worker that has fallen too far behind to be sent the sums.
+   *
+   * @param missed the number of latest exchanges that it lacks
+   * @return what those have added; empty if they are no longer known
+   */
+  public List<PackedVector> leaveBehind(PeerId worker, long missed, double now) {
+    if (missed > recent.size()) {
+      return List.of();
+    }
+    if (isMember(worker)) {
+      plan.fellBehind(worker, now);
+      notes.add(leaves(worker));
+    }
+    return recent.stream().skip(recent.size() - missed).map(Exchange::values).toList();
+  }
+
+  private static String leaves(PeerId member) {
+    return member
+        + " goes through the coordinator for a while, because it cannot keep up with the direct"
+        + " exchange";
+  }
+
+  /** Sends what must precede an answer to that worker. */
+  public void beforeAnswer(PeerId to, Effects effects) {
+    group.beforeAnswer(to, self, effects);
+  }
+
+  /**
+   * The values of an answer that only names sums.
+   *
+   * @param missed the number of latest exchanges that the worker lacks
+   * @param base see {@link EncodedVector.Payload#base}
+   * @return null unless their sums were sent to it
+   */
+  public @Nullable Lease naming(PeerId to, long missed, long base) {
+    List<Exchange> named = recent.stream().skip(Math.max(0, recent.size() - missed)).toList();
+    if (named.size() < missed
+        || !group.isLive(to)
+        || !named.stream().allMatch(exchange -> exchange.receivers.contains(to))) {
+      return null;
+    }
+    // An answer needs a difference, even if that is zero.
+    List<Change> changes =
+        named.isEmpty()
+            ? List.of(new Change(0, formats.smallest().number(), 1, new BitSet()))
+            : named.stream().map(Exchange::describe).toList();
+    double patience = plan.patience(named.isEmpty() ? 0 : named.getLast().format.bits(), slack);
+    EncodedVector.Payload payload =
+        wire.payload(
+            new Changes(changes, patience),
+            changes.stream().mapToDouble(change -> formats.numbered(change.format()).share()).sum(),
+            base);
+    return new EncodedVector(payload.memory().retain(), payload);
+  }
+
+  /** What the user should be told, since the last call. */
+  public List<String> takeNotes() {
+    List<String> all = List.copyOf(notes);
+    notes.clear();
+    return all;
+  }
+
+  public void close() {
+    owner.clear();
+    forgetExchanges();
+    if (running != null) {
+      running.ended();
+      running.close();
+      running = null;
+    }
+  }
+}

@@ -1,0 +1,346 @@
+package org.estafette.algorithm.server.direct;
+
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.estafette.algorithm.ExchangeTag;
+import org.estafette.algorithm.GlobalModel;
+import org.estafette.algorithm.Header;
+import org.estafette.algorithm.Message;
+import org.estafette.algorithm.NeighbourShare;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.PrefixLease;
+import org.estafette.algorithm.PseudoGradient;
+import org.estafette.algorithm.Update;
+import org.estafette.algorithm.codec.AutoFormats;
+import org.estafette.algorithm.codec.EncodedVector;
+import org.estafette.algorithm.codec.Encoding;
+import org.estafette.algorithm.server.Outline;
+import org.estafette.algorithm.server.direct.DirectMessage.Call;
+import org.estafette.algorithm.server.direct.DirectMessage.Change;
+import org.estafette.algorithm.server.direct.DirectMessage.Changes;
+import org.estafette.algorithm.server.direct.DirectMessage.Head;
+import org.estafette.algorithm.server.direct.DirectMessage.Orders;
+import org.estafette.algorithm.server.direct.DirectMessage.Partition;
+import org.estafette.algorithm.server.direct.DirectMessage.Place;
+import org.estafette.algorithm.server.direct.DirectMessage.Receipt;
+import org.estafette.algorithm.server.direct.DirectMessage.Slice;
+import org.estafette.algorithm.server.direct.DirectMessage.Source;
+import org.estafette.algorithm.server.direct.DirectMessage.Sum;
+import org.estafette.algorithm.server.direct.DirectMessage.Term;
+import org.estafette.algorithm.server.direct.DirectMessage.Want;
+import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Lease;
+import org.estafette.memory.SizedPools;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The bytes of a {@link DirectMessage}. A head is the payload of a push, the changes are that of an
+ * answer, and all others travel as a {@link NeighbourShare}.
+ *
+ * <pre>
+ *  0  long    the bytes of the tensor
+ *  8  long    the bytes of the fields
+ * 16  long    the mean bytes of such a tensor; see {@link Size}
+ * 24  double  the share of the parameters that the message stands for
+ * 32          the kind and its fields, then the tensor
+ * </pre>
+ */
+public final class DirectWire {
+
+  /** Of heads and changes. A worker that can take part says so among the codecs of its pull. */
+  public static final Encoding ENCODING = new Encoding("direct", 1);
+
+  /** No method of peers has so many exchanges in a round. */
+  private static final ExchangeTag TAG = ExchangeTag.packed(1 << 30);
+
+  private static final int PREFIX = 32;
+
+  private static final List<Class<?>> KINDS =
+      List.of(
+          Orders.class, Head.class, Slice.class, Call.class, Sum.class, Changes.class, Want.class);
+
+  /**
+   * What a message costs, for a simulation. At full size, its fields are too few to count, and all
+   * slices are equally long, which those of a miniature are not.
+   *
+   * @param share of the parameters that its sender or receiver works on
+   */
+  public record Size(long tensorBytes, double share) {}
+
+  /** A message that has been read. Its tensor lasts as long as the update that carried it. */
+  record Read(DirectMessage message, MemorySegment tensor) {}
+
+  private final SizedPools pools = new SizedPools();
+  private long sent;
+
+  DirectWire() {}
+
+  /** Whether this is one of the messages that are neither a push nor an answer. */
+  public static boolean isShare(Message message) {
+    return message instanceof NeighbourShare share && share.tag().equals(TAG);
+  }
+
+  /** Null if the message is none of a direct exchange. */
+  public static @Nullable Size size(Message message) {
+    MemorySegment bytes = bytesOf(message);
+    return bytes == null
+        ? null
+        : new Size(
+            bytes.get(ValueLayout.JAVA_LONG_UNALIGNED, 16),
+            bytes.get(ValueLayout.JAVA_DOUBLE_UNALIGNED, 24));
+  }
+
+  /** Whether the message is one of a direct exchange. */
+  public static boolean carries(Message message) {
+    return bytesOf(message) != null;
+  }
+
+  private static @Nullable MemorySegment bytesOf(Message message) {
+    EncodedVector.Payload payload =
+        switch (message) {
+          case PseudoGradient push -> EncodedVector.payload(push.delta());
+          case GlobalModel answer -> EncodedVector.payload(answer.parameters());
+          default -> null;
+        };
+    if (payload != null && payload.encoding().equals(ENCODING)) {
+      return segment(payload.memory()).asSlice(0, payload.bytes());
+    }
+    return message instanceof NeighbourShare share && isShare(share)
+        ? segment(share.values()).asSlice(0, PrefixLease.bytes(share.values()))
+        : null;
+  }
+
+  static MemorySegment segment(Lease memory) {
+    return ((Float32Vector) memory.vector()).segment();
+  }
+
+  /** Memory for so many bytes. */
+  Lease lease(long bytes) {
+    return pools.leaseBytes(bytes);
+  }
+
+  /** The payload of a push or an answer; see {@link EncodedVector.Payload#base}. */
+  EncodedVector.Payload payload(DirectMessage message, double share, long base) {
+    PrefixLease bytes = write(message, MemorySegment.NULL, new Size(0, share));
+    return new EncodedVector.Payload(ENCODING, bytes.lease(), PrefixLease.bytes(bytes), base);
+  }
+
+  /** A message without a tensor. */
+  NeighbourShare share(Header from, DirectMessage message) {
+    return share(from, message, MemorySegment.NULL, new Size(0, 0));
+  }
+
+  /** A message with one of so many slices. */
+  NeighbourShare share(
+      Header from,
+      DirectMessage message,
+      MemorySegment slice,
+      AutoFormats.Format format,
+      int slices) {
+    return share(from, message, slice, new Size(format.bytes() / slices, format.share() / slices));
+  }
+
+  /**
+   * @param from names the run, the sender and the server's generation
+   */
+  private NeighbourShare share(
+      Header from, DirectMessage message, MemorySegment tensor, Size size) {
+    Header header =
+        new Header(from.run(), from.sender(), from.incarnation(), ++sent, from.generation(), 0, 0);
+    return new NeighbourShare(header, TAG, write(message, tensor, size));
+  }
+
+  /** The same bytes for another receiver. */
+  static NeighbourShare copy(NeighbourShare share) {
+    return new NeighbourShare(share.header(), share.tag(), share.values().retain());
+  }
+
+  private PrefixLease write(DirectMessage message, MemorySegment tensor, Size size) {
+    ByteArrayOutputStream written = new ByteArrayOutputStream();
+    try {
+      write(message, new DataOutputStream(written));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    byte[] fields =
+        Arrays.copyOf(written.toByteArray(), Math.ceilDiv(written.size(), PREFIX) * PREFIX);
+    long bytes = PREFIX + fields.length + tensor.byteSize();
+    Lease memory = lease(bytes);
+    MemorySegment to = segment(memory);
+    to.set(ValueLayout.JAVA_LONG_UNALIGNED, 0, tensor.byteSize());
+    to.set(ValueLayout.JAVA_LONG_UNALIGNED, 8, fields.length);
+    to.set(ValueLayout.JAVA_LONG_UNALIGNED, 16, size.tensorBytes());
+    to.set(ValueLayout.JAVA_DOUBLE_UNALIGNED, 24, size.share());
+    to.asSlice(PREFIX).copyFrom(MemorySegment.ofArray(fields));
+    to.asSlice(PREFIX + fields.length).copyFrom(tensor);
+    return new PrefixLease(memory, Math.ceilDiv(bytes, Float.BYTES));
+  }
+
+  private static void write(DirectMessage message, DataOutputStream out) throws IOException {
+    out.writeByte(KINDS.indexOf(message.getClass()));
+    switch (message) {
+      case Orders m -> {
+        out.writeLong(m.partition().number());
+        list(out, m.partition().owners(), owner -> out.writeInt(owner.slot()));
+        list(
+            out,
+            m.receipts(),
+            receipt -> {
+              out.writeLong(receipt.sequence());
+              out.writeInt(receipt.slices());
+              bytes(out, receipt.lost().toByteArray());
+            });
+      }
+      case Head m -> {
+        out.writeLong(m.partition());
+        out.writeInt(m.format());
+        out.writeDouble(m.sample().squaredNorm());
+        out.writeDouble(m.sample().scale());
+        bytes(out, m.sample().values());
+      }
+      case Slice m -> out.writeLong(m.of());
+      case Call m -> {
+        place(out, m.place());
+        out.writeLong(m.partition());
+        out.writeInt(m.slices());
+        out.writeInt(m.format());
+        out.writeDouble(m.patience());
+        list(
+            out,
+            m.terms(),
+            term -> {
+              out.writeInt(term.source().sender().slot());
+              out.writeInt(term.source().incarnation());
+              out.writeLong(term.source().number());
+              out.writeDouble(term.factor());
+            });
+        list(out, m.receivers(), receiver -> out.writeInt(receiver.slot()));
+      }
+      case Sum m -> {
+        place(out, m.place());
+        bytes(out, m.missing().toByteArray());
+        out.writeDouble(m.waited());
+        out.writeDouble(m.ofServer());
+      }
+      case Changes m -> {
+        list(
+            out,
+            m.changes(),
+            change -> {
+              out.writeLong(change.exchange());
+              out.writeInt(change.format());
+              out.writeInt(change.slices());
+              bytes(out, change.sums().toByteArray());
+            });
+        out.writeDouble(m.patience());
+      }
+      case Want m -> list(out, m.places(), place -> place(out, place));
+    }
+  }
+
+  private interface Writer<T> {
+    void write(T element) throws IOException;
+  }
+
+  private static <T> void list(DataOutputStream out, List<T> elements, Writer<T> writer)
+      throws IOException {
+    out.writeInt(elements.size());
+    for (T element : elements) {
+      writer.write(element);
+    }
+  }
+
+  private static void bytes(DataOutputStream out, byte[] bytes) throws IOException {
+    out.writeInt(bytes.length);
+    out.write(bytes);
+  }
+
+  private static void place(DataOutputStream out, Place place) throws IOException {
+    out.writeLong(place.exchange());
+    out.writeInt(place.slice());
+  }
+
+  /** Null if the update is damaged, which counts as its loss. */
+  static @Nullable Read read(Update update) {
+    MemorySegment from = Objects.requireNonNull(bytesOf(update));
+    try {
+      MemorySegment fields = from.asSlice(PREFIX, from.get(ValueLayout.JAVA_LONG_UNALIGNED, 8));
+      return new Read(
+          read(fields.asByteBuffer()),
+          from.asSlice(PREFIX + fields.byteSize(), from.get(ValueLayout.JAVA_LONG_UNALIGNED, 0)));
+    } catch (IndexOutOfBoundsException | BufferUnderflowException | IllegalArgumentException e) {
+      return null;
+    }
+  }
+
+  /** The numbers are the places in {@link #KINDS}. */
+  private static DirectMessage read(ByteBuffer in) {
+    return switch (in.get()) {
+      case 0 ->
+          new Orders(
+              new Partition(in.getLong(), workers(in)),
+              list(in, () -> new Receipt(in.getLong(), in.getInt(), bits(in))));
+      case 1 ->
+          new Head(
+              in.getLong(),
+              in.getInt(),
+              new Outline.Sample(in.getDouble(), in.getDouble(), bytes(in)));
+      case 2 -> new Slice(in.getLong());
+      case 3 ->
+          new Call(
+              place(in),
+              in.getLong(),
+              in.getInt(),
+              in.getInt(),
+              in.getDouble(),
+              list(
+                  in,
+                  () ->
+                      new Term(
+                          new Source(PeerId.worker(in.getInt()), in.getInt(), in.getLong()),
+                          in.getDouble())),
+              workers(in));
+      case 4 -> new Sum(place(in), bits(in), in.getDouble(), in.getDouble());
+      case 5 ->
+          new Changes(
+              list(in, () -> new Change(in.getLong(), in.getInt(), in.getInt(), bits(in))),
+              in.getDouble());
+      case 6 -> new Want(list(in, () -> place(in)));
+      default -> throw new IllegalArgumentException("an unknown kind");
+    };
+  }
+
+  private static <T> List<T> list(ByteBuffer in, Supplier<T> element) {
+    return Stream.generate(element).limit(in.getInt()).toList();
+  }
+
+  private static List<PeerId> workers(ByteBuffer in) {
+    return list(in, () -> new PeerId(in.getInt()));
+  }
+
+  private static Place place(ByteBuffer in) {
+    return new Place(in.getLong(), in.getInt());
+  }
+
+  private static BitSet bits(ByteBuffer in) {
+    return BitSet.valueOf(bytes(in));
+  }
+
+  private static byte[] bytes(ByteBuffer in) {
+    byte[] bytes = new byte[Objects.checkIndex(in.getInt(), in.remaining() + 1)];
+    in.get(bytes);
+    return bytes;
+  }
+}

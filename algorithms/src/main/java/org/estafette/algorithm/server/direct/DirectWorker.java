@@ -1,0 +1,333 @@
+package org.estafette.algorithm.server.direct;
+
+import static org.estafette.algorithm.scheduler.Constants.DIRECT_BELOW_BITS;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.estafette.algorithm.Effects;
+import org.estafette.algorithm.Event;
+import org.estafette.algorithm.ForwardingEffects;
+import org.estafette.algorithm.GlobalModel;
+import org.estafette.algorithm.Header;
+import org.estafette.algorithm.Message;
+import org.estafette.algorithm.NeighbourShare;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.PseudoGradient;
+import org.estafette.algorithm.Pull;
+import org.estafette.algorithm.codec.AutoFormats;
+import org.estafette.algorithm.codec.AutoFormats.Format;
+import org.estafette.algorithm.codec.EncodedVector;
+import org.estafette.algorithm.server.ForwardingWorker;
+import org.estafette.algorithm.server.Outline;
+import org.estafette.algorithm.server.ServerWorker;
+import org.estafette.algorithm.server.direct.DirectMessage.Call;
+import org.estafette.algorithm.server.direct.DirectMessage.Changes;
+import org.estafette.algorithm.server.direct.DirectMessage.Head;
+import org.estafette.algorithm.server.direct.DirectMessage.Orders;
+import org.estafette.algorithm.server.direct.DirectMessage.Partition;
+import org.estafette.algorithm.server.direct.DirectMessage.Receipt;
+import org.estafette.algorithm.server.direct.DirectMessage.Slice;
+import org.estafette.algorithm.server.direct.DirectMessage.Source;
+import org.estafette.algorithm.server.direct.DirectMessage.Sum;
+import org.estafette.algorithm.server.direct.DirectMessage.Want;
+import org.estafette.memory.Layout;
+import org.estafette.memory.Lease;
+import org.estafette.memory.PackedVector;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Wraps a worker that encodes its pushes, and has it take part in the direct exchange whenever its
+ * server says so. The worker within still sees a push and an answer in each round.
+ */
+public final class DirectWorker extends ForwardingWorker {
+
+  private static final String WANT = "sums";
+
+  /** What takes back a slice that has not reached the model. */
+  public interface Errors {
+    void takeBack(PackedVector push, int slice, int slices);
+  }
+
+  /** A push that awaits its receipt. */
+  private record Sent(Head head, Lease memory, PackedVector values) {}
+
+  /** An answer that awaits its sums. */
+  private record Due(GlobalModel answer, Changes changes, long base) {}
+
+  private final Errors errors;
+  private final AutoFormats formats;
+  private final long[] coordinates;
+  private final DirectWire wire = new DirectWire();
+  private final SliceOwner owner;
+  private final ReceivedSums sums;
+  private final NavigableMap<Long, Sent> sent = new TreeMap<>();
+
+  /**
+   * That of the latest message to the server, which names this worker and the server's generation.
+   */
+  private @Nullable Header self;
+
+  private Partition partition = Partition.NONE;
+
+  /** The sequence number of the latest push, and whether that went to the owners. */
+  private long pushed;
+
+  private boolean direct;
+  private @Nullable Due due;
+  private double now;
+
+  /**
+   * @param seed the run's
+   */
+  public DirectWorker(ServerWorker worker, Errors errors, Layout layout, long seed) {
+    super(worker);
+    this.errors = errors;
+    this.formats = new AutoFormats(layout);
+    this.coordinates = Outline.coordinates(layout.length(), seed);
+    this.owner = new SliceOwner(formats, wire);
+    this.sums = new ReceivedSums(formats, wire);
+  }
+
+  @Override
+  public void on(Event event, Effects effects) {
+    now = event.at();
+    switch (event) {
+      case Event.Received(NeighbourShare share, double _) when DirectWire.isShare(share) ->
+          received(share, effects);
+      case Event.Received(GlobalModel answer, double _) when DirectWire.carries(answer) ->
+          answered(answer, effects);
+      case Event.TimerFired e when e.timer().equals(SliceOwner.TIMER) -> owner.timedOut();
+      case Event.TimerFired e when e.timer().equals(WANT) -> askForSums(effects);
+      case Event.Received(GlobalModel _, double _) -> {
+        dropDue(effects);
+        super.on(event, new Slicing(effects));
+      }
+      default -> super.on(event, new Slicing(effects));
+    }
+    owner.advance(now, effects, (call, sum, values) -> summed(call, sum, values, effects));
+    passOnAnswer(effects);
+  }
+
+  private void received(NeighbourShare share, Effects effects) {
+    Header from = share.header();
+    DirectWire.Read read =
+        self == null || from.generation() != self.generation() ? null : DirectWire.read(share);
+    switch (read == null ? null : read.message()) {
+      case Slice m ->
+          owner.received(
+              new Source(from.sender(), from.incarnation(), m.of()),
+              share.values().retain(),
+              Objects.requireNonNull(read).tensor(),
+              now);
+      case Sum m ->
+          sums.add(m.place(), share.values().retain(), Objects.requireNonNull(read).tensor());
+      case Call m when from.sender().isServer() -> owner.called(m, now, effects);
+      case Orders m when from.sender().isServer() -> follow(m);
+      case null, default -> {}
+    }
+    share.discard();
+  }
+
+  private void follow(Orders orders) {
+    partition = orders.partition();
+    if (!partition.owners().contains(self().sender())) {
+      owner.dropRest();
+    }
+    for (Receipt receipt : orders.receipts()) {
+      Sent push = sent.remove(receipt.sequence());
+      if (push != null) {
+
+        receipt.lost().stream()
+            .forEach(slice -> errors.takeBack(push.values(), slice, receipt.slices()));
+        push.memory().close();
+      }
+    }
+  }
+
+  private Header self() {
+    return Objects.requireNonNull(self);
+  }
+
+  private void summed(Call call, Sum sum, PackedVector values, Effects effects) {
+    NeighbourShare share =
+        wire.share(self(), sum, values.segment(), formats.numbered(call.format()), call.slices());
+    call.receivers().forEach(receiver -> send(receiver, DirectWire.copy(share), effects));
+    effects.send(PeerId.SERVER, share);
+  }
+
+  private void send(PeerId to, NeighbourShare share, Effects effects) {
+    if (to.equals(self().sender())) {
+      received(share, effects);
+    } else {
+      effects.send(to, share);
+    }
+  }
+
+  private void answered(GlobalModel answer, Effects effects) {
+    DirectWire.Read read = DirectWire.read(answer);
+    if (read == null
+        || !(read.message() instanceof Changes changes)
+        || self == null
+        || answer.answers() != self.sequence()
+        || answer.header().generation() != self.generation()) {
+      answer.discard();
+      return;
+    }
+    dropDue(effects);
+    due =
+        new Due(
+            answer,
+            changes,
+            Objects.requireNonNull(EncodedVector.payload(answer.parameters())).base());
+    effects.setTimer(WANT, changes.patience());
+  }
+
+  private void askForSums(Effects effects) {
+    if (due != null) {
+      // If this is lost too, the worker's own timeout brings whole parameters.
+      effects.send(
+          PeerId.SERVER, wire.share(self(), new Want(sums.lacking(due.changes().changes()))));
+    }
+  }
+
+  private void passOnAnswer(Effects effects) {
+    Due complete = due;
+    if (complete != null && sums.lacking(complete.changes().changes()).isEmpty()) {
+      GlobalModel m = complete.answer();
+      Lease difference = sums.join(complete.changes().changes(), effects::lease);
+      dropDue(effects);
+      super.on(
+          new Event.Received(
+              new GlobalModel(
+                  m.header(),
+                  difference,
+                  m.answers(),
+                  m.outcome(),
+                  m.assignment(),
+                  complete.base()),
+              now),
+          new Slicing(effects));
+    }
+  }
+
+  private void dropDue(Effects effects) {
+    if (due != null) {
+      due.answer().discard();
+      due = null;
+      effects.cancelTimer(WANT);
+    }
+  }
+
+  /** Cuts the pushes of the worker within. */
+  private final class Slicing extends ForwardingEffects {
+
+    private final Effects driver;
+
+    Slicing(Effects driver) {
+      super(driver);
+      this.driver = driver;
+    }
+
+    @Override
+    public void loadShared(Lease parameters) {
+      driver.loadShared(parameters);
+    }
+
+    @Override
+    public void send(PeerId to, Message message) {
+      if (self != null && self.generation() != message.header().generation()) {
+        forgetServer();
+      }
+      self = message.header();
+      switch (message) {
+        case Pull pull -> driver.send(to, offering(pull));
+        case PseudoGradient push -> push(push, driver);
+        default -> driver.send(to, message);
+      }
+    }
+  }
+
+  private static Pull offering(Pull pull) {
+    List<String> codecs = new ArrayList<>(pull.codecs());
+    codecs.add(DirectWire.ENCODING.toString());
+    return new Pull(pull.header(), pull.secondsPerStep(), pull.diverged(), codecs);
+  }
+
+  private void push(PseudoGradient push, Effects effects) {
+    long sequence = push.header().sequence();
+    boolean repeated = sequence == pushed;
+    pushed = sequence;
+    Format format = formats.of(push.delta());
+    if (!repeated) {
+      direct =
+          format != null
+              && !partition.owners().isEmpty()
+              && (direct || format.bits() < DIRECT_BELOW_BITS);
+    }
+    if (direct && !repeated && format != null) {
+      keep(push, format);
+    }
+    Sent kept = sent.get(sequence);
+    if (kept == null) {
+      effects.send(PeerId.SERVER, push);
+      return;
+    }
+    Format cut = formats.numbered(kept.head().format());
+    // The head goes first, so that the server can weigh the push while its slices travel.
+    effects.send(
+        PeerId.SERVER,
+        new PseudoGradient(
+            push.header(),
+            new EncodedVector(push.delta(), wire.payload(kept.head(), cut.share(), 0)),
+            push.report()));
+    List<PeerId> owners = partition.owners();
+    for (int slice = 0; !repeated && slice < owners.size(); slice++) {
+      send(
+          owners.get(slice),
+          wire.share(
+              self(),
+              new Slice(sequence),
+              kept.values().slice(slice, owners.size()).segment(),
+              cut,
+              owners.size()),
+          effects);
+    }
+  }
+
+  private void keep(PseudoGradient push, Format format) {
+    PackedVector values = EncodedVector.packed(push.delta()).getFirst();
+    Head head =
+        new Head(partition.number(), format.number(), Outline.Sample.of(values, coordinates));
+    sent.put(
+        push.header().sequence(),
+        new Sent(
+            head,
+            Objects.requireNonNull(EncodedVector.payload(push.delta())).memory().retain(),
+            values));
+    // A refused push gets no receipt.
+    if (sent.size() > DirectRounds.KEPT_RECEIPTS) {
+      sent.pollFirstEntry().getValue().memory().close();
+    }
+  }
+
+  private void forgetServer() {
+    partition = Partition.NONE;
+    owner.clear();
+    sums.clear();
+    sent.values().forEach(push -> push.memory().close());
+    sent.clear();
+    if (due != null) {
+      due.answer().discard();
+      due = null;
+    }
+  }
+
+  @Override
+  public void close() {
+    super.close();
+    forgetServer();
+  }
+}

@@ -1,0 +1,184 @@
+package org.estafette.algorithm.server.direct;
+
+import java.lang.foreign.MemorySegment;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.estafette.algorithm.Effects;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.codec.AutoFormats;
+import org.estafette.algorithm.codec.AutoFormats.Format;
+import org.estafette.algorithm.server.direct.DirectMessage.Call;
+import org.estafette.algorithm.server.direct.DirectMessage.Source;
+import org.estafette.algorithm.server.direct.DirectMessage.Sum;
+import org.estafette.algorithm.server.direct.DirectMessage.Term;
+import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Lease;
+import org.estafette.memory.PackedVector;
+import org.estafette.memory.Pages;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a worker that sums one slice of all pushes. It keeps what rounding has left of its
+ * sums for the next one, as in error feedback (arXiv 1809.07599), until the slices are cut anew.
+ */
+final class SliceOwner {
+
+  static final String TIMER = "slices";
+
+  /** The slices of a sender that it keeps. A push may wait for the turn of its fragment. */
+  private static final int MOST_KEPT = 6;
+
+  private record Kept(Source source, Lease memory, MemorySegment bytes, double arrivedAt) {}
+
+  /** Takes a sum, whose bytes last only during the call. */
+  interface Sums {
+    void summed(Call call, Sum sum, PackedVector values);
+  }
+
+  private final AutoFormats formats;
+  private final DirectWire wire;
+  private final Map<PeerId, Deque<Kept>> kept = new HashMap<>();
+
+  private @Nullable Call call;
+  private double calledAt;
+  private boolean overdue;
+
+  private @Nullable Float32Vector rest;
+
+  /** Of the call that has left that rest. */
+  private @Nullable Call before;
+
+  SliceOwner(AutoFormats formats, DirectWire wire) {
+    this.formats = formats;
+    this.wire = wire;
+  }
+
+  /** Takes over the memory of a slice. */
+  void received(Source source, Lease memory, MemorySegment bytes, double now) {
+    Deque<Kept> ofSender = kept.computeIfAbsent(source.sender(), _ -> new ArrayDeque<>());
+    ofSender.add(new Kept(source, memory, bytes, now));
+    if (ofSender.size() > MOST_KEPT) {
+      ofSender.remove().memory().close();
+    }
+  }
+
+  void called(Call next, double now, Effects effects) {
+    long latest =
+        call != null ? call.place().exchange() : before != null ? before.place().exchange() : 0;
+    if (next.place().exchange() > latest) {
+      call = next;
+      calledAt = now;
+      overdue = false;
+      effects.setTimer(TIMER, next.patience());
+    }
+  }
+
+  void timedOut() {
+    overdue = true;
+  }
+
+  /** Sums the slices once it has all, or all that are in time. The server's is always awaited. */
+  void advance(double now, Effects effects, Sums sums) {
+    Call due = call;
+    Kept ofServer = due == null ? null : find(new Source(PeerId.SERVER, 0, due.place().exchange()));
+    if (due == null
+        || ofServer == null
+        || !(overdue || due.terms().stream().allMatch(term -> find(term.source()) != null))) {
+      return;
+    }
+    call = null;
+    effects.cancelTimer(TIMER);
+    Format format = formats.numbered(due.format());
+    Float32Vector sum = restFor(due, format);
+    BitSet missing = add(due, format, ofServer, sum);
+    long bytes = format.bytes(due.place().slice(), due.slices());
+    try (Lease memory = wire.lease(bytes)) {
+      PackedVector values =
+          Objects.requireNonNull(
+              format.view(
+                  due.place().slice(), due.slices(), DirectWire.segment(memory).asSlice(0, bytes)));
+      if (values.takeFrom(sum)) {
+        sums.summed(
+            due,
+            new Sum(
+                due.place(), missing, now - calledAt, Math.max(0, ofServer.arrivedAt() - calledAt)),
+            values);
+      } else {
+        dropRest(); // The server gives up on this slice, and the senders take theirs back.
+      }
+    }
+  }
+
+  private Float32Vector restFor(Call due, Format format) {
+    Call last = before;
+    long length = format.blocks().slice(due.place().slice(), due.slices()).length();
+    // Codecs of more than two bits cut the model at other places.
+    if (rest == null
+        || last == null
+        || last.partition() != due.partition()
+        || (formats.numbered(last.format()).bits() > 2) != (format.bits() > 2)) {
+      dropRest();
+      rest = Float32Vector.allocate(length);
+    }
+    before = due;
+    return rest;
+  }
+
+  /** Adds the slices in one pass, and returns the terms that have none. */
+  private BitSet add(Call due, Format format, Kept ofServer, Float32Vector sum) {
+    List<Term> terms = new ArrayList<>(due.terms());
+    terms.add(new Term(ofServer.source(), 1));
+    List<PackedVector> slices = new ArrayList<>();
+    double[] factors = new double[terms.size()];
+    BitSet missing = new BitSet();
+    for (int i = 0; i < terms.size(); i++) {
+      Kept slice = find(terms.get(i).source());
+      PackedVector values =
+          slice == null ? null : format.view(due.place().slice(), due.slices(), slice.bytes());
+      if (values == null) {
+        missing.set(i);
+      } else {
+        factors[slices.size()] = terms.get(i).factor();
+        slices.add(values);
+      }
+    }
+    PackedVector.addAll(sum, slices, factors);
+    terms.stream().map(term -> find(term.source())).filter(Objects::nonNull).forEach(this::drop);
+    return missing;
+  }
+
+  private @Nullable Kept find(Source source) {
+    return kept.getOrDefault(source.sender(), new ArrayDeque<>()).stream()
+        .filter(slice -> slice.source().equals(source))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private void drop(Kept slice) {
+    Objects.requireNonNull(kept.get(slice.source().sender())).remove(slice);
+    slice.memory().close();
+  }
+
+  /** Gives back the memory of its slice. */
+  void dropRest() {
+    if (rest != null) {
+      Pages.release(rest);
+      rest = null;
+    }
+  }
+
+  /** Forgets everything. */
+  void clear() {
+    kept.values().forEach(slices -> slices.forEach(slice -> slice.memory().close()));
+    kept.clear();
+    dropRest();
+    call = null;
+    before = null;
+  }
+}

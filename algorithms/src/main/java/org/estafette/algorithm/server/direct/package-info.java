@@ -1,0 +1,28 @@
+/**
+ * The direct exchange, in which a server's workers sum their pushes among themselves. A server's
+ * line would carry every push and every answer. Here each line carries less than two compressed
+ * models each way, however many workers there are, and an update takes two hops and is rounded
+ * twice, as through a server. The server still checks and weighs every push, deals the work, and
+ * has the model.
+ *
+ * <pre>
+ * a member pushes:     a Head to the server, and a Slice to each owner        DirectWorker
+ * the server:          checks and weighs the head, as it would the push       Outline
+ * at the round's end:  a Call with the weights to each owner, and a Slice     DirectRounds
+ *                      of what only the server has, such as guests' pushes
+ * an owner:            a Sum to all members and to the server                 SliceOwner
+ * the server:          adds the sums, and answers with their names            Changes
+ * </pre>
+ *
+ * <p>The server alone decides which sums count, so all members keep the same parameters. One that
+ * lacks a sum gets it from the server. Whatever is late is left out, and a receipt has its sender
+ * add that slice to its next push. Work is thus lost only with its worker, which the server notes.
+ *
+ * <p>A push that is on its way is in no checkpoint, so a failover may lose one push of each member,
+ * as it may lose what their codecs hold back. {@link org.estafette.algorithm.scheduler.DirectPlan}
+ * has the rules.
+ */
+@NullMarked
+package org.estafette.algorithm.server.direct;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,35 @@
+package org.estafette.algorithm.server.encoding;
+
+import org.estafette.algorithm.Assignment;
+import org.estafette.algorithm.GlobalModel;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.PushFormat;
+import org.estafette.memory.Lease;
+
+/** An answer that is yet to be encoded. */
+record Answer(PeerId to, Receiver receiver, GlobalModel model) {
+
+  /** Its message with other parameters in place of its own, which are released. */
+  GlobalModel with(Lease parameters) {
+    model.discard();
+    return new GlobalModel(
+        model.header(), parameters, model.answers(), model.outcome(), model.assignment());
+  }
+
+  /** The same answer with a wish for the next push. */
+  Answer asking(PushFormat format) {
+    Assignment next = model.assignment();
+    return next == null
+        ? this
+        : new Answer(
+            to,
+            receiver,
+            new GlobalModel(
+                model.header(),
+                model.parameters(),
+                model.answers(),
+                model.outcome(),
+                new Assignment(
+                    next.round(), next.order(), next.reason(), next.overlapped(), format)));
+  }
+}

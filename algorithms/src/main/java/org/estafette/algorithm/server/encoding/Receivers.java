@@ -1,0 +1,93 @@
+package org.estafette.algorithm.server.encoding;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.estafette.algorithm.PeerId;
+import org.estafette.memory.FlatVector;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The workers that can receive differences, and the parameters that they have, which several may
+ * share.
+ */
+final class Receivers {
+
+  final SortedMap<PeerId, Receiver> byWorker = new TreeMap<>();
+
+  private final Map<SentModel, List<Receiver>> holders = new LinkedHashMap<>();
+  private final long mostKnownBytes;
+
+  /**
+   * @param mostKnownBytes beyond which all sets of parameters together make it {@link #isFull full}
+   */
+  Receivers(long mostKnownBytes) {
+    this.mostKnownBytes = mostKnownBytes;
+  }
+
+  /** The parameters that any worker has. */
+  Set<SentModel> models() {
+    return holders.keySet();
+  }
+
+  void forget(PeerId worker) {
+    Receiver receiver = byWorker.remove(worker);
+    if (receiver != null) {
+      setKnown(receiver, null);
+    }
+  }
+
+  /** Records that the worker has the newest parameters of that model. */
+  void setKnown(Receiver receiver, @Nullable SentModel model) {
+    SentModel before = receiver.known;
+    if (model != null) {
+      holders.computeIfAbsent(model, _ -> new ArrayList<>()).add(receiver);
+      receiver.position = model.position();
+    }
+    receiver.known = model;
+    if (before != null) {
+      holdersOf(before).remove(receiver);
+      trim(before);
+    }
+  }
+
+  List<Receiver> holdersOf(SentModel model) {
+    return Objects.requireNonNull(holders.get(model));
+  }
+
+  private void trim(SentModel model) {
+    OptionalLong needed = holdersOf(model).stream().mapToLong(holder -> holder.position).min();
+    if (needed.isPresent()) {
+      model.trim(
+          needed.getAsLong(),
+          isFull(model.parameters().vector())
+              || holdersOf(model).stream().anyMatch(holder -> holder.direct));
+    } else {
+      holders.remove(model);
+      model.close();
+    }
+  }
+
+  boolean isFull(FlatVector parameters) {
+    return (holders.size() + 1L) * Float.BYTES * parameters.length() > mostKnownBytes;
+  }
+
+  boolean isShared(Receiver receiver) {
+    return receiver.known != null && holdersOf(receiver.known).size() > 1;
+  }
+
+  /**
+   * Gives a worker that has the newest parameters of a shared model a copy that goes its own way.
+   */
+  SentModel fork(Receiver receiver) {
+    SentModel copy = Objects.requireNonNull(receiver.known).fork();
+    setKnown(receiver, copy);
+    return copy;
+  }
+}
