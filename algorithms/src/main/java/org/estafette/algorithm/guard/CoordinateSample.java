@@ -34,6 +34,11 @@ public final class CoordinateSample {
     return coordinates.length;
   }
 
+  /** The one by which the guards compare the directions of pushes. */
+  public static CoordinateSample ofDirections(long length, long seed) {
+    return DirectionHistory.sample(length, seed);
+  }
+
   /** The coordinates that it reads. */
   public LongStream coordinates() {
     return LongStream.of(coordinates);

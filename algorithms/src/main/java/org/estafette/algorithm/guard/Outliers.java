@@ -124,11 +124,6 @@ public final class Outliers {
     return changed ? finding(worker, ratio) : null;
   }
 
-  /** The coordinates by which the guards compare the directions of pushes. */
-  public static CoordinateSample sample(long length, long seed) {
-    return DirectionHistory.sample(length, seed);
-  }
-
   private @Nullable Worker find(int slot) {
     return slot < workers.length ? workers[slot] : null;
   }

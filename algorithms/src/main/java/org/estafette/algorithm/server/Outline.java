@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.function.DoubleConsumer;
 import java.util.stream.DoubleStream;
 import java.util.stream.LongStream;
-import org.estafette.algorithm.guard.Outliers;
+import org.estafette.algorithm.guard.CoordinateSample;
 import org.estafette.algorithm.scheduler.Sketcher;
 import org.estafette.algorithm.scheduler.Transfer;
 import org.estafette.memory.FlatVector;
@@ -75,7 +75,7 @@ public final class Outline implements Lease, ReadableVector {
   public static long[] coordinates(long length, long seed) {
     return LongStream.concat(
             new Sketcher(length).sample().coordinates(),
-            Outliers.sample(length, seed).coordinates())
+            CoordinateSample.ofDirections(length, seed).coordinates())
         .sorted()
         .distinct()
         .toArray();

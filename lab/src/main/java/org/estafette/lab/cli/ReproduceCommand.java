@@ -12,6 +12,7 @@ import org.estafette.cli.process.ExitStatus;
 import org.estafette.lab.experiment.Experiment;
 import org.estafette.lab.experiment.ExperimentResult;
 import org.estafette.lab.reproduce.Experiments;
+import org.estafette.lab.reproduce.LongExperiment;
 import org.estafette.lab.reproduce.MachineSpeedup;
 import org.estafette.lab.reproduce.ResultFolder;
 import org.estafette.lab.reproduce.RewardSpeedup;
@@ -106,7 +107,9 @@ public final class ReproduceCommand implements Callable<Integer>, CommandProvide
               + machines.typed()
               + " (expected these only for machines and rewards)");
     }
-    experiment = experiment.keepingRunsIn(folder.resolve("runs"));
+    if (experiment instanceof LongExperiment lengthy) {
+      experiment = lengthy.keepingRunsIn(folder.resolve("runs"));
+    }
     to.println("  " + experiment.about());
     long start = System.nanoTime();
     ExperimentResult findings =

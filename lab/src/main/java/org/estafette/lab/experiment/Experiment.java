@@ -1,7 +1,5 @@
 package org.estafette.lab.experiment;
 
-import java.nio.file.Path;
-
 /** A published comparison that can be run again. */
 public interface Experiment {
   /** Its name on the command line. */
@@ -17,11 +15,6 @@ public interface Experiment {
    * @param progress receives occasional progress lines
    */
   ExperimentResult run(Effort effort, Progress progress);
-
-  /** The same experiment, which keeps finished runs in that folder if they take long. */
-  default Experiment keepingRunsIn(Path folder) {
-    return this;
-  }
 
   /**
    * How much of an experiment is run.

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * The speedup of four machines by the size of the model, with 20 tokens for each parameter. A run
  * of the largest takes as long as a hundred of the smallest, so it has one seed, and few searches.
  */
-final class Ladder implements Experiment {
+final class Ladder implements LongExperiment {
 
   private static final PublishedMethod RIVAL = PublishedMethod.STREAMING_DILOCO;
   private static final String RATE = "inner.rate";

@@ -17,7 +17,7 @@ import org.estafette.lab.experiment.ExperimentResult.Table;
 import org.jspecify.annotations.Nullable;
 
 /** Our default against the published methods for poor links, each with tuned settings. */
-final class LinkMethods implements Experiment {
+final class LinkMethods implements LongExperiment {
   private final String text;
   private final @Nullable Path folder;
 

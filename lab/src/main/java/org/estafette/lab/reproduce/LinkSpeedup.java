@@ -25,7 +25,7 @@ import org.estafette.lab.reproduce.LinkCase.Line;
 import org.jspecify.annotations.Nullable;
 
 /** The speedup of unequal machines by the bandwidth of their lines. */
-final class LinkSpeedup implements Experiment {
+final class LinkSpeedup implements LongExperiment {
 
   private static final double LEAST_SPEEDUP = 0.95;
   private static final double MOST_ERROR = 0.03;
