@@ -520,13 +520,13 @@ public final class PushEncoder implements PushPreparation {
   }
 
   /**
-   * Adds a {@linkplain Blocks#slice slice} of an applied push, which never reached the model, to
-   * the error.
+   * Adds that share of a {@linkplain Blocks#slice slice} of an applied push, which never reached
+   * the model, to the error.
    */
-  public synchronized void takeBack(PackedVector push, int slice, int slices) {
+  public synchronized void takeBack(PackedVector push, int slice, int slices, double share) {
     if (codec.memory().get(ErrorFeedback.ERROR) instanceof Float32Vector error) {
       journal.begin();
-      push.slice(slice, slices).addTo(push.blocks().cut(error, slice, slices), 1);
+      push.slice(slice, slices).addTo(push.blocks().cut(error, slice, slices), share);
       journal.changedOnly(push.blocks());
       journal.end();
     }

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DirectPlan {
 
-  private final Map<PeerId, Showing> members = new HashMap<>();
-  private final Map<PeerId, Showing> owners = new HashMap<>();
+  private final Map<PeerId, Reliability> members = new HashMap<>();
+  private final Map<PeerId, Reliability> owners = new HashMap<>();
   private final Deque<Times> recent = new ArrayDeque<>();
 
   /** Of each member that was left out, its pushes since then. */
@@ -73,7 +73,7 @@ public final class DirectPlan {
    * How a worker has done in one of its two roles. Work that outlasts its next pause makes up for
    * all.
    */
-  private static final class Showing {
+  private static final class Reliability {
     int exchanges;
     double failures;
     int pauses;
@@ -124,8 +124,8 @@ public final class DirectPlan {
     return isBack(owners.get(worker), now);
   }
 
-  private static boolean isBack(@Nullable Showing showing, double now) {
-    return showing == null || now >= showing.returnsAt;
+  private static boolean isBack(@Nullable Reliability reliability, double now) {
+    return reliability == null || now >= reliability.returnsAt;
   }
 
   /** Records whether a member's slices, or the sums for it, have arrived in time. */
@@ -160,20 +160,21 @@ public final class DirectPlan {
     count(owners, owner, EXCHANGES_IN_A_ROW, now);
   }
 
-  private void count(Map<PeerId, Showing> role, PeerId worker, int failures, double now) {
-    Showing showing = role.computeIfAbsent(worker, _ -> new Showing());
-    showing.exchanges++;
-    showing.failures = failures == 0 ? FORGIVEN * showing.failures : showing.failures + failures;
-    showing.pauses =
-        showing.exchanges > FIRST_PAUSE << Math.min(showing.pauses, FIRST_PAUSE)
+  private void count(Map<PeerId, Reliability> role, PeerId worker, int failures, double now) {
+    Reliability reliability = role.computeIfAbsent(worker, _ -> new Reliability());
+    reliability.exchanges++;
+    reliability.failures =
+        failures == 0 ? FORGIVEN * reliability.failures : reliability.failures + failures;
+    reliability.pauses =
+        reliability.exchanges > FIRST_PAUSE << Math.min(reliability.pauses, FIRST_PAUSE)
             ? 0
-            : showing.pauses;
-    if (showing.failures >= EXCHANGES_IN_A_ROW) {
+            : reliability.pauses;
+    if (reliability.failures >= EXCHANGES_IN_A_ROW) {
       Transfer latest = latest();
       double exchange = latest == null ? COLD_SECONDS : Math.max(LEAST_LATE, latest.seconds());
-      showing.returnsAt = now + Math.scalb(FIRST_PAUSE * exchange, showing.pauses++);
-      showing.failures = 0;
-      showing.exchanges = 0;
+      reliability.returnsAt = now + Math.scalb(FIRST_PAUSE * exchange, reliability.pauses++);
+      reliability.failures = 0;
+      reliability.exchanges = 0;
     }
   }
 
@@ -188,8 +189,8 @@ public final class DirectPlan {
   public double slack(Collection<PeerId> workers) {
     boolean cold =
         workers.stream()
-            .map(worker -> members.getOrDefault(worker, new Showing()))
-            .anyMatch(showing -> showing.exchanges < COLD_ROUNDS);
+            .map(worker -> members.getOrDefault(worker, new Reliability()))
+            .anyMatch(reliability -> reliability.exchanges < COLD_ROUNDS);
     return cold ? COLD_SECONDS : LEAST_LATE;
   }
 

@@ -90,7 +90,9 @@ final class RosterTest {
         .startsWith("an exchange over its line takes as long as 10 steps");
     far.link().times.probed(200);
     assertThat(reason(roster, far)).contains("5 steps", "expected at most 2");
-    far.link().times.probed(600);
+    far.link().times.probed(400);
+    assertThat(reason(roster, far)).contains("3 steps", "expected at most 2");
+    far.link().times.probed(500);
     assertThat(reason(roster, far)).isEqualTo("takes part");
   }
 

@@ -159,12 +159,9 @@ final class DirectExchangeTest {
           .collect(Collectors.joining("\n"));
     }
 
-    /**
-     * The codecs hold back the last few of about a hundred rounds, and what they send later gets a
-     * later weight.
-     */
+    /** The codecs hold back the last few of about a hundred rounds. */
     void assertHasEveryPushOnce() {
-      assertThat(moved).allSatisfy(share -> assertThat(share).isBetween(0.94, 1.05));
+      assertThat(moved).allSatisfy(share -> assertThat(share).isBetween(0.94, 1.035));
     }
   }
 

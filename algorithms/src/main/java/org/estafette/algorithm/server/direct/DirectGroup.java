@@ -17,6 +17,7 @@ import org.estafette.algorithm.server.direct.DirectMessage.Orders;
 import org.estafette.algorithm.server.direct.DirectMessage.Partition;
 import org.estafette.algorithm.server.direct.DirectMessage.Receipt;
 import org.estafette.algorithm.server.direct.DirectMessage.Source;
+import org.estafette.algorithm.server.direct.DirectMessage.Term;
 import org.jspecify.annotations.Nullable;
 
 /** The workers that exchange directly, the owners among them, and what each has to be told. */
@@ -28,6 +29,15 @@ final class DirectGroup {
   /** The answers before which a worker that has left the group still gets its orders. */
   private static final int REPETITIONS = 2;
 
+  /** A push with less than this share of its worker's usual weight has been discounted as stale. */
+  private static final double DISCOUNTED = 0.5;
+
+  /**
+   * The least share of the usual weight that is left after a push, so that it can follow a growing
+   * crowd.
+   */
+  private static final double FADING_WEIGHT = 0.9;
+
   /** A worker that is a member, or has been. */
   private static final class Known {
     final Deque<Receipt> receipts = new ArrayDeque<>();
@@ -38,6 +48,9 @@ final class DirectGroup {
     long getsUntil;
 
     int untold;
+
+    /** That of its pushes which are in time. */
+    double weight;
   }
 
   private final DirectPlan plan;
@@ -155,13 +168,24 @@ final class DirectGroup {
     return Objects.requireNonNull(known.get(worker));
   }
 
+  /** Records the factor with which the server has accepted a worker's push. */
+  void weighed(PeerId sender, double factor) {
+    Known worker = known.get(sender);
+    if (worker != null) {
+      worker.weight = Math.max(Math.abs(factor), FADING_WEIGHT * worker.weight);
+    }
+  }
+
   /** Keeps a receipt for the next orders; false if the sender of that push is gone. */
-  boolean add(Source push, int slices, BitSet lost) {
+  boolean add(Term term, int slices, BitSet lost) {
+    Source push = term.source();
     Known worker = known.get(push.sender());
     if (worker == null || worker.incarnation != push.incarnation()) {
       return false;
     }
-    worker.receipts.add(new Receipt(push.number(), slices, lost));
+    // What is taken back gets the weight of a later push, and so would escape a discount.
+    double share = Math.abs(term.factor()) / worker.weight;
+    worker.receipts.add(new Receipt(push.number(), slices, lost, share < DISCOUNTED ? share : 1));
     if (worker.receipts.size() > DirectRounds.KEPT_RECEIPTS) {
       worker.receipts.remove();
     }

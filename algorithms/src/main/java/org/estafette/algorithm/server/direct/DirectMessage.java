@@ -28,8 +28,9 @@ sealed interface DirectMessage {
    * What has become of an accepted push.
    *
    * @param lost those of so many slices that are not in the model, and that its worker takes back
+   * @param share of them that it takes back, which is below 1 if the push was discounted as stale
    */
-  record Receipt(long sequence, int slices, BitSet lost) {}
+  record Receipt(long sequence, int slices, BitSet lost, double share) {}
 
   /** In place of a push's values. */
   record Head(long partition, int format, Outline.Sample sample) implements DirectMessage {}

@@ -189,7 +189,10 @@ public final class DirectRounds {
             coordinates,
             head.sample(),
             plan.latest(),
-            factor -> accepted.add(new Accepted(new Term(source, factor), cut, norm, exchanges)));
+            factor -> {
+              accepted.add(new Accepted(new Term(source, factor), cut, norm, exchanges));
+              group.weighed(from.sender(), factor);
+            });
     cuts.put(from.sender(), cut);
     return new PseudoGradient(
         from, EncodedVector.arrived(outline, cut.format().encoding()), push.report());
@@ -222,7 +225,7 @@ public final class DirectRounds {
   public void regroup(List<PeerId> able, double now, Effects effects) {
     group.regroup(able, now, self, effects);
     if (running == null && !group.partition().owners().contains(PeerId.SERVER)) {
-      owner.dropRest();
+      owner.dropResidual();
     }
     giveBack(push -> group.members().isEmpty() || !isUsable(push.cut().partition()));
   }
@@ -234,12 +237,13 @@ public final class DirectRounds {
   private void giveBack(Predicate<Accepted> which) {
     BitSet whole = new BitSet();
     whole.set(0);
-    accepted.stream().filter(which).forEach(push -> settle(push.term().source(), 1, whole));
+    accepted.stream().filter(which).forEach(push -> settle(push.term(), 1, whole));
     accepted.removeIf(which);
   }
 
-  private void settle(Source push, int slices, BitSet lost) {
-    if (!group.add(push, slices, lost) && !lost.isEmpty()) {
+  private void settle(Term term, int slices, BitSet lost) {
+    Source push = term.source();
+    if (!group.add(term, slices, lost) && !lost.isEmpty()) {
       String note =
           push.sender()
               + " is gone, and "
@@ -318,7 +322,8 @@ public final class DirectRounds {
             + carried.stream()
                 .mapToDouble(push -> Math.abs(push.term().factor()) * push.norm())
                 .sum();
-    // An owner's rest comes from earlier exchanges, and fades within a few turns of its fragment.
+    // An owner's residual comes from earlier exchanges, and fades within a few turns of its
+    // fragment.
     mostNorm = Math.max(LONGEST_SUM * norm, mostNorm * (1 - 1.0 / KEPT_RECEIPTS / MOST_WAIT));
     slack = plan.slack(waiting);
     for (int slice = 0; slice < exchange.slices(); slice++) {
@@ -482,7 +487,7 @@ public final class DirectRounds {
 
     for (int term = 0; term < exchange.terms.size(); term++) {
       Source push = exchange.terms.get(term).source();
-      settle(push, exchange.slices(), exchange.lost(term));
+      settle(exchange.terms.get(term), exchange.slices(), exchange.lost(term));
       tookPart(push.sender(), !exchange.wasLate(term), now);
     }
     for (int slice = 0; slice < exchange.slices(); slice++) {

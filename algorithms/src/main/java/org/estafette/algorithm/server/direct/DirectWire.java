@@ -201,6 +201,7 @@ public final class DirectWire {
               out.writeLong(receipt.sequence());
               out.writeInt(receipt.slices());
               bytes(out, receipt.lost().toByteArray());
+              out.writeDouble(receipt.share());
             });
       }
       case Head m -> {
@@ -291,7 +292,7 @@ public final class DirectWire {
       case 0 ->
           new Orders(
               new Partition(in.getLong(), workers(in)),
-              list(in, () -> new Receipt(in.getLong(), in.getInt(), bits(in))));
+              list(in, () -> new Receipt(in.getLong(), in.getInt(), bits(in), in.getDouble())));
       case 1 ->
           new Head(
               in.getLong(),

@@ -48,7 +48,7 @@ public final class DirectWorker extends ForwardingWorker {
 
   /** What takes back a slice that has not reached the model. */
   public interface Errors {
-    void takeBack(PackedVector push, int slice, int slices);
+    void takeBack(PackedVector push, int slice, int slices, double share);
   }
 
   /** A push that awaits its receipt. */
@@ -134,14 +134,15 @@ public final class DirectWorker extends ForwardingWorker {
   private void follow(Orders orders) {
     partition = orders.partition();
     if (!partition.owners().contains(self().sender())) {
-      owner.dropRest();
+      owner.dropResidual();
     }
     for (Receipt receipt : orders.receipts()) {
       Sent push = sent.remove(receipt.sequence());
       if (push != null) {
 
         receipt.lost().stream()
-            .forEach(slice -> errors.takeBack(push.values(), slice, receipt.slices()));
+            .forEach(
+                slice -> errors.takeBack(push.values(), slice, receipt.slices(), receipt.share()));
         push.memory().close();
       }
     }

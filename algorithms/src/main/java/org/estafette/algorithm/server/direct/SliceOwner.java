@@ -49,9 +49,9 @@ final class SliceOwner {
   private double calledAt;
   private boolean overdue;
 
-  private @Nullable Float32Vector rest;
+  private @Nullable Float32Vector residual;
 
-  /** Of the call that has left that rest. */
+  /** Of the call that has left that residual. */
   private @Nullable Call before;
 
   SliceOwner(AutoFormats formats, DirectWire wire) {
@@ -95,7 +95,7 @@ final class SliceOwner {
     call = null;
     effects.cancelTimer(TIMER);
     Format format = formats.numbered(due.format());
-    Float32Vector sum = restFor(due, format);
+    Float32Vector sum = residualFor(due, format);
     BitSet missing = add(due, format, ofServer, sum);
     long bytes = format.bytes(due.place().slice(), due.slices());
     try (Lease memory = wire.lease(bytes)) {
@@ -110,24 +110,24 @@ final class SliceOwner {
                 due.place(), missing, now - calledAt, Math.max(0, ofServer.arrivedAt() - calledAt)),
             values);
       } else {
-        dropRest(); // The server gives up on this slice, and the senders take theirs back.
+        dropResidual(); // The server gives up on this slice, and the senders take theirs back.
       }
     }
   }
 
-  private Float32Vector restFor(Call due, Format format) {
+  private Float32Vector residualFor(Call due, Format format) {
     Call last = before;
     long length = format.blocks().slice(due.place().slice(), due.slices()).length();
     // Codecs of more than two bits cut the model at other places.
-    if (rest == null
+    if (residual == null
         || last == null
         || last.partition() != due.partition()
         || (formats.numbered(last.format()).bits() > 2) != (format.bits() > 2)) {
-      dropRest();
-      rest = Float32Vector.allocate(length);
+      dropResidual();
+      residual = Float32Vector.allocate(length);
     }
     before = due;
-    return rest;
+    return residual;
   }
 
   /** Adds the slices in one pass, and returns the terms that have none. */
@@ -166,10 +166,10 @@ final class SliceOwner {
   }
 
   /** Gives back the memory of its slice. */
-  void dropRest() {
-    if (rest != null) {
-      Pages.release(rest);
-      rest = null;
+  void dropResidual() {
+    if (residual != null) {
+      Pages.release(residual);
+      residual = null;
     }
   }
 
@@ -177,7 +177,7 @@ final class SliceOwner {
   void clear() {
     kept.values().forEach(slices -> slices.forEach(slice -> slice.memory().close()));
     kept.clear();
-    dropRest();
+    dropResidual();
     call = null;
     before = null;
   }

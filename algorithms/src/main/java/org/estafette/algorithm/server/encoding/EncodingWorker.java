@@ -215,8 +215,8 @@ public final class EncodingWorker extends ForwardingWorker {
   }
 
   /** See {@link PushEncoder#takeBack}. */
-  public void takeBack(PackedVector push, int slice, int slices) {
-    encoder.takeBack(push, slice, slices);
+  public void takeBack(PackedVector push, int slice, int slices, double share) {
+    encoder.takeBack(push, slice, slices, share);
     dropStart();
   }
 
@@ -445,7 +445,6 @@ public final class EncodingWorker extends ForwardingWorker {
 
   private void returned(SentPush push, PushReturn why) {
     encoder.returned(push, why);
-
     dropStart();
   }
 

@@ -248,7 +248,6 @@ final class CrowdRules {
 
   /** Whether the user has asked peers for a codec, or their links may turn out slow. */
   private static boolean mayCompress(Draft run) {
-
     return run.isNew()
         && hasUsualPeers(run)
         && run.hasDefault("mailbox")
