@@ -118,12 +118,16 @@ final class Ladder implements LongExperiment {
     }
   }
 
-  /** Each search begins at twice the batch before, whose best rate falls with the width. */
+  /**
+   * A search begins at twice the best batch of the size before, and a lower rate. At the top only
+   * the rate is searched.
+   */
   private static List<Rung> rungs(LinkRuns runs, List<Integer> widths) {
     List<Rung> rungs = new ArrayList<>();
+    BatchAndRate before = new BatchAndRate(8, -1);
     for (int i = 0; i < widths.size(); i++) {
       Workload work = Workload.computeOptimal(LinkCase.FOUR, widths.get(i), 8 << i);
-      BatchAndRate from = new BatchAndRate(Math.max(16, work.batch()), -2 - i);
+      BatchAndRate from = new BatchAndRate(2 * before.batch(), before.level() - 1);
       rungs.add(
           i == widths.size() - 1
               ? new Rung(
@@ -131,6 +135,7 @@ final class Ladder implements LongExperiment {
                   LoneMachine.searchRate(runs, work, TUNED_LENGTH, from),
                   runs.seeds().subList(0, 1))
               : new Rung(work, LoneMachine.search(runs, work, TUNED_LENGTH, from), runs.seeds()));
+      before = rungs.getLast().best();
     }
     return rungs;
   }
