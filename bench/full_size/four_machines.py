@@ -59,7 +59,8 @@ class Four(Run):
             peaks = [full_size.peak_bytes(process.pid) for process in self.processes]
             self.processes.pop(VICTIM)
             victim.close()
-            stack.enter_context(self._started(len(SPEEDS), prefixes[-1], self._node()))
+            # On a machine of its own, the start of a JVM would take nothing from the others.
+            stack.enter_context(self._started(len(SPEEDS), [*prefixes[-1], "nice"], self._node()))
             joined = None
             while time.monotonic() < began + 0.75 * seconds:
                 self._sleep(0.25)
@@ -116,8 +117,8 @@ def simulated(real: Figures, million_parameters: int, megabits: float, wait: flo
 def main() -> None:
     parser = argparse.ArgumentParser("dev/bench full-size four", description=__doc__)
     parser.add_argument("--seconds", type=float, default=240, help="after all have begun")
-    parser.add_argument("--megabits", type=float, default=100, help="of every line")
-    parser.add_argument("--parameters", type=int, default=100, help="in millions")
+    parser.add_argument("--megabits", type=float, default=40, help="of every line")
+    parser.add_argument("--parameters", type=int, default=40, help="in millions")
     parser.add_argument("--set", action="append", default=[], metavar="KEY=VALUE")
     parser.add_argument("--out", type=Path, default=ROOT / "bench/results/full-size-four.json")
     options = parser.parse_args()

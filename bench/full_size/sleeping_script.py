@@ -20,11 +20,12 @@ def main(steps_file: str, seconds: float, matrices: int) -> None:
     random = np.random.default_rng(0)
     model = {f"w{i}": random.standard_normal((1000, 1000), "float32") for i in range(matrices)}
     noise = np.random.default_rng().standard_normal((1000, 1000), "float32") * 1e-3
+    parts = min(PARTS, matrices)
     worker = estafette.join(model)
     with open(steps_file, "ab", buffering=0) as steps:
         while not worker.should_stop:
             end = time.monotonic() + seconds
-            for matrix in list(model.values())[steps.tell() % PARTS :: PARTS]:
+            for matrix in list(model.values())[steps.tell() % parts :: parts]:
                 matrix += noise
             steps.write(b".")
             time.sleep(max(0.0, end - time.monotonic()))

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The speedup of four machines by the size of the model, with 20 tokens for each parameter. A run
- * of the largest takes as long as a hundred of the smallest, so it has one seed, and few searches.
+ * of the largest takes as long as eighty of the smallest, so only that has three seeds.
  */
 final class Ladder implements LongExperiment {
 
@@ -36,6 +36,8 @@ final class Ladder implements LongExperiment {
    * The length at which the lone machine is tuned, as a power of √2. It is near the crowd's gain.
    */
   private static final int TUNED_LENGTH = 1;
+
+  private static final int SEARCHED_SIZES = 2;
 
   /** A size, with the lone machine's best setting. */
   private record Rung(Workload work, BatchAndRate best, List<Long> seeds) {
@@ -102,7 +104,7 @@ final class Ladder implements LongExperiment {
                 rungs.stream().map(rung -> rung.measure(runs, line, Map::of)).toList()));
       }
       if (!effort.quick()) {
-        List.copyOf(curves).forEach(ours -> curves.add(rival(runs, rungs, ours.line())));
+        curves.add(rival(runs, rungs, Line.OFFICE));
       }
       double bottom = curves.getFirst().at(0).mean();
       double top = curves.getFirst().at(rungs.size() - 1).mean();
@@ -119,23 +121,20 @@ final class Ladder implements LongExperiment {
   }
 
   /**
-   * A search begins at twice the best batch of the size before, and a lower rate. At the top only
-   * the rate is searched.
+   * A search begins at twice the best batch of the size before, and a lower rate. It would take
+   * hours at the top, where the lone machine keeps the rate below, with the crowd's batch.
    */
   private static List<Rung> rungs(LinkRuns runs, List<Integer> widths) {
     List<Rung> rungs = new ArrayList<>();
-    BatchAndRate before = new BatchAndRate(8, -1);
+    BatchAndRate best = new BatchAndRate(8, -1);
     for (int i = 0; i < widths.size(); i++) {
       Workload work = Workload.computeOptimal(LinkCase.FOUR, widths.get(i), 8 << i);
-      BatchAndRate from = new BatchAndRate(2 * before.batch(), before.level() - 1);
-      rungs.add(
-          i == widths.size() - 1
-              ? new Rung(
-                  work,
-                  LoneMachine.searchRate(runs, work, TUNED_LENGTH, from),
-                  runs.seeds().subList(0, 1))
-              : new Rung(work, LoneMachine.search(runs, work, TUNED_LENGTH, from), runs.seeds()));
-      before = rungs.getLast().best();
+      BatchAndRate from = new BatchAndRate(2 * best.batch(), best.level() - 1);
+      best =
+          i < SEARCHED_SIZES
+              ? LoneMachine.search(runs, work, TUNED_LENGTH, from)
+              : new BatchAndRate(work.batch(), best.level());
+      rungs.add(new Rung(work, best, i == 0 ? runs.seeds() : runs.seeds().subList(0, 1)));
     }
     return rungs;
   }

@@ -56,16 +56,7 @@ final class LoneMachine {
         End::loss);
   }
 
-  /**
-   * The best rate for that batch, on the seed that is measured. Its luck can only help the lone
-   * machine.
-   */
-  static BatchAndRate searchRate(LinkRuns runs, Workload work, int length, BatchAndRate from) {
-    return from.search(
-        BatchAndRate::otherRates,
-        tried -> run(runs, work, length, tried, runs.seeds().getFirst()),
-        End::loss);
-  }
+  
 
   private static Future<End> run(
       LinkRuns runs, Workload work, int length, BatchAndRate setting, long seed) {

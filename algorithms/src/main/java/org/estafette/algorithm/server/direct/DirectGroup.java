@@ -42,7 +42,10 @@ final class DirectGroup {
   private static final class Known {
     final Deque<Receipt> receipts = new ArrayDeque<>();
     int incarnation;
-    boolean hasPushed;
+
+    /** Whether it has pushed since it last had to fetch parameters. */
+    boolean caughtUp;
+
 
     /** The last exchange whose sums it gets, unless it pushes before. */
     long getsUntil;
@@ -100,7 +103,7 @@ final class DirectGroup {
       worker.incarnation = from.incarnation();
       known.put(from.sender(), worker);
     }
-    worker.hasPushed |= isPush;
+    worker.caughtUp |= isPush;
     worker.getsUntil = exchanges + DirectRounds.MOST_WAIT;
   }
 
@@ -108,10 +111,14 @@ final class DirectGroup {
     return worker.isServer() || known.containsKey(worker);
   }
 
-  /** Records that a worker is sent much at once, so that its next push will be late. */
+  /**
+   * Records that a worker is sent much at once. Its next push will be late, and so would its sums,
+   * so it becomes no owner before that push.
+   */
   void fetches(PeerId worker, long exchanges) {
     if (known.containsKey(worker)) {
       get(worker).getsUntil = exchanges + DirectRounds.KEPT_EXCHANGES - DirectRounds.MOST_WAIT;
+      get(worker).caughtUp = false;
     }
   }
 
@@ -127,10 +134,10 @@ final class DirectGroup {
 
   /**
    * Makes these the members, if they are enough, and tells those for whom that changes anything. A
-   * newcomer owns nothing until it has pushed, so that nobody waits while it fetches the model.
+   * newcomer owns nothing until it has caught up, so that nobody waits while it fetches the model.
    */
   void regroup(List<PeerId> able, double now, Header from, Effects effects) {
-    boolean begun = able.stream().anyMatch(worker -> get(worker).hasPushed);
+    boolean begun = able.stream().anyMatch(worker -> get(worker).caughtUp);
     // One that is late for a run's first round is awaited as any owner is.
     List<PeerId> owners =
         able.size() < 2 || !plan.isDirect()
@@ -138,7 +145,7 @@ final class DirectGroup {
             : able.stream()
                 .filter(worker ->
                     plan.mayOwn(worker, now)
-                        && (get(worker).hasPushed
+                        && (get(worker).caughtUp
                             || !begun
                             || (partition.owners().contains(worker) && members.contains(worker))))
                 .limit(MOST_OWNERS)
