@@ -84,6 +84,11 @@ interface ModelSource extends AutoCloseable {
     return 0;
   }
 
+  /** The share of a push and an answer that an exchange puts on the worker's line. */
+  default double load(PeerId worker) {
+    return 1;
+  }
+
   /** The last of a worker's rounds that should end after their present step; 0 for none. */
   default long roundToEnd(PeerId worker) {
     return 0;

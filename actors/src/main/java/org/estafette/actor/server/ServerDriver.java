@@ -251,6 +251,11 @@ final class ServerDriver implements ModelSource {
   }
 
   @Override
+  public double load(PeerId worker) {
+    return server instanceof EncodingServer encoding ? encoding.load(worker) : 1;
+  }
+
+  @Override
   public long roundToEnd(PeerId worker) {
     return ended ? 0 : ServerSchedule.roundToEnd(server, worker);
   }

@@ -5,8 +5,9 @@ package org.estafette.training.monitor;
  *
  * @param bytesPerSecond the harmonic mean of both directions; infinite beside the coordinator
  * @param roundTrip the seconds of a short message and its answer
+ * @param load the share of a push and an answer that an exchange puts on it
  */
-public record Line(double bytesPerSecond, double roundTrip, End worker, End coordinator) {
+public record Line(double bytesPerSecond, double roundTrip, End worker, End coordinator, double load) {
   /** The way to a worker beside the coordinator. */
   public static final Line NONE = new Line(Double.POSITIVE_INFINITY, 0);
 
@@ -24,12 +25,17 @@ public record Line(double bytesPerSecond, double roundTrip, End worker, End coor
 
   /** A line whose ends add nothing. */
   public Line(double bytesPerSecond, double roundTrip) {
-    this(bytesPerSecond, roundTrip, End.FREE, End.FREE);
+    this(bytesPerSecond, roundTrip, End.FREE, End.FREE, 1);
   }
 
   /** The same line with these ends. */
   public Line between(End ofWorker, End ofCoordinator) {
-    return new Line(bytesPerSecond, roundTrip, ofWorker, ofCoordinator);
+    return new Line(bytesPerSecond, roundTrip, ofWorker, ofCoordinator, load);
+  }
+
+  /** The same line with another load. */
+  public Line withLoad(double other) {
+    return new Line(bytesPerSecond, roundTrip, worker, coordinator, other);
   }
 
   /** The seconds of an exchange in which nothing travels, because a processor works. */

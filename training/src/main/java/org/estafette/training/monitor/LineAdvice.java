@@ -207,7 +207,7 @@ public final class LineAdvice {
 
   /** The bytes per second of a worker's exchanges; NaN if their size is unknown. */
   private double carried(Use use) {
-    double bytes = 2 * parameters * use.exchange().bits() / Byte.SIZE;
+    double bytes = 2 * use.line().load() * parameters * use.exchange().bits() / Byte.SIZE;
     return bytes / (use.exchange().seconds() - use.line().roundTrip() - use.line().computing());
   }
 
@@ -217,8 +217,9 @@ public final class LineAdvice {
     if (!(carried(use) > 0)) {
       return probed;
     }
-    // Two peers send half as much as a crowd does, each way.
-    return withServer ? carried(use) : Math.max(probed, carried(use) / 2);
+    // Two peers send half as much as a crowd does, each way. The slices of a direct exchange may
+    // have arrived before its time begins.
+    return withServer && use.line().load() == 1 ? carried(use) : Math.max(probed, carried(use) / 2);
   }
 
   private static String megabits(double bytesPerSecond) {

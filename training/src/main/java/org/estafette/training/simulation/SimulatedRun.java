@@ -621,7 +621,8 @@ public final class SimulatedRun implements AutoCloseable {
         scale * line.bytesPerSecond(),
         line.roundTrip(),
         new Line.End(simulator.computing(worker), 0),
-        new Line.End(simulator.computing(PeerId.SERVER), 0));
+        new Line.End(simulator.computing(PeerId.SERVER), 0),
+ peers == null && server() instanceof EncodingServer encoding ? encoding.load(worker) : 1);
   }
 
   /** What a coordinator's probe of the worker would find. */

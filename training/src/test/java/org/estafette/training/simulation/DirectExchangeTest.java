@@ -1,5 +1,7 @@
 package org.estafette.training.simulation;
 
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigUtil;
@@ -285,6 +287,14 @@ final class DirectExchangeTest {
     assertThat(joined.steps("worker-6")).isGreaterThan(joined.steps("worker-1") / 4);
     joined.assertHasEveryPushOnce();
     assertThat(joined.seen()).allSatisfy(share -> assertThat(share).isBetween(0.9, 1.05));
+  }
+
+  @Test
+  void theSpeedThatIsNamedShouldNotExceedThatOfTheLine() throws Exception {
+    Matcher speed = Pattern.compile("only (\\d+) Mbit/s").matcher(run("workers.count=3").notes());
+
+    assertThat(speed.find()).isTrue();
+    assertThat(Integer.parseInt(speed.group(1))).isBetween(60, 100);
   }
 
   @Test

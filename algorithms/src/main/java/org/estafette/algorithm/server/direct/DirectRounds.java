@@ -113,6 +113,9 @@ public final class DirectRounds {
   private double mostNorm;
   private boolean announced;
 
+  /** Whether it goes on from a checkpoint, and has yet to say what that may have cost. */
+  private boolean tookOver;
+
   /**
    * @param seed the run's
    */
@@ -128,6 +131,7 @@ public final class DirectRounds {
   /** The server begins a generation. */
   public void started(long generation) {
     self = new Header(self.run(), PeerId.SERVER, 0, 0, generation, 0, 0);
+    tookOver = generation > 1;
   }
 
   /** Takes in a pull, and says whether its worker can take part. */
@@ -224,6 +228,12 @@ public final class DirectRounds {
   /** Makes a group of these workers, who have the same parameters. */
   public void regroup(List<PeerId> able, double now, Effects effects) {
     group.regroup(able, now, self, effects);
+    if (tookOver && !group.members().isEmpty()) {
+      tookOver = false;
+      notes.add(
+          "if the members also exchanged directly before the checkpoint, it may lack the last push of"
+              + " each, although its steps count");
+    }
     if (running == null && !group.partition().owners().contains(PeerId.SERVER)) {
       owner.dropResidual();
     }
@@ -255,9 +265,14 @@ public final class DirectRounds {
     }
   }
 
-  public boolean isMember(PeerId worker) {
-    return group.members().contains(worker);
+  public boolean isMember(PeerId worker) { return group.members().contains(worker); }
+
+  /** The share of an update that the worker sends in each phase. An owner keeps its own slice. */
+  public double load(PeerId worker) {
+    List<PeerId> owners = group.partition().owners();
+    return owners.contains(worker) ? 1 - 1.0 / owners.size() : 1;
   }
+  
 
   /** Whether there are members, or an exchange of former ones has yet to end. */
   public boolean isActive() {

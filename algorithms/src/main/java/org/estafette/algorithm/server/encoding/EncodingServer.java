@@ -236,6 +236,11 @@ public final class EncodingServer extends ForwardingServer {
     return group != null && group.rounds.isRunning();
   }
 
+  /** The share of a push and an answer that an exchange puts on the worker's line. */
+  public double load(PeerId worker) {
+    return group == null ? 1 : group.rounds.load(worker);
+  }
+
   /** What the user should be told of the direct exchange, since the last call. */
   public List<String> takeNotes() {
     return group == null ? List.of() : group.rounds.takeNotes();

@@ -1,0 +1,55 @@
+package org.estafette.algorithm.server.direct;
+
+import org.estafette.testing.RecordedEffects;
+import org.estafette.memory.Layout;
+import org.estafette.algorithm.PeerId;
+import java.util.stream.IntStream;
+import java.util.List;
+import org.estafette.algorithm.Header;
+import org.junit.jupiter.api.Test;
+import org.estafette.algorithm.scheduler.DirectPlan;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.estafette.algorithm.Pull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+final class DirectRoundsTest {
+  private static final List<PeerId> WORKERS = IntStream.range(0, 3).mapToObj(PeerId::worker).toList();
+
+  private final RecordedEffects effects = new RecordedEffects(1);
+
+  private static Header from(PeerId worker) {
+    return new Header(1, worker, 1, 0, 1, 0, 0);
+  }
+
+  @Test
+  void aWorkerThatFetchesParametersShouldOwnNoSliceUntilItsNextPush() {
+    DirectGroup group = new DirectGroup(new DirectPlan(), new DirectWire());
+    PeerId newcomer = WORKERS.getLast();
+    WORKERS.forEach(worker -> group.heard(from(worker), true, 0));
+    group.fetches(newcomer, 0);
+
+    group.regroup(WORKERS, 0, from(PeerId.SERVER), effects);
+    assertThat(group.members()).contains(newcomer);
+    assertThat(group.partition().owners()).hasSize(3).doesNotContain(newcomer);
+
+    group.heard(from(newcomer), true, 1);
+    group.regroup(WORKERS, 1, from(PeerId.SERVER), effects);
+    assertThat(group.partition().owners()).contains(newcomer);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 0", "2, 1"})
+  void aLaterServerShouldSayOnceWhatItsCheckpointMayLack(long generation, int notes) {
+    DirectRounds rounds = new DirectRounds(1, Layout.of("w", 1 << 12), 0);
+    rounds.started(generation);
+    for (PeerId worker : WORKERS) {
+      rounds.pulled(new Pull(from(worker), 1, false, List.of(DirectWire.ENCODING.toString())));
+    }
+
+    rounds.regroup(WORKERS, 0, effects);
+    rounds.regroup(WORKERS, 1, effects);
+
+    assertThat(rounds.takeNotes()).hasSize(notes).allMatch(note -> note.contains("last push"));
+  }
+}
