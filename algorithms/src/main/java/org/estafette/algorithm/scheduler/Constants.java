@@ -163,6 +163,12 @@ public final class Constants {
   static final double HALF_BIT_STEPS = 4.5;
 
   /**
+   * Steps up to which these limits grow in a direct exchange. Without this, four machines lose 5 to
+   * 10 % in long runs of 68,000 parameters, and 20 % or more with 0.4 million.
+   */
+  static final double MOST_DIRECT_STEPS = 3;
+
+  /**
    * Exchanges within which giving up more bits shows them to be a mistake, and the factor on the
    * pause until the next try. For real machines, whose lines let short bursts through.
    */

@@ -4,6 +4,7 @@ import static org.estafette.algorithm.scheduler.Constants.BRIEF_RISE;
 import static org.estafette.algorithm.scheduler.Constants.COMPRESSED_STEPS;
 import static org.estafette.algorithm.scheduler.Constants.HALF_BIT_STEPS;
 import static org.estafette.algorithm.scheduler.Constants.MARGIN;
+import static org.estafette.algorithm.scheduler.Constants.MOST_DIRECT_STEPS;
 import static org.estafette.algorithm.scheduler.Constants.ONE_BIT_STEPS;
 import static org.estafette.algorithm.scheduler.Constants.PLAIN_STEPS;
 
@@ -210,7 +211,7 @@ public final class Link {
       double fixed = isNext ? Math.min(known.seconds(), Math.max(times.computing, latency)) : 0;
       double bytes = (known.seconds() - fixed) * level.bits() / known.bits();
       // No round is shorter than a step, so even the shortest run can give one bit that long.
-      double most = Math.max(run.scaled(level.steps()), level.bits() == 1 ? step : 0);
+      double most = Math.max(limit(level, run), level.bits() == 1 ? step : 0);
       if (!(bytes > most * (level.bits() == known.bits() ? MARGIN : 1))) {
         boolean overlapped = plan != null && plan.overlaps();
         double stall = longestStall * step / (overlapped ? MARGIN : 1);
@@ -221,6 +222,17 @@ public final class Link {
         return;
       }
     }
+  }
+
+  /**
+   * The seconds that the bytes of an exchange may take. They grow with the length of the run, but
+   * little in a direct exchange, where halves of the model lose less than longer rounds do.
+   */
+  private double limit(Level level, RoundPlan run) {
+    double scaled = run.scaled(level.steps());
+    return direct
+        ? Math.min(scaled, Math.max(level.steps(), MOST_DIRECT_STEPS) * run.fastestStep())
+        : scaled;
   }
 
   /** Null until an exchange and a step have been measured. */
