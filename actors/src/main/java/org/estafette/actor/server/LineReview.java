@@ -51,6 +51,7 @@ final class LineReview {
     // A guest's tensors travel over TCP, whose buffers grow by themselves.
     return line == null || worker == null
         ? null
-        : line.between(end(id), new Line.End(model.computing(id), worker.guest() ? 0 : window)).withLoad(model.load(id));
+        : line.between(end(id), new Line.End(model.computing(id), worker.guest() ? 0 : window))
+            .withLoad(model.load(id));
   }
 }

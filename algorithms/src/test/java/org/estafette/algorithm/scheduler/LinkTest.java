@@ -124,4 +124,16 @@ final class LinkTest {
     assertThat(large).isLessThanOrEqualTo(5);
     assertThat(after(12, 0.01, 0).bits()).as("once the line is really faster").isEqualTo(32);
   }
+
+  @ParameterizedTest
+  @CsvSource({"false, 1", "true, 0.5"})
+  void aLongRunShouldGetLongerExchangesOnlyThroughTheServer(boolean direct, double expected) {
+    Link link = Link.withAnyBits();
+    link.direct(direct);
+    link.record(new Transfer(1, 7));
+
+    link.replan(new RoundPlan(Timing.FREE, 0, 0, 1, 10, 8000, 4, 1, 0), 0.25);
+
+    assertThat(Objects.requireNonNull(link.plan()).bits()).isEqualTo(expected);
+  }
 }

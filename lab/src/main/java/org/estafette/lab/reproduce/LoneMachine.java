@@ -56,8 +56,6 @@ final class LoneMachine {
         End::loss);
   }
 
-  
-
   private static Future<End> run(
       LinkRuns runs, Workload work, int length, BatchAndRate setting, long seed) {
     double sequences = Math.pow(TimeAlone.FACTOR, length) * work.steps() * work.batch();

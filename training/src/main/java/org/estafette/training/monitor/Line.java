@@ -7,7 +7,8 @@ package org.estafette.training.monitor;
  * @param roundTrip the seconds of a short message and its answer
  * @param load the share of a push and an answer that an exchange puts on it
  */
-public record Line(double bytesPerSecond, double roundTrip, End worker, End coordinator, double load) {
+public record Line(
+    double bytesPerSecond, double roundTrip, End worker, End coordinator, double load) {
   /** The way to a worker beside the coordinator. */
   public static final Line NONE = new Line(Double.POSITIVE_INFINITY, 0);
 

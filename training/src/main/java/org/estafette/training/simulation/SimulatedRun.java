@@ -622,7 +622,7 @@ public final class SimulatedRun implements AutoCloseable {
         line.roundTrip(),
         new Line.End(simulator.computing(worker), 0),
         new Line.End(simulator.computing(PeerId.SERVER), 0),
- peers == null && server() instanceof EncodingServer encoding ? encoding.load(worker) : 1);
+        peers == null && server() instanceof EncodingServer encoding ? encoding.load(worker) : 1);
   }
 
   /** What a coordinator's probe of the worker would find. */

@@ -46,7 +46,6 @@ final class DirectGroup {
     /** Whether it has pushed since it last had to fetch parameters. */
     boolean caughtUp;
 
-
     /** The last exchange whose sums it gets, unless it pushes before. */
     long getsUntil;
 

@@ -231,8 +231,8 @@ public final class DirectRounds {
     if (tookOver && !group.members().isEmpty()) {
       tookOver = false;
       notes.add(
-          "if the members also exchanged directly before the checkpoint, it may lack the last push of"
-              + " each, although its steps count");
+          "if the members also exchanged directly before the checkpoint, it may lack the last push"
+              + " of each, although its steps count");
     }
     if (running == null && !group.partition().owners().contains(PeerId.SERVER)) {
       owner.dropResidual();
@@ -265,14 +265,15 @@ public final class DirectRounds {
     }
   }
 
-  public boolean isMember(PeerId worker) { return group.members().contains(worker); }
+  public boolean isMember(PeerId worker) {
+    return group.members().contains(worker);
+  }
 
   /** The share of an update that the worker sends in each phase. An owner keeps its own slice. */
   public double load(PeerId worker) {
     List<PeerId> owners = group.partition().owners();
     return owners.contains(worker) ? 1 - 1.0 / owners.size() : 1;
   }
-  
 
   /** Whether there are members, or an exchange of former ones has yet to end. */
   public boolean isActive() {

@@ -1,20 +1,22 @@
 package org.estafette.algorithm.server.direct;
 
-import org.estafette.testing.RecordedEffects;
-import org.estafette.memory.Layout;
-import org.estafette.algorithm.PeerId;
-import java.util.stream.IntStream;
-import java.util.List;
-import org.estafette.algorithm.Header;
-import org.junit.jupiter.api.Test;
-import org.estafette.algorithm.scheduler.DirectPlan;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.estafette.algorithm.Pull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import java.util.stream.IntStream;
+import org.estafette.algorithm.Header;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.Pull;
+import org.estafette.algorithm.scheduler.DirectPlan;
+import org.estafette.memory.Layout;
+import org.estafette.testing.RecordedEffects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 final class DirectRoundsTest {
-  private static final List<PeerId> WORKERS = IntStream.range(0, 3).mapToObj(PeerId::worker).toList();
+  private static final List<PeerId> WORKERS =
+      IntStream.range(0, 3).mapToObj(PeerId::worker).toList();
 
   private final RecordedEffects effects = new RecordedEffects(1);
 
