@@ -128,6 +128,7 @@ class Worker:
         self._trained = 0  # The steps of the run at the end of the latest loop.
         self._open_losses: list[Any] = []  # Those of the run's present step.
         self._open_tokens = 0
+        self._tells_loss = False
         self._schedules = Schedules(self)
         # What the script has looked at shows what it counts on.
         self._counts_on_equal_shares = self._knows_position = False
@@ -279,7 +280,12 @@ class Worker:
         self._losses += [loss] * steps
         self._ended_steps += steps
         self._expected = self._position + 1
-        self._send({"tokens": self._open_tokens, **({"steps": steps} if steps > 1 else {})})
+        answer: dict[str, Any] = {"tokens": self._open_tokens}
+        if steps > 1:
+            answer["steps"] = steps
+        if self._tells_loss:  # To read it, the process must wait for its GPU.
+            answer["loss"] = _finite(None if loss is None else float(loss))
+        self._send(answer)
         self._open_losses, self._open_tokens = [], 0
         self._serve()
 
@@ -448,6 +454,7 @@ class Worker:
     def _begin_step(self, command: Mapping[str, Any]) -> None:
         self._take_place(command)
         self._rate = command.get("rate", 1.0)
+        self._tells_loss = command.get("tell", False)
         self._replica.damping = command.get("buffers", 1.0)
         if self._queued:
             self._order = Order(*(command[name] for name in Order._fields))

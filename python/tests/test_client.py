@@ -30,7 +30,7 @@ class ClientTest(unittest.TestCase):
         def round_of_two(worker: Worker) -> None:
             worker.vectors[IN] = [1, 2, 3, 4, 5]
             worker.ask("read", vector=IN)
-            seen.append(worker.ask("step", rate=0.5, shard=1, shards=4, at=20))
+            seen.append(worker.ask("step", rate=0.5, shard=1, shards=4, at=20, tell=True))
             seen.append(worker.ask("step", rate=0.25, shard=1, shards=4, at=21))
             seen.append(worker.ask("losses"))
             worker.ask("write", vector=OUT)
@@ -51,7 +51,7 @@ class ClientTest(unittest.TestCase):
         b -= 1
         client.step(float("nan"))
         worker.check()
-        self.assertEqual(seen[:2], [{"tokens": 7}, {"tokens": 1}])
+        self.assertEqual(seen[:2], [{"tokens": 7, "loss": 3}, {"tokens": 1}])
         report = {"losses": [3, None], "finite": True, "state": {"seen": 2}, "evaluates": False}
         self.assertEqual(seen[2], report)
         self.assertEqual(seen[3], [2, 3, 4, 5, 4])

@@ -1,5 +1,5 @@
 <configuration>
-  <!-- Everything goes to the run's logs/ folder; people see warnings only, on standard error. -->
+  <!-- Everything goes to the run's logs/ folder; people see errors only, on standard error. -->
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <appender name="ESTAFETTE" class="ch.qos.logback.core.FileAppender">
     <file>${estafette.log:-${estafette.nowhere}}</file>
@@ -22,6 +22,20 @@
       </layout>
     </encoder>
   </appender>
+  <appender name="CAUTION" class="ch.qos.logback.core.ConsoleAppender">
+    <target>System.err</target>
+    <encoder class="ch.qos.logback.core.encoder.LayoutWrappingEncoder">
+      <layout class="org.estafette.actor.cli.RedactingLayout">
+        <!-- Logback trims a pattern, so the label is indented by its width. -->
+        <pattern>%9(caution)   %msg%n</pattern>
+      </layout>
+    </encoder>
+  </appender>
+  <!-- What a user's script warns of is meant for that user. -->
+  <logger name="org.estafette.script" level="WARN" additivity="false">
+    <appender-ref ref="ESTAFETTE"/>
+    <appender-ref ref="CAUTION"/>
+  </logger>
   <logger name="org.nd4j" level="WARN"/>
   <!-- It reports every odd packet of any device in the network. -->
   <logger name="javax.jmdns" level="OFF"/>

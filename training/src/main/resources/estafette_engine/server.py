@@ -275,7 +275,7 @@ class Server:
             replica.queued = batch, request["rate"]
             return {**earlier, "queued": True}, None
         replica.step(self.model, self._loss, batch, request["rate"])
-        return self._progress(replica), None
+        return self._progress(replica, request), None
 
     def do_flush(self, request: Message) -> Answer:
         """Takes the queued step, or reports its failure once, so that the node can make room."""
@@ -284,12 +284,13 @@ class Server:
         if failure is not None:
             return failure, None
         replica.flush(self.model, self._loss)
-        return self._progress(replica), None
+        return self._progress(replica, request), None
 
-    def _progress(self, replica: Replica) -> Message:
+    def _progress(self, replica: Replica, request: Message) -> Message:
         self.device.trim()
-        # Only a CPU has its loss by now.
-        known = _number(replica.latest_loss()) if self.device.is_cpu else None
+        # Only a CPU has its loss by now. Another device is awaited if the node asks for that.
+        tells = self.device.is_cpu or request.get("tell")
+        known = _number(replica.latest_loss()) if tells else None
         return {"loss": known, **self._savings()}
 
     def do_end(self, request: Message) -> Answer:

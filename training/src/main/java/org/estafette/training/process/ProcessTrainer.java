@@ -32,6 +32,7 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
 import org.estafette.platform.Platform;
+import org.estafette.training.monitor.RoundLoss;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +43,8 @@ import org.slf4j.LoggerFactory;
  * process is in a step.
  */
 final class ProcessTrainer implements ExternalTrainer {
-  private static final Logger LOG = LoggerFactory.getLogger(ProcessTrainer.class);
+  /** The only logger whose warnings also reach the screen; see estafette-logback.xml. */
+  private static final Logger WARNINGS = LoggerFactory.getLogger("org.estafette.script");
 
   /** A step may take this multiple of the longest earlier step, plus five timeouts. */
   private static final double LONGEST_STEP_FACTOR = 20;
@@ -60,6 +62,7 @@ final class ProcessTrainer implements ExternalTrainer {
   private final SharedVectors vectors;
   private final TrainerPlan plan;
   private final RoundTally tally = new RoundTally();
+  private final RoundLoss shown = new RoundLoss(System::nanoTime);
   private final OwnParameters own = new OwnParameters();
   private final Consumer<JsonNode> state;
   private final Float32Vector in;
@@ -189,6 +192,7 @@ final class ProcessTrainer implements ExternalTrainer {
     int taken = 0;
     double rates = 0;
     tally.set(0, 0, Double.NaN, Double.NaN);
+    shown.begin();
     while (taken < order.steps() && !last && !interrupted.getAsBoolean()) {
       double rate = schedule.at(order, taken);
       JsonNode answer = step(order, taken, from + taken);
@@ -198,7 +202,8 @@ final class ProcessTrainer implements ExternalTrainer {
         tokens += answer.path("tokens").asLong();
         rates += steps * rate;
         taken += steps;
-        tally.set(taken, tokens, Double.NaN, rate); // A process tells its losses after the round.
+        shown.add(answer.path("loss").asDouble(Double.NaN), steps);
+        tally.set(taken, tokens, shown.mean(), rate);
       }
     }
     reached = from + taken;
@@ -251,7 +256,7 @@ final class ProcessTrainer implements ExternalTrainer {
   /** A script that exits is warned only if it does not fail, or the warning would mislead. */
   private void showWarning() {
     if (!warning.isEmpty()) {
-      LOG.error("{} warns: {}", process, warning); // Only errors reach the screen.
+      WARNINGS.warn("{} warns: {}", process, warning);
     }
     warning = "";
   }
@@ -380,6 +385,9 @@ final class ProcessTrainer implements ExternalTrainer {
     double buffers = plan.buffers().factor(order);
     if (buffers < 1) {
       step.put("buffers", buffers);
+    }
+    if (shown.asks()) {
+      step.put("tell", true);
     }
     long began = System.nanoTime();
     process.send("step", step);

@@ -184,12 +184,14 @@ final class Replica implements AutoCloseable {
    * Queues a step. Quick steps are answered before they are computed, so that the next one waits in
    * the socket by then. If such a step fails, so does the next request.
    *
+   * @param tell whether to wait for the device, in order to learn a loss
    * @return the round's latest loss; NaN if only the device knows it
    */
-  double step(StepInput input, double rate) {
+  double step(StepInput input, double rate, boolean tell) {
     long began = System.nanoTime();
     queued = quick;
-    JsonNode answer = on("step", input, Map.of("rate", rate, "queue", queued), MemorySegment.NULL);
+    JsonNode answer =
+        on("step", input, Map.of("rate", rate, "queue", queued, "tell", tell), MemorySegment.NULL);
     quick = System.nanoTime() - began < QUICK_NANOS;
     return number(answer.path("loss"));
   }

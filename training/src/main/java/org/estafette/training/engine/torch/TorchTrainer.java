@@ -26,6 +26,7 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Pages;
 import org.estafette.memory.Precision;
+import org.estafette.training.monitor.RoundLoss;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,7 @@ final class TorchTrainer implements LocalTrainer {
   private final TrainerOptions options;
   private final Device cpu;
   private final RoundTally tally = new RoundTally();
+  private final RoundLoss shown = new RoundLoss(System::nanoTime);
   private final FigureTally figures = new FigureTally();
 
   private final ExecutorService background =
@@ -150,6 +152,7 @@ final class TorchTrainer implements LocalTrainer {
     shardStep = order.shardStep();
     startIsCurrent = false;
     tally.set(0, 0, Double.NaN, Double.NaN);
+    shown.begin();
     figures.clear();
     StepSamples first = StepSamples.firstOf(order, batchSize);
     source.beginRound(first.firstAfter(order.steps()));
@@ -159,20 +162,20 @@ final class TorchTrainer implements LocalTrainer {
     long counted = 0;
     double rates = 0;
     double rate = Double.NaN;
-    double known = 0;
+
     for (; taken < order.steps() && !interrupted.getAsBoolean(); taken++) {
       StepSource.Step<StepInput> step = source.next(first.after(taken));
       figures.add(step.figures());
       rate = options.learningRate().at(order, taken);
       int terms = step.terms();
       if (terms > 0) {
-        known += terms * replica.step(step.input(), rate);
+        shown.add(replica.step(step.input(), rate, shown.asks()), terms);
         termsOfSteps.add(terms);
       }
       tokens += step.tokens();
       counted += terms;
       rates += rate;
-      tally.set(taken + 1, tokens, counted, known / counted, rate);
+      tally.set(taken + 1, tokens, counted, shown.mean(), rate);
     }
     Replica.Steps steps = replica.endRound();
     int[] terms = termsOfSteps.build().toArray();

@@ -1,0 +1,50 @@
+package org.estafette.training.monitor;
+
+import java.util.function.LongSupplier;
+
+/**
+ * The loss that is shown while a round lasts. To learn a step's loss, a worker may have to wait for
+ * its GPU, so it asks only now and then, and never in a short round.
+ */
+public final class RoundLoss {
+  private static final long NANOS_BETWEEN_REQUESTS = 2_000_000_000L;
+
+  private final LongSupplier nanos;
+  private long askedAt;
+  private double sum;
+  private double weights;
+
+  public RoundLoss(LongSupplier nanos) {
+    this.nanos = nanos;
+  }
+
+  /** A round begins. */
+  public void begin() {
+    askedAt = nanos.getAsLong();
+    sum = 0;
+    weights = 0;
+  }
+
+  /** Whether the next step should tell its loss. */
+  public boolean asks() {
+    long now = nanos.getAsLong();
+    boolean due = now - askedAt >= NANOS_BETWEEN_REQUESTS;
+    askedAt = due ? now : askedAt;
+    return due;
+  }
+
+  /**
+   * @param loss NaN if the step has not told it
+   */
+  public void add(double loss, double weight) {
+    if (!Double.isNaN(loss)) {
+      sum += weight * loss;
+      weights += weight;
+    }
+  }
+
+  /** The mean of those that were told; NaN before the first. */
+  public double mean() {
+    return sum / weights;
+  }
+}
