@@ -425,7 +425,7 @@ def test_no_line_that_a_removed_machine_has_had_admits_it(network: Network) -> N
     desktop.invite()
     desktop.invite("--expires", "never")
     time.sleep(1)
-    assert "the line has expired" in laptop.run(*brief, status=CANNOT_JOIN).screen
+    assert "the invitation has expired" in laptop.run(*brief, status=CANNOT_JOIN).screen
     shown = desktop.machine.run("machines").stdout
     assert [shown.count(s) for s in ("expired on", "machines until", "machines;")] == [1, 1, 1]
 
@@ -460,7 +460,7 @@ def test_both_sides_say_why_they_wait_after_a_new_certificate(network: Network) 
     shutil.rmtree(desktop.machine.home / ".config")
     desktop.invite()
     train = desktop.train(*SHORT, "--machines")
-    until_said(node, "another certificate .* a new line")
+    until_said(node, "another certificate .* a new invitation")
     until_said(train, "waiting   for a worker to join")
     desktop.machine.cut()
     until_said(node, "waiting   for the coordinator to answer: .*10.77.0.1")

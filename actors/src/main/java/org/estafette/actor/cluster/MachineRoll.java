@@ -88,7 +88,7 @@ final class MachineRoll {
             Objects.requireNonNullElse(greeting.earlierLines(), List.of()),
             greeting.name());
     if (!before.contains(machine) && !machine.replaced()) {
-      notes.accept(machine.label() + " is paired now, by line " + machine.line());
+      notes.accept(machine.label() + " is paired now, by invitation " + machine.line());
       machine.earlier().forEach(id -> twins.gaveUp(id, place));
     }
     return machine.id();
@@ -105,7 +105,7 @@ final class MachineRoll {
         notes.accept(
             "two machines had one secret, as after cloning a disk; "
                 + machines.withId(id).orElse(machine).label()
-                + " keeps it, and the one with line "
+                + " keeps it, and the one with invitation "
                 + clone.line()
                 + " is listed as "
                 + clone.label());
@@ -181,7 +181,7 @@ final class MachineRoll {
     });
     coming.removeAll(arrived);
     return coming.stream()
-        .map(id -> machines.withId(id).map(Issued::label).orElse("a machine with line " + id))
+        .map(id -> machines.withId(id).map(Issued::label).orElse("a machine with invitation " + id))
         .sorted()
         .toList();
   }

@@ -55,7 +55,7 @@ public final class PairedRun {
     }
     List<String> names = paired.machines().stream().map(Issued::label).toList();
     return Optional.of(
-        (names.isEmpty() ? "those that have a line" : String.join(", ", names))
+        (names.isEmpty() ? "those that have an invitation" : String.join(", ", names))
             + " can join at port "
             + paired.port());
   }

@@ -61,6 +61,7 @@ final class ProgressReporter implements AutoCloseable {
       unfinished.clear();
       told = Traffic.Count.NONE;
       listener.joined(setup.key(), run, self, setup.facts().route());
+      listener.methods(() -> setup.parts().exchange().facts());
     }
     hadRound |= local.training();
     tellTraffic();

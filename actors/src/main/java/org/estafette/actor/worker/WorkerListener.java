@@ -1,6 +1,7 @@
 package org.estafette.actor.worker;
 
 import java.util.Map;
+import java.util.function.Supplier;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 
@@ -41,6 +42,11 @@ public interface WorkerListener {
    * @param route as in {@link org.estafette.actor.protocol.NodeFacts#route}
    */
   default void joined(String key, String run, PeerId worker, String route) {}
+
+  /**
+   * Follows {@link #joined}, with lines on how the run's workers learn together, by their labels.
+   */
+  default void methods(Supplier<Map<String, String>> facts) {}
 
   /** A worker has begun to do something else. */
   default void phase(String key, Phase phase) {}

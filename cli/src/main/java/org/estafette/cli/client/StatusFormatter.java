@@ -7,6 +7,7 @@ import java.util.stream.Collectors;
 import org.estafette.actor.record.Exchanges;
 import org.estafette.actor.record.Pushes;
 import org.estafette.algorithm.model.LayerRange;
+import org.estafette.training.config.StrategyWords;
 import org.estafette.training.monitor.RunStatus;
 import org.estafette.training.monitor.StageStatus;
 import org.estafette.training.record.NumberFormats;
@@ -31,7 +32,7 @@ public final class StatusFormatter {
             + ": "
             + (s.reason().startsWith(state) ? "" : state + ", ")
             + s.reason());
-    fact(lines, "strategy", s.identity().strategy());
+    fact(lines, "strategy", StrategyWords.of(s.identity().strategy()));
     fact(lines, "tokens", tokens(s));
     RewardProgress rewards = s.scores().rewards();
     if (rewards != null) {

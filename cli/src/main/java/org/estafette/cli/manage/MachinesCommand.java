@@ -54,7 +54,7 @@ public final class MachinesCommand implements Callable<Integer> {
     }
     Map<String, PairedMachines.Seen> seen = paired.seen();
     List<List<String>> rows = new ArrayList<>();
-    rows.add(List.of("name", "device", "last seen", "last speed", "line"));
+    rows.add(List.of("name", "device", "last seen", "last speed", "invitation"));
     for (Issued machine : paired.machines()) {
       rows.add(row(machine.label(), seen.get(machine.id()), machine.line()));
     }
@@ -85,7 +85,7 @@ public final class MachinesCommand implements Callable<Integer> {
     for (Issued line : paired.expiredLines()) {
       if (paired.invitations().all().stream().noneMatch(one -> one.line().equals(line.id()))) {
         System.out.println(
-            "  line "
+            "  invitation "
                 + line.id()
                 + " expired on "
                 + InviteCommand.time(line.expires())
@@ -97,7 +97,7 @@ public final class MachinesCommand implements Callable<Integer> {
   private static void printLines(PairedMachines paired) {
     for (Issued line : paired.lines()) {
       System.out.println(
-          "  line "
+          "  invitation "
               + line.id()
               + " of "
               + InviteCommand.time(line.made())
@@ -105,7 +105,7 @@ public final class MachinesCommand implements Callable<Integer> {
               + (line.expires() == null ? "" : " until " + InviteCommand.time(line.expires()))
               + "; `estafette machines remove "
               + line.id()
-              + "` revokes the line");
+              + "` revokes it");
     }
   }
 
@@ -125,7 +125,7 @@ public final class MachinesCommand implements Callable<Integer> {
   /** {@code machines invite}. */
   @Command(
       name = "invite",
-      description = "Prints the line with which other machines pair with this one.",
+      description = "Prints the invitation with which other machines pair with this one.",
       mixinStandardHelpOptions = true,
       footer = {
         "",
@@ -160,8 +160,8 @@ public final class MachinesCommand implements Callable<Integer> {
         names = "--expires",
         paramLabel = "TIME",
         description =
-            "How long the line can pair machines, such as 2h, 30d or never. Paired machines stay."
-                + " Default: ${DEFAULT-VALUE}.")
+            "How long the invitation can pair machines, such as 2h, 30d or never. Paired machines"
+                + " stay. Default: ${DEFAULT-VALUE}.")
     String expires = "7d";
 
     @Mixin InvitationOutput out = new InvitationOutput();
@@ -194,7 +194,8 @@ public final class MachinesCommand implements Callable<Integer> {
               + (hosts.isEmpty() ? "" : ", which must lead to port " + number + " here"));
       if (former != 0 && former != number) {
         System.out.println(
-            Notice.caution("earlier lines name port " + former + ", which is not used").indented());
+            Notice.caution("earlier invitations name port " + former + ", which is not used")
+                .indented());
       }
       out.deliver(line);
       System.out.println(
@@ -233,11 +234,13 @@ public final class MachinesCommand implements Callable<Integer> {
   /** {@code machines remove}. */
   @Command(
       name = "remove",
-      description = "Removes a machine, also from an active run, or a line.",
+      description = "Removes a machine, also from an active run, or an invitation.",
       mixinStandardHelpOptions = true,
       footer = {"", "Example:", "  estafette machines remove laptop"})
   static final class Remove implements Callable<Integer> {
-    @Parameters(paramLabel = "WHICH", description = "A machine's name, or a line's id or text.")
+    @Parameters(
+        paramLabel = "WHICH",
+        description = "A machine's name, or an invitation's id or text.")
     String which = "";
 
     @Override
@@ -247,7 +250,7 @@ public final class MachinesCommand implements Callable<Integer> {
       List<Issued> removed = paired == null ? List.of() : paired.remove(name);
       if (paired == null || removed.isEmpty()) {
         throw new ConfigException(
-            "no machine or line is called "
+            "no machine or invitation is called "
                 + name
                 + " (expected a name or an id that `estafette machines` shows)");
       }
@@ -256,7 +259,7 @@ public final class MachinesCommand implements Callable<Integer> {
             "  removed   "
                 + (one.isMachine()
                     ? (one.replaced() ? "the earlier secret of " : "") + one.label()
-                    : "line "
+                    : "invitation "
                         + one.id()
                         + "; a machine that has it but is not listed needs a new one"));
       }
@@ -271,7 +274,7 @@ public final class MachinesCommand implements Callable<Integer> {
                       named.label()
                           + " once had the secret that "
                           + twin.label()
-                          + " uses, and may have kept a copy; a new line for "
+                          + " uses, and may have kept a copy; a new invitation for "
                           + twin.label()
                           + " ends that secret")
                   .indented());

@@ -45,7 +45,8 @@ final class NoRunNotices {
               Notice.caution(
                   "a run at the coordinator's address has another certificate than this machine was"
                       + " paired with, so it is not joined; if the coordinator was set up anew,"
-                      + " pair this machine with a new line from `estafette machines invite`"));
+                      + " pair this machine with a new invitation from `estafette machines"
+                      + " invite`"));
       default -> silence.waiting("silence", "the coordinator to answer: " + why);
     }
   }

@@ -26,6 +26,7 @@ import org.estafette.cli.options.TypedOptions;
 import org.estafette.cli.options.TypedValues;
 import org.estafette.cli.process.ExitStatus;
 import org.estafette.cli.process.InterruptHandler;
+import org.estafette.cli.progress.Detail;
 import org.estafette.cli.progress.NodeDisplay;
 import org.estafette.cli.setup.EngineOffer;
 import org.estafette.notice.Label;
@@ -99,8 +100,8 @@ public final class NodeCommand implements Callable<Integer>, TrainingProgram.Own
       names = "--stay",
       description =
           "When a run is over, wait and join the next one; also wait indefinitely for the first"
-              + " one, and for one that is lost. With a line from `machines invite`, this pairs the"
-              + " machine.")
+              + " one, and for one that is lost. With an invitation from `machines invite`, this"
+              + " pairs the machine.")
   boolean stay;
 
   @Option(
@@ -161,6 +162,11 @@ public final class NodeCommand implements Callable<Integer>, TrainingProgram.Own
 
   @Option(names = "--plain", description = "Plain lines instead of a progress line.")
   boolean plain;
+
+  @Option(
+      names = "--verbose",
+      description = "Also print the methods, and the pushes and staleness of this node's updates.")
+  boolean verbose;
 
   @Option(names = "--index", hidden = true)
   int index;
@@ -228,8 +234,8 @@ public final class NodeCommand implements Callable<Integer>, TrainingProgram.Own
     }
     if (service != null) {
       throw new ConfigException(
-          "--service for a node that is not paired (expected --join with a line from `estafette"
-              + " machines invite`, or no --join on a paired machine)");
+          "--service for a node that is not paired (expected --join with an invitation from"
+              + " `estafette machines invite`, or no --join on a paired machine)");
     }
     String where = target.where();
     if (standby != null) {
@@ -254,7 +260,7 @@ public final class NodeCommand implements Callable<Integer>, TrainingProgram.Own
     String name = key != null ? key : defaultName();
     Path log = logTo(name);
     try (Preloader _ = new Preloader(!modules && !program.given());
-        NodeDisplay display = NodeDisplay.start(plain)) {
+        NodeDisplay display = NodeDisplay.start(plain, Detail.of(verbose))) {
       // A launcher shows its children's progress itself, and quotes their last lines if they fail.
       WorkerListener listener = parent == null ? display : WorkerListener.NONE;
       WorkerRole.Plan plan =

@@ -184,10 +184,10 @@ public final class WaitingNode {
       return await(pairing, pairing.confirmedAt(pairing.own().addresses().getFirst()), last);
     } catch (NotAdmittedException e) {
       throw JoinException.permanent(
-          "the coordinator has removed this machine or its line"
-              + (pairing.line() == null ? "" : ", or the line has expired")
-              + " (expected one that `estafette machines` lists there); ask for a new line, or"
-              + " delete "
+          "the coordinator has removed this machine or its invitation"
+              + (pairing.line() == null ? "" : ", or the invitation has expired")
+              + " (expected one that `estafette machines` lists there); ask for a new invitation,"
+              + " or delete "
               + file);
     }
   }

@@ -26,6 +26,7 @@ import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.StrategyWords;
 import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.plan.SharedModelKind;
 import org.estafette.training.record.NumberFormats;
@@ -48,7 +49,7 @@ public final class SummaryPrinter {
       Summary s,
       @Nullable Path checkpoint) {
     out.println();
-    headline(out, detail == Detail.VERBOSE ? s.strategy() + ":" : "trained  ", s);
+    headline(out, detail == Detail.VERBOSE ? StrategyWords.of(s.strategy()) + ":" : "trained  ", s);
     if (s.coreLoss() != null) {
       out.println("  core      validation " + validation(s.coreLoss(), s.coreAccuracy()));
     }

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.estafette.actor.worker.WorkerListener;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
@@ -35,6 +36,7 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
   private final PrintStream out;
   private final @Nullable LiveLine line;
   private final boolean colour;
+  private final Detail detail;
   private final LongSupplier nanos;
   private final Map<String, Phase> phases = new HashMap<>();
   private final Set<String> joined = new HashSet<>();
@@ -47,7 +49,7 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
 
   private final LongWait step;
   private String run = "";
-  private NodeTotals totals = new NodeTotals();
+  private NodeTotals totals;
   private long countedAt;
 
   /** What the worker that is furthest along does, and since when. */
@@ -58,6 +60,7 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
   private long printedSteps;
   private long printedWait;
   private boolean closed;
+  private boolean toldMethods;
 
   /** The state of a node that has no workers, and the last one that was printed as a plain line. */
   private String hosting = "";
@@ -67,10 +70,13 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
   /**
    * @param line null for plain lines
    */
-  NodeDisplay(PrintStream out, @Nullable LiveLine line, boolean colour, LongSupplier nanos) {
+  NodeDisplay(
+      PrintStream out, @Nullable LiveLine line, boolean colour, Detail detail, LongSupplier nanos) {
     this.out = out;
     this.line = line;
     this.colour = colour;
+    this.detail = detail;
+    this.totals = new NodeTotals(detail);
     this.nanos = nanos;
     this.step = new LongWait(nanos, this::show);
     this.countedAt = nanos.getAsLong();
@@ -82,7 +88,7 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
    * In a terminal one line that is updated, otherwise or with {@code plain} a new line every few
    * seconds.
    */
-  public static NodeDisplay start(boolean plain) {
+  public static NodeDisplay start(boolean plain, Detail detail) {
     PrintStream out = System.out;
     boolean inPlace = !plain && Platform.current().terminal().isInteractive();
     LiveLine line =
@@ -90,7 +96,7 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
             ? new LiveLine(out, Platform.current().terminal()::columns, System::nanoTime)
             : null;
     NodeDisplay display =
-        new NodeDisplay(out, line, ProgressDisplay.hasColours(), System::nanoTime);
+        new NodeDisplay(out, line, ProgressDisplay.hasColours(), detail, System::nanoTime);
     Thread.ofPlatform().name("estafette-progress").daemon().start(display::tickUntilClosed);
     return display;
   }
@@ -132,6 +138,14 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
   }
 
   @Override
+  public synchronized void methods(Supplier<Map<String, String>> facts) {
+    if (detail == Detail.VERBOSE && !toldMethods) {
+      toldMethods = true;
+      facts.get().forEach((label, text) -> message(String.format("  %-9s %s", label, text)));
+    }
+  }
+
+  @Override
   public synchronized void phase(String key, Phase next) {
     long now = count();
     if (next == Phase.ENDED) {
@@ -165,8 +179,11 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
 
   @Override
   public synchronized void answered(PeerId worker, Outcome outcome) {
-    if (outcome instanceof Outcome.Applied && refused.remove(worker)) {
-      message("  accepted  the server takes the pushes of " + worker + " again");
+    if (outcome instanceof Outcome.Applied push) {
+      totals.accepted(push);
+      if (refused.remove(worker)) {
+        message("  accepted  the server takes the pushes of " + worker + " again");
+      }
     }
     if (outcome instanceof Outcome.Refused r
         && (r.reason().badTraining()
@@ -295,7 +312,8 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
     if (!run.isEmpty()) {
       message(totals.summary());
     }
-    totals = new NodeTotals();
+    totals = new NodeTotals(detail);
+    toldMethods = false;
     printedSteps = 0;
     joined.clear();
     refused.clear();

@@ -4,14 +4,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.estafette.algorithm.Outcome;
 import org.estafette.cli.progress.ProgressLine.Piece;
 import org.estafette.training.record.NumberFormats;
 import org.estafette.training.record.RewardText;
 
 /** What all workers of a node have done in one run, and how that is worded. */
 final class NodeTotals {
+  private final Detail detail;
   private long rounds;
   private long refused;
+  private long accepted;
+  private long staleness;
+  private long mostStaleness;
   private long steps;
   private long tokens;
   private double loss = Double.NaN;
@@ -23,6 +28,10 @@ final class NodeTotals {
   /** Empty unless the run learns from rewards. */
   private Map<String, Double> rewards = Map.of();
 
+  NodeTotals(Detail detail) {
+    this.detail = detail;
+  }
+
   /** Adds time in which the node took part in rounds. */
   void elapsed(double more) {
     seconds += more;
@@ -32,12 +41,19 @@ final class NodeTotals {
     rounds += roundOver ? 1 : 0;
     steps += moreSteps;
     tokens += moreTokens;
-    loss = moreSteps > 0 ? meanLoss : loss;
+    // A round that has not told its loss yet leaves that of the round before on the screen.
+    loss = !Double.isNaN(meanLoss) || (roundOver && moreSteps > 0) ? meanLoss : loss;
     tokensPerSecond = seconds > 0 ? tokens / seconds : 0;
   }
 
   void rewarded(Map<String, Double> figures) {
     rewards = figures;
+  }
+
+  void accepted(Outcome.Applied push) {
+    accepted++;
+    staleness += push.staleness();
+    mostStaleness = Math.max(mostStaleness, push.staleness());
   }
 
   /** The server has refused a round for its content. */
@@ -72,6 +88,12 @@ final class NodeTotals {
       }
       pieces.add(new Piece(bytes(), 2, ""));
     }
+    if (showsPushes()) {
+      pieces.add(new Piece(NumberFormats.count(accepted) + " pushes", 4, ""));
+      pieces.add(
+          new Piece(
+              String.format(Locale.ROOT, "stale %.1f/%d", meanStaleness(), mostStaleness), 4, ""));
+    }
     if (refused > 0) {
       pieces.add(new Piece(refused + " refused", 7, "33"));
     }
@@ -86,15 +108,34 @@ final class NodeTotals {
   String plain(String waiting) {
     return String.format(
         Locale.ROOT,
-        "%9s  rounds %,d  steps %,d%s  sent %s  received %s%s%s",
+        "%9s  rounds %,d  steps %,d%s  sent %s  received %s%s%s%s",
         NumberFormats.duration(seconds),
         rounds,
         steps,
         steps == 0 ? "" : "  " + figures(),
         NumberFormats.bytes(sent),
         NumberFormats.bytes(received),
+        showsPushes() ? pushes() : "",
         refused == 0 ? "" : "  refused " + refused,
         waiting.isEmpty() ? "" : "  " + waiting);
+  }
+
+  /** Without a server, nothing is pushed. */
+  private boolean showsPushes() {
+    return detail == Detail.VERBOSE && accepted > 0;
+  }
+
+  private String pushes() {
+    return String.format(
+        Locale.ROOT,
+        "  pushes %,d accepted  staleness %.2f mean, %d max",
+        accepted,
+        meanStaleness(),
+        mostStaleness);
+  }
+
+  private double meanStaleness() {
+    return (double) staleness / accepted;
   }
 
   private String figures() {

@@ -34,6 +34,7 @@ import org.estafette.cli.process.ExitStatus;
 import org.estafette.cli.process.Failures;
 import org.estafette.cli.process.InterruptHandler;
 import org.estafette.cli.process.RunFailedException;
+import org.estafette.cli.progress.Detail;
 import org.estafette.cli.progress.NodeDisplay;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
@@ -320,7 +321,7 @@ final class JobLoop {
     out.println(Notice.of(Label.JOB, name + " joins the run, and logs to " + log).indented());
     PrintStream standard = System.out;
     System.setOut(out); // With --json, only the summary goes there.
-    try (NodeDisplay display = NodeDisplay.start(options.plain || options.json);
+    try (NodeDisplay display = NodeDisplay.start(options.plain || options.json, Detail.USUAL);
         RejoinLoop node = RejoinLoop.forOneRun(plan(invitation, display))) {
       node.follow(new InFolder(display));
       InterruptHandler.onFirst(() -> {

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.List;
+import java.util.Map;
 import org.estafette.actor.worker.WorkerListener.Phase;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class NodeDisplayTest {
@@ -20,11 +22,12 @@ final class NodeDisplayTest {
   private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
   private final PrintStream out = new PrintStream(bytes, true, UTF_8);
   private long nanos;
-  private NodeDisplay display = new NodeDisplay(out, null, false, () -> nanos);
+  private NodeDisplay display = new NodeDisplay(out, null, false, Detail.USUAL, () -> nanos);
 
   private void inTerminal(int columns) {
     display =
-        new NodeDisplay(out, new LiveLine(out, () -> columns, () -> nanos), false, () -> nanos);
+        new NodeDisplay(
+            out, new LiveLine(out, () -> columns, () -> nanos), false, Detail.USUAL, () -> nanos);
   }
 
   private void pass(int seconds) {
@@ -61,6 +64,35 @@ final class NodeDisplayTest {
     display.trained(20, 4000, 2.5, true);
     display.exchanged(1_500_000, 3_000_000);
     display.phase("a", Phase.AWAITING_SERVER);
+  }
+
+  @Test
+  void shouldKeepTheLastLossUntilALongRoundTellsOne() {
+    trainOneRound();
+    display.phase("a", Phase.TRAINING);
+    display.trained(5, 1000, Double.NaN, false);
+    pass(1);
+    display.trained(5, 1000, 2.25, false);
+    pass(5);
+
+    assertThat(screen().get(1)).contains("steps 25  loss 2.5000");
+    assertThat(screen().get(2)).contains("steps 30  loss 2.2500");
+  }
+
+  @ParameterizedTest
+  @EnumSource(Detail.class)
+  void shouldNameMethodsAndStalenessOnlyIfVerbose(Detail detail) {
+    display = new NodeDisplay(out, null, false, detail, () -> nanos);
+    trainOneRound();
+    display.methods(() -> Map.of("strategy", "gossip"));
+    display.answered(PeerId.worker(2), new Outcome.Applied(1, 1, 1));
+    display.answered(PeerId.worker(2), new Outcome.Applied(2, 4, 1));
+    pass(1);
+
+    boolean verbose = detail == Detail.VERBOSE;
+    assertThat(screen().contains("  strategy  gossip")).isEqualTo(verbose);
+    assertThat(bytes.toString(UTF_8).contains("pushes 2 accepted  staleness 2.50 mean, 4 max"))
+        .isEqualTo(verbose);
   }
 
   @Test
@@ -168,6 +200,6 @@ final class NodeDisplayTest {
 
   @Test
   void shouldLogNoFiguresBeforeTheFirstStep() {
-    assertThat(new NodeTotals().plain("")).contains("steps 0  sent");
+    assertThat(new NodeTotals(Detail.USUAL).plain("")).contains("steps 0  sent");
   }
 }

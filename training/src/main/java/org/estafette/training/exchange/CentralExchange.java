@@ -17,6 +17,7 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.Precision;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.StrategyWords;
 import org.estafette.training.engine.Engine;
 import org.estafette.training.feature.privacy.ConfiguredPrivacy;
 import org.estafette.training.method.ConfiguredMailbox;
@@ -176,7 +177,8 @@ public non-sealed class CentralExchange extends Exchange {
   @Override
   public final Map<String, String> facts() {
     Optional<String> gain = ConfiguredMethods.gainText(config, ConfiguredMethods.gain(config));
-    return Map.of("strategy", config.strategy() + gain.map(text -> ", " + text).orElse(""));
+    return Map.of(
+        "strategy", StrategyWords.of(config.strategy()) + gain.map(text -> ", " + text).orElse(""));
   }
 
   @Override

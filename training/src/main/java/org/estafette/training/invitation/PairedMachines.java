@@ -179,7 +179,7 @@ public final class PairedMachines {
       String line, String hash, String former, List<String> earlierLines, String wanted)
       throws IOException {
     if (lines().stream().noneMatch(one -> one.id().equals(line))) {
-      throw new IOException("only a line from `estafette machines invite` pairs a machine");
+      throw new IOException("only an invitation from `estafette machines invite` pairs a machine");
     }
     if (!hash.matches("[0-9a-f]{64}")) {
       throw new IOException("the request lacks the SHA-256 of the machine's secret");
@@ -206,7 +206,7 @@ public final class PairedMachines {
         new Issued(
             hash, freeName(wanted, paired), invitations.now(), null, false, line, earlier, false);
     if (!invitations.add(machine)) {
-      throw new IOException("this machine's secret cannot be used; pair it with a new line");
+      throw new IOException("this machine's secret cannot be used; pair it with a new invitation");
     }
     return machine;
   }
@@ -337,7 +337,7 @@ public final class PairedMachines {
         + ") use the secret of "
         + machine.label()
         + ", as after cloning a disk, so they are listed and removed as one; give each clone a new"
-        + " line from `estafette machines invite`";
+        + " invitation from `estafette machines invite`";
   }
 
   /** By the ids of machines and lines. A damaged file counts as empty: the next run replaces it. */

@@ -116,7 +116,7 @@ public record Pairing(
       throw new ConfigException(
           file
               + " is damaged (expected the JSON that `estafette node --stay` writes); delete it,"
-              + " and pair this machine again with a line from `estafette machines invite`");
+              + " and pair this machine again with an invitation from `estafette machines invite`");
     }
   }
 

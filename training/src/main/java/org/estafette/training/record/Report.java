@@ -21,6 +21,7 @@ import org.estafette.actor.record.Summary;
 import org.estafette.actor.record.Verdict;
 import org.estafette.actor.record.WorkerDoubt;
 import org.estafette.algorithm.reward.RewardFigures;
+import org.estafette.training.config.StrategyWords;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -168,12 +169,13 @@ public final class Report {
     }
     MachineInfo machine = summary.machine();
     return "<b>"
-        + Html.escape(summary.strategy())
+        + Html.escape(StrategyWords.of(summary.strategy()))
         + "</b> · "
         + summary.workers()
         + (summary.workers() == 1 ? " worker" : " workers")
-        + " · H "
-        + summary.localSteps()
+        + (StrategyWords.hasSetRounds(summary.strategy())
+            ? " · " + summary.localSteps() + " local steps"
+            : "")
         + " · seed "
         + summary.seed()
         + " · "

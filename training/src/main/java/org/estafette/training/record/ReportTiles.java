@@ -15,6 +15,7 @@ import org.estafette.actor.record.Summary;
 import org.estafette.actor.record.TaskScore;
 import org.estafette.actor.record.TaskScores;
 import org.estafette.training.config.ChangedSetting;
+import org.estafette.training.config.StrategyWords;
 import org.jspecify.annotations.Nullable;
 
 /** The headline figures of a run, from its summary or, if it has not ended, from its last point. */
@@ -181,7 +182,7 @@ final class ReportTiles {
     Pushes pushes = pushes();
     return List.of(
         "<span class=dot data-series=" + series + "></span>" + Html.escape(run.name()),
-        summary == null ? "–" : Html.escape(summary.strategy()),
+        summary == null ? "–" : Html.escape(StrategyWords.of(summary.strategy())),
         summary != null
             ? NumberFormats.count(summary.workers())
             : last != null ? NumberFormats.count(last.workers()) : "–",

@@ -55,7 +55,7 @@ final class PairedMachinesTest {
         .containsExactly(laptop.id(), line.id());
     assertThat(List.of(admits(laptop), admits(line), admits(mini)))
         .containsExactly(false, false, true);
-    assertThatThrownBy(() -> pair("laptop")).hasMessageContaining("only a line");
+    assertThatThrownBy(() -> pair("laptop")).hasMessageContaining("only an invitation");
     assertThat(desktop.remove("laptop")).isEmpty();
     assertThat(desktop.remove("")).isEmpty();
   }
@@ -64,7 +64,7 @@ final class PairedMachinesTest {
   void aMachineShouldNeitherPairOthersNorComeBackWithItsOldSecret() throws IOException {
     Invitation laptop = pair("laptop");
     assertThatThrownBy(() -> desktop.pair(laptop.id(), "a".repeat(64), "", List.of(), "twin"))
-        .hasMessageContaining("only a line");
+        .hasMessageContaining("only an invitation");
     desktop.remove("laptop");
     line = desktop.invite(List.of(HOME), null);
     assertThatThrownBy(() -> desktop.pair(line.id(), laptop.hash(), "", List.of(), "laptop"))
@@ -218,7 +218,7 @@ final class PairedMachinesTest {
     line = desktop.invite(List.of(HOME), Instant.EPOCH);
 
     assertThat(admits(line)).isFalse();
-    assertThatThrownBy(() -> pair("laptop")).hasMessageContaining("only a line");
+    assertThatThrownBy(() -> pair("laptop")).hasMessageContaining("only an invitation");
     assertThat(desktop.expiredLines()).extracting(Issued::id).containsExactly(line.id());
   }
 

@@ -36,12 +36,20 @@ export function showLink(state, words, ended) {
   if (state === 'none' || state === 'denied') say($('reason'), words);
 }
 
+/** The same rule as in StrategyWords.java. */
+function inWords(strategy) {
+  return strategy
+    .replace(' by-cost', '')
+    .replace(/^async sgd /, 'async sgd, ')
+    .replace(/^async sgd(?=,|$)/, 'asynchronous Local-SGD');
+}
+
 export function showHeader(store) {
   const { status } = store;
   say($('name'), status.name);
   say($('state'), status.state === 'ended' && status.reason === 'finished' ? 'finished' : WORDS[status.state] ?? status.state);
   $('state').dataset.state = status.state;
-  say($('reason'), [status.strategy, status.reason].filter(Boolean).join(' · '));
+  say($('reason'), [inWords(status.strategy ?? ''), status.reason].filter(Boolean).join(' · '));
   const share = status.budget_tokens > 0 ? Math.min(1, store.tokens / status.budget_tokens) : 0;
   $('progress').value = share;
   say($('share'), percent(share, share < 0.1 ? 1 : 0));
