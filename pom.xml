@@ -94,7 +94,7 @@
     <zstd.classifier>linux_amd64</zstd.classifier>
 
     <estafette.root>${maven.multiModuleProjectDirectory}</estafette.root>
-    <!-- The later tiers; docs/testing.md says what each holds. -->
+    <!-- The later tiers; dev/README.md says what each holds. -->
     <test.groups.excluded>system,acceptance,nightly</test.groups.excluded>
     <test.timeout>2m</test.timeout>
     <test.argLine/>

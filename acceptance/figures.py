@@ -1,4 +1,4 @@
-"""How far a printed figure may be from a guide's. docs/testing.md tells readers the same."""
+"""How far a printed figure may be from a guide's. dev/README.md tells readers the same."""
 
 from __future__ import annotations
 

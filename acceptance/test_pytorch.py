@@ -213,3 +213,22 @@ def test_the_lora_example_exchanges_only_its_adapter(estafette: Estafette, tmp_p
     screen = train(estafette, "--tokens", 150_000, "--", sys.executable, EXAMPLES / "lora.py")
     assert "process, 3,112 parameters" in screen
     assert summary(tmp_path)["validation_loss"] < 1.5
+
+
+@pytest.mark.nightly
+def test_the_manuals_first_script_is_right_as_it_stands(
+    estafette: Estafette, tmp_path: Path
+) -> None:
+    script = (ROOT / "docs/pytorch.md").read_text().split("```python\n")[1].split("```")[0]
+    rates = 'print("last rate", optimizer.param_groups[0]["lr"])\n'
+    (tmp_path / "train.py").write_text(script + rates)
+
+    screen = train(estafette, "--", sys.executable, "train.py")
+
+    assert "caution" not in screen and not summary(tmp_path)["verdict"]["findings"]
+    assert summary(tmp_path)["tokens"] == 5 * 4000 and summary(tmp_path)["validation_loss"] < 0.2
+    torch.testing.assert_close(
+        dict(torch.load(tmp_path / "final.pt")), load_file(checkpoint(tmp_path) / "model.safetensors")
+    )
+    for output in (tmp_path / "run/logs").glob("trainer-*.out"):
+        assert float(output.read_text().partition("last rate")[2]) < 0.001

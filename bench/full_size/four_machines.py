@@ -1,6 +1,6 @@
 """Four machines exchange directly in real time, while one is killed and another joins.
 
-See docs/benchmarks.md.
+See bench/README.md.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Two machines exchange a model of full size in real time; see docs/benchmarks.md."""
+"""Two machines exchange a model of full size in real time; see bench/README.md."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The goals of pre-training, as far as a CPU can measure them; see docs/benchmarks.md."""
+"""The goals of pre-training, as far as a CPU can measure them; see bench/README.md."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 """Races one PyTorch script under Estafette and under torchft's DiLoCo, on four unequal machines.
 
 A speedup is the time that the fastest machine needs alone for a run's final validation loss,
-divided by the run's time. docs/benchmarks.md describes the race.
+divided by the run's time. bench/README.md describes the race.
 """
 
 from __future__ import annotations

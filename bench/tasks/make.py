@@ -1,6 +1,6 @@
 """Writes a task for learning from rewards: make.py TASK FOLDER.
 
-FOLDER gets train.jsonl and test.jsonl, which share no problem. docs/benchmarks.md describes the
+FOLDER gets train.jsonl and test.jsonl, which share no problem. bench/README.md describes the
 tasks, and rewards.py judges those without an expected answer.
 """
 

@@ -125,7 +125,8 @@ def main(folder: Path) -> None:
     listed = {page for pages in contents().values() for page in pages.values()}
     stage = Stage(folder / "docs", listed)
     stage.add(CONTENTS)
-    unlisted = {*DOCS.glob("*.md"), *DOCS.glob("guides/*.md")} - listed - {CONTENTS}
+    pages = {*DOCS.glob("*.md"), *DOCS.glob("guides/*.md"), *DOCS.glob("appendix/*.md")}
+    unlisted = pages - listed - {CONTENTS}
     errors = stage.errors + [f"{page.relative_to(ROOT)} is in no list of docs/README.md; add it"
                              for page in sorted(unlisted)]
     if errors:

@@ -38,7 +38,16 @@ record Markdown(
   static List<Markdown> all() throws IOException {
     List<Markdown> pages = new ArrayList<>();
     List<Path> files = new ArrayList<>();
-    for (String name : List.of("", "docs", "docs/guides", "conf/grafana", "conf/k8s")) {
+    for (String name :
+        List.of(
+            "",
+            "docs",
+            "docs/guides",
+            "docs/appendix",
+            "bench",
+            "dev",
+            "conf/grafana",
+            "conf/k8s")) {
       Path folder = InProcessCli.ROOT.resolve(name);
       try (Stream<Path> here = Files.list(folder)) {
         here.filter(f -> f.toString().endsWith(".md")).sorted().forEach(files::add);

@@ -154,7 +154,7 @@ final class DocumentationTest {
   @Test
   void everyPageThatTheSourcesNameShouldBeThere() {
     assertThat(
-            Pattern.compile("\\bdocs/[a-z-]+\\.md\\b")
+            Pattern.compile("\\bdocs/[a-z/-]+\\.md\\b")
                 .matcher(sources)
                 .results()
                 .map(r -> r.group())

@@ -67,7 +67,7 @@ public record Curriculum(
       Option.choice(
           "curriculum.score",
           Scoring.GLOBAL,
-          "The model whose loss says how hard a sample is (docs/epochs.md).");
+          "The model whose loss says how hard a sample is (docs/appendix/methods.md).");
   private static final Option<Pacing> PACING =
       Option.choice("curriculum.pacing", Pacing.LINEAR, "How the share of the data grows.");
   private static final Option<Span> SPAN =

@@ -133,7 +133,7 @@ public final class Constants {
   /** The share of a round that an exchange may take: the default of local-steps.share. */
   static final double USUAL_SHARE = 0.3;
 
-  /** The share that copies may take. Longer rounds learn less (docs/results-research.md). */
+  /** The share that copies may take. Longer rounds learn less; see {@link #COST_OF_LENGTH}. */
   static final double SHARE_AMONG_SEVERAL = 0.15;
 
   /** The same for a lone worker, which has nobody to merge with. An estimate. */

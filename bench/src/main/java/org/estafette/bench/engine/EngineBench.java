@@ -10,8 +10,8 @@ import org.estafette.bench.finetune.Rows;
 import org.estafette.bench.finetune.Workspace;
 
 /**
- * The goals of the PyTorch engine, as far as a CPU can measure them. docs/benchmarks.md says what
- * is measured.
+ * The goals of the PyTorch engine, as far as a CPU can measure them. bench/README.md says what is
+ * measured.
  *
  * <pre>
  * dev/bench engine --data FOLDER [--rows 'trl-*,chats*'] [--steps N] [--chats N] [--out FILE]

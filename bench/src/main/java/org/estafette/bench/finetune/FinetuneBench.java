@@ -8,7 +8,7 @@ import org.estafette.bench.Benchmarks;
 
 /**
  * Speed and memory of fine-tuning, beside the peers: whole processes, one after the other, on all
- * cores. docs/benchmarks.md says what is measured.
+ * cores. bench/README.md says what is measured.
  *
  * <pre>
  * dev/bench finetune --data FOLDER [--rows lora,qwen3-4b,…] [--steps N] [--chats N]

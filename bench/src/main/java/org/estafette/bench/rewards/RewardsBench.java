@@ -9,7 +9,7 @@ import org.estafette.bench.finetune.Rows;
 import org.estafette.bench.finetune.Workspace;
 
 /**
- * Learning one task from rewards, by TRL and by both engines. docs/benchmarks.md says what is
+ * Learning one task from rewards, by TRL and by both engines. bench/README.md says what is
  * measured.
  *
  * <pre>

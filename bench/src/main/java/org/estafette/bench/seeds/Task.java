@@ -82,7 +82,7 @@ record Task(
             .waitFor()
         != 0) {
       throw new IOException(
-          "make.py has failed for " + data + "; docs/benchmarks.md says what it needs");
+          "make.py has failed for " + data + "; bench/README.md says what it needs");
     }
     Path test = folder.resolve("test.jsonl");
     Files.write(folder.resolve("validation.jsonl"), Files.readAllLines(test).subList(0, HELD_OUT));

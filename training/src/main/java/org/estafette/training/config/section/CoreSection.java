@@ -59,7 +59,7 @@ public record CoreSection(Optional<CoreSize> size, Training training, List<Integ
 
   public static final Keys KEYS =
       new Keys()
-          .section("core", "A smaller model inside the full one (docs/core.md).")
+          .section("core", "A smaller model inside the full one (docs/appendix/core.md).")
           .add(WIDTH, LAYERS, TRAINING, WEAK);
 
   public static CoreSection read(SectionReader v, int workers) {

@@ -30,8 +30,8 @@ public record GraceSection(GraceWindow window) {
           "grace.quorum",
           0,
           Range.atLeast(0),
-          "Pushes needed to open the window (docs/tuning.md), at most workers.count; 0: the"
-              + " first.");
+          "Pushes needed to open the window (docs/appendix/methods.md), at most workers.count; 0:"
+              + " the first.");
   private static final Option<Integer> TOGETHER =
       Option.integer(
           "grace.together",

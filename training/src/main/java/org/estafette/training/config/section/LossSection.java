@@ -32,7 +32,9 @@ public record LossSection(
 
   public static final Keys KEYS =
       new Keys()
-          .section("loss", "What training minimises, explained in docs/losses.md.")
+          .section(
+              "loss",
+              "What training minimises, explained in docs/losses.md and docs/appendix/methods.md.")
           .method(MethodKind.LOSS, AUTO, "\"auto\": dpo for preferences, otherwise cross-entropy.")
           .add(ADAPTER_DIGEST)
           .scope("loss", Scope.ADJUSTABLE);

@@ -84,7 +84,8 @@ public record PathsSection(
 
   public static final Keys KEYS =
       new Keys()
-          .section("paths", "A mixture of paths through alternative modules (docs/paths.md).")
+          .section(
+              "paths", "A mixture of paths through alternative modules (docs/appendix/paths.md).")
           .add(MODULES, LAYERS, PREFIX, TURN, RESCALE, SERVERS, PATIENCE, ROUTER);
 
   public static PathsSection read(SectionReader v) {

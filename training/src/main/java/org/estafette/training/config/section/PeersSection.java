@@ -65,7 +65,7 @@ public record PeersSection(
           .section("relay", "RelaySGD and its variants.")
           .method(MethodKind.RELAY, "model", "What is relayed.")
           .add(RELAY_OVERLAP, RELAY_ASYNCHRONOUS, DOUBLE_TREES, RELAY_TIMEOUT)
-          .section("gossip", "docs/gossip.md says what each method does.")
+          .section("gossip", "docs/appendix/gossip-methods.md says what each method does.")
           .methodNames(MethodKind.GOSSIP, "dp-sgd", "")
           .add(GOSSIP_ASYNCHRONOUS, GOSSIP_OVERLAP, GOSSIP_TIMEOUT);
 

@@ -91,7 +91,8 @@ public record RegionsSection(
   public static final Keys KEYS =
       new Keys()
           .section(
-              "regions", "A server for each region (HALoS, docs/slow-links.md). Only \"async\".")
+              "regions",
+              "A server for each region (HALoS, docs/appendix/regions.md). Only \"async\".")
           .add(NAMES, LOCAL, JOIN, SERVE, PUSHES, MERGE, RATE, MOMENTUM);
 
   static final Keys SIMULATED_KEYS =

@@ -125,7 +125,8 @@ public final class ConfigurationDoc {
     String text = String.join("\n", value.origin().comments()).strip();
     // Each choice that begins a line of the comment gets a line of its own in the table.
     text = text.replaceAll("\n\\s*(?=\"[\\w-]+\": [A-Z])", "<br>").replaceAll("\n\\s*", " ");
-    return text.replaceAll("docs/([a-z-]+)\\.md", "[$1]($1.md)").replace("|", "\\|");
+    return text.replaceAll("docs/((?:appendix/)?([a-z-]+))\\.md", "[$2]($1.md)")
+        .replace("|", "\\|");
   }
 
   /** As one would write it: without the quotes that HOCON doesn't need. */
