@@ -321,7 +321,8 @@ final class JobLoop {
     out.println(Notice.of(Label.JOB, name + " joins the run, and logs to " + log).indented());
     PrintStream standard = System.out;
     System.setOut(out); // With --json, only the summary goes there.
-    try (NodeDisplay display = NodeDisplay.start(options.plain || options.json, Detail.USUAL);
+    try (NodeDisplay display =
+            NodeDisplay.start(options.plain || options.json, Detail.of(train.verbose));
         RejoinLoop node = RejoinLoop.forOneRun(plan(invitation, display))) {
       node.follow(new InFolder(display));
       InterruptHandler.onFirst(() -> {

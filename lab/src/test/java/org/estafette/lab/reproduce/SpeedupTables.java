@@ -54,12 +54,9 @@ public final class SpeedupTables {
 
     @Override
     public String toString() {
-      return String.format(
-          Locale.ROOT,
-          least == most ? "%.2f (one seed)" : "%.2f (%.2f to %.2f)",
-          mean,
-          least,
-          most);
+      return least == most
+          ? String.format(Locale.ROOT, "%.2f (one seed)", mean)
+          : String.format(Locale.ROOT, "%.2f (%.2f to %.2f)", mean, least, most);
     }
   }
 

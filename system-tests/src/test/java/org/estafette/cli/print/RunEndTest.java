@@ -261,7 +261,7 @@ final class RunEndTest {
           .contains(
               "5 of 20 steps (25.0 %) were not on the run's data, but on the --data of laptop",
               "  trained   ")
-          .doesNotContain("async sgd", "staleness", "gain G");
+          .doesNotContain("Local-SGD", "staleness", "gain G");
     }
   }
 

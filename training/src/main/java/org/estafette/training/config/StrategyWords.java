@@ -16,9 +16,4 @@ public final class StrategyWords {
         .replaceFirst("^async sgd ", "async sgd, ")
         .replaceFirst("^async sgd(?=,|$)", "asynchronous Local-SGD");
   }
-
-  /** Whether all rounds of such a run have the configured number of steps at most. */
-  public static boolean hasSetRounds(String name) {
-    return !name.contains(SCHEDULED);
-  }
 }

@@ -13,6 +13,7 @@ public final class RoundLoss {
   private long askedAt;
   private double sum;
   private double weights;
+  private boolean complete;
 
   public RoundLoss(LongSupplier nanos) {
     this.nanos = nanos;
@@ -23,6 +24,7 @@ public final class RoundLoss {
     askedAt = nanos.getAsLong();
     sum = 0;
     weights = 0;
+    complete = true;
   }
 
   /** Whether the next step should tell its loss. */
@@ -37,10 +39,19 @@ public final class RoundLoss {
    * @param loss NaN if the step has not told it
    */
   public void add(double loss, double weight) {
+    complete &= !Double.isNaN(loss);
     if (!Double.isNaN(loss)) {
       sum += weight * loss;
       weights += weight;
     }
+  }
+
+  /**
+   * The terms of which {@link #mean} is the exact mean, or 0 if it is a sample. The run takes
+   * differences of exact means, which would magnify a sample's error.
+   */
+  public long exactFor(long terms) {
+    return complete ? terms : 0;
   }
 
   /** The mean of those that were told; NaN before the first. */

@@ -203,7 +203,7 @@ public enum Refinement implements Choice {
       Terms.of(null, "guests")
           .asked(
               _ -> "a node that would be a guest",
-              "the direct route, for example in a VPN as in docs/slow-links.md")
+              "the direct route, for example in a VPN as in docs/appendix/regions.md")
           .needs(NO_REGIONS, "all tensors of a guest pass through the coordinator")),
 
   STANDBY(

@@ -203,7 +203,7 @@ final class ProcessTrainer implements ExternalTrainer {
         rates += steps * rate;
         taken += steps;
         shown.add(answer.path("loss").asDouble(Double.NaN), steps);
-        tally.set(taken, tokens, shown.mean(), rate);
+        tally.set(taken, tokens, shown.exactFor(tokens), shown.mean(), rate);
       }
     }
     reached = from + taken;

@@ -173,9 +173,6 @@ public final class Report {
         + "</b> · "
         + summary.workers()
         + (summary.workers() == 1 ? " worker" : " workers")
-        + (StrategyWords.hasSetRounds(summary.strategy())
-            ? " · " + summary.localSteps() + " local steps"
-            : "")
         + " · seed "
         + summary.seed()
         + " · "

@@ -36,5 +36,10 @@ final class RoundLossTest {
     loss.add(1, 3);
     loss.add(5, 1);
     assertThat(loss.mean()).isEqualTo(2);
+    assertThat(loss.exactFor(5)).isZero();
+
+    loss.begin();
+    loss.add(1, 3);
+    assertThat(loss.exactFor(3)).isEqualTo(3);
   }
 }

@@ -175,7 +175,7 @@ final class TorchTrainer implements LocalTrainer {
       tokens += step.tokens();
       counted += terms;
       rates += rate;
-      tally.set(taken + 1, tokens, counted, shown.mean(), rate);
+      tally.set(taken + 1, tokens, shown.exactFor(counted), shown.mean(), rate);
     }
     Replica.Steps steps = replica.endRound();
     int[] terms = termsOfSteps.build().toArray();
