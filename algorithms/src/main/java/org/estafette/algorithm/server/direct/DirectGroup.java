@@ -43,8 +43,10 @@ final class DirectGroup {
     final Deque<Receipt> receipts = new ArrayDeque<>();
     int incarnation;
 
-    /** Whether it has pushed since it last had to fetch parameters. */
+    /** Whether it has pushed since it last fetched parameters as a newcomer. */
     boolean caughtUp;
+
+    boolean hasOwned;
 
     /** The last exchange whose sums it gets, unless it pushes before. */
     long getsUntil;
@@ -112,12 +114,12 @@ final class DirectGroup {
 
   /**
    * Records that a worker is sent much at once. Its next push will be late, and so would its sums,
-   * so it becomes no owner before that push.
+   * so a newcomer becomes no owner before that push. {@link DirectPlan} judges former owners.
    */
   void fetches(PeerId worker, long exchanges) {
     if (known.containsKey(worker)) {
       get(worker).getsUntil = exchanges + DirectRounds.KEPT_EXCHANGES - DirectRounds.MOST_WAIT;
-      get(worker).caughtUp = false;
+      get(worker).caughtUp &= get(worker).hasOwned;
     }
   }
 
@@ -149,6 +151,7 @@ final class DirectGroup {
                             || (partition.owners().contains(worker) && members.contains(worker))))
                 .limit(MOST_OWNERS)
                 .toList();
+    owners.forEach(owner -> get(owner).hasOwned = true);
     // The server owns a slice too, which spares the members a part of both phases.
     if (!owners.isEmpty() && plan.mayOwn(PeerId.SERVER, now)) {
       owners = Stream.concat(Stream.of(PeerId.SERVER), owners.stream()).toList();

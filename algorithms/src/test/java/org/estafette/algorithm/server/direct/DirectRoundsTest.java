@@ -25,7 +25,7 @@ final class DirectRoundsTest {
   }
 
   @Test
-  void aWorkerThatFetchesParametersShouldOwnNoSliceUntilItsNextPush() {
+  void aNewcomerThatFetchesParametersShouldOwnNoSliceUntilItsNextPush() {
     DirectGroup group = new DirectGroup(new DirectPlan(), new DirectWire());
     PeerId newcomer = WORKERS.getLast();
     WORKERS.forEach(worker -> group.heard(from(worker), true, 0));
