@@ -68,4 +68,5 @@ def test_members_spare_the_coordinator_while_one_dies_and_another_joins(network:
 
     train.signal(signal.SIGINT)
     train.wait(INTERRUPTED)
-    assert run.summary()["validation_loss"] < 2.5, "an untrained model has 5.5"
+    saved = desktop.run("evaluate", run.path, "--json").json()
+    assert saved["validation_loss"] < 2.5, "an untrained model has 5.5"
