@@ -39,6 +39,9 @@ final class Ladder implements LongExperiment {
 
   private static final int SEARCHED_SIZES = 2;
 
+  /** Twice the crowd's time. In a longer run at the top, the default text would repeat. */
+  private static final int LONGEST = 2;
+
   /** A size, with the lone machine's best setting. */
   private record Rung(Workload work, BatchAndRate best, List<Long> seeds) {
 
@@ -51,7 +54,7 @@ final class Ladder implements LongExperiment {
     }
 
     LoneMachine alone(LinkRuns runs) {
-      return new LoneMachine(runs, work, _ -> best);
+      return new LoneMachine(runs, work, LONGEST, _ -> best);
     }
   }
 
@@ -187,7 +190,7 @@ final class Ladder implements LongExperiment {
     }
     return new Table(
         "ladder",
-        "The speedup over the fastest machine alone",
+        "The speedup over the fastest machine alone, which runs for at most twice as long",
         List.of(
             "Mbit/s up and down",
             "method",

@@ -24,12 +24,15 @@ final class LoneMachine {
   private final LinkRuns runs;
   private final Workload work;
   private final IntFunction<BatchAndRate> setting;
+  private final int longest;
   private final NavigableSet<Integer> used = new ConcurrentSkipListSet<>();
 
   /**
+   * @param longest the last length that is run. A loss below its own counts as reached by then
    * @param setting for each length
    */
-  LoneMachine(LinkRuns runs, Workload work, IntFunction<BatchAndRate> setting) {
+  LoneMachine(LinkRuns runs, Workload work, int longest, IntFunction<BatchAndRate> setting) {
+    this.longest = longest;
     this.runs = runs;
     this.work = work;
     this.setting = setting;
@@ -37,7 +40,8 @@ final class LoneMachine {
 
   /** One whose batch and rate are searched anew whenever the length has doubled. */
   static LoneMachine tuned(LinkRuns runs, Workload work) {
-    return new LoneMachine(runs, work, length -> best(runs, work, Math.ceilDiv(length, 2) * 2));
+    return new LoneMachine(
+        runs, work, LONGEST, length -> best(runs, work, Math.ceilDiv(length, 2) * 2));
   }
 
   private static BatchAndRate best(LinkRuns runs, Workload work, int length) {
@@ -79,7 +83,7 @@ final class LoneMachine {
    */
   double secondsTo(double loss, long seed, double likely) {
     int length = (int) Math.round(Math.log(likely) / Math.log(TimeAlone.FACTOR));
-    while (length < LONGEST && run(length, seed).loss() > loss) {
+    while (length < longest && run(length, seed).loss() > loss) {
       length++;
     }
     while (length > SHORTEST && run(length - 1, seed).loss() <= loss) {
