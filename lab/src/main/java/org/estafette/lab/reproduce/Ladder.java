@@ -206,14 +206,14 @@ final class Ladder implements LongExperiment {
     List<Double> sizes = rungs.stream().map(rung -> rung.work().parameters() / 1e6).toList();
     return new Figure(
         "Four simulated machines, 20 tokens for each parameter",
-        "millions of parameters",
+        "millions of parameters; " + RIVAL.title + " has " + Line.OFFICE + " Mbit/s",
         "speedup over the fastest",
-        true,
+        false,
         false,
         curves.stream()
             .map(curve ->
                 new Series(
-                    curve.line() + " Mbit/s, " + curve.method(),
+                    curve.method().equals(RIVAL.title) ? RIVAL.title : curve.line() + " Mbit/s",
                     sizes,
                     IntStream.range(0, rungs.size()).mapToObj(i -> curve.at(i).mean()).toList()))
             .toList());
