@@ -3,6 +3,7 @@ package org.estafette.cli.progress;
 import java.io.PrintStream;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -141,7 +142,9 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
   public synchronized void methods(Supplier<Map<String, String>> facts) {
     if (detail == Detail.VERBOSE && !toldMethods) {
       toldMethods = true;
-      facts.get().forEach((label, text) -> message(String.format("  %-9s %s", label, text)));
+      facts
+          .get()
+          .forEach((label, text) -> message(String.format(Locale.ROOT, "  %-9s %s", label, text)));
     }
   }
 
