@@ -229,5 +229,6 @@ def test_the_manuals_first_script_is_right_as_it_stands(
     assert summary(tmp_path)["tokens"] == 5 * 4000 and summary(tmp_path)["validation_loss"] < 0.2
     saved = dict(torch.load(tmp_path / "final.pt"))
     torch.testing.assert_close(saved, load_file(checkpoint(tmp_path) / "model.safetensors"))
-    for output in (tmp_path / "run/logs").glob("trainer-*.out"):
-        assert float(output.read_text().partition("last rate")[2]) < 0.001
+    for worker in range(2):
+        output = (tmp_path / f"run/logs/trainer-{worker}.out").read_text()
+        assert float(output.partition("last rate")[2]) < 0.001

@@ -44,7 +44,8 @@ public interface WorkerListener {
   default void joined(String key, String run, PeerId worker, String route) {}
 
   /**
-   * Follows {@link #joined}, with lines on how the run's workers learn together, by their labels.
+   * Called after {@link #joined}. The facts describe the run's strategy, as {@code train --verbose}
+   * prints them.
    */
   default void methods(Supplier<Map<String, String>> facts) {}
 

@@ -90,9 +90,7 @@ final class NodeTotals {
     }
     if (showsPushes()) {
       pieces.add(new Piece(NumberFormats.count(accepted) + " pushes", 4, ""));
-      pieces.add(
-          new Piece(
-              String.format(Locale.ROOT, "stale %.1f/%d", meanStaleness(), mostStaleness), 4, ""));
+      pieces.add(new Piece(ProgressLine.briefStaleness(meanStaleness(), mostStaleness), 4, ""));
     }
     if (refused > 0) {
       pieces.add(new Piece(refused + " refused", 7, "33"));
@@ -126,12 +124,8 @@ final class NodeTotals {
   }
 
   private String pushes() {
-    return String.format(
-        Locale.ROOT,
-        "  pushes %,d accepted  staleness %.2f mean, %d max",
-        accepted,
-        meanStaleness(),
-        mostStaleness);
+    return String.format(Locale.ROOT, "  pushes %,d accepted", accepted)
+        + ProgressLine.staleness(meanStaleness(), mostStaleness);
   }
 
   private double meanStaleness() {

@@ -122,12 +122,7 @@ final class ProgressLine {
       line.append("  pushes ").append(point.pushes().accepted()).append(" accepted, ");
       line.append(point.pushes().merged()).append(" merged, ");
       line.append(point.pushes().refusals()).append(" refused");
-      line.append(
-          String.format(
-              Locale.ROOT,
-              "  staleness %.2f mean, %d max",
-              point.staleness().mean(),
-              point.staleness().max()));
+      line.append(staleness(point.staleness().mean(), point.staleness().max()));
       BytesPerToken bytes = point.pushes().bytesPerToken();
       if (bytes != null && point.rewards() == null) {
         line.append("  bytes/token ").append(NumberFormats.count(bytes.pushes())).append(" up, ");
@@ -178,11 +173,7 @@ final class ProgressLine {
     } else if (!isAlone(point)) {
       pieces.add(new Piece(pushes(point.pushes()), point.rewards() == null ? 4 : 3, ""));
       pieces.add(
-          new Piece(
-              String.format(
-                  Locale.ROOT, "stale %.1f/%d", point.staleness().mean(), point.staleness().max()),
-              2,
-              ""));
+          new Piece(briefStaleness(point.staleness().mean(), point.staleness().max()), 2, ""));
       BytesPerToken bytes = point.pushes().bytesPerToken();
       if (bytes != null && point.rewards() == null) {
         String both = NumberFormats.count(bytes.pushes() + bytes.answers());
@@ -241,6 +232,14 @@ final class ProgressLine {
               default -> new Piece(figure.toString(), 5, "");
             })
         .toList();
+  }
+
+  static String staleness(double mean, long most) {
+    return String.format(Locale.ROOT, "  staleness %.2f mean, %d max", mean, most);
+  }
+
+  static String briefStaleness(double mean, long most) {
+    return String.format(Locale.ROOT, "stale %.1f/%d", mean, most);
   }
 
   /** Not rounded, so that each step shows. */

@@ -24,8 +24,8 @@ import org.estafette.lab.reproduce.LinkRuns.Speedups;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The speedup of four machines by the size of the model, with 20 tokens for each parameter. A run
- * of the largest takes as long as eighty of the smallest, so only that has three seeds.
+ * The speedup of four machines by the size of the model, with 20 tokens for each parameter. Only
+ * the smallest model has three seeds, since a run of the largest takes eighty times as long.
  */
 final class Ladder implements LongExperiment {
 
@@ -37,6 +37,7 @@ final class Ladder implements LongExperiment {
    */
   private static final int TUNED_LENGTH = 1;
 
+  /** The lone machine's batch and rate are searched for so many of the smallest models. */
   private static final int SEARCHED_SIZES = 2;
 
   /** Twice the crowd's time. In a longer run at the top, the default text would repeat. */
@@ -124,8 +125,9 @@ final class Ladder implements LongExperiment {
   }
 
   /**
-   * A search begins at twice the best batch of the size before, and a lower rate. It would take
-   * hours at the top, where the lone machine keeps the rate below, with the crowd's batch.
+   * A search begins at twice the best batch of the size before, and a lower rate. For the largest
+   * model it would take hours, so there the lone machine has the crowd's batch and the best rate of
+   * the size before.
    */
   private static List<Rung> rungs(LinkRuns runs, List<Integer> widths) {
     List<Rung> rungs = new ArrayList<>();

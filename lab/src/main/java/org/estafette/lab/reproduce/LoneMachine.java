@@ -28,7 +28,8 @@ final class LoneMachine {
   private final NavigableSet<Integer> used = new ConcurrentSkipListSet<>();
 
   /**
-   * @param longest the last length that is run. A loss below its own counts as reached by then
+   * @param longest the last length that is run. A lower loss than it reaches gets its time, which
+   *     understates the speedup
    * @param setting for each length
    */
   LoneMachine(LinkRuns runs, Workload work, int longest, IntFunction<BatchAndRate> setting) {

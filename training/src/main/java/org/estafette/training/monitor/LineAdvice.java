@@ -217,8 +217,9 @@ public final class LineAdvice {
     if (!(carried(use) > 0)) {
       return probed;
     }
-    // Two peers send half as much as a crowd does, each way. The slices of a direct exchange may
-    // have arrived before its time begins.
+    // Two peers send half as much as a crowd does, each way. In a direct exchange, the slices may
+    // have
+    // arrived before the server starts its clock, so only the sums are sure to be timed.
     return withServer && use.line().load() == 1 ? carried(use) : Math.max(probed, carried(use) / 2);
   }
 

@@ -53,7 +53,7 @@ final class DirectGroup {
 
     int untold;
 
-    /** That of its pushes which are in time. */
+    /** The usual weight of its pushes, without the discount of stale ones. */
     double weight;
   }
 
