@@ -41,17 +41,13 @@ class Optimizers:
         self._before_exchange: Optional[list[tuple[bytes, bytes]]] = None
         self._overwritten: list[str] = []
         self._has_judged = False
-        # Torch has these hooks from version 2 on.
-        hooks = sys.modules.get("torch.optim.optimizer")
-        for when, method in ("pre", self._before_step), ("post", self._after_step):
-            if register := getattr(hooks, f"register_optimizer_step_{when}_hook", None):
-                weakref.finalize(self, register(_weakly(method)).remove)
+        _HOOKS.add(self)
 
     def has_stepped(self, tensor: Any) -> bool:
         """Whether an optimizer has, since the last check."""
         return id(tensor) in self._stepped and self._stepped[id(tensor)]() is tensor
 
-    def _after_step(self, optimizer: Any) -> None:
+    def after_step(self, optimizer: Any) -> None:
         for tensor in _held_by(optimizer):
             if id(tensor) not in self._stepped and tensor.grad is not None:
                 self._stepped[id(tensor)] = weakref.ref(tensor)
@@ -60,7 +56,7 @@ class Optimizers:
         if self._copies and self._before_exchange is None:
             self._before_exchange = [copy.heads() for copy in self._copies]
 
-    def _before_step(self, optimizer: Any) -> None:
+    def before_step(self) -> None:
         """A script may bring its master weights up to date after an exchange, and is then right."""
         before, self._before_exchange = self._before_exchange, None
         for copy, (parameter, master) in zip(self._copies, before or []):
@@ -120,6 +116,41 @@ class Optimizers:
                         break
 
 
+class _Hooks:
+    """One pair of hooks on all optimizers, for the life of the process.
+
+    It keeps no model alive, as in a notebook that joins again. Nor is it ever removed: the garbage
+    collector can run while torch goes through its hooks, and torch fails if they change then.
+    """
+
+    def __init__(self) -> None:
+        self._watchers: list[weakref.ref[Optimizers]] = []
+        self._is_registered = False
+
+    def add(self, watcher: Optimizers) -> None:
+        self._watchers = [weakref.ref(one) for one in (*self._alive(), watcher)]
+        torch = sys.modules.get("torch.optim.optimizer")
+        # Torch has these hooks from version 2 on.
+        if torch and hasattr(torch, "register_optimizer_step_pre_hook") and not self._is_registered:
+            self._is_registered = True
+            torch.register_optimizer_step_pre_hook(self._before_step)
+            torch.register_optimizer_step_post_hook(self._after_step)
+
+    def _alive(self) -> Iterator[Optimizers]:
+        return (watcher for reference in self._watchers if (watcher := reference()))
+
+    def _before_step(self, *_: Any) -> None:
+        for watcher in self._alive():
+            watcher.before_step()
+
+    def _after_step(self, optimizer: Any, *_: Any) -> None:
+        for watcher in self._alive():
+            watcher.after_step(optimizer)
+
+
+_HOOKS = _Hooks()
+
+
 def _held_by(optimizer: Any) -> Iterator[Any]:
     for group in getattr(optimizer, "param_groups", ()):
         yield from group.get("params", ())
@@ -136,14 +167,3 @@ def _memory(tensor: Any) -> int:
         return int(tensor.ctypes.data)
     own = local(tensor)
     return int(own.data_ptr() - own.storage_offset() * own.element_size())
-
-
-def _weakly(method: Callable[[Any], None]) -> Callable[..., None]:
-    """A hook of all optimizers must not keep a model alive, as in a notebook that joins again."""
-    reference = weakref.WeakMethod(method)
-
-    def hook(optimizer: Any, *_: Any) -> None:
-        if alive := reference():
-            alive(optimizer)
-
-    return hook

@@ -22,6 +22,7 @@ try:
     from safetensors.torch import load_file, save_file
     from torch import nn
     from torch.nn.utils import prune
+    from torch.optim.optimizer import register_optimizer_step_pre_hook
 except ImportError:
     raise unittest.SkipTest("needs torch and safetensors")
 
@@ -340,6 +341,22 @@ class RefusalTest(Case):
         del model
         gc.collect()
         self.assertIsNone(parameter())
+
+    def test_an_earlier_worker_may_be_collected_during_a_step(self) -> None:
+        earlier = [self.join(network())]
+        model = network()
+        optimizer = torch.optim.SGD(model.parameters(), lr=0.1)
+
+        def collect(*_: Any) -> None:
+            earlier.clear()
+            gc.collect()
+
+        # Torch is in the middle of its hooks when the collector runs.
+        self.addCleanup(register_optimizer_step_pre_hook(collect).remove)
+        self.addCleanup(register_optimizer_step_pre_hook(lambda *_: None).remove)
+        before = model[0].weight.clone()
+        learn(model, optimizer)
+        self.assertFalse(torch.equal(before, model[0].weight))
 
 
 class DigestTest(Case):
