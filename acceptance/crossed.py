@@ -29,6 +29,7 @@ LEFT_OUT = {
 #: The planner's name for a value, where it is not the value's own.
 _CHOICES = {
     "pytorch": "your own program",
+    "core": "core model",
     "gossip": "gossip or relay",
     "relay": "gossip or relay",
     "8-bit": "compression",

@@ -175,7 +175,8 @@ while True:
     gossip = ["--set", "strategy=gossip"]  # Whose workers start together.
     screen = train(estafette, *ROUNDS, *gossip, "--tokens", 400, "--", sys.executable, "same.py")
     assert screen.count("report identical losses") == 1
-    assert screen.count("the script sets a seed") == 1
+    [seed] = (line for line in screen.splitlines() if "the script sets a seed" in line)
+    assert seed.split()[0] == "caution" and "ERROR" not in screen
 
 
 @pytest.mark.nightly

@@ -75,7 +75,7 @@ class CoreRunsTest {
 
   @Test
   void validationShouldReportTheCoreToo() throws IOException {
-    assertThat(trained.out()).contains("but [2] only the core", "  core      validation ");
+    assertThat(trained.out()).contains("but [2] only the core model", "  core      validation ");
     assertThat(Files.readString(folder.resolve("run/metrics.jsonl"))).contains("\"core_loss\"");
     assertThat(summary("run").get("core_loss").asDouble())
         .isLessThan(2.2)
@@ -147,12 +147,12 @@ class CoreRunsTest {
       delimiter = '|',
       value = {
         "--set core.layers=3 | at most the model's 2",
-        "--set core.layers=2 | the core is the whole model",
-        "--set core.weak-workers=[0] | in a run without a core",
+        "--set core.layers=2 | the core model is the whole model",
+        "--set core.weak-workers=[0] | in a run without a core model",
         "--set core.layers=1 --set core.weak-workers=[2] | below workers.count = 2",
         "--set core.layers=1 --set core.training=core --set strategy=gossip | without a server",
-        "--set core.layers=1 --stages 2 | --stages 2 with a core",
-        "--set core.layers=1 --paths 1x2 | --paths 1x2 with a core",
+        "--set core.layers=1 --stages 2 | --stages 2 with a core model",
+        "--set core.layers=1 --paths 1x2 | --paths 1x2 with a core model",
         "--set core.layers=1 --set inner.optimizer=newton --set strategy=sync | takes whole rounds",
         "--set core.width=0.5 --model @run --lora | expected core.layers alone"
       })

@@ -36,7 +36,7 @@ public interface DecoderConfig {
    */
   default DecoderConfig core(CoreSize size) {
     throw new IllegalArgumentException(
-        "a core of " + getClass().getName() + " (expected a decoder that overrides core)");
+        "a core model of " + getClass().getName() + " (expected a decoder that overrides core)");
   }
 
   /** The matrices that lie one below the other in a tensor, each of which a core slices. */

@@ -65,7 +65,8 @@ public final class AlternatingTrainer implements LocalTrainer {
     if (ofCore.beginRound(order, interrupted) != null
         || ofFull.beginRound(order, interrupted) != null) {
       throw new IllegalArgumentException(
-          "an inner optimizer that takes whole rounds (expected steps, to alternate with a core)");
+          "an inner optimizer that takes whole rounds (expected steps, to alternate with a core"
+              + " model)");
     }
     done = NOTHING;
     boolean whole = true;
@@ -184,7 +185,7 @@ public final class AlternatingTrainer implements LocalTrainer {
     int end = numbers.size() < OWN_NUMBERS ? -1 : OWN_NUMBERS + numbers.get(2).intValue();
     if (end < OWN_NUMBERS || end > numbers.size()) {
       throw new IllegalArgumentException(
-          "state of a single optimizer (expected those of the full model and of its core)");
+          "state of a single optimizer (expected those of the full model and of its core model)");
     }
     int half = moments.size() / 2;
     ofFull.restore(

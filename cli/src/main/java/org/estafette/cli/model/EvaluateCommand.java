@@ -128,7 +128,7 @@ public final class EvaluateCommand implements Callable<Integer> {
               + " rate.")
   boolean gradients;
 
-  @Option(names = "--core", description = "Measure the core of the run's model.")
+  @Option(names = "--core", description = "Measure the run's core model.")
   boolean core;
 
   @Mixin ScoreOptions score = new ScoreOptions();

@@ -92,7 +92,7 @@ public final class ExportCommand implements Callable<Integer> {
       description = "For a run with --paths: the path to write, from 0.")
   @Nullable Integer chosen;
 
-  @Option(names = "--core", description = "Write only the core of the run's model.")
+  @Option(names = "--core", description = "Write only the run's core model.")
   boolean core;
 
   @Option(
@@ -140,7 +140,7 @@ public final class ExportCommand implements Callable<Integer> {
   }
 
   private ModelCard cardOf(ModelFolder full) throws IOException {
-    String part = core ? "the core" : paths != null ? "path " + chosen : "";
+    String part = core ? "the core model" : paths != null ? "path " + chosen : "";
     return new ModelCard(path, full, part, ExportCommand::caution);
   }
 

@@ -140,7 +140,7 @@ public final class GenerateCommand implements Callable<Integer> {
       description = "For a run with --paths: the path that writes. Default: that of the prompt.")
   @Nullable Integer chosen;
 
-  @Option(names = "--core", description = "Use only the core of the run's model.")
+  @Option(names = "--core", description = "Use only the run's core model.")
   boolean core;
 
   @Override

@@ -34,7 +34,7 @@ public final class WorkerOptions {
 
   @Option(
       names = "--core",
-      description = "Train only the core of the run's model, which takes less time and memory.")
+      description = "Train only the run's core model, which takes less time and memory.")
   boolean core;
 
   @Option(

@@ -36,12 +36,15 @@ public enum EngineKind implements Choice {
               NEW_MOMENTS)),
 
   /** The same for a model with a core, which is trained beside it. */
-  CORE(core("core").offers(RUNS_BATCHES, WHOLE_PASSES, PAIRS, FURTHER_GRADIENTS, PUSH_ON_DEVICE)),
+  CORE(
+      core("core model")
+          .offers(RUNS_BATCHES, WHOLE_PASSES, PAIRS, FURTHER_GRADIENTS, PUSH_ON_DEVICE)),
 
   /** The same, but some workers of this machine train nothing else. */
   CORE_ONLY(
       core("weak workers")
-          .asked(_ -> "a worker that trains only the core", "workers that train all parameters")
+          .asked(
+              _ -> "a worker that trains only the core model", "workers that train all parameters")
           .offers(RUNS_BATCHES, WHOLE_PASSES, PAIRS, FURTHER_GRADIENTS)
           .lacks("a weak worker completes its push in main memory", PUSH_ON_DEVICE)
           .limited(Limits::hasCore, Limits::coreOfAdapters)),
@@ -106,13 +109,9 @@ public enum EngineKind implements Choice {
 
   private static Terms core(String name) {
     return Terms.of(ENGINE, name)
-        .asked(_ -> "a core", "no core.width and core.layers")
-        .lacks(
-            "a core is a second model, with steps of its own",
-            SAMPLING,
-            FULL_MODEL_ONLY,
-            ONE_OPTIMIZER)
-        .needs(WHOLE_PASSES, "a core is cut out of the model's layers")
+        .asked(_ -> "a core model", "no core.width and core.layers")
+        .lacks("a core model has steps of its own", SAMPLING, FULL_MODEL_ONLY, ONE_OPTIMIZER)
+        .needs(WHOLE_PASSES, "a core model is cut out of the full model's layers")
         .limited(Limits::coreOfAdapters);
   }
 

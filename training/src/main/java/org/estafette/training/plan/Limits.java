@@ -21,7 +21,8 @@ final class Limits {
     CoreSection core = plan.config().features().core();
     return when(
         !core.enabled(),
-        "%s in a run without a core (expected one that was started with core.width or core.layers)",
+        "%s in a run without a core model (expected one that was started with core.width or"
+            + " core.layers)",
         core.weak().isEmpty() ? "--core or core.training = core" : CoreSection.WEAK.name());
   }
 
@@ -30,8 +31,8 @@ final class Limits {
     return when(
         config.model().lora().isPresent()
             && config.features().core().size().filter(size -> size.width() < 1).isPresent(),
-        "a core with core.width and adapters, whose frozen matrices cannot be sliced (expected"
-            + " core.layers alone, or no --lora)");
+        "a core model with core.width and adapters, whose frozen matrices cannot be sliced"
+            + " (expected core.layers alone, or no --lora)");
   }
 
   static Optional<String> servesTokens(RunPlan plan) {

@@ -24,7 +24,7 @@ public enum SharedModelKind implements Choice {
           .asked(
               config ->
                   config.features().core().hasWeakWorkers()
-                      ? "a worker that trains only the core"
+                      ? "a worker that trains only the core model"
                       : "a worker that trains only some of the parameters",
               "workers that train all parameters")
           .offers(SINGLE_MODEL)

@@ -56,7 +56,7 @@ final class PlannerTest {
           PyTorch engine | epochs, preferences, rewards, async, sync, regions, gossip or relay, your own strategy, several exchanges, differential privacy, secure aggregation, personal tensors
           your own program | async, sync, gossip or relay, your own strategy, differential privacy, secure aggregation, personal tensors
           stages | epochs, async, sync, your own strategy, differential privacy, secure aggregation, personal tensors
-          core | weak workers, epochs, preferences, other losses, partial pushes, async, sync, regions, gossip or relay, your own strategy, differential privacy, secure aggregation, personal tensors
+          core model | weak workers, epochs, preferences, other losses, partial pushes, async, sync, regions, gossip or relay, your own strategy, differential privacy, secure aggregation, personal tensors
           weak workers | epochs, preferences, other losses, partial pushes, async, sync, personal tensors
           epochs | preferences, rewards, other losses, partial pushes, async, sync, gossip or relay, several exchanges
           preferences | partial pushes, paths, async, sync, regions, gossip or relay, your own strategy, several exchanges, differential privacy, secure aggregation, personal tensors

@@ -439,7 +439,11 @@ final class EngineChoiceTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"stages.count=2, --stages 2", "core.layers=2, a core", "paths.modules=2, --paths 2"})
+  @CsvSource({
+    "stages.count=2, --stages 2",
+    "core.layers=2, a core model",
+    "paths.modules=2, --paths 2"
+  })
   void settingsThatPyTorchRefusesShouldLeadToTheBuiltInEngine(String setting, String inWords)
       throws IOException {
     machine.equip(RTX_4060);

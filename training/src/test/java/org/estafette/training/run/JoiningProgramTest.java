@@ -46,7 +46,7 @@ class JoiningProgramTest {
         "paths.modules 2 | the documents that are routed to it",
         "epochs 1 tokens 50000 data.size 50000 | hands out each sample once",
         "regions.names [a,b] | gets the models that it evaluates from the main server",
-        "core.width 0.5 | a core with a program of your own",
+        "core.width 0.5 | a core model with a program of your own",
         "stages.count 2 model.gpt.layers 2 | only your program knows the layers",
         "strategy sync inner.optimizer savic inner.global true | exchanges several vectors",
         "data.order curriculum | your program reads its data itself",

@@ -31,10 +31,13 @@ public record CoreSection(Optional<CoreSize> size, Training training, List<Integ
           "core.width",
           1,
           Range.aboveUpTo(0, 1),
-          "The core's share of the units of each hidden layer or feed-forward network.");
+          "The core model's share of the units of each hidden layer or feed-forward network.");
   private static final Option<Optional<Integer>> LAYERS =
       Option.integer(
-              "core.layers", 1, Range.atLeast(1), "The core's transformer blocks, from the first.")
+              "core.layers",
+              1,
+              Range.atLeast(1),
+              "The core model's transformer blocks, from the first.")
           .or("all");
 
   /** The key that {@code node --core} sets. */
@@ -42,8 +45,8 @@ public record CoreSection(Optional<CoreSize> size, Training training, List<Integ
       Option.choice(
               "core.training",
               Training.ALTERNATE,
-              "What a worker trains: \"alternate\" (a step of the core and of the full model in"
-                  + " turn), \"full\" or \"core\".")
+              "What a worker trains: \"alternate\" (a step of the core model and of the full model"
+                  + " in turn), \"full\" or \"core\".")
           .in(Scope.ADJUSTABLE);
 
   /** Does not concern nodes that join. */
@@ -53,8 +56,8 @@ public record CoreSection(Optional<CoreSize> size, Training training, List<Integ
               List.of(),
               Range.atLeast(0),
               0,
-              "Workers of `train` or `simulate` that train only the core, counted from 0, such as"
-                  + " [2, 3].")
+              "Workers of `train` or `simulate` that train only the core model, counted from 0,"
+                  + " such as [2, 3].")
           .in(Scope.ADJUSTABLE);
 
   public static final Keys KEYS =

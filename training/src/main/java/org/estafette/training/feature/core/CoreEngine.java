@@ -58,7 +58,8 @@ public final class CoreEngine extends JavaEngine {
     this.base = slicesOfPlain();
     if (base.layout().equals(base.full())) {
       throw new ConfigException(
-          "the core is the whole model (expected a smaller core.width, or fewer core.layers)");
+          "the core model is the whole model (expected a smaller core.width, or fewer"
+              + " core.layers)");
     }
     this.adapters = setup.model().spec().adapters().map(this::ownAdapters).orElse(null);
     this.trained = adapters == null ? base : Core.of(setup.model().layout(), adapters.adapters());
@@ -80,7 +81,7 @@ public final class CoreEngine extends JavaEngine {
     try (Model model = setup.model().plain(setup.devices().of(0), limits)) {
       if (!(model instanceof HasCore whole)) {
         throw new ConfigException(
-            "a core with model.kind = "
+            "a core model with model.kind = "
                 + config.model().kind().name()
                 + ", which has none (expected mlp, gpt, llama, a model of --model, or a class that"
                 + " implements HasCore)");
@@ -167,7 +168,7 @@ public final class CoreEngine extends JavaEngine {
     long bytes = Float.BYTES * trained.layout().length();
     long vector = Float.BYTES * setup.model().layout().length();
     long push = site() == Site.CPU && Pages.releases(vector) ? vector : 0;
-    return Footprint.of(WORKER, "start of the core's round", Place.HOST, bytes)
+    return Footprint.of(WORKER, "start of the core model's round", Place.HOST, bytes)
         .plus(Footprint.of(WORKER, "push", Place.HOST, Math.max(bytes, push - bytes)));
   }
 
@@ -177,7 +178,7 @@ public final class CoreEngine extends JavaEngine {
       long bytes = Float.BYTES * probe.layout().length();
       return super.scorerFootprint()
           .plus(DeviceValidator.footprint(VALIDATION, setup.devices().of(0), probe))
-          .plus(Footprint.of(VALIDATION, "parameters of the core", Place.HOST, bytes));
+          .plus(Footprint.of(VALIDATION, "parameters of the core model", Place.HOST, bytes));
     }
   }
 
@@ -215,7 +216,7 @@ public final class CoreEngine extends JavaEngine {
         switch (training) {
           case ALTERNATE -> "workers train it and the full model in turn";
           case FULL -> "workers train the full model";
-          case CORE -> "workers train only the core";
+          case CORE -> "workers train only the core model";
         };
     return String.format(
         Locale.ROOT,
@@ -223,7 +224,7 @@ public final class CoreEngine extends JavaEngine {
         base.layout().parameters(),
         100 * share(),
         workers,
-        weak.isEmpty() ? "" : ", but " + weak + " only the core");
+        weak.isEmpty() ? "" : ", but " + weak + " only the core model");
   }
 
   @Override
