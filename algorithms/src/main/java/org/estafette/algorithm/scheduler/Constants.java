@@ -5,7 +5,7 @@ package org.estafette.algorithm.scheduler;
  * the fastest worker, unless it says otherwise.
  *
  * <p>Two percentages are the loss of speedup without the rule, for GPTs of 22,000 and 68,000
- * parameters, in the simulation that lost most. docs/results-research.md has the method. A number
+ * parameters, in the simulation that lost most. bench/README.md has the method. A number
  * "for real machines" meets pauses and cold starts, which simulations lack, so only a test shows
  * what it does. The former rules use those that are marked "frozen" too, so they must not change.
  *
