@@ -44,6 +44,10 @@ ROWS = [(chat(seed, 17, ())[0], 1) for seed in range(6)]
 Models = Callable[..., Path]
 
 
+def at_night(*values: Any) -> Any:
+    return pytest.param(*values, marks=pytest.mark.nightly)
+
+
 @pytest.fixture(scope="module")
 def models(tmp_path_factory: pytest.TempPathFactory) -> Models:
     """A family's folder, with these changes of its config.json."""
@@ -88,7 +92,8 @@ def watch_calls(node: Node) -> list[bool]:
 
 
 @pytest.mark.parametrize("family, kind", [
-    *((family, "all") for family in FAMILIES), ("mixtral", "q4_0"), ("gpt_oss", "lora")])
+    ("mixtral", "q4_0"), ("gpt_oss", "lora"), ("qwen3_moe", "all"),
+    *(at_night(family, "all") for family in FAMILIES if family != "qwen3_moe")])
 def test_the_gradient_is_that_of_transformers_however_a_batch_is_divided(
     models: Models, tmp_path: Path, family: str, kind: str
 ) -> None:
@@ -162,7 +167,8 @@ def test_trials_of_the_model_do_not_count(models: Models, tmp_path: Path) -> Non
     assert_same(node, node.on("gradient", PACKS)["vector"], expected)
 
 
-@pytest.mark.parametrize("objective", ["pairs", "packed groups", "groups after a prefix"])
+@pytest.mark.parametrize("objective", [
+    "pairs", at_night("packed groups"), at_night("groups after a prefix")])
 def test_other_objectives_get_the_same_term(models: Models, tmp_path: Path, objective: str) -> None:
     prompt, answers = chat(1, 12)[0], [[5, 6, 7], [8, 9], [5, 6, 10, 11]]
     group = Group(prompt, answers, [[-6.0] * len(a) for a in answers], [1.0, -0.5, -0.5])
@@ -191,9 +197,9 @@ def test_other_objectives_get_the_same_term(models: Models, tmp_path: Path, obje
     ("mixtral", ASKED, False, True, "note", "coefficient 0.5 of config.json; reported losses"),
     ("mixtral", dict(router_aux_loss_coef=0.5), True, True, "note", "the routers are new"),
     ("mixtral", dict(router_aux_loss_coef=0.5), False, False, "note", '"output_router_logits"'),
-    ("mixtral", ASKED | dict(router_aux_loss_coef=0.0), True, False, "caution", "is 0"),
+    at_night("mixtral", ASKED | dict(router_aux_loss_coef=0.0), True, False, "caution", "is 0"),
     ("glm4_moe", {}, True, False, "caution", "has none for the family glm4_moe"),
-    ("glm4_moe", {}, False, False, "note", "has none for the family glm4_moe"),
+    at_night("glm4_moe", {}, False, False, "note", "has none for the family glm4_moe"),
 ])
 def test_a_run_says_whether_it_balances(
     models: Models, tmp_path: Path, family: str, config: dict[str, Any], from_scratch: bool,
@@ -230,8 +236,8 @@ class Products(TorchDispatchMode):
 
 @pytest.mark.parametrize("family, precision, width, expected", [
     ("mixtral", "bfloat16", 32, {torch.bfloat16}),  # Each expert has matrices of its own.
-    ("gpt_oss", "bfloat16", 32, {torch.bfloat16}),  # They are stored as one.
-    ("mixtral", "float16", 32, {torch.float16}),
+    at_night("gpt_oss", "bfloat16", 32, {torch.bfloat16}),  # They are stored as one.
+    at_night("mixtral", "float16", 32, {torch.float16}),
     # `grouped_mm` would refuse the rows of 24 bytes in the second matrix.
     ("mixtral", "bfloat16", 12, {torch.bfloat16, torch.float32}),
 ])

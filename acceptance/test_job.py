@@ -80,6 +80,7 @@ def dead_proxy() -> Iterator[str]:
         yield f"http://127.0.0.1:{reserved.getsockname()[1]}"
 
 
+@pytest.mark.nightly
 def test_the_same_line_begins_joins_takes_over_and_resumes(
     estafette: Estafette, dead_proxy: str, request: pytest.FixtureRequest
 ) -> None:
