@@ -19,12 +19,14 @@ import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.config.reference.DeclaredKeys;
 import org.estafette.training.config.setting.Setting;
+import org.estafette.training.config.setting.Source;
 import org.estafette.training.method.ConfiguredPeers;
 
 /**
  * Finds configured keys that have no effect in this run, such as {@code outer.rate} for a relay,
  * which has no outer step. A default is reported only if it was set on the command line, as a run's
- * folder lists them all; what tuning chose is not reported.
+ * folder lists them all; what tuning chose is not reported. A node leaves the run's settings to the
+ * coordinator, since it is not told which of them tuning chose.
  */
 public final class UnusedKeys {
   /** This key, or the keys of this section, have an effect only if the condition holds. */
@@ -197,7 +199,9 @@ public final class UnusedKeys {
       boolean isDefault =
           config.hasDefault(key)
               || (reference.hasPath(key) && reference.getValue(key).equals(setting.value()));
-      if (setting.isTuned() || (isDefault && !config.typed(key))) {
+      if (setting.isTuned()
+          || setting.source() == Source.COORDINATOR
+          || (isDefault && !config.typed(key))) {
         continue;
       }
       needs(key, config)

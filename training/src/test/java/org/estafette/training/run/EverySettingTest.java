@@ -15,9 +15,11 @@ import org.assertj.core.api.SoftAssertions;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.notice.Notices;
 import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.ConfigWriter;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.config.rule.Tuning;
+import org.estafette.training.config.setting.Settings;
 import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.method.ConfiguredPeers;
 import org.estafette.training.plan.UnusedKeys;
@@ -252,6 +254,15 @@ final class EverySettingTest {
   })
   void aKeyWithoutEffectShouldBeNamed(String settings, String key) {
     assertThat(cautions(checked(settings))).contains("no effect in this run: " + key + " (needs");
+  }
+
+  @Test
+  void aNodeShouldNameOnlyItsOwnKeysWithoutEffect() {
+    String sent = ConfigWriter.renderForNodes(checked("model.kind=process inner.beta1=0.4"));
+
+    assertThat(cautions(ConfigReader.joined(sent, Settings.NONE))).isEmpty();
+    assertThat(cautions(ConfigReader.joined(sent, ConfigReader.set(Map.of("inner.rate", "0.5")))))
+        .contains("no effect in this run: inner.rate (needs");
   }
 
   @ParameterizedTest
