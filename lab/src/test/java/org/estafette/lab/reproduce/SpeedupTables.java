@@ -54,9 +54,7 @@ public final class SpeedupTables {
 
     @Override
     public String toString() {
-      return least == most
-          ? String.format(Locale.ROOT, "%.2f (one seed)", mean)
-          : String.format(Locale.ROOT, "%.2f (%.2f to %.2f)", mean, least, most);
+      return String.format(Locale.ROOT, "%.2f (%.2f to %.2f)", mean, least, most);
     }
   }
 
@@ -190,25 +188,19 @@ public final class SpeedupTables {
     String four = "speeds 1, 0.77, 0.38 and 0.17";
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("job", "machines", "speedup"));
-    for (String machines :
+    List<String> fineTuned =
         List.of(
             "two equal",
             "eight equal",
             "speeds 1, 0.5 and 0.25",
             "speeds 1 and 0.05",
-            "two equal, 1 Mbit/s")) {
-      // The page's first row of that name is for rewards.
-      List<String> row =
-          rows("docs/results.md").stream()
-              .filter(one -> one.size() == 5 && one.getFirst().equals(machines))
-              .findFirst()
-              .orElseThrow();
-      for (int column : List.of(1, 3)) {
-        List<Double> figures = numbers(row.get(column));
-        String job =
-            (rows.size() == 1 ? fineTune : "the same")
-                + (column == 1 ? ", 120 steps" : ", 500 steps");
-        rows.add(List.of(job, machines, Speedup.of(figures.getFirst(), figures).judged()));
+            "two equal, 1 Mbit/s");
+    for (List<String> row : rows("docs/results/machines/tables.md")) {
+      if (fineTuned.contains(row.getFirst())) {
+        Speedup speedup =
+            Speedup.of(Double.parseDouble(row.get(4)), numbers(row.get(5) + " " + row.get(6)));
+        String job = (rows.size() == 1 ? fineTune : "the same") + ", " + row.get(2) + " steps";
+        rows.add(List.of(job, row.getFirst(), speedup.judged()));
       }
     }
     List<String> rewarded =
@@ -231,7 +223,7 @@ public final class SpeedupTables {
         List.of(
             script + " that divides its batches", four + ", on loopback", race("race").judged()));
     rows.add(
-        List.of("the same with whole batches", "the same, 100 Mbit/s", race("race-240").judged()));
+        List.of("the same", "the same, 100 Mbit/s", race("race-240").judged()));
     return rows;
   }
 
