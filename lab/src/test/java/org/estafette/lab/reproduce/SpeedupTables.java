@@ -222,8 +222,7 @@ public final class SpeedupTables {
     rows.add(
         List.of(
             script + " that divides its batches", four + ", on loopback", race("race").judged()));
-    rows.add(
-        List.of("the same", "the same, 100 Mbit/s", race("race-240").judged()));
+    rows.add(List.of("the same", "the same, 100 Mbit/s", race("race-240").judged()));
     return rows;
   }
 
