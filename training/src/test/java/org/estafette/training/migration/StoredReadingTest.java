@@ -1,0 +1,161 @@
+package org.estafette.training.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigUtil;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.estafette.algorithm.data.Batch;
+import org.estafette.algorithm.data.CountedValidation;
+import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.DatasetRequest;
+import org.estafette.algorithm.data.IndexedDataset;
+import org.estafette.algorithm.data.Partition;
+import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.format.data.DataFiles;
+import org.estafette.format.data.TextProvider;
+import org.estafette.format.data.ZipExcerpt;
+import org.estafette.format.data.stream.StreamedCorpus;
+import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.ConfigWriter;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.key.MethodKind;
+import org.estafette.training.config.setting.Settings;
+import org.estafette.training.feed.Datasets;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
+
+/**
+ * Holds each version of {@code data.rules} and {@code data.chat-rules} to the digests that release
+ * 0.8.0 has given for it. They are never recorded anew.
+ */
+class StoredReadingTest {
+  @TempDir static Path inputs;
+  @TempDir Path dir;
+
+  @BeforeAll
+  static void writeInputs() throws IOException {
+    ReadingInputs.write(inputs);
+  }
+
+  /**
+   * @param keys of the section data, where @ stands for the folder of the inputs
+   */
+  @ParameterizedTest(name = "{0}")
+  @CsvFileSource(resources = "/reading/digests.txt", delimiter = '|')
+  void aStoredRunAndItsNodesShouldKeepTheirShardsAndTheirHeldOutData(String keys, String digests)
+      throws IOException {
+    RunConfig run = stored(keys);
+    assertThat(digests(run)).isEqualTo(digests);
+    RunConfig node = ConfigReader.joined(ConfigWriter.renderForNodes(run), Settings.NONE);
+    assertThat(digests(node.with(copyOfData(run)))).as("on a node").isEqualTo(digests);
+  }
+
+  RunConfig stored(String keys) throws IOException {
+    String data =
+        keys.replace(' ', '\n')
+            .replaceAll("@([\\w.]+)", ConfigUtil.quoteString(inputs + "/$1").replace("\\", "/"));
+    String text =
+        """
+        estafette {
+          seed = 3, tuning = off, workers.count = %d, model.context = %d
+          shards.choice = least-visited
+          run.folder = %s
+          data { cache = %s, validation = 0.1, chat-date = "2026-01-01"
+            %s
+          }
+        }
+        """
+            .formatted(
+                keys.contains("json.parquet") ? 1 : 3,
+                keys.contains("chat-rules") ? 192 : 32,
+                ConfigUtil.quoteString(dir.resolve("runs").toString()),
+                ConfigUtil.quoteString(dir.resolve("tokens").toString()),
+                data);
+    return ConfigReader.recorded(Files.writeString(dir.resolve("config.conf"), text));
+  }
+
+  /** A node has only the files that the coordinator serves, and a cache of its own. */
+  Settings copyOfData(RunConfig run) throws IOException {
+    Settings own = Settings.NONE.withDerived("data.cache", dir.resolve("node").toString(), "test");
+    if (run.data().paths().size() > 1) {
+      return own;
+    }
+    TextProvider text = new TextProvider();
+    DatasetRequest request =
+        new DatasetRequest(
+            Map.of("path", run.data().path()),
+            1,
+            run.model().context(),
+            run.seed(),
+            new Partition.Iid(),
+            MethodKind.DATA.values(run.data().kind(), text),
+            ReadProgress.NONE,
+            _ -> {},
+            false,
+            run.output().runFolder());
+    Path data = Path.of(run.data().path());
+    Path copy = dir.resolve(data.getFileName());
+    if (Files.isDirectory(data)) {
+      List<String> unread = DataFiles.unread(text, request, data, false);
+      for (String name : DataFiles.ofTraining(text, request, data)) {
+        Files.createDirectories(copy.resolve(name).resolveSibling(""));
+        Files.write(
+            copy.resolve(name),
+            unread.contains(name) ? new byte[0] : Files.readAllBytes(data.resolve(name)));
+      }
+    } else {
+      try (ZipExcerpt zip = ZipExcerpt.of(text, request, data, false)) {
+        if (zip == null) {
+          return own;
+        }
+        zip.write(copy);
+      }
+    }
+    return own.withDerived("data.path", copy.toString(), "test");
+  }
+
+  /** Those of the shards with the order of their steps, and of the held-out data. */
+  static String digests(RunConfig config) throws IOException {
+    Dataset data = Datasets.open(config, ReadProgress.NONE, _ -> {});
+    try {
+      Batch.Tokens batch = (Batch.Tokens) data.newBatch(1);
+      int training = data.tokenizer().vocabulary();
+      for (int shard = 0; shard < data.shards(); shard++) {
+        training = 31 * training + (int) data.shardTokens(shard);
+        for (long step = 0; step < 20 + data.shardTokens(shard) / batch.length(); step++) {
+          data.fill(batch, shard, step);
+          training = hash(training, batch);
+        }
+        if (data instanceof IndexedDataset indexed) {
+          for (long sample = 0; sample < indexed.samples(shard); sample++) {
+            indexed.copySample(shard, sample, 0, batch, 0);
+            training = hash(training, batch);
+          }
+        }
+      }
+      int heldOut = Double.hashCode(data.bytesPerToken());
+      for (long step = 0; step < data.validationBatches(1); step++) {
+        data.fillValidation(batch, step);
+        heldOut = hash(heldOut, batch);
+      }
+      if (data instanceof CountedValidation counted && counted.validationTail().isPresent()) {
+        heldOut = hash(heldOut, counted.validationTail().get());
+      }
+      return "%d %08x %08x".formatted(data.shards(), training, heldOut);
+    } finally {
+      StreamedCorpus.close(data);
+    }
+  }
+
+  private static int hash(int before, Batch.Tokens batch) {
+    return Arrays.hashCode(
+        new int[] {before, Arrays.hashCode(batch.inputs()), Arrays.hashCode(batch.targets())});
+  }
+}
