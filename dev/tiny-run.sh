@@ -2,5 +2,5 @@
 # that start clusters. The keys have their released names, for dev/mixed-releases.
 base=$(for ((i = 0; i < 2000; i++)); do echo "line $((i % 97)): the quick brown fox"; done)
 printf '%s\n' "$base" >"$work/text"
-tiny=(--set model.gpt.layers=1 --set model.gpt.heads=2 --set model.gpt.width=16 --set model.gpt.context=16
+tiny=(--set model.gpt.layers=1 --set model.gpt.heads=2 --set model.gpt.width=16 --set model.context=16
   --set model.batch=2)

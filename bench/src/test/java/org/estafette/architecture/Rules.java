@@ -364,6 +364,10 @@ final class Rules {
   static int rank(String packageName) {
     String prefix = "org.estafette.actor.";
     String name = packageName.replaceFirst("^org\\.estafette\\.(training\\.|(?=cli\\b))", prefix);
+    if (name.equals(prefix + "migration")) {
+      // It stands between config and its subpackages, which the rule against cycles enforces.
+      name = prefix + "config";
+    }
     while (name.startsWith(prefix)) {
       int at = ACTORS.indexOf(name.substring(prefix.length()));
       if (at >= 0) {

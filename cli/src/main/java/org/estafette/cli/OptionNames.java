@@ -66,7 +66,7 @@ final class OptionNames {
         set == null
             ? List.of()
             : set.originalStringValues().stream()
-                .map(pair -> ConfigReader.currentName(pair.split("=", 2)[0].strip()))
+                .map(pair -> ConfigReader.shortName(pair.split("=", 2)[0].strip()))
                 .toList();
     // Nobody types the kind of data that --data implies.
     String text =

@@ -26,7 +26,7 @@ final class SampleCalls {
   private static final String MODEL = "ROOT/formats/src/test/resources/models/stories260K";
   private static final String TINY =
       " --data WORK/text.txt --tokens 2000 --set model.gpt.layers=2 --set model.gpt.heads=1"
-          + " --set model.gpt.width=8 --set model.gpt.context=16 --set model.batch=2"
+          + " --set model.gpt.width=8 --set model.context=16 --set model.batch=2"
           + " --set local-steps.count=4";
 
   /** Calls that train nothing. */

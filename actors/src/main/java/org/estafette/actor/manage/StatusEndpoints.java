@@ -7,7 +7,6 @@ import com.typesafe.config.ConfigRenderOptions;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.estafette.training.config.ChangedSetting;
-import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.setting.RedactedConfig;
 import org.estafette.training.monitor.RunView;
 
@@ -70,7 +69,7 @@ final class StatusEndpoints {
   }
 
   private HttpResponse config(AuthorizedRequest call) {
-    ConfigObject shown = ConfigReader.withFormerNames(RedactedConfig.of(view.config()));
+    ConfigObject shown = RedactedConfig.of(view.config());
     if (!call.header("Accept").orElse("").contains("application/json")) {
       return Responses.text(
           ContentTypes.TEXT_PLAIN_UTF8,

@@ -70,7 +70,7 @@ final class ColumnsCommand implements Callable<Integer> {
   }
 
   private static void remind(String setting) {
-    if (READING.contains(ConfigReader.currentName(setting.split("=", 2)[0].strip()))) {
+    if (READING.contains(ConfigReader.shortName(setting.split("=", 2)[0].strip()))) {
       System.err.println(
           Notice.note(
                   "this site's `estafette node` needs it too: --set '"

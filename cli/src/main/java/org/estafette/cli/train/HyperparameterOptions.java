@@ -97,7 +97,7 @@ public final class HyperparameterOptions {
           given.get(RANK) + " (expected >= 1; without --rank and --lora, all weights are trained)");
     }
     for (String key : typed) {
-      String option = given.get(ConfigReader.currentName(key));
+      String option = given.get(ConfigReader.shortName(key));
       if (option != null) {
         throw new ConfigException(
             option

@@ -224,7 +224,7 @@ final class HyperparameterOptionsTest {
           --model MODEL --rank 0                  | --rank 0 (expected >= 1; without
           --rank 4                                | --rank 4 without a model to adapt
           --lr 1e-4 --set inner.rate=0.1          | --lr 0.0001 and --set inner.rate (expected only
-          --context 8 --set model.gpt.context=16  | --context 8 and --set model.gpt.context
+          --context 8 --set model.context=16  | --context 8 and --set model.context
           --batch 8 --set model.batch=2           | add --set model.accumulate=PARTS
           --batch 8 --set model.accumulate=3      | expected a multiple of 3
           """)
@@ -286,8 +286,7 @@ final class HyperparameterOptionsTest {
 
   @Test
   void theDefaultsOfAModelShouldYieldToAKeyUnderAnyOfItsNames() throws IOException {
-    RunConfig config =
-        read("--model MODEL --set model.gpt.context=64 --set estafette.inner.rate=0.5");
+    RunConfig config = read("--model MODEL --set model.context=64 --set estafette.inner.rate=0.5");
     assertThat(config.model().context()).isEqualTo(64);
     assertThat(config.inner().rate()).isEqualTo(0.5);
   }

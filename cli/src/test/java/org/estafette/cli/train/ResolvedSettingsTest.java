@@ -67,7 +67,7 @@ final class ResolvedSettingsTest {
     TinyFolders.model(dir.resolve("wide"), "'hidden_size': 320, 'max_position_embeddings': 1024");
     TinyFolders.adapter(
         dir.resolve("adapter"), "'target_modules': ['q_proj']", TinyFolders.queries(2, 0, 1));
-    conf("plain", "inner.rate = 0.005, model.gpt.context = 16");
+    conf("plain", "inner.rate = 0.005, model.context = 16");
     conf("tuned", "tuning = on, exchange.codec = auto, local-steps.count = 1");
     conf("muon", "tuning = on, inner.optimizer = muon, model.batch = 4");
     conf("epochs", "epochs = 2");

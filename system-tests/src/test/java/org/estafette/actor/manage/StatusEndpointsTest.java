@@ -81,8 +81,7 @@ final class StatusEndpointsTest {
     assertThat(type(json)).isEqualTo("application/json");
     assertThat(Json.LINES.readTree(json.body()).at("/estafette/outer/rate").asDouble())
         .isEqualTo(0.7);
-    assertThat(Json.LINES.readTree(json.body()).at("/estafette/workers/patience").asText())
-        .as("the former name of workers.timeout")
+    assertThat(Json.LINES.readTree(json.body()).at("/estafette/workers/timeout").asText())
         .isEqualTo("60s");
   }
 

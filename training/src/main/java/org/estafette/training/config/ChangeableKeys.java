@@ -32,7 +32,7 @@ public final class ChangeableKeys {
    * @throws ConfigException if it cannot be changed; names the nearest key that can
    */
   public static String check(String key) {
-    String path = ConfigReader.currentName(key);
+    String path = ConfigReader.shortName(key);
     if (KEYS.contains(path)) {
       return path;
     }

@@ -1,16 +1,12 @@
 package org.estafette.training.config;
 
-import static org.estafette.training.config.setting.Settings.ROOT;
-
 import com.typesafe.config.Config;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.estafette.training.config.key.MethodKind;
-import org.estafette.training.config.reference.FormerDefaults;
 import org.estafette.training.config.reference.Reference;
 import org.estafette.training.config.rule.Tuning;
-import org.estafette.training.config.setting.RenamedKeys;
 import org.estafette.training.config.setting.Setting;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.config.setting.Source;
@@ -84,9 +80,7 @@ final class ChangedRun {
         Tuning.recognise(withReference(begun))
             .all()
             .filter(s -> !s.isTuned() && !has(defaults, s) && !s.key().equals("tuning"))
-            .filter(s ->
-                !FormerDefaults.has(ROOT + s.key())
-                    && !FormerDefaults.wasDefault(ROOT + s.key(), s.value()))
+            .filter(s -> !s.key().equals("data.rules"))
             .map(Setting::key)
             .filter(key -> now.has(key) && now.get(key).source() == Source.BEGUN_RUN)
             .collect(Collectors.joining(", "));
@@ -96,6 +90,6 @@ final class ChangedRun {
   }
 
   private static boolean has(Config config, Setting setting) {
-    return setting.value().equals(RenamedKeys.find(config, setting.key()));
+    return setting.value().equals(Settings.find(config, setting.key()));
   }
 }

@@ -8,12 +8,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.training.config.reference.FormerDefaults;
 import org.estafette.training.config.reference.Reference;
-import org.estafette.training.config.reference.ShortForms;
 import org.estafette.training.config.rule.Tuning;
 import org.estafette.training.config.setting.HoconFile;
-import org.estafette.training.config.setting.RenamedKeys;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.config.setting.Source;
 
@@ -31,22 +28,18 @@ public record ChangedSetting(String key, String value, String defaultValue, bool
   /**
    * The changed settings of a run, by key.
    *
-   * @param hocon its effective configuration, which an earlier release may have written
+   * @param hocon its effective configuration
    * @throws ConfigException if it is not HOCON
    */
   public static List<ChangedSetting> of(String hocon) {
-    Config own = HoconFile.parse(hocon, "the configuration");
-
-    Config now = ShortForms.expand(RenamedKeys.ALL.current(own), "ms");
+    Config now = HoconFile.parse(hocon, "the configuration");
     Config defaults = Reference.allDefaults(now);
     Settings run = Tuning.recognise(Settings.of(now.withFallback(defaults), Source.BEGUN_RUN));
     List<ChangedSetting> changed = new ArrayList<>();
     for (Map.Entry<String, ConfigValue> e : now.withOnlyPath(ROOT).entrySet()) {
       String path = e.getKey();
       ConfigValue before = defaults.hasPathOrNull(path) ? defaults.getValue(path) : null;
-      if (!e.getValue().equals(before)
-          && !path.equals(ROOT + ".tuning")
-          && !FormerDefaults.wasDefault(path, e.getValue())) {
+      if (!e.getValue().equals(before) && !path.equals(ROOT + ".tuning")) {
         String key = path.substring(ROOT.length() + 1);
         changed.add(
             new ChangedSetting(

@@ -12,14 +12,13 @@ import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.training.config.reference.ChosenMethods;
-import org.estafette.training.config.reference.FormerDefaults;
 import org.estafette.training.config.reference.Reference;
 import org.estafette.training.config.reference.UnknownKeyCheck;
 import org.estafette.training.config.rule.Tuning;
 import org.estafette.training.config.setting.HoconFile;
-import org.estafette.training.config.setting.RenamedKeys;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.config.setting.Source;
+import org.estafette.training.migration.FolderFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,22 +36,18 @@ public final class ConfigReader {
   }
 
   /**
-   * Parses the pairs of {@code --set}. If a key is set twice, under any name, the later value wins.
+   * Parses the pairs of {@code --set}. If a key is set twice, the later value wins.
    *
    * @param pairs keys relative to {@code estafette}, with their values in HOCON
    */
   public static Settings set(Map<String, String> pairs) {
-    return set(pairs, RenamedKeys.ALL);
-  }
-
-  public static Settings set(Map<String, String> pairs, RenamedKeys renamed) {
     Settings all = Settings.NONE;
     for (Map.Entry<String, String> e : pairs.entrySet()) {
       String key =
           e.getKey().startsWith("akka.")
               ? e.getKey()
               : ROOT + "." + e.getKey().replaceFirst("^estafette\\.", "");
-      all = Settings.of(renamed.written(value(key, e.getValue())), Source.SET).over(all);
+      all = Settings.of(value(key, e.getValue()), Source.SET).over(all);
     }
     return all;
   }
@@ -68,7 +63,7 @@ public final class ConfigReader {
     return Request.of(file, set(pairs)).resolve();
   }
 
-  /** The configuration in a run's folder, which an earlier release may have written. */
+  /** The configuration in a run's folder. */
   public static RunConfig recorded(Path file) {
     return recorded(file, Settings.NONE);
   }
@@ -79,17 +74,13 @@ public final class ConfigReader {
   }
 
   static Settings begun(Path file) {
-    return Resolver.checked(
-        FormerDefaults.complete(HoconFile.parse(file, "configuration", ""), Source.BEGUN_RUN));
+    Config stored = FolderFormat.settings(HoconFile.parse(file, "configuration", ""), file);
+    return Resolver.checked(Settings.of(stored, Source.BEGUN_RUN));
   }
 
   /** Parses a user's file, which is HOCON with an {@code estafette} section. */
   public static Settings file(Path file) {
-    return file(file, RenamedKeys.ALL);
-  }
-
-  public static Settings file(Path file, RenamedKeys renamed) {
-    Config own = HoconFile.parse(file, "configuration", "");
+    Config own = FolderFormat.ofUser(HoconFile.parse(file, "configuration", ""), file);
     for (String top : own.root().keySet()) {
       if (!top.equals(ROOT) && !top.equals("akka")) {
         throw new ConfigException(
@@ -100,17 +91,12 @@ public final class ConfigReader {
                 + "); a run's keys belong in the section 'estafette { … }'");
       }
     }
-    return Settings.of(renamed.written(own, file), Source.FILE);
+    return Settings.of(own, Source.FILE);
   }
 
-  /** Today's name of a key, without {@code estafette.}. */
-  public static String currentName(String key) {
-    return RenamedKeys.ALL.current(key.replaceFirst("^estafette\\.", ""));
-  }
-
-  /** Adds the former names of keys, for HTTP clients written against an earlier release. */
-  public static ConfigObject withFormerNames(ConfigObject config) {
-    return RenamedKeys.ALL.withFormerNames(config.toConfig()).root();
+  /** A key's name without {@code estafette.}. */
+  public static String shortName(String key) {
+    return key.replaceFirst("^estafette\\.", "");
   }
 
   /**
@@ -121,8 +107,7 @@ public final class ConfigReader {
    */
   public static Settings sent(String text, Consumer<String> unknown) {
     Config sent = HoconFile.plain(text, "the coordinator's configuration");
-    Settings all =
-        FormerDefaults.complete(Tuning.mergeChoices(sent).withOnlyPath(ROOT), Source.COORDINATOR);
+    Settings all = Settings.of(Tuning.mergeChoices(sent).withOnlyPath(ROOT), Source.COORDINATOR);
     Config run = all.tree();
     ConfigObject given = UnknownKeyCheck.section(run);
     if (given != null) {

@@ -29,7 +29,7 @@ public final class Explanation {
    * @param option with which the user has asked, for the message
    */
   public static void check(String option, String name) {
-    String key = ConfigReader.currentName(name);
+    String key = ConfigReader.shortName(name);
     if (!key.matches("[\\w-]+(\\.[\\w-]+)*")) {
       throw new ConfigException(
           option + " " + name + " (expected a key or a section, such as inner.rate)");
@@ -42,7 +42,7 @@ public final class Explanation {
   /** The keys that a name stands for: itself, or those of its section. */
   public static List<String> keys(RunConfig config, String name) {
     return Settings.of(config.source(), Source.FILE)
-        .in(ConfigReader.currentName(name))
+        .in(ConfigReader.shortName(name))
         .map(Setting::key)
         .toList();
   }

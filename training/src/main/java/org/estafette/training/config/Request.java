@@ -47,9 +47,7 @@ public record Request(
     return new Request(given, other, begun, presets, known, found);
   }
 
-  /**
-   * The same settings over those of a run's config.conf, which an earlier release may have written.
-   */
+  /** The same settings over those of a run's config.conf. */
   public Request resuming(Path recorded) {
     return withBegun(ConfigReader.begun(recorded));
   }

@@ -8,14 +8,13 @@ import java.util.List;
 import java.util.Map;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.training.config.reference.ChosenMethods;
-import org.estafette.training.config.reference.FormerDefaults;
 import org.estafette.training.config.reference.Reference;
 import org.estafette.training.config.reference.UnknownKeyCheck;
 import org.estafette.training.config.rule.AllRules;
 import org.estafette.training.config.rule.Tuning;
-import org.estafette.training.config.setting.RenamedKeys;
 import org.estafette.training.config.setting.Secrets;
 import org.estafette.training.config.setting.Settings;
+import org.estafette.training.migration.RemovedKeys;
 
 /**
  * Makes the settings of a run from a {@link Request}. What was found in files overrides the command
@@ -27,7 +26,7 @@ final class Resolver {
 
   static RunConfig resolve(Request request) {
     Settings all = Tuning.recognise(Reference.withDefaults(chosen(request)));
-    List<String> notes = new ArrayList<>(RenamedKeys.ALL.hints(all.tree()));
+    List<String> notes = new ArrayList<>();
     if (request.isNew() && Tuning.isOffUnasked(all)) {
       Tuning.offer(all, chosen(request.withFound(Tuning.FOR_COMPARISON))).ifPresent(notes::add);
     }
@@ -65,8 +64,7 @@ final class Resolver {
     } else {
       all =
           ChangedRun.withFile(
-              begun,
-              checked(own.over(file.filter(s -> !FormerDefaults.has(Settings.ROOT + s.key())))));
+              begun, checked(own.over(file.filter(s -> !s.key().equals("data.rules")))));
     }
     return ChosenMethods.underOwnNames(all, all.tree());
   }
@@ -86,6 +84,7 @@ final class Resolver {
 
   /** Refuses unknown keys, and resolves references to other keys and to the defaults. */
   static Settings checked(Settings own) {
+    RemovedKeys.refuse(own.tree());
     UnknownKeyCheck.check(own.tree());
     if (own.tree().isResolved()) {
       return own;

@@ -53,7 +53,6 @@ import org.estafette.training.config.section.StagesSection;
 import org.estafette.training.config.section.StalenessSection;
 import org.estafette.training.config.section.TopologySection;
 import org.estafette.training.config.section.WorkersSection;
-import org.estafette.training.config.setting.RenamedKeys;
 import org.estafette.training.config.setting.Setting;
 import org.estafette.training.config.setting.Settings;
 
@@ -257,7 +256,7 @@ public record RunConfig(
 
   /** Whether the key's value equals the default of the chosen methods, whoever has set it. */
   public boolean hasDefault(String key) {
-    return settings.get(key).value().equals(RenamedKeys.find(Reference.allDefaults(source()), key));
+    return settings.get(key).value().equals(Settings.find(Reference.allDefaults(source()), key));
   }
 
   /** The settings of a section, or of one key, that are neither defaults nor tuning's choice. */

@@ -42,7 +42,7 @@ public record FolderContents(
     MetricsDigest digest = MetricsDigest.of(folder.metrics());
     return new FolderContents(
         folder.name(),
-        Files.exists(folder.config()) ? Files.readString(folder.config()) : "",
+        Files.exists(folder.config()) ? folder.readConfig() : "",
         hasSummary(folder, digest) ? Summary.read(folder.summary()) : null,
         digest.lines(),
         digest.omittedEvents());

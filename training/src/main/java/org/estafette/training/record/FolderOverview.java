@@ -119,7 +119,7 @@ public record FolderOverview(
     Map<String, String> settings = new LinkedHashMap<>();
     Long budget = null;
     try {
-      List<ChangedSetting> all = ChangedSetting.of(Files.readString(folder.config()));
+      List<ChangedSetting> all = ChangedSetting.of(folder.readConfig());
       if (FalsePrivacy.in(all)) {
         problems.add("not private: " + FalsePrivacy.REASON);
       }

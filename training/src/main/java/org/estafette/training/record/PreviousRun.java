@@ -86,14 +86,14 @@ public record PreviousRun(String name, List<Metric.ProgressPoint> progress) {
   private static ConfigObject data(RunFolder folder) throws IOException {
     try {
       Config data =
-          ConfigFactory.parseString(Files.readString(folder.config()))
+          ConfigFactory.parseString(folder.readConfig())
               .withFallback(ConfigReader.reference())
               .getConfig("estafette.data");
       for (String key : IGNORED_KEYS) {
         data = data.withoutPath(key);
       }
       return data.root();
-    } catch (ConfigException e) {
+    } catch (ConfigException | org.estafette.actor.config.ConfigException e) {
       return ConfigFactory.empty().root();
     }
   }

@@ -15,7 +15,6 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.training.config.ChangedSetting;
-import org.estafette.training.config.ConfigReader;
 import org.estafette.training.text.NaturalOrder;
 
 /**
@@ -112,12 +111,10 @@ final class ReportSettings {
   private static SortedMap<String, String> flatten(String hocon) {
     SortedMap<String, String> entries = new TreeMap<>(NaturalOrder.INSTANCE);
     try {
-      Config config = ConfigFactory.parseString(hocon);
+      Config config = ConfigFactory.parseString(hocon).withoutPath("format");
       for (Map.Entry<String, ConfigValue> entry : config.entrySet()) {
-        String key = entry.getKey();
         entries.put(
-            key.startsWith("estafette.") ? "estafette." + ConfigReader.currentName(key) : key,
-            entry.getValue().render(ConfigRenderOptions.concise().setJson(false)));
+            entry.getKey(), entry.getValue().render(ConfigRenderOptions.concise().setJson(false)));
       }
     } catch (com.typesafe.config.ConfigException e) {
       entries.put("", hocon);

@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.estafette.actor.record.Summary;
 import org.estafette.platform.Platform;
+import org.estafette.training.migration.FolderFormat;
 
 /**
  * The folder of a run: {@code config.conf}, {@code metrics.jsonl}, {@code summary.json}, {@code
@@ -131,6 +132,15 @@ public record RunFolder(Path path) {
   /** Folder of the logs. */
   public Path logs() {
     return path.resolve("logs");
+  }
+
+  /**
+   * The effective configuration as HOCON, in today's format.
+   *
+   * @throws org.estafette.actor.config.ConfigException if the folder has a later format
+   */
+  public String readConfig() throws IOException {
+    return FolderFormat.text(Files.readString(config()), config());
   }
 
   /**

@@ -16,7 +16,7 @@ public sealed interface KeyRange permits Interval, Choices {
     int at = given.indexOf('=');
     try {
       if (at > 0) {
-        String key = ConfigReader.currentName(given.substring(0, at).strip());
+        String key = ConfigReader.shortName(given.substring(0, at).strip());
         String values = given.substring(at + 1).strip();
         List<String> choices = Choices.split(values);
         if (choices.size() > 1) {

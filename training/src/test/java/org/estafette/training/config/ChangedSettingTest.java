@@ -3,11 +3,11 @@ package org.estafette.training.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.training.record.RunFolder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,7 +47,7 @@ final class ChangedSettingTest {
   @ValueSource(strings = {"async", "gossip", "relay"})
   void shouldReadWhatTheFirstReleaseWrote(String run) throws Exception {
     Path file = Releases.FOLDER.resolve("d8cf15c/run-folders/" + run + "/config.conf");
-    List<ChangedSetting> changed = ChangedSetting.of(Files.readString(file));
+    List<ChangedSetting> changed = ChangedSetting.of(new RunFolder(file.getParent()).readConfig());
     assertThat(changed)
         .extracting(ChangedSetting::key)
         .contains("model.gpt.width", "data.path")

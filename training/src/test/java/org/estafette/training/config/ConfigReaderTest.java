@@ -298,19 +298,11 @@ final class ConfigReaderTest {
   }
 
   @Test
-  void aDurationWithoutAUnitShouldBeInSeconds(@TempDir Path dir) throws Exception {
+  void aDurationWithoutAUnitShouldBeInSeconds() {
     RunConfig config = with("checkpoint.every", "60", "workers.timeout", "\"1.5\"");
     assertThat(config.output().checkpoint().every()).isEqualTo(Duration.ofMinutes(1));
     assertThat(config.workers().timeout()).isEqualTo(Duration.ofMillis(1500));
-    assertThat(ConfigWriter.renderForNodes(config)).contains("patience=\"1.5s\"");
-    // Release 0.1.0 took such a number for milliseconds, and its runs continue as they began.
-    Path recorded =
-        Files.writeString(
-            dir.resolve("c"), "estafette { checkpoint.every = 60000, workers.patience = 5000 }");
-    assertThat(ConfigReader.recorded(recorded).workers().timeout())
-        .isEqualTo(Duration.ofSeconds(5));
-    assertThat(ConfigReader.recorded(recorded).output().checkpoint().every())
-        .isEqualTo(Duration.ofMinutes(1));
+    assertThat(ConfigWriter.renderForNodes(config)).contains("timeout=\"1.5s\"");
   }
 
   /** Release 0.1.0 did not record the rules by which it split the data. */
@@ -324,8 +316,6 @@ final class ConfigReaderTest {
     assertThat(rules(ConfigReader.recorded(recorded))).isEqualTo(1);
     Files.writeString(recorded, ConfigWriter.render(with()));
     assertThat(rules(ConfigReader.recorded(recorded))).isEqualTo(6);
-    // What its coordinators send does not name them either.
-    assertThat(rules(ConfigReader.joined("estafette.seed = 2", Settings.NONE))).isEqualTo(1);
     assertThat(rules(ConfigReader.joined(ConfigWriter.renderForNodes(with()), Settings.NONE)))
         .isEqualTo(6);
   }
@@ -394,28 +384,15 @@ final class ConfigReaderTest {
   @Test
   void pushesShouldTravelAsTheyAreUnlessFewerBitsAreAskedForWithAServer() {
     assertThat(with("tuning", "off").exchange().codec().name()).isEqualTo("none");
-    assertThat(with("exchange.bits", "32").exchange().codec().name()).isEqualTo("none");
     assertThat(with().exchange().codec().name()).as("tuned").isEqualTo("auto");
     assertThat(with().strategy()).doesNotContain("bit").doesNotContain("auto");
-    assertThat(with("exchange.bits", "8").strategy()).endsWith(" 8-bit");
-    assertThat(with("exchange.bits", "4", "strategy", "sync").strategy()).endsWith(" 4-bit");
-    for (String bits : new String[] {"5", "16", "1", "64"}) {
-      assertThatThrownBy(() -> with("exchange.bits", bits))
-          .isInstanceOf(ConfigException.class)
-          .hasMessageContaining("estafette.exchange.bits = " + bits);
-    }
-    for (String strategy : new String[] {"relay", "gossip"}) {
-      assertThatThrownBy(() -> with("exchange.bits", "8", "strategy", strategy))
-          .isInstanceOf(ConfigException.class)
-          .hasMessageContaining("strategy = " + strategy);
-    }
+    assertThat(with("exchange.codec", "8-bit").strategy()).endsWith(" 8-bit");
+    assertThat(with("exchange.codec", "4-bit", "strategy", "sync").strategy()).endsWith(" 4-bit");
   }
 
   @Test
   void aCodecShouldBeNamedAndSuitTheStrategy() {
     assertThat(with("exchange.codec", "4-bit").exchange().codec().name()).isEqualTo("4-bit");
-    assertThat(with("exchange.codec", "top-k", "exchange.bits", "8").exchange().codec().name())
-        .isEqualTo("top-k");
     assertThat(with("exchange.codec", "none", "strategy", "relay").exchange().codec().name())
         .isEqualTo("none");
     assertThatThrownBy(() -> with("exchange.codec", "5-bit"))

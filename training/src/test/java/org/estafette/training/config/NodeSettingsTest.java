@@ -92,7 +92,7 @@ final class NodeSettingsTest {
         "inner.rate=0.5",
         "inner.optimizer=sgd",
         "exchange.codec=top-k",
-        "exchange.bits=8",
+        "exchange.codec=8-bit",
         "compute.threads=3",
         "model.recompute=true",
         "data.cache=mine",

@@ -252,19 +252,6 @@ class ReportTest {
   }
 
   @Test
-  void aRenamedKeyShouldNotCountAsADifference() {
-    FolderContents before =
-        new FolderContents(
-            "before", "estafette { seed = 1, workers.patience = 9s }", null, List.of());
-    FolderContents after =
-        new FolderContents(
-            "after", "estafette { seed = 2, workers.timeout = 9s }", null, List.of());
-    assertThat(Report.html(List.of(before, after)))
-        .contains("<code>estafette.seed")
-        .doesNotContain("<code>estafette.workers.");
-  }
-
-  @Test
   void shouldShowTheLastEventsIfThereAreTooMany() {
     List<Metric> many = new ArrayList<>(RUN.metrics());
     for (int i = 0; i < 250; i++) {

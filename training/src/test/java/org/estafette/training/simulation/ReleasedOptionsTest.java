@@ -59,7 +59,11 @@ final class ReleasedOptionsTest {
     settings.put("data.path", RELEASED.resolve("run-folders/text.txt").toString());
     settings.put("data.rules", "1"); // As when a run of that release is resumed or joined.
     settings.put("tuning", "off"); // That release chose nothing.
-    for (String pair : (lines().getFirst() + " " + line).split(" ")) {
+    String pairs =
+        (lines().getFirst() + " " + line)
+            .replaceAll("exchange.bits=(\\d)", "exchange.codec=$1-bit")
+            .replace("model.gpt.context", "model.context");
+    for (String pair : pairs.split(" ")) {
       int at = pair.indexOf('=');
       settings.put(pair.substring(0, at), pair.substring(at + 1));
     }

@@ -250,10 +250,9 @@ public final class MethodKind<P extends MethodProvider> {
   public static void refuseBuiltInClasses(Config config, Predicate<String> typed) {
     for (MethodKind<?> kind : ALL) {
       String written = config.getString("estafette." + kind.key);
-      String className = UserClasses.currentName(written);
       for (MethodProvider method : kind.methods.all()) {
         if (written.startsWith("org.estafette.")
-            && className.equals(method.getClass().getName())
+            && written.equals(method.getClass().getName())
             && !typed.test(kind.key)) {
           throw new ConfigException(
               "the run has "

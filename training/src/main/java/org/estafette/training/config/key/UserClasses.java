@@ -113,25 +113,6 @@ public final class UserClasses {
    * No code of the class runs yet: a coordinator may name any, and its type is still unchecked.
    */
   private static Class<?> load(String className) throws ClassNotFoundException {
-    return loadExactly(currentName(className));
-  }
-
-  /**
-   * Today's name of a class. Releases had the research methods among the algorithms and formats,
-   * and a configuration may name one by its class.
-   */
-  static String currentName(String className) {
-    String moved =
-        className.replaceFirst(
-            "^org\\.estafette\\.(algorithm\\.|(?=format\\.))", "org.estafette.methods.");
-    try {
-      return moved.equals(className) ? className : loadExactly(moved).getName();
-    } catch (ClassNotFoundException e) {
-      return className;
-    }
-  }
-
-  private static Class<?> loadExactly(String className) throws ClassNotFoundException {
     ClassLoader context = Thread.currentThread().getContextClassLoader();
     return Class.forName(
         className, false, context != null ? context : UserClasses.class.getClassLoader());

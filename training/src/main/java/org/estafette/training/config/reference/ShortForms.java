@@ -14,9 +14,8 @@ import org.estafette.training.config.setting.WholeNumber;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Expands shorthand: a duration without a unit, and {@code 4M} for a number. HOCON and release
- * 0.1.0 read {@code checkpoint.every = 60} as milliseconds, but users mean seconds. All releases
- * agree on the expanded forms.
+ * Expands shorthand: a duration without a unit, and {@code 4M} for a number. HOCON reads {@code
+ * checkpoint.every = 60} as milliseconds, but users mean seconds.
  */
 public final class ShortForms {
   private static final Pattern NUMBER = Pattern.compile("[-+]?[0-9.]+([eE][-+]?[0-9]+)?");

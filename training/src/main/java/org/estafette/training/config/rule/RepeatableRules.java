@@ -52,8 +52,7 @@ final class RepeatableRules {
         && !run.is(COUNT, "auto")
         && (run.isOpen(SCHEDULE) || run.is(SCHEDULE, "fixed"))
         && Stream.of("share", "share-alone", "use-all", "dynamic", "least")
-            .noneMatch(key -> run.source("local-steps." + key).isUser())
-        && run.isOpen("exchange.bits");
+            .noneMatch(key -> run.source("local-steps." + key).isUser());
   }
 
   private static boolean reopens(Draft run) {

@@ -234,11 +234,6 @@ final class TuningRules {
       List.of(
           keep(
                   "exchange.codec",
-                  run -> !run.isOpen("exchange.bits"),
-                  "exchange.bits chooses the compression")
-              .detail(),
-          keep(
-                  "exchange.codec",
                   TuningRules::typedOwnStrategy,
                   "your strategy may not know compressed pushes")
               .detail(),

@@ -1,7 +1,6 @@
 package org.estafette.training.config.section;
 
 import java.util.List;
-import java.util.Set;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.method.Scope;
@@ -75,13 +74,6 @@ public record ExchangeSection(
   private static final Option<Boolean> ON_DEVICE =
       Option.flag(
           "exchange.on-device", false, "Compress on the node's first device, if that is a GPU.");
-  private static final Option<Integer> BITS =
-      Option.integer(
-              "exchange.bits",
-              32,
-              Range.ANY,
-              "Former name of codec = \"none\", \"8-bit\" and \"4-bit\".")
-          .where("32, 8 or 4", Set.of(32, 8, 4)::contains);
 
   public static final Keys KEYS =
       new Keys()
@@ -92,7 +84,7 @@ public record ExchangeSection(
               "none",
               "Compression of pushes and answers (docs/slow-links.md). Gossip and relay take only"
                   + " auto and the codecs that are named by their bits.")
-          .add(FEEDBACK, FLUSH_EVERY, STEP_AHEAD, ON_DEVICE, BITS)
+          .add(FEEDBACK, FLUSH_EVERY, STEP_AHEAD, ON_DEVICE)
           .scope("exchange", Scope.ADJUSTABLE);
 
   public static ExchangeSection read(SectionReader v, StrategyKind strategy) {
@@ -104,15 +96,9 @@ public record ExchangeSection(
               + strategy
               + ": relay.overlap and gossip.overlap are for workers without a server");
     }
-    int bits = v.get(BITS);
-    if (bits != 32 && strategy != StrategyKind.ASYNC && strategy != StrategyKind.SYNC) {
-      throw v.invalid(BITS, "32 with strategy = " + strategy + ": set exchange.codec instead");
-    }
-    String named = v.text(MethodKind.CODEC.key());
-    String codec = bits != 32 && named.equals("none") ? bits + "-bit" : named;
     return new ExchangeSection(
         overlap,
-        MethodKind.CODEC.choose(v, strategy, codec),
+        MethodKind.CODEC.choose(v, strategy),
         v.get(FEEDBACK),
         v.get(FLUSH_EVERY),
         v.get(STEP_AHEAD),

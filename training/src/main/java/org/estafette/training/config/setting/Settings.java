@@ -48,6 +48,15 @@ public final class Settings {
     return new Settings(tree, entries);
   }
 
+  /** The value of a key in a tree, also before references are resolved; null if it has none. */
+  public static @Nullable ConfigValue find(Config tree, String key) {
+    ConfigValue value = tree.root();
+    for (String name : ConfigUtil.splitPath(ROOT + key)) {
+      value = value instanceof ConfigObject section ? section.get(name) : null;
+    }
+    return value;
+  }
+
   /** Unlike {@link Config#entrySet}, it includes nulls and unresolved references. */
   private static void forEachValue(
       String prefix, ConfigObject section, BiConsumer<String, ConfigValue> action) {
@@ -146,7 +155,7 @@ public final class Settings {
   public Settings withValues(Config other) {
     Map<String, Setting> all = new TreeMap<>();
     entries.forEach((key, setting) -> {
-      switch (RenamedKeys.find(other, key)) {
+      switch (find(other, key)) {
         case null -> {}
         case ConfigObject section ->
             forEachValue(

@@ -16,7 +16,7 @@ public final class Resumed {
   public static RunConfig of(RunConfig config) {
     Config written = ConfigFactory.parseString(ConfigWriter.render(config));
     return Request.of(Settings.NONE)
-        .withBegun(FormerDefaults.complete(written, Source.BEGUN_RUN))
+        .withBegun(Settings.of(written.withoutPath("format"), Source.BEGUN_RUN))
         .resolve();
   }
 }

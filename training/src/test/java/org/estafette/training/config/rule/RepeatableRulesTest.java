@@ -7,7 +7,6 @@ import com.typesafe.config.ConfigFactory;
 import org.estafette.training.config.ConfigWriter;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.reference.FormerDefaults;
 import org.estafette.training.config.section.ExchangeSection.Overlap;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.config.setting.Source;
@@ -46,7 +45,7 @@ final class RepeatableRulesTest {
 
     assertAdapts(
         request("gateway.enabled = true")
-            .withBegun(FormerDefaults.complete(written, Source.BEGUN_RUN))
+            .withBegun(Settings.of(written.withoutPath("format"), Source.BEGUN_RUN))
             .knowing(new Known.Machine(1, "", Known.Layout.THREADS, Known.Sharing.SHARED, false))
             .resolve());
   }

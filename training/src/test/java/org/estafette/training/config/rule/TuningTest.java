@@ -227,7 +227,7 @@ final class TuningTest {
                 .rate())
         .isEqualTo(0.01);
     assertThat(
-            ConfigReader.recorded(run, ConfigReader.set(Map.of("exchange.bits", "8")))
+            ConfigReader.recorded(run, ConfigReader.set(Map.of("exchange.codec", "8-bit")))
                 .exchange()
                 .codec()
                 .name())

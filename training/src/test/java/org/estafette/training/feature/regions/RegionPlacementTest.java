@@ -88,11 +88,6 @@ class RegionPlacementTest {
         .hasMessageContaining("as the run began");
   }
 
-  @Test
-  void shouldKnowTheFormerNamesOfItsKeys() {
-    assertThat(config("simulation.regions.pushes", "7").features().regions().pushes()).isEqualTo(7);
-  }
-
   @ParameterizedTest
   @CsvSource({
     "tokens, 400000, 4",

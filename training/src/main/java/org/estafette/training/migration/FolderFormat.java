@@ -1,0 +1,98 @@
+package org.estafette.training.migration;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigRenderOptions;
+import com.typesafe.config.ConfigValue;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.estafette.actor.config.ConfigException;
+
+/**
+ * The format of a run's folder. Its number is the first key of {@code config.conf}, so that one
+ * rename replaces both the number and the settings. Releases up to 0.8.0 wrote no number, and their
+ * folders have format 1.
+ */
+public final class FolderFormat {
+  private static final String KEY = "format";
+  private static final int CURRENT = 2;
+
+  /** The lines with which a {@code config.conf} begins. */
+  public static final String HEAD =
+      "# The format of the run's folder.\n" + KEY + " = " + CURRENT + "\n";
+
+  private FolderFormat() {}
+
+  /**
+   * The settings of a {@code config.conf} in today's format, without the number.
+   *
+   * @param written the content of that file
+   * @throws ConfigException if a later release has written it
+   */
+  public static Config settings(Config written, Path file) {
+    return isEarlier(written, file) ? EarlierSettings.upgrade(written) : written.withoutPath(KEY);
+  }
+
+  /** The same for a user's file if it is a run's {@code config.conf}. Any other stays as it is. */
+  public static Config ofUser(Config written, Path file) {
+    boolean ofRun =
+        written.hasPath(KEY)
+            || (file.endsWith("config.conf")
+                && Files.isDirectory(file.resolveSibling("checkpoints")));
+    return ofRun ? settings(written, file) : written;
+  }
+
+  /**
+   * The text of a {@code config.conf} in today's format. Text that is not HOCON stays as it is, so
+   * that a report can still show it.
+   *
+   * @throws ConfigException if a later release has written it
+   */
+  public static String text(String written, Path file) {
+    Config parsed;
+    try {
+      parsed = ConfigFactory.parseString(written).resolve();
+    } catch (com.typesafe.config.ConfigException e) {
+      return written;
+    }
+    return isEarlier(parsed, file) ? render(EarlierSettings.upgrade(parsed)) : written;
+  }
+
+  private static String render(Config settings) {
+    return HEAD
+        + settings
+            .root()
+            .render(ConfigRenderOptions.defaults().setOriginComments(false).setJson(false));
+  }
+
+  /**
+   * Whether a {@code config.conf} with this content needs an upgrade.
+   *
+   * @throws ConfigException if a later release has written it
+   */
+  public static boolean isEarlier(Config written, Path file) {
+    ConfigValue number = written.root().get(KEY);
+    if (number == null) {
+      return true;
+    }
+    if (number.unwrapped() instanceof Integer format && format >= CURRENT) {
+      if (format == CURRENT) {
+        return false;
+      }
+      throw new ConfigException(
+          file
+              + " has format "
+              + format
+              + " (expected at most "
+              + CURRENT
+              + "): a later release has written this run; upgrade Estafette to open it");
+    }
+    throw new ConfigException(
+        file
+            + " has format = "
+            + number.render(ConfigRenderOptions.concise())
+            + " (expected "
+            + CURRENT
+            + "); put back the number that Estafette wrote");
+  }
+}
