@@ -72,11 +72,6 @@ final class BackwardLines implements Closeable {
     return base + to;
   }
 
-  /** Reads the line into {@code push}, and returns whether it is of the usual form for that. */
-  boolean readInto(PushLine push) {
-    return push.read(buffer, from, to);
-  }
-
   /**
    * The line's metric; null for a blank line, and for a last one that a crash has damaged.
    *

@@ -61,15 +61,6 @@ final class KeptLines {
     }
   }
 
-  /** Whether this worker's earlier pushes go straight into {@link #sums}. */
-  boolean addsUp(String worker) {
-    return pushes == PUSHES && pushers.contains(worker);
-  }
-
-  PushSums sums() {
-    return sums;
-  }
-
   private void addPush(Metric.PushRecord push) {
     // A worker's last round tells its speed and its loss.
     boolean itsLast = pushers.size() < PushSums.MAX_SUMS && pushers.add(push.worker());

@@ -1,14 +1,9 @@
 package org.estafette.training.record;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * A run's own history in a bounded number of lines, however long its log is. What a resume has
@@ -66,71 +61,29 @@ public record MetricsDigest(List<Metric> lines, long omittedEvents) {
       return new MetricsDigest(List.of(), 0);
     }
     SavedDigest saved = SavedDigest.of(log);
-    Reading reading = new Reading(until);
+    OwnLines own = new OwnLines(until);
+    KeptLines kept = new KeptLines();
     try (BackwardLines lines = new BackwardLines(log)) {
       long size = lines.start();
       long omitted = 0;
-      do {
-        if (saved != null && saved.standsFor(lines.start(), reading.own.until())) {
-          saved.digest().lines().reversed().forEach(reading::add);
+      while (true) {
+        if (saved != null && saved.standsFor(lines.start(), own.until())) {
+          saved.digest().lines().reversed().stream().filter(own::counts).forEach(kept::add);
           omitted = saved.digest().omittedEvents();
           break;
         }
-      } while (reading.addPrevious(lines));
-      MetricsDigest digest =
-          new MetricsDigest(reading.kept.finish(), omitted + reading.kept.omittedEvents());
+        if (!lines.previous()) {
+          break;
+        }
+        if (lines.metric() instanceof Metric metric && own.counts(metric)) {
+          kept.add(metric);
+        }
+      }
+      MetricsDigest digest = new MetricsDigest(kept.finish(), omitted + kept.omittedEvents());
       if (size - lines.start() >= WORTH_SAVING) {
         SavedDigest.save(log, size, until, digest);
       }
       return digest;
-    }
-  }
-
-  private static final class Reading {
-    private final OwnLines own;
-    private final KeptLines kept = new KeptLines();
-    private final PushLine push = new PushLine();
-
-    /** The workers whose earlier pushes need no parser, by the bytes of their names. */
-    private final Map<ByteBuffer, String> addedUp = new HashMap<>();
-
-    Reading(double until) {
-      this.own = new OwnLines(until);
-    }
-
-    boolean addPrevious(BackwardLines lines) throws IOException {
-      if (!lines.previous()) {
-        return false;
-      }
-      if (!lines.readInto(push) || !addQuickly()) {
-        Metric metric = lines.metric();
-        if (metric != null) {
-          add(metric);
-        }
-      }
-      return true;
-    }
-
-    private boolean addQuickly() {
-      if (push.isAfter(own.until())) {
-        return true;
-      }
-      String worker = addedUp.get(push.worker());
-      if (worker == null || !push.isBefore(own.until())) {
-        return false;
-      }
-      push.addTo(kept.sums(), worker);
-      return true;
-    }
-
-    void add(Metric metric) {
-      if (!own.counts(metric)) {
-        return;
-      }
-      kept.add(metric);
-      if (metric instanceof Metric.PushRecord p && kept.addsUp(p.worker())) {
-        addedUp.put(ByteBuffer.wrap(p.worker().getBytes(UTF_8)), p.worker());
-      }
     }
   }
 }

@@ -24,18 +24,12 @@ public final class MetricsEnd {
    * @throws IOException if the log cannot be read, or one of these lines is damaged
    */
   public static void read(Path log, Predicate<Metric> wantsMore) throws IOException {
-    read(log, true, wantsMore);
-  }
-
-  private static void read(Path log, boolean withPushes, Predicate<Metric> wantsMore)
-      throws IOException {
     if (!Files.exists(log)) {
       return;
     }
-    PushLine push = new PushLine();
     try (BackwardLines lines = new BackwardLines(log)) {
       while (lines.previous()) {
-        Metric metric = !withPushes && lines.readInto(push) ? null : lines.metric();
+        Metric metric = lines.metric();
         if (metric != null && !wantsMore.test(metric)) {
           return;
         }
@@ -50,7 +44,6 @@ public final class MetricsEnd {
     Metric.@Nullable ProgressPoint[] found = {null};
     read(
         log,
-        false,
         metric -> {
           if (own.counts(metric) && metric instanceof Metric.ProgressPoint p && wanted.test(p)) {
             found[0] = p;
@@ -101,11 +94,9 @@ public final class MetricsEnd {
   }
 
   private static long lengthAt(Path log, double seconds) throws IOException {
-    PushLine push = new PushLine();
     try (BackwardLines lines = new BackwardLines(log)) {
       while (lines.previous()) {
-        boolean later = lines.readInto(push) && push.isAfter(seconds);
-        Metric metric = later ? null : lines.metric();
+        Metric metric = lines.metric();
         if (metric != null && metric.seconds() <= seconds) {
           return lines.end();
         }

@@ -1,6 +1,5 @@
 package org.estafette.training.record;
 
-import java.util.Arrays;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -10,8 +9,6 @@ import org.jspecify.annotations.Nullable;
 final class PushSum {
   /** Beyond so many different values, the histogram of staleness gets wider bins. */
   static final int MAX_STALENESSES = 128;
-
-  static final long NO_ANSWERS = -1;
 
   private final String worker;
   private final Metric.PushStatus outcome;
@@ -32,10 +29,9 @@ final class PushSum {
   private long stalenessSum;
   private long stalenessMax;
 
-  /** Pairs of a bin's lowest staleness and its count. */
-  private long[] bins = new long[2];
+  /** The counts by the lowest staleness of their bin. */
+  private SortedMap<Long, Long> bins = new TreeMap<>();
 
-  private int used;
   private long width = 1;
 
   PushSum(String worker, Metric.PushStatus outcome, @Nullable String reason, boolean hasAnswers) {
@@ -54,72 +50,32 @@ final class PushSum {
   }
 
   void add(Metric.PushRecord push) {
-    addRounds(push.count(), push.seconds(), push.round(), push.roundSeconds(), push.loss());
-    addWork(
-        push.steps(),
-        Objects.requireNonNullElse(push.batchShare(), 1.0),
-        push.weight(),
-        push.tokens(),
-        Objects.requireNonNullElse(push.answers(), NO_ANSWERS));
-    addStaleness(push.stalenessSum(), push.staleness());
+    pushes += push.count();
+    firstSeconds = Math.min(firstSeconds, push.seconds());
+    lastRound = Math.max(lastRound, push.round());
+    roundSeconds += push.roundSeconds();
+    if (Double.isFinite(push.loss())) {
+      losses += push.loss() * (double) push.count();
+      withLoss += push.count();
+    }
+    steps += push.steps();
+    batches += Objects.requireNonNullElse(push.batchShare(), 1.0) * push.steps();
+    weightedSteps += push.weight() * push.steps();
+    tokens += push.tokens();
+    answers += Objects.requireNonNullElse(push.answers(), 0L);
+    stalenessSum += push.stalenessSum();
+    stalenessMax = Math.max(stalenessMax, push.staleness());
     push.byStaleness().forEach(this::countStaleness);
   }
 
-  void addRounds(long count, double at, long round, double duration, double meanLoss) {
-    pushes += count;
-    firstSeconds = Math.min(firstSeconds, at);
-    lastRound = Math.max(lastRound, round);
-    roundSeconds += duration;
-    if (Double.isFinite(meanLoss)) {
-      losses += meanLoss * (double) count;
-      withLoss += count;
+  private void countStaleness(long staleness, long count) {
+    bins.merge(staleness & -width, count, Long::sum);
+    if (bins.size() > MAX_STALENESSES) {
+      SortedMap<Long, Long> narrow = bins;
+      bins = new TreeMap<>();
+      width *= 2;
+      narrow.forEach(this::countStaleness);
     }
-  }
-
-  void addWork(int moreSteps, double share, double weight, long moreTokens, long moreAnswers) {
-    steps += moreSteps;
-    batches += share * moreSteps;
-    weightedSteps += weight * moreSteps;
-    tokens += moreTokens;
-    answers += moreAnswers;
-  }
-
-  void addStaleness(long sum, long max) {
-    stalenessSum += sum;
-    stalenessMax = Math.max(stalenessMax, max);
-  }
-
-  void countStaleness(long staleness, long count) {
-    long bin = staleness & -width;
-    for (int i = 0; i < used; i += 2) {
-      if (bins[i] == bin) {
-        bins[i + 1] += count;
-        return;
-      }
-    }
-    if (used == 2 * MAX_STALENESSES) {
-      widenBins();
-      countStaleness(staleness, count);
-      return;
-    }
-    bins = used < bins.length ? bins : Arrays.copyOf(bins, 2 * used);
-    bins[used++] = bin;
-    bins[used++] = count;
-  }
-
-  private void widenBins() {
-    SortedMap<Long, Long> narrow = byStaleness();
-    width *= 2;
-    used = 0;
-    narrow.forEach(this::countStaleness);
-  }
-
-  private SortedMap<Long, Long> byStaleness() {
-    SortedMap<Long, Long> counts = new TreeMap<>();
-    for (int i = 0; i < used; i += 2) {
-      counts.put(bins[i], bins[i + 1]);
-    }
-    return counts;
   }
 
   /** When the earliest of the pushes came. */
@@ -145,6 +101,6 @@ final class PushSum {
         null,
         batches == all ? null : (Double) (batches / all),
         hasAnswers ? (Long) answers : null,
-        new Metric.Sum(pushes, stalenessSum, byStaleness()));
+        new Metric.Sum(pushes, stalenessSum, new TreeMap<>(bins)));
   }
 }

@@ -22,16 +22,15 @@ final class PushSums {
   }
 
   /** The sum to which such a push belongs. */
-  PushSum of(
+  private PushSum of(
       String worker,
       Metric.PushStatus outcome,
       @Nullable String reason,
       boolean answers,
       int steps) {
-    List<PushSum> own = byWorker.getOrDefault(worker, List.of());
-    for (int i = 0; i < own.size(); i++) {
-      if (own.get(i).takes(outcome, reason, answers, steps)) {
-        return own.get(i);
+    for (PushSum sum : byWorker.getOrDefault(worker, List.of())) {
+      if (sum.takes(outcome, reason, answers, steps)) {
+        return sum;
       }
     }
     if (count >= MAX_SUMS && !worker.equals(OTHERS)) {

@@ -2,7 +2,6 @@ package org.estafette.training.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.within;
 import static org.estafette.training.record.Lines.append;
 import static org.estafette.training.record.Lines.note;
 import static org.estafette.training.record.Lines.point;
@@ -11,16 +10,13 @@ import static org.estafette.training.record.Lines.totals;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
-import org.estafette.training.text.Json;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -119,39 +115,6 @@ class MetricsDigestTest {
     for (Metric.ProgressPoint point : digest.progress()) {
       assertThat(point.tokens() - before).isBetween(1L, 12L);
       before = point.tokens();
-    }
-  }
-
-  @Test
-  void shouldReadEveryFormOfAnAppliedPushWithoutTheParser() throws IOException {
-    Metric.PushStatus merged = Metric.PushStatus.MERGED;
-    Metric.Mix mix = new Metric.Mix(1, 2, 1, 0.5);
-    Metric.Sum sum = new Metric.Sum(3, 7, Map.of(1L, 2L, 5L, 1L));
-    for (double x : new double[] {0, 1, 0.05, 0.0012345678901234567, 1.5e-7, 123456.789, 3e9}) {
-      for (Metric.PushRecord push :
-          List.of(
-              new Metric.PushRecord(x, "é-1", 9, x, 4, 512, -x, 5, 0.5, merged, null, mix),
-              new Metric.PushRecord(
-                  x, "é-1", 9, x, 4, 512, Double.NaN, 5, 0.5, merged, null, null, 0.25, 8L, sum))) {
-        byte[] line = (Json.line(push) + "\n").getBytes(StandardCharsets.UTF_8);
-        PushLine quick = new PushLine();
-        assertThat(quick.read(line, 0, line.length)).as("%s", push).isTrue();
-        PushSums read = new PushSums();
-        PushSums parsed = new PushSums();
-        quick.addTo(read, StandardCharsets.UTF_8.decode(quick.worker()).toString());
-        parsed.add(push);
-        Metric.PushRecord got = read.all().getFirst().line(0);
-        assertThat(got.roundSeconds()).isCloseTo(x, within(x * 1e-14));
-        assertThat(got)
-            .usingRecursiveComparison()
-            .withEqualsForType(
-                (a, b) -> a.floatValue() == b.floatValue() || a.equals(b), Double.class)
-            .isEqualTo(parsed.all().getFirst().line(0));
-        for (int length = line.length - 1; length > 0; length--) {
-          line[length - 1] = '\n';
-          assertThat(quick.read(line, 0, length)).as("cut at %d", length).isFalse();
-        }
-      }
     }
   }
 
