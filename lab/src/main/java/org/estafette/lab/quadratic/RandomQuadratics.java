@@ -1,10 +1,14 @@
 package org.estafette.lab.quadratic;
 
+import java.util.Arrays;
 import java.util.Locale;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.train.ReferenceTrainer;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
+import org.hipparchus.linear.ArrayRealVector;
+import org.hipparchus.linear.BlockRealMatrix;
+import org.hipparchus.linear.CholeskyDecomposition;
 
 /**
  * One least-squares function per worker, as in the RelaySGD paper (arXiv 2110.04175, appendix):
@@ -36,7 +40,16 @@ public final class RandomQuadratics {
     this.offsets = offsets;
     this.constants = constants;
     this.meanHessian = mean(hessians);
-    double[] x = Cholesky.of(meanHessian, dimension, "the mean of A_iᵀA_i").solve(mean(offsets));
+    double[][] rows = new double[dimension][];
+    Arrays.setAll(rows, r -> Arrays.copyOfRange(meanHessian, r * dimension, (r + 1) * dimension));
+    double[] x =
+        new CholeskyDecomposition(
+                new BlockRealMatrix(rows),
+                CholeskyDecomposition.DEFAULT_RELATIVE_SYMMETRY_THRESHOLD,
+                0)
+            .getSolver()
+            .solve(new ArrayRealVector(mean(offsets), false))
+            .toArray();
     this.optimum = Float64Vector.of(x);
     double squares = 0;
     double[] g = new double[dimension];

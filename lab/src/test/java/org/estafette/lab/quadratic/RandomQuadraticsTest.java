@@ -122,7 +122,7 @@ class RandomQuadraticsTest {
   @Test
   void shouldRefuseWhatHasNoSingleOptimum() {
     assertThatThrownBy(() -> RandomQuadratics.of(new double[][][] {{{1, 0}}}, new double[][] {{1}}))
-        .hasMessageContaining("pivot");
+        .hasMessageContaining("not positive definite");
     assertThatThrownBy(() -> new QuadraticsSpec(1, 10, 1, 0.5, 1, 1, 0))
         .hasMessageContaining("one worker");
   }

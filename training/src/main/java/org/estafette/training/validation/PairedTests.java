@@ -3,9 +3,13 @@ package org.estafette.training.validation;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.hipparchus.distribution.continuous.TDistribution;
+import org.hipparchus.distribution.discrete.BinomialDistribution;
 
 /** Tests at the 5 % level whether chance could explain how two models differ on the same data. */
 final class PairedTests {
+  private static final double LEVEL = 0.05;
+
   private PairedTests() {}
 
   /**
@@ -35,15 +39,10 @@ final class PairedTests {
   }
 
   private static boolean signsWithinChance(double[] changes) {
-    long gains = Arrays.stream(changes).filter(d -> d > 0).count();
-    long changed = Arrays.stream(changes).filter(d -> d != 0).count();
-    double logTerm = -changed * Math.log(2);
-    double tail = 0;
-    for (int k = 0; k <= Math.min(gains, changed - gains); k++) {
-      tail += Math.exp(logTerm);
-      logTerm += Math.log((changed - k) / (k + 1.0));
-    }
-    return 2 * tail > 0.05;
+    int gains = (int) Arrays.stream(changes).filter(d -> d > 0).count();
+    int changed = (int) Arrays.stream(changes).filter(d -> d != 0).count();
+    int rarer = Math.min(gains, changed - gains);
+    return 2 * new BinomialDistribution(changed, 0.5).cumulativeProbability(rarer) > LEVEL;
   }
 
   private static boolean meanWithinChance(double[] changes) {
@@ -51,14 +50,9 @@ final class PairedTests {
     if (n < 2) {
       return true;
     }
+    double critical = new TDistribution(n - 1).inverseCumulativeProbability(1 - LEVEL / 2);
     double mean = Arrays.stream(changes).sum() / n;
     double variance = Arrays.stream(changes).map(d -> (d - mean) * (d - mean)).sum() / (n - 1);
-    return Math.abs(mean) <= criticalT(n - 1) * Math.sqrt(variance / n);
-  }
-
-  /** Within 1 %, by the expansion of Abramowitz and Stegun 26.7.5. */
-  private static double criticalT(int freedom) {
-    double x = 1.0 / freedom;
-    return freedom == 1 ? 12.71 : 1.96 + x * (2.372 + x * (2.823 + x * (2.556 + x * 1.59)));
+    return Math.abs(mean) <= critical * Math.sqrt(variance / n);
   }
 }

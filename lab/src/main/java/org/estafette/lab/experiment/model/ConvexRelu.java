@@ -6,7 +6,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import org.estafette.lab.quadratic.Cholesky;
+import org.hipparchus.linear.Array2DRowRealMatrix;
+import org.hipparchus.linear.ArrayRealVector;
+import org.hipparchus.linear.CholeskyDecomposition;
+import org.hipparchus.linear.DecompositionSolver;
+import org.hipparchus.linear.RealMatrix;
 
 /**
  * Finds the best {@link ReluNetwork} of any width for a few points, by ADMM on a convex program
@@ -156,9 +160,9 @@ public final class ConvexRelu {
   }
 
   private Solution iterate() {
-    Cholesky system = Cholesky.of(system(), f.length * columns, "I + FᵀF + GᵀG");
+    DecompositionSolver system = new CholeskyDecomposition(system()).getSolver();
     for (int iteration = 1; ; iteration++) {
-      double residual = update(system.solve(rightSide()));
+      double residual = update(system.solve(new ArrayRealVector(rightSide(), false)).toArray());
       if (iteration % CHECK_EVERY == 0) {
         Solution now = solution();
         boolean optimal = residual < TOLERANCE && now.objective() - now.lowerBound() < TOLERANCE;
@@ -169,22 +173,22 @@ public final class ConvexRelu {
     }
   }
 
-  /** I + FᵀF + GᵀG, row by row. */
-  private double[] system() {
+  /** I + FᵀF + GᵀG. */
+  private RealMatrix system() {
     int size = f.length * columns;
-    double[] m = new double[size * size];
+    double[][] m = new double[size][size];
     for (int a = 0; a < size; a++) {
-      m[a * size + a] = 1;
+      m[a][a] = 1;
       for (int b = 0; b < size; b++) {
         int i = a / columns;
         int l = b / columns;
         for (int k = 0; k < x.length; k++) {
           double factor = f[i][k] * f[l][k] + (i == l ? g[i][k] * g[i][k] : 0);
-          m[a * size + b] += factor * x[k][a % columns] * x[k][b % columns];
+          m[a][b] += factor * (x[k][a % columns] * x[k][b % columns]);
         }
       }
     }
-    return m;
+    return new Array2DRowRealMatrix(m, false);
   }
 
   /** v − λ + Fᵀ(y + r − μ) + Gᵀ(s − ν). */
