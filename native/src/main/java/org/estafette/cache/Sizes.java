@@ -17,6 +17,11 @@ public final class Sizes {
     return Math.ceilDiv(bytes, 1000) + " kB";
   }
 
+  /** The speed of so many bytes in that time, for example 9.3 MB/s. */
+  public static String rate(long bytes, long nanos) {
+    return bytes((long) (bytes * 1e9 / Math.max(1, nanos))) + "/s";
+  }
+
   /** For example 2.5 s, 40 s or 60 min. */
   public static String seconds(double seconds) {
     if (seconds >= 120) {

@@ -52,6 +52,7 @@ public enum Label {
   PAIRED,
   PRIVACY,
   PYTHON,
+  READING,
   READY,
   REFUSED,
   REGION,

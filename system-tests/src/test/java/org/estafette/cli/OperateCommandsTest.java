@@ -80,7 +80,7 @@ final class OperateCommandsTest {
     assertThat(lines.get(0).length()).isEqualTo(lines.get(1).length());
     assertThat(lines)
         .contains(
-            "worker-1  laptop  8 cores, 32 GB  TLS    own   8-bit       48 ms  12.3 MB     950 B",
+            "worker-1  laptop  8 cores, 32 GB  TLS    own   8-bit       48 ms  12.3 MB      1 kB",
             "  worker-1 is an outlier: 100.0 times the usual length (expected below 5)",
             "  worker-1 refused: 1 too-stale",
             "  worker-1 ended at 2.5 s (incarnation 1): its process ended; 4 steps lost, back after"

@@ -6,6 +6,7 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.module.ModuleActor;
 import org.estafette.actor.module.ModuleHost;
 import org.estafette.actor.protocol.NodeFacts;
+import org.estafette.cache.Sizes;
 import org.estafette.memory.Layout;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
@@ -54,8 +55,7 @@ final class NodeModules implements NodeWork {
   public int start(
       ActorContext<?> context, WorkerRole.Plan plan, long run, TensorPort port, NodeFacts facts) {
     long room = ConfiguredModules.room(config);
-    plan.notices()
-        .accept(Notice.of(Label.MEMORY, "offers " + ConfiguredModules.size(room) + " for modules"));
+    plan.notices().accept(Notice.of(Label.MEMORY, "offers " + Sizes.bytes(room) + " for modules"));
     ModuleHost started =
         ModuleHost.start(
             context.getSystem(),

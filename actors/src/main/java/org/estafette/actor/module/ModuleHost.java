@@ -10,6 +10,7 @@ import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.algorithm.Packet;
 import org.estafette.algorithm.PacketSender;
 import org.estafette.algorithm.path.ModuleServer;
+import org.estafette.cache.Sizes;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.RunConfig;
@@ -127,7 +128,7 @@ public final class ModuleHost {
             "holds "
                 + (count == 1 ? "1 module" : count + " modules")
                 + " with "
-                + ConfiguredModules.size(elements * Float.BYTES)
+                + Sizes.bytes(elements * Float.BYTES)
                 + " of parameters");
       }
     }

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.estafette.actor.host.HostInfo;
 import org.estafette.algorithm.path.ModulePlacement;
-import org.estafette.training.feature.paths.ConfiguredModules;
+import org.estafette.cache.Sizes;
 
 /**
  * Which server holds which modules.
@@ -74,9 +74,9 @@ public record ModuleMap(ModulePlacement placement, Map<HostInfo, List<Integer>> 
                 + " holds "
                 + modulesOf(server)
                 + ": at most "
-                + ConfiguredModules.size(placement.bytes(modules))
+                + Sizes.bytes(placement.bytes(modules))
                 + " of its "
-                + ConfiguredModules.size(memory(server))));
+                + Sizes.bytes(memory(server))));
     return lines;
   }
 }

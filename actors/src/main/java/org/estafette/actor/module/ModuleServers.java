@@ -17,6 +17,7 @@ import org.estafette.algorithm.Packet;
 import org.estafette.algorithm.path.ModulePlacement;
 import org.estafette.algorithm.path.ModuleStore;
 import org.estafette.algorithm.path.RemoteModules;
+import org.estafette.cache.Sizes;
 import org.estafette.training.feature.paths.ConfiguredModules;
 import org.jspecify.annotations.Nullable;
 
@@ -100,7 +101,7 @@ public final class ModuleServers {
   /** What the run waits for, if it cannot {@link #place} the modules or wants more servers. */
   public synchronized String missing() {
     List<HostInfo> servers = staying();
-    String need = ConfiguredModules.size(ConfiguredModules.largestShare(placement, wanted));
+    String need = Sizes.bytes(ConfiguredModules.largestShare(placement, wanted));
     if (servers.size() < wanted) {
       int more = wanted - servers.size();
       return "waiting for "
@@ -116,7 +117,7 @@ public final class ModuleServers {
         + need
         + ", and these have "
         + servers.stream()
-            .map(server -> ConfiguredModules.size(ModuleMap.memory(server)))
+            .map(server -> Sizes.bytes(ModuleMap.memory(server)))
             .collect(Collectors.joining(", "));
   }
 

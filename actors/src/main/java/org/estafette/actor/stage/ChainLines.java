@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.algorithm.stage.LayerPlacement.Share;
+import org.estafette.cache.Sizes;
 import org.estafette.training.config.section.StagesSection;
-import org.estafette.training.record.NumberFormats;
 
 /** Tells users who has which layers, and why. */
 final class ChainLines {
@@ -54,8 +54,8 @@ final class ChainLines {
         stage == shares.size() - 1 ? " and the output" : "",
         chain.members.get(stage).name(),
         100 * share.host().speed() / speeds,
-        NumberFormats.bytes(share.memory()),
-        NumberFormats.bytes(share.host().memory()),
+        Sizes.bytes(share.memory()),
+        Sizes.bytes(share.host().memory()),
         share.full() ? ", full" : "",
         share.recompute() ? ", recomputes" : "");
   }
@@ -67,7 +67,7 @@ final class ChainLines {
     double speed = links.between(chain.plan.host(stage), chain.plan.host(stage + 1));
     return "; sends "
         + (chain.plan.stages().get(stage).eightBits() ? "8 bits" : "float32")
-        + (speed >= LinkTable.UNLIMITED ? "" : " at " + NumberFormats.bytes((long) speed) + "/s");
+        + (speed >= LinkTable.UNLIMITED ? "" : " at " + Sizes.bytes((long) speed) + "/s");
   }
 
   /** What the chain's worker says about its machines. */

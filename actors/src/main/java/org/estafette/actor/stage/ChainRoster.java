@@ -15,8 +15,8 @@ import org.estafette.algorithm.stage.LayerPlacement;
 import org.estafette.algorithm.stage.LayerPlacement.Chain;
 import org.estafette.algorithm.stage.LayerPlacement.Host;
 import org.estafette.algorithm.stage.LayerPlacement.Share;
+import org.estafette.cache.Sizes;
 import org.estafette.training.config.section.StagesSection;
-import org.estafette.training.record.NumberFormats;
 
 /**
  * Decides which hosts form chains, and when. A new run waits for as many hosts as were asked for.
@@ -213,7 +213,7 @@ final class ChainRoster {
             .limit(exact ? wanted.count() - 1 : free.size())
             .toList();
     return "waiting for a machine with "
-        + NumberFormats.bytes(placement.missing(largest))
+        + Sizes.bytes(placement.missing(largest))
         + " for layers, beside its JVM: they do not fit on "
         + (exact && free.size() > wanted.count() ? wanted.count() + " of " : "")
         + (free.size() == 1 ? "the one that is here" : "the " + free.size() + " that are here");

@@ -12,6 +12,7 @@ import org.estafette.actor.worker.WorkerListener;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
+import org.estafette.notice.LiveLine;
 import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
 import org.estafette.training.record.LongWait;

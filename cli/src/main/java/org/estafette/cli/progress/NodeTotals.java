@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.estafette.algorithm.Outcome;
+import org.estafette.cache.Sizes;
 import org.estafette.cli.progress.ProgressLine.Piece;
 import org.estafette.training.record.NumberFormats;
 import org.estafette.training.record.RewardText;
@@ -111,8 +112,8 @@ final class NodeTotals {
         rounds,
         steps,
         steps == 0 ? "" : "  " + figures(),
-        NumberFormats.bytes(sent),
-        NumberFormats.bytes(received),
+        Sizes.bytes(sent),
+        Sizes.bytes(received),
         showsPushes() ? pushes() : "",
         refused == 0 ? "" : "  refused " + refused,
         waiting.isEmpty() ? "" : "  " + waiting);
@@ -147,14 +148,14 @@ final class NodeTotals {
         + " in "
         + NumberFormats.duration(seconds)
         + "; sent "
-        + NumberFormats.bytes(sent)
+        + Sizes.bytes(sent)
         + ", received "
-        + NumberFormats.bytes(received)
+        + Sizes.bytes(received)
         + (refused == 0 ? "" : "; the server refused " + counted(refused, "round"));
   }
 
   private String bytes() {
-    return NumberFormats.bytes(sent) + " up, " + NumberFormats.bytes(received) + " down";
+    return Sizes.bytes(sent) + " up, " + Sizes.bytes(received) + " down";
   }
 
   private static String counted(long count, String noun) {

@@ -61,16 +61,6 @@ public interface ProgressDisplay extends AutoCloseable {
     return plain(out, detail, targetTokens, System::nanoTime);
   }
 
-  /**
-   * Erases the line that this process updates, and draws none until further notice, so that
-   * something else can ask a question there. Messages are still printed.
-   *
-   * @return ends that
-   */
-  static Runnable pause() {
-    return LiveLine.pause();
-  }
-
   /** Whether this process may print in colour. */
   static boolean hasColours() {
     return Platform.current().terminal().isInteractive() && System.getenv("NO_COLOR") == null;

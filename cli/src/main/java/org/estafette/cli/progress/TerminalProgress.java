@@ -4,6 +4,7 @@ import java.io.PrintStream;
 import java.util.OptionalDouble;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
+import org.estafette.notice.LiveLine;
 import org.estafette.training.record.Metric;
 import org.jspecify.annotations.Nullable;
 

@@ -6,6 +6,7 @@ import java.util.concurrent.Callable;
 import org.estafette.cli.process.ExitStatus;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.ProgressPrinter;
 import org.estafette.platform.Gpu;
 import org.estafette.training.python.EngineInstall;
 import org.estafette.training.python.EnginePython;
@@ -82,14 +83,14 @@ public final class EngineCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
       EngineInstall install = EngineInstall.of(build, System.getenv());
-      InstallPrinter printer = new InstallPrinter(System.out, false);
+      ProgressPrinter printer = new ProgressPrinter(System.out, false);
       install.describe().forEach(printer::line);
       if (install.isInstalled()) {
         printer.line(Notice.of(Label.READY, "it is installed already"));
       } else if (dryRun) {
         install.checkRoom();
       } else {
-        printer.install(install);
+        install.run(printer);
       }
       return ExitStatus.OK.code();
     }

@@ -8,10 +8,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.BiPredicate;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.cli.progress.ProgressDisplay;
 import org.estafette.format.download.Retries;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.ProgressPrinter;
 import org.estafette.platform.Platform;
 import org.estafette.platform.Terminal;
 import org.estafette.training.python.EngineInstall;
@@ -35,7 +35,7 @@ public final class EngineOffer implements BiPredicate<String, Boolean> {
   private final Map<String, String> environment;
   private final InputStream in;
   private final PrintStream out;
-  private final InstallPrinter printer;
+  private final ProgressPrinter printer;
   private final Duration patience;
   private final boolean enterAgrees;
   private @Nullable Boolean installed;
@@ -54,7 +54,7 @@ public final class EngineOffer implements BiPredicate<String, Boolean> {
     this.environment = environment;
     this.in = in;
     this.out = out;
-    this.printer = new InstallPrinter(out, plain);
+    this.printer = new ProgressPrinter(out, plain);
     this.enterAgrees = enterAgrees;
     this.patience = patience;
   }
@@ -96,7 +96,7 @@ public final class EngineOffer implements BiPredicate<String, Boolean> {
     if (install.isDeclined() || (!required && install.isUnanswered())) {
       return false;
     }
-    Runnable resume = ProgressDisplay.pause();
+    Runnable resume = printer.pauseOthers();
     try {
       printer.line(
           Notice.of(Label.ENGINE, PlainText.line(why, PlainText.REASON))); // It may quote a run.
@@ -105,7 +105,7 @@ public final class EngineOffer implements BiPredicate<String, Boolean> {
       if (!agrees(install)) {
         return false;
       }
-      printer.install(install);
+      install.run(printer);
       return true;
     } catch (IOException e) {
       printer.line(Notice.caution(String.valueOf(e.getMessage())).aligned());

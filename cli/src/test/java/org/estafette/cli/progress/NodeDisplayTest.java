@@ -11,6 +11,7 @@ import org.estafette.actor.worker.WorkerListener.Phase;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
+import org.estafette.notice.LiveLine;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -104,7 +105,7 @@ final class NodeDisplayTest {
     display.joined("a", "tour", PeerId.worker(2), "TLS");
     display.close();
     String counts =
-        "    5.0 s  rounds 1  steps 20  loss 2.5000  tokens/s 1,000  sent 1.50 MB  received 3.00"
+        "    5.0 s  rounds 1  steps 20  loss 2.5000  tokens/s 1,000  sent 1.5 MB  received 3.0"
             + " MB";
     assertThat(screen())
         .containsExactly(
@@ -112,7 +113,7 @@ final class NodeDisplayTest {
             counts + "  waiting for the server's answer (1 s)",
             counts + "  waiting for the coordinator (5 s)",
             "  rejoined  run tour as worker-2, over TLS",
-            "  trained   1 round, 20 steps and 4,000 tokens in 5.0 s; sent 1.50 MB, received 3.00"
+            "  trained   1 round, 20 steps and 4,000 tokens in 5.0 s; sent 1.5 MB, received 3.0"
                 + " MB",
             "");
   }
@@ -154,7 +155,7 @@ final class NodeDisplayTest {
         .containsExactly(
             "  joined    run tour as worker-2, over TLS",
             "  note      something",
-            "  1 round  20 steps  loss 2.5000  1,000 tok/s  1.50 MB up, 3.00 MB down  waiting for"
+            "  1 round  20 steps  loss 2.5000  1,000 tok/s  1.5 MB up, 3.0 MB down  waiting for"
                 + " the server's answer (3 s)");
     display.phase("a", Phase.ENDED);
     pass(10);
@@ -179,7 +180,7 @@ final class NodeDisplayTest {
     trainOneRound();
     display.phase("b", Phase.TRAINING);
     pass(3);
-    assertThat(screen().getLast()).endsWith("3.00 MB down");
+    assertThat(screen().getLast()).endsWith("3.0 MB down");
   }
 
   @Test

@@ -26,23 +26,6 @@ class ProgressTest {
   private final AtomicLong nanos = new AtomicLong(1);
 
   @Test
-  void shouldLeaveTheLastLineToAQuestionWhilePaused() {
-    LiveLine line = new LiveLine(out, () -> 80, nanos::get);
-    line.draw(_ -> "loading");
-    Runnable resume = ProgressDisplay.pause();
-    try {
-      out.print("Install? ");
-      line.draw(_ -> "still loading");
-      line.message("joined");
-    } finally {
-      resume.run();
-    }
-    line.draw(_ -> "training");
-    assertThat(bytes.toString(StandardCharsets.UTF_8).replace("\r\u001b[2K", "|"))
-        .isEqualToNormalizingNewlines("|loading|Install? \njoined\n|training");
-  }
-
-  @Test
   void shouldShowEverythingInAWideTerminal() {
     assertThat(ProgressLine.terminal(view(2_700_000, 1.98), VERBOSE, 200, ASCII))
         .isEqualTo(

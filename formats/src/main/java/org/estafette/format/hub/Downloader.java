@@ -9,12 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import org.estafette.cache.Sizes;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.download.PartialFile;
 import org.estafette.format.download.Retries;
 import org.estafette.format.download.Transfer;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.ProgressPrinter;
 import org.estafette.platform.Flock;
 
 /** Brings files of one commit into the cache. A file appears there only with the right hash. */
@@ -25,16 +27,16 @@ final class Downloader {
   private final HubName pinned;
   private final HubApi api;
   private final CachedRepository cache;
-  private final DownloadProgress progress;
-  private final boolean symlinks;
+  private final ProgressPrinter progress;
+  private final HubSettings settings;
 
   Downloader(
       HubName pinned,
       HubApi api,
       CachedRepository cache,
-      DownloadProgress progress,
-      boolean symlinks) {
-    this.symlinks = symlinks;
+      ProgressPrinter progress,
+      HubSettings settings) {
+    this.settings = settings;
     this.pinned = pinned;
     this.api = api;
     this.cache = cache;
@@ -88,7 +90,7 @@ final class Downloader {
     for (RemoteFile file : missing) {
       bytes += Math.max(0, file.size() - cache.partialBytes(file));
       if (file.size() > MAX_HTTP_BYTES) {
-        progress.notice(
+        progress.line(
             Notice.note(
                 String.format(
                     Locale.ROOT,
@@ -107,11 +109,11 @@ final class Downloader {
               "%s needs %s, but the disk of %s has %s free; make room, or name another folder in"
                   + " HF_HUB_CACHE",
               pinned.repository(),
-              DownloadProgress.size(bytes),
+              Sizes.bytes(bytes),
               cache,
-              DownloadProgress.size(free)));
+              Sizes.bytes(free)));
     }
-    progress.notice(
+    progress.line(
         Notice.of(
             Label.DOWNLOAD,
             String.format(
@@ -120,18 +122,18 @@ final class Downloader {
                 pinned.repository(),
                 missing.getLast().name(),
                 missing.size() == 1 ? "" : " and " + (missing.size() - 1) + " more",
-                DownloadProgress.size(bytes))));
+                Sizes.bytes(bytes))));
   }
 
   @SuppressWarnings("try") // The lock is only held.
   private void fetch(RemoteFile file) throws IOException {
     Notice waiting =
         Notice.of(Label.DOWNLOAD, "waiting for another program that downloads " + file.name());
-    try (Flock lock = cache.lock(file, () -> progress.notice(waiting))) {
+    try (Flock lock = cache.lock(file, () -> progress.line(waiting))) {
       if (!Files.exists(cache.blob(file))) {
         store(file);
       }
-      cache.link(pinned.revision(), file, symlinks);
+      cache.link(pinned.revision(), file, settings.symlinks());
     }
   }
 
@@ -158,6 +160,9 @@ final class Downloader {
 
   private final class FromHub implements Transfer {
     private final RemoteFile file;
+    private final boolean quiet = settings.isOn("HF_HUB_DISABLE_PROGRESS_BARS");
+    private final long began = System.nanoTime();
+    private long received;
 
     FromHub(RemoteFile file) {
       this.file = file;
@@ -190,13 +195,20 @@ final class Downloader {
 
     @Override
     public void arrived(int bytes, long length) {
-      progress.on(file, bytes, length);
+      received += bytes;
+      if (!quiet) {
+        progress.progress(() -> Notice.of(Label.DOWNLOAD, text(length)));
+      }
+    }
+
+    private String text(long length) {
+      String rate = Sizes.rate(received, System.nanoTime() - began);
+      return file.name() + ": " + Sizes.bytes(length) + " of " + Sizes.bytes(size()) + ", " + rate;
     }
 
     @Override
     public void startsAgain() {
-      progress.notice(
-          Notice.of(Label.DOWNLOAD, file.name() + " has the wrong hash; starting again"));
+      progress.line(Notice.of(Label.DOWNLOAD, file.name() + " has the wrong hash; starting again"));
     }
   }
 }

@@ -16,7 +16,7 @@ import org.estafette.format.hub.HubApi.Listing;
 import org.estafette.format.hub.Snapshot.NotCachedException;
 import org.estafette.format.hub.TransferException.Reach;
 import org.estafette.notice.Notice;
-import org.estafette.platform.Platform;
+import org.estafette.notice.ProgressPrinter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +41,7 @@ public final class Hub {
       };
 
   private final HubSettings settings;
-  private final DownloadProgress progress;
+  private final ProgressPrinter progress;
   private final boolean hasStandIn;
 
   /** Fetches the files that some purpose needs. */
@@ -54,14 +54,11 @@ public final class Hub {
     void fetchFrom(Snapshot snapshot) throws IOException;
   }
 
-  Hub(HubSettings settings, PrintStream out, boolean terminal) {
-    this(
-        settings,
-        new DownloadProgress(out, !settings.isOn("HF_HUB_DISABLE_PROGRESS_BARS"), terminal),
-        false);
+  Hub(HubSettings settings, PrintStream out) {
+    this(settings, new ProgressPrinter(out, false), false);
   }
 
-  private Hub(HubSettings settings, DownloadProgress progress, boolean hasStandIn) {
+  private Hub(HubSettings settings, ProgressPrinter progress, boolean hasStandIn) {
     this.hasStandIn = hasStandIn;
     this.settings = settings;
     this.progress = progress;
@@ -69,8 +66,7 @@ public final class Hub {
 
   /** The Hub and the cache that the environment names. Progress goes to standard error. */
   public static Hub ofEnvironment() {
-    return new Hub(
-        HubSettings.ofProcess(), System.err, Platform.current().terminal().isInteractive());
+    return new Hub(HubSettings.ofProcess(), System.err);
   }
 
   /** The same without the user's token, for what another machine has chosen. */
@@ -86,7 +82,7 @@ public final class Hub {
   private HubApi api() {
     return hasStandIn
         ? new HubApi(settings, HubPatience.BRIEF, _ -> {})
-        : new HubApi(settings, HubPatience.LONG, progress::notice);
+        : new HubApi(settings, HubPatience.LONG, progress::line);
   }
 
   /**
@@ -199,7 +195,7 @@ public final class Hub {
 
   private Snapshot usedAlone(Snapshot snapshot, String reason) {
     USED_ALONE.add(snapshot.folder());
-    progress.notice(Notice.note(reason + ", so " + snapshot.name() + " comes from the cache"));
+    progress.line(Notice.note(reason + ", so " + snapshot.name() + " comes from the cache"));
     return snapshot;
   }
 
@@ -251,7 +247,7 @@ public final class Hub {
 
     @Override
     public void fetch(List<String> files) throws IOException {
-      new Downloader(pinned(), api, cache, progress, settings.symlinks()).fetch(files);
+      new Downloader(pinned(), api, cache, progress, settings).fetch(files);
     }
   }
 

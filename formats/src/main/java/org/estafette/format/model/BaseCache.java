@@ -22,6 +22,7 @@ import org.estafette.cache.CacheEntry;
 import org.estafette.cache.CacheFiles;
 import org.estafette.cache.CacheKind;
 import org.estafette.cache.NoRoomException;
+import org.estafette.cache.Sizes;
 import org.estafette.cache.UserCache;
 import org.estafette.format.ModelFileException;
 import org.estafette.notice.Label;
@@ -74,7 +75,7 @@ final class BaseCache {
                   folder,
                   UserCache.reason(e),
                   UserCache.VARIABLE,
-                  size(conversion.bytes()))));
+                  Sizes.bytes(conversion.bytes()))));
       MemorySegment own = Arena.ofAuto().allocate(conversion.bytes(), 64);
       conversion.writeTo((bytes, offset) -> own.asSlice(offset).copyFrom(bytes));
       return own;
@@ -153,12 +154,5 @@ final class BaseCache {
             out.force(true);
           }
         });
-  }
-
-  static String size(long bytes) {
-    if (bytes >= 1_000_000_000) {
-      return String.format(Locale.ROOT, "%.1f GB", bytes / 1e9);
-    }
-    return bytes >= 1_000_000 ? Math.round(bytes / 1e6) + " MB" : Math.ceilDiv(bytes, 1000) + " kB";
   }
 }

@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.estafette.cache.Sizes;
 import org.estafette.device.Device;
 import org.estafette.device.FrozenMatrix;
 import org.estafette.format.ModelFileException;
@@ -185,7 +186,7 @@ public final class BaseWeights {
 
   /** Format and size for users, such as "q4_0, 2.5 GB". */
   public String describe(Optional<WeightFormat> format) {
-    return prevailing(format) + ", " + BaseCache.size(bytes(format));
+    return prevailing(format) + ", " + Sizes.bytes(bytes(format));
   }
 
   /** The weights as they are stored. */

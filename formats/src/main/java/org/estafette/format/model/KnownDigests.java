@@ -16,6 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.estafette.cache.CacheFiles;
+import org.estafette.cache.Sizes;
 import org.estafette.cache.UserCache;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
@@ -140,7 +141,7 @@ public final class KnownDigests {
       throws IOException {
     long size = Files.size(file);
     progress.accept(
-        Notice.of(Label.DIGEST, "reading " + file + ", " + BaseCache.size(size) + ", once"));
+        Notice.of(Label.DIGEST, "reading " + file + ", " + Sizes.bytes(size) + ", once"));
     AtomicLong done = new AtomicLong();
     AtomicLong reported = new AtomicLong(clock.getAsLong());
     return read(

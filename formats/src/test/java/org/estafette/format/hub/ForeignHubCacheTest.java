@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.estafette.format.ForeignDisk;
+import org.estafette.notice.ProgressPrinter;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -34,16 +35,17 @@ final class ForeignHubCacheTest {
     Files.writeString(published.resolve(WEIGHTS), "the weights");
     HubName name = new HubName("org/tiny", "main");
     CachedRepository cache = new CachedRepository(disk.folder(), name);
-    DownloadProgress silent =
-        new DownloadProgress(new PrintStream(OutputStream.nullOutputStream()), false, false);
+    ProgressPrinter silent =
+        new ProgressPrinter(new PrintStream(OutputStream.nullOutputStream()), true);
     try (LocalHub hub = new LocalHub(true)) {
       Map<String, String> variables =
           Map.of("HF_ENDPOINT", hub.address(), "HF_HOME", dir.toString(), "no_proxy", "*");
       hub.faults.add(LocalHub.Fault.DAMAGE);
-      try (HubApi api = new HubApi(new HubSettings(variables::get), HubPatience.LONG, _ -> {})) {
+      HubSettings settings = new HubSettings(variables::get);
+      try (HubApi api = new HubApi(settings, HubPatience.LONG, _ -> {})) {
         for (int revision = 0; revision < 2; revision++) {
           String commit = hub.publish("org/tiny", "main", published);
-          new Downloader(name.at(commit), api, cache, silent, true).fetch(List.of(WEIGHTS));
+          new Downloader(name.at(commit), api, cache, silent, settings).fetch(List.of(WEIGHTS));
           cache.setCommit(name, commit);
           assertThat(cache.commit(name)).isEqualTo(commit);
           Path entry = cache.snapshot(commit).resolve(WEIGHTS);

@@ -66,7 +66,7 @@ final class HubTest {
   }
 
   private Snapshot fetch(String name) throws IOException {
-    return new Hub(settings(), new PrintStream(screen, true, UTF_8), false)
+    return new Hub(settings(), new PrintStream(screen, true, UTF_8))
         .fetch(
             HubName.of(Path.of(name)),
             snapshot -> {
@@ -282,7 +282,7 @@ final class HubTest {
     assertRefused("org/tiny", "no hash");
     server.lies.clear();
     server.lies.put("X-Linked-Size", "9000000000000000");
-    assertRefused("org/tiny", "needs 9,000,000,000.0 MB", "HF_HUB_CACHE");
+    assertRefused("org/tiny", "needs 9,000,000.0 GB", "HF_HUB_CACHE");
     assertThat(screen.toString(UTF_8)).contains(WEIGHTS + " has more than 50 GB", "hf download");
     assertThat(server.downloads()).doesNotContain(WEIGHTS);
   }

@@ -107,7 +107,7 @@ final class HubTreeTest {
 
   private List<String> names() throws IOException {
     List<String> names = new ArrayList<>();
-    new Hub(settings, new PrintStream(screen, true, UTF_8), false)
+    new Hub(settings, new PrintStream(screen, true, UTF_8))
         .fetch(
             new HubName("org/large", "main", true),
             snapshot -> names.addAll(new DataSetFiles(snapshot).names(List.of(""))));

@@ -108,7 +108,7 @@ class ModuleServersTest {
       awaitNote("waiting for more module servers, or larger ones: each of 1 needs");
 
       assertThat(run.coordinator.view().status().state()).isEqualTo(RunState.WAITING);
-      assertThat(run.coordinator.view().status().reason()).contains("these have 0 MB");
+      assertThat(run.coordinator.view().status().reason()).contains("these have 0 kB");
       assertThat(reply(control.pause("test")).toString()).contains("all workers have paused");
       assertThat(reply(control.resume("test"))).isInstanceOf(Reply.Done.class);
       assertThat(reply(control.checkpoint("test"))).isInstanceOf(Reply.Conflict.class);

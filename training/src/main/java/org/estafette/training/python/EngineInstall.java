@@ -17,6 +17,7 @@ import org.estafette.cache.UserCache;
 import org.estafette.format.hub.PackageIndex;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.ProgressPrinter;
 import org.estafette.platform.Flock;
 import org.estafette.platform.Gpu;
 import org.estafette.platform.Platform;
@@ -39,15 +40,6 @@ public final class EngineInstall {
   private static final String IMPORT =
       "import torch, peft; from transformers import AutoModelForCausalLM;"
           + " torch.ones(2, requires_grad=True).square().sum().backward()";
-
-  /** Is told what happens. */
-  public interface Listener {
-    /** A line that stays. */
-    void line(Notice notice);
-
-    /** A line that the next one replaces. */
-    void progress(Notice notice);
-  }
 
   private final BuildChoice choice;
   private final List<Gpu> gpus;
@@ -208,7 +200,8 @@ public final class EngineInstall {
   }
 
   /** Installs it, unless that has been done. It waits for another process that is doing it. */
-  public Interpreter run(Listener listener) throws IOException {
+  public Interpreter run(ProgressPrinter printer) throws IOException {
+    long began = System.nanoTime();
     try {
       Files.createDirectories(cache.engines());
       cache.keepEngine(folder.path());
@@ -226,22 +219,27 @@ public final class EngineInstall {
     }
     Runnable waiting =
         () ->
-            listener.line(
+            printer.line(
                 Notice.of(Label.WAITING, "for another process that is installing the engine"));
     try (Flock _ = CacheLock.await(folder.setup().resolve("lock"), waiting)) {
       if (!isInstalled()) {
-        install(listener);
+        install(printer);
       }
       Files.deleteIfExists(refusal());
       Files.deleteIfExists(silence());
-      return folder.probe(tools);
+      Interpreter python = folder.probe(tools);
+      String time = Sizes.seconds((System.nanoTime() - began) / 1e9);
+      printer.line(Notice.of(Label.READY, "after " + time + ": " + python.describe()));
+      return python;
     } catch (InterruptedIOException e) {
       throw new IOException(
           "the installation was interrupted; `estafette engine install` continues it", e);
+    } finally {
+      printer.clear();
     }
   }
 
-  private void install(Listener listener) throws IOException {
+  private void install(ProgressPrinter printer) throws IOException {
     PlatformFiles files = Platform.current().files();
     Files.deleteIfExists(folder.mark());
     Map<String, String> environment = Uv.environment(variables, folder);
@@ -254,12 +252,12 @@ public final class EngineInstall {
     steps.endOrphan();
     removeHalfMade(files);
     checkRoom();
-    Path program = Uv.get(uvWheel, folder.setup(), variables, listener::line);
+    Path program = Uv.get(uvWheel, folder.setup(), variables, printer::line);
     Uv uv = new Uv(program, folder, choice.platform());
-    makeEnvironment(uv, steps, listener);
+    makeEnvironment(uv, steps, printer);
     Path python = tools.pythonIn(folder.environment());
-    installPackages(uv, python, steps, listener);
-    listener.line(Notice.of(Label.CHECKING, "that the libraries can be imported"));
+    installPackages(uv, python, steps, printer);
+    printer.line(Notice.of(Label.CHECKING, "that the libraries can be imported"));
     try {
       steps.run(List.of(python.toString(), "-I", "-c", IMPORT), () -> {});
     } catch (InstallSteps.Failed e) {
@@ -281,8 +279,9 @@ public final class EngineInstall {
     }
   }
 
-  private void makeEnvironment(Uv uv, InstallSteps steps, Listener listener) throws IOException {
-    listener.line(Notice.of(Label.PYTHON, "fetching version " + Uv.PYTHON));
+  private void makeEnvironment(Uv uv, InstallSteps steps, ProgressPrinter printer)
+      throws IOException {
+    printer.line(Notice.of(Label.PYTHON, "fetching version " + Uv.PYTHON));
     try {
       steps.run(uv.withOwnPython(), () -> {});
     } catch (InstallSteps.Failed own) {
@@ -299,7 +298,7 @@ public final class EngineInstall {
             system);
       }
       String reason = String.valueOf(own.getMessage()).lines().toList().getLast().strip();
-      listener.line(
+      printer.line(
           Notice.of(
               Label.PYTHON,
               "using the system's Python, because the download has failed ("
@@ -308,17 +307,16 @@ public final class EngineInstall {
     }
   }
 
-  private void installPackages(Uv uv, Path python, InstallSteps steps, Listener listener)
+  private void installPackages(Uv uv, Path python, InstallSteps steps, ProgressPrinter printer)
       throws IOException {
     Files.write(folder.setup().resolve("constraints.txt"), choice.constraints());
-    listener.line(
-        Notice.of(Label.PACKAGES, "fetching " + String.join(", ", choice.requirements())));
+    printer.line(Notice.of(Label.PACKAGES, "fetching " + String.join(", ", choice.requirements())));
     String total = " of about " + Sizes.bytes(choice.size().disk()) + " unpacked";
     try {
       steps.run(
           uv.install(choice, python, "constraints.txt"),
           () ->
-              listener.progress(
+              printer.progress(() ->
                   Notice.of(
                       Label.PACKAGES,
                       Sizes.bytes(CacheFiles.bytesBelow(folder.downloads())) + total)));

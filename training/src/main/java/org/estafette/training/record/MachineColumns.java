@@ -2,6 +2,7 @@ package org.estafette.training.record;
 
 import java.util.List;
 import org.estafette.actor.record.WorkerLink;
+import org.estafette.cache.Sizes;
 import org.jspecify.annotations.Nullable;
 
 /** The columns that describe a worker's machine and link, in the report and in the terminal. */
@@ -29,8 +30,8 @@ public final class MachineColumns {
         machine.data(),
         text(link == null ? null : link.codec()),
         roundTrip == null ? UNKNOWN : NumberFormats.milliseconds(roundTrip),
-        link == null ? UNKNOWN : NumberFormats.bytes(link.sentBytes()),
-        link == null ? UNKNOWN : NumberFormats.bytes(link.receivedBytes()));
+        link == null ? UNKNOWN : Sizes.bytes(link.sentBytes()),
+        link == null ? UNKNOWN : Sizes.bytes(link.receivedBytes()));
   }
 
   private static String text(@Nullable String text) {

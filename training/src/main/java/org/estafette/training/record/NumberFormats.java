@@ -99,11 +99,6 @@ public final class NumberFormats {
     return String.format(Locale.ROOT, seconds < 0.00995 ? "%.1f ms" : "%,.0f ms", 1e3 * seconds);
   }
 
-  /** For example 950 B, 12.3 kB, 6.00 MB. */
-  public static String bytes(long bytes) {
-    return bytes < 1000 ? bytes + " B" : scaled((double) bytes) + "B";
-  }
-
   /** Bytes in GiB. */
   static String gibibytes(long bytes) {
     return String.format(Locale.ROOT, "%.0f GiB", bytes / (double) (1L << 30));

@@ -22,6 +22,7 @@ import org.estafette.algorithm.stage.Schedule;
 import org.estafette.algorithm.stage.Stage;
 import org.estafette.algorithm.stage.StageNeeds;
 import org.estafette.algorithm.train.LocalTrainer;
+import org.estafette.cache.Sizes;
 import org.estafette.memory.Lease;
 import org.estafette.simulation.ChainTime;
 import org.estafette.simulation.DryStageWork;
@@ -31,7 +32,6 @@ import org.estafette.training.config.RunConfig;
 import org.estafette.training.feature.stages.ChainMachines;
 import org.estafette.training.feature.stages.ConfiguredStages;
 import org.estafette.training.feature.stages.StageParts;
-import org.estafette.training.record.NumberFormats;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -169,7 +169,7 @@ final class SimulatedChain implements AutoCloseable {
     double bandwidth = machines.bandwidth(plan.host(stage), plan.host(stage + 1));
     return "; sends "
         + (plan.stages().get(stage).eightBits() ? "8 bits" : "float32")
-        + (Double.isFinite(bandwidth) ? " at " + NumberFormats.bytes((long) bandwidth) + "/s" : "");
+        + (Double.isFinite(bandwidth) ? " at " + Sizes.bytes((long) bandwidth) + "/s" : "");
   }
 
   /** A line with each stage's busy share; null before the first round. */

@@ -8,8 +8,10 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -24,7 +26,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.estafette.cache.Cache;
 import org.estafette.format.hub.PackageIndex;
-import org.estafette.notice.Notice;
+import org.estafette.notice.ProgressPrinter;
 import org.estafette.platform.Platform;
 import org.estafette.platform.Sha256;
 import org.junit.jupiter.api.AfterEach;
@@ -61,7 +63,7 @@ final class EngineInstallTest {
 
   @TempDir Path dir;
   private final Map<String, String> variables = new HashMap<>();
-  private final List<String> lines = new CopyOnWriteArrayList<>();
+  private final ByteArrayOutputStream screen = new ByteArrayOutputStream();
   private final List<String> requests = new CopyOnWriteArrayList<>();
   private HttpServer index;
   private volatile byte[] served;
@@ -119,16 +121,7 @@ final class EngineInstallTest {
 
   private Interpreter run(TorchBuild build) throws IOException {
     return install(build)
-        .run(
-            new EngineInstall.Listener() {
-              @Override
-              public void line(Notice notice) {
-                lines.add(notice.line());
-              }
-
-              @Override
-              public void progress(Notice notice) {}
-            });
+        .run(new ProgressPrinter(new PrintStream(screen, true, StandardCharsets.UTF_8), true));
   }
 
   private Interpreter run() throws IOException {
@@ -217,7 +210,8 @@ final class EngineInstallTest {
         .hasMessageContainingAll("no answer for --managed", "UV_PYTHON_INSTALL_MIRROR");
     Files.delete(none);
     run();
-    assertThat(lines).anyMatch(line -> line.contains("using the system's Python"));
+    assertThat(screen.toString(StandardCharsets.UTF_8))
+        .contains("using the system's Python", "  ready  ");
   }
 
   @Test
@@ -261,7 +255,7 @@ final class EngineInstallTest {
     Thread.ofPlatform().start(first);
     await(() -> Files.exists(dir.resolve("holding")));
     Thread.ofPlatform().start(second);
-    await(() -> lines.getLast().startsWith("waiting"));
+    await(() -> screen.toString(StandardCharsets.UTF_8).contains("  waiting  "));
     assertThat(cache().clean(_ -> true, _ -> {})).noneMatch(Cache.Cleaned::removed);
     Files.delete(hold);
     assertThat(second.get()).isEqualTo(first.get());

@@ -2,14 +2,12 @@ package org.estafette.training.feature.paths;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.path.ModulePlacement;
 import org.estafette.algorithm.path.ModuleServer;
 import org.estafette.algorithm.path.PathShape;
 import org.estafette.device.ProcessMemory;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.memory.MemoryNeed;
 
 /** The module servers of a run with paths, as far as its configuration describes them. */
 public final class ConfiguredModules {
@@ -79,12 +77,5 @@ public final class ConfiguredModules {
 
   static List<Long> shares(ModulePlacement placement, int servers) {
     return placement.evenly(servers).stream().map(placement::bytes).toList();
-  }
-
-  /** An amount of memory, for users. */
-  public static String size(long bytes) {
-    return bytes >= 1_000_000_000
-        ? MemoryNeed.gigabytes(bytes)
-        : String.format(Locale.ROOT, "%d MB", Math.ceilDiv(bytes, 1_000_000));
   }
 }

@@ -1,4 +1,4 @@
-package org.estafette.cli.progress;
+package org.estafette.notice;
 
 import java.io.PrintStream;
 import java.util.function.IntFunction;
@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The last line of a terminal, which is redrawn in place, and the messages above it. */
-final class LiveLine {
+public final class LiveLine {
   private static final long MEASURE_NANOS = 5_000_000_000L;
   private static final String CLEAR = "\r\u001b[2K";
 
@@ -17,7 +17,8 @@ final class LiveLine {
   /** The line that is on the screen, if any. */
   private static @Nullable LiveLine visible;
 
-  private static boolean paused;
+  /** The only line that may be drawn; null if all may. */
+  private static @Nullable LiveLine sole;
 
   private final PrintStream out;
   private final IntSupplier terminalColumns;
@@ -26,55 +27,62 @@ final class LiveLine {
   private long measuredAt;
   private @Nullable String shown;
 
-  LiveLine(PrintStream out, IntSupplier columns, LongSupplier nanos) {
+  public LiveLine(PrintStream out, IntSupplier columns, LongSupplier nanos) {
     this.out = out;
     this.terminalColumns = columns;
     this.nanos = nanos;
-    this.columns = columns.getAsInt();
-    this.measuredAt = nanos.getAsLong();
   }
 
-  /** See {@link ProgressDisplay#pause}. */
-  static Runnable pause() {
+  /**
+   * Erases the line that this process updates, and lets only this one be drawn, so that a question
+   * can be asked there. Messages are still printed.
+   *
+   * @return ends that
+   */
+  Runnable pauseOthers() {
     synchronized (SCREEN) {
-      paused = true;
+      sole = this;
       if (visible != null) {
         visible.print(CLEAR, false);
       }
     }
     return () -> {
       synchronized (SCREEN) {
-        paused = false;
+        sole = null;
       }
     };
   }
 
-  boolean drawn() {
+  private boolean isPaused() {
+    return sole != null && !equals(sole);
+  }
+
+  public boolean drawn() {
     return shown != null;
   }
 
   /**
    * @param text makes the line for a number of columns
    */
-  void draw(IntFunction<String> text) {
+  public void draw(IntFunction<String> text) {
     long now = nanos.getAsLong();
-    if (now - measuredAt >= MEASURE_NANOS) {
+    if (columns == 0 || now - measuredAt >= MEASURE_NANOS) {
       columns = terminalColumns.getAsInt();
       measuredAt = now;
     }
     // One column stays free: some terminals wrap as soon as the last one is written.
     shown = text.apply(columns - 1);
     synchronized (SCREEN) {
-      if (!paused) {
+      if (!isPaused()) {
         print(CLEAR + shown, true);
       }
     }
   }
 
-  void message(String line) {
+  public void message(String line) {
     String whole = line + System.lineSeparator();
     synchronized (SCREEN) {
-      if (paused) {
+      if (isPaused()) {
         print(System.lineSeparator() + whole, false); // The last line is somebody else's.
       } else {
         print(shown == null ? whole : CLEAR + whole + CLEAR + shown, shown != null);
@@ -83,11 +91,11 @@ final class LiveLine {
   }
 
   /** Leaves the line on the screen, and the cursor below it. */
-  void keep() {
+  public void keep() {
     end(System.lineSeparator());
   }
 
-  void erase() {
+  public void erase() {
     end(CLEAR);
   }
 
@@ -95,7 +103,7 @@ final class LiveLine {
     if (shown != null) {
       shown = null;
       synchronized (SCREEN) {
-        if (!paused) {
+        if (!isPaused()) {
           print(with, false);
         }
       }
