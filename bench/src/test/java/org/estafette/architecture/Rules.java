@@ -118,6 +118,7 @@ final class Rules {
           "method",
           "plan",
           "feed",
+          "migration.folder",
           "python",
           "model",
           "score",
@@ -179,7 +180,7 @@ final class Rules {
               "paths", List.of("feature.paths"),
               "core", List.of("feature.core"),
               "regions", List.of("feature.regions"),
-              "privacy", List.of("feature.privacy")));
+              "privacy", List.of("feature.privacy", "migration.folder")));
 
   static final String BEHIND_PLATFORM = "only the platform knows the operating system";
 

@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.algorithm.server.ServerState;
 import org.estafette.cache.UserCache;
 import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.notice.Notice;
@@ -20,7 +21,6 @@ import org.estafette.training.config.ConfigWriter;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.StreamSection;
 import org.estafette.training.feature.privacy.PrivateResume;
-import org.estafette.training.feature.privacy.PrivateRun;
 import org.estafette.training.feature.regions.RegionPlacement;
 import org.estafette.training.feed.ConfigSource;
 import org.estafette.training.feed.DataUse;
@@ -31,6 +31,8 @@ import org.estafette.training.feed.TableSettings;
 import org.estafette.training.files.DataCheck;
 import org.estafette.training.files.DataManifest;
 import org.estafette.training.memory.Placement;
+import org.estafette.training.migration.folder.EarlierPlace;
+import org.estafette.training.migration.folder.FolderUpgrade;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.run.CheckpointPlace;
 import org.estafette.training.run.FittedInputs;
@@ -120,9 +122,12 @@ public record OpenedRun(
   private static @Nullable ResumedStream stream(RunConfig before, StoredCheckpoint checkpoint)
       throws IOException {
     SavedPlace place = CheckpointPlace.inData(checkpoint).orElse(null);
-    return place != null || StreamSection.of(before).enabled()
-        ? new ResumedStream(before, StateCheckpoints.withoutModel(checkpoint), place)
-        : null;
+    if (place == null && !StreamSection.of(before).enabled()) {
+      return null;
+    }
+    ServerState state = StateCheckpoints.withoutModel(checkpoint);
+    return new ResumedStream(
+        before, state, place != null ? (_, _, _) -> place : new EarlierPlace(before, state));
   }
 
   /** For a simulation, which goes on with the very rounds that it has saved. */
@@ -243,8 +248,8 @@ public record OpenedRun(
               ? RunFolder.createAt(out)
               : RunFolder.create(
                   Path.of(config.output().runFolder()), config.name(), LocalDateTime.now());
-    } else if (Files.exists(folder.config())) {
-      PrivateRun.beforeNewConfig(folder, config);
+    } else {
+      FolderUpgrade.run(folder);
     }
     if (data != null && (previous == null || !data.equals(previous.data()))) {
       data.write(folder);

@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 @API(status = API.Status.STABLE)
 public record GuardState(
     List<Norm> norms, int refusedInARow, List<Suspect> suspects, List<Outlier> outliers) {
-  /** The empty state, for new servers and checkpoints of earlier releases. */
+  /** The empty state, for new servers. */
   public static final GuardState NONE = new GuardState(List.of(), 0, List.of(), List.of());
 
-  /** Copies the lists. States saved by older releases have no outliers. */
+  /** Copies the lists. */
   public GuardState {
-    outliers = outliers == null ? List.of() : List.copyOf(outliers);
+    outliers = List.copyOf(outliers);
     norms = List.copyOf(norms);
     suspects = List.copyOf(suspects);
   }

@@ -57,10 +57,9 @@ public record ServerState(
     List<OpenSteps> open,
     @Nullable ModelState model,
     long samples) {
-  /** States saved by releases without guard statistics or open steps have none. */
+  /** Copies the open steps. */
   public ServerState {
-    guard = guard == null ? GuardState.NONE : guard;
-    open = open == null ? List.of() : List.copyOf(open);
+    open = List.copyOf(open);
   }
 
   /** For a run whose samples follow from its steps and tokens. */

@@ -33,12 +33,10 @@ public record WorkerState(
     @Nullable Assignment current,
     List<FlatVector> vectors,
     SequencedMap<String, FlatVector> codec) {
-  /** Copies the collections; states saved by earlier releases may lack them. */
+  /** Copies the collections. */
   public WorkerState {
-    vectors = vectors == null ? List.of() : List.copyOf(vectors);
-    codec =
-        Collections.unmodifiableSequencedMap(
-            codec == null ? new LinkedHashMap<>() : new LinkedHashMap<>(codec));
+    vectors = List.copyOf(vectors);
+    codec = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(codec));
   }
 
   /** For a worker without a push codec. */

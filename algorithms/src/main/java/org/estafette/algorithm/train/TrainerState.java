@@ -13,10 +13,10 @@ import org.estafette.memory.FlatVector;
  * @param numbers its scalar state
  */
 public record TrainerState(long optimizerStep, List<FlatVector> moments, List<Double> numbers) {
-  /** Copies the lists, not the vectors; states saved by earlier releases have no numbers. */
+  /** Copies the lists, not the vectors. */
   public TrainerState {
     moments = List.copyOf(moments);
-    numbers = numbers == null ? List.of() : List.copyOf(numbers);
+    numbers = List.copyOf(numbers);
   }
 
   /** For an optimizer that keeps no numbers. */

@@ -2,7 +2,6 @@ package org.estafette.cli.node;
 
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,7 +82,7 @@ record ServerProcess(
   int run(Consumer<Runnable> interrupts, Consumer<Node> watch) throws Exception {
     PrintStream out = json ? System.err : System.out;
     RunFolder folder = RunFolder.open(run);
-    String hocon = Files.readString(folder.config());
+    String hocon = folder.readConfig();
     RunConfig recorded = ConfigReader.recorded(folder.config(), overrides);
     // The launcher's processes listen where it does; `node --standby` sets its own address.
     String host =

@@ -20,6 +20,7 @@ import org.estafette.training.checkpoint.CheckpointStore;
 import org.estafette.training.checkpoint.ServerGenerations;
 import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.files.DataCheck;
+import org.estafette.training.migration.folder.FolderUpgrade;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.run.StateCheckpoints;
@@ -68,7 +69,7 @@ final class Takeover implements StandbyRole.Successor, AutoCloseable {
 
   /** Whether the run's configuration was changed after this process read it. */
   boolean outdated() throws IOException {
-    return !Files.readString(folder.config()).equals(hocon);
+    return !folder.readConfig().equals(hocon);
   }
 
   /**
@@ -102,6 +103,7 @@ final class Takeover implements StandbyRole.Successor, AutoCloseable {
     if (generation > 1) { // This process may have stood by for days.
       DataCheck.ofFiles(folder, parts.config(), DataCheck.Occasion.TAKEOVER, Notices.printer(out));
     }
+    FolderUpgrade.run(folder);
     CheckpointStore.Search search = checkpoints.latest();
     StateCheckpoints.reports(search).forEach(Notices.printer(out));
     StoredCheckpoint from = search.checkpoint();

@@ -45,6 +45,8 @@ final class RunBranch {
               + " continues a copy of the run from that checkpoint (expected --out with a new or an"
               + " empty folder for the copy)");
     }
+    // A format that is refused leaves no copy behind.
+    var _ = new RunFolder(runOf(checkpoint)).readConfig();
     StoredCheckpoint stored = CheckpointStore.open(checkpoint);
     Path source = stored.folder().toRealPath();
     Path target =

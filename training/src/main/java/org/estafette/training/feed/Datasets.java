@@ -44,12 +44,12 @@ public record Datasets(Facts facts, ReadProgress progress, Consumer<Notice> noti
   }
 
   /** The same for data of which the user need not hear. */
-  Datasets quiet() {
+  public Datasets quiet() {
     return new Datasets(facts, progress, _ -> {});
   }
 
   /** The plan of a configuration whose epochs may still give way. */
-  RunPlan plan(RunConfig config) {
+  public RunPlan plan(RunConfig config) {
     return Planner.plan(config, facts.with(Circumstance.OPEN_LENGTH, true));
   }
 
@@ -78,7 +78,7 @@ public record Datasets(Facts facts, ReadProgress progress, Consumer<Notice> noti
    * @param read if not null, its examples are packed anew, which saves reading them again
    * @param validationOnly whether all data is for validation
    */
-  Dataset open(RunConfig config, @Nullable ExampleDataset read, boolean validationOnly)
+  public Dataset open(RunConfig config, @Nullable ExampleDataset read, boolean validationOnly)
       throws UnreadableDataException {
     boolean shared = byEpochs(config) || sharesText(config) || StreamSection.of(config).enabled();
     return open(config, shared ? 1 : config.shards().count(), read, validationOnly);

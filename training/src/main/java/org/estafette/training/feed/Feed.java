@@ -261,7 +261,7 @@ public final class Feed {
     return ((ExampleDataset) dataset).examples().training().get(example).length();
   }
 
-  RunConfig config() {
+  public RunConfig config() {
     return config;
   }
 

@@ -70,7 +70,7 @@ public final class ResumedEpochs {
    * A run saves its place in the data as numbers of steps. This names a change after which they
    * stand for other samples. The run's manifest tells whether the data has changed.
    */
-  static Optional<String> changeOfSteps(RunConfig before, RunConfig now) {
+  public static Optional<String> changeOfSteps(RunConfig before, RunConfig now) {
     Optional<String> change =
         change(
             "model.batch × model.accumulate", before.model().stepBatch(), now.model().stepBatch());

@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.estafette.training.config.section.GatewaySection;
+import org.estafette.training.migration.EarlierFields;
 import org.estafette.training.security.SecretFiles;
 import org.jspecify.annotations.Nullable;
 
@@ -71,10 +72,9 @@ public final class PairedMachines {
       @Nullable Double tokensPerSecond,
       List<String> hosts,
       List<String> twins) {
-    /** The files of earlier releases lack both lists. */
     public Seen {
-      hosts = hosts == null ? List.of() : List.copyOf(hosts);
-      twins = twins == null ? List.of() : List.copyOf(twins);
+      hosts = List.copyOf(hosts);
+      twins = List.copyOf(twins);
     }
 
     /** This, with what is known only from an earlier time. */
@@ -344,7 +344,9 @@ public final class PairedMachines {
   public Map<String, Seen> seen() {
     try {
       Map<String, Seen> read =
-          JSON.readValue(Files.readAllBytes(seenFile()), new TypeReference<Map<String, Seen>>() {});
+          JSON.readValue(
+              EarlierFields.complete(Files.readAllBytes(seenFile())),
+              new TypeReference<Map<String, Seen>>() {});
       return read == null ? Map.of() : read;
     } catch (IOException e) {
       return Map.of();

@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigValue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.training.config.setting.HoconFile;
 
 /**
  * The format of a run's folder. Its number is the first key of {@code config.conf}, so that one
@@ -66,11 +67,15 @@ public final class FolderFormat {
   }
 
   /**
-   * Whether a {@code config.conf} with this content needs an upgrade.
+   * Whether a run's {@code config.conf} exists and needs an upgrade.
    *
    * @throws ConfigException if a later release has written it
    */
-  public static boolean isEarlier(Config written, Path file) {
+  public static boolean isEarlier(Path file) {
+    return Files.exists(file) && isEarlier(HoconFile.parse(file, "configuration", ""), file);
+  }
+
+  private static boolean isEarlier(Config written, Path file) {
     ConfigValue number = written.root().get(KEY);
     if (number == null) {
       return true;

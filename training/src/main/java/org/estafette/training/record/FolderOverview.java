@@ -20,6 +20,7 @@ import org.estafette.actor.record.TaskScore;
 import org.estafette.training.config.ChangedSetting;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.setting.WholeNumber;
+import org.estafette.training.migration.FalsePrivacy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,8 +120,9 @@ public record FolderOverview(
     Map<String, String> settings = new LinkedHashMap<>();
     Long budget = null;
     try {
-      List<ChangedSetting> all = ChangedSetting.of(folder.readConfig());
-      if (FalsePrivacy.in(all)) {
+      String hocon = folder.readConfig();
+      List<ChangedSetting> all = ChangedSetting.of(hocon);
+      if (FalsePrivacy.in(hocon)) {
         problems.add("not private: " + FalsePrivacy.REASON);
       }
       all.stream()

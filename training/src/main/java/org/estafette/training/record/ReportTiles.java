@@ -16,6 +16,7 @@ import org.estafette.actor.record.TaskScore;
 import org.estafette.actor.record.TaskScores;
 import org.estafette.training.config.ChangedSetting;
 import org.estafette.training.config.StrategyWords;
+import org.estafette.training.migration.FalsePrivacy;
 import org.jspecify.annotations.Nullable;
 
 /** The headline figures of a run, from its summary or, if it has not ended, from its last point. */

@@ -90,7 +90,7 @@ public record RunFolder(Path path) {
       throw new IOException(
           path + " is not a run folder (expected config.conf or metrics.jsonl in it)");
     }
-    return folder.withSubfolders();
+    return Files.isWritable(path) ? folder.withSubfolders() : folder;
   }
 
   /** The folder's name. */

@@ -71,7 +71,7 @@ public final class CheckpointPlace {
     return same ? state : SavedPlace.renumbered(feed, state);
   }
 
-  /** Empty if the checkpoint has none, as those of earlier releases. */
+  /** Empty if the checkpoint has none, as with a script or a constant rate. */
   public static Optional<Rate> rate(StoredCheckpoint checkpoint) {
     Map<String, Object> saved = checkpoint.attributes();
     return saved.get(RATE) instanceof Number now && saved.get(PEAK) instanceof Number peak
@@ -79,7 +79,7 @@ public final class CheckpointPlace {
         : Optional.empty();
   }
 
-  /** Empty if the text was not streamed, or the checkpoint is of an earlier release. */
+  /** Empty if the checkpoint has none, as when the text was not streamed. */
   public static Optional<SavedPlace> inData(StoredCheckpoint checkpoint) {
     Map<String, Object> saved = checkpoint.attributes();
     return saved.get(NUMBERING) instanceof String numbering

@@ -1,6 +1,5 @@
 package org.estafette.training.run;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -44,6 +43,7 @@ import org.estafette.training.feature.paths.ConfiguredPaths;
 import org.estafette.training.feature.privacy.PrivacyBudget;
 import org.estafette.training.feature.privacy.SavedPrivacy;
 import org.estafette.training.method.ConfiguredMethods;
+import org.estafette.training.migration.EarlierFields;
 import org.estafette.training.model.ConfiguredModel;
 import org.estafette.training.model.SavedModel;
 import org.estafette.training.model.ScriptFiles;
@@ -110,9 +110,9 @@ public final class StateCheckpoints {
       boolean finished,
       long[] shardProgress,
       List<WorkerRecord> workers,
-      @Nullable GuardState guard,
-      @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable List<OpenSteps> open,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) long samples) {}
+      GuardState guard,
+      List<OpenSteps> open,
+      long samples) {}
 
   StateCheckpoints(Path folder, int keep, String run, RunParts parts) throws IOException {
     this.store = new CheckpointStore(folder, keep);
@@ -295,9 +295,9 @@ public final class StateCheckpoints {
     long saved = 0;
     ServerGenerations.Claim early = elected;
     if (ServerGenerations.newestIn(store.folder()) == 0) {
-      // Written by a release without claims, or copied without them.
+      // The checkpoints may have been copied without the claims.
       StoredCheckpoint newest = store.latest().checkpoint();
-      saved = newest == null ? 0 : JSON.readValue(newest.file(STATE), Scalars.class).generation();
+      saved = newest == null ? 0 : scalars(newest).generation();
     }
     ServerGenerations.Claim claim =
         early != null
@@ -498,7 +498,7 @@ public final class StateCheckpoints {
    * #optimizerSnapshot}.
    */
   public ServerState read(StoredCheckpoint checkpoint) throws IOException {
-    Scalars s = JSON.readValue(checkpoint.file(STATE), Scalars.class);
+    Scalars s = scalars(checkpoint);
     SequencedMap<String, FlatVector> vectors = new LinkedHashMap<>();
     ModelState modules = modules(checkpoint);
     resumedFrom = checkpoint.folder();
@@ -525,8 +525,11 @@ public final class StateCheckpoints {
 
   /** The state in a checkpoint as it was saved, without its model. */
   public static ServerState withoutModel(StoredCheckpoint checkpoint) throws IOException {
-    return state(
-        JSON.readValue(checkpoint.file(STATE), Scalars.class), new LinkedHashMap<>(), null);
+    return state(scalars(checkpoint), new LinkedHashMap<>(), null);
+  }
+
+  private static Scalars scalars(StoredCheckpoint checkpoint) throws IOException {
+    return JSON.readValue(EarlierFields.complete(checkpoint.file(STATE)), Scalars.class);
   }
 
   private static ServerState state(
@@ -545,8 +548,8 @@ public final class StateCheckpoints {
         List.of(),
         Double.NaN,
         vectors,
-        s.guard() == null ? GuardState.NONE : s.guard(),
-        s.open() == null ? List.of() : s.open(),
+        s.guard(),
+        s.open(),
         modules,
         s.samples());
   }
@@ -635,7 +638,8 @@ public final class StateCheckpoints {
       vectors.add(prefix(vector, length));
     }
     Modules modules = modules(checkpoint);
-    SimulationState state = SimulationCodec.read(checkpoint.file(SIMULATION), vectors, lease);
+    SimulationState state =
+        SimulationCodec.read(EarlierFields.complete(checkpoint.file(SIMULATION)), vectors, lease);
     return state.withServer(state.server().withModel(modules));
   }
 

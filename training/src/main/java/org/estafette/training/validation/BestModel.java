@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import org.estafette.actor.record.FineTuneResult;
 import org.estafette.algorithm.path.Modules;
 import org.estafette.training.checkpoint.StoredCheckpoint;
+import org.estafette.training.migration.EarlierFields;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.run.StateCheckpoints;
@@ -33,7 +34,8 @@ record BestModel(
             best,
             List.of(Json.LINES.readValue(best.file(SCORES), BatchScore[].class)),
             best.files().contains(TASK)
-                ? Json.LINES.readValue(best.file(TASK), RunScores.Saved.class)
+                ? Json.LINES.readValue(
+                    EarlierFields.complete(best.file(TASK)), RunScores.Saved.class)
                 : null);
   }
 

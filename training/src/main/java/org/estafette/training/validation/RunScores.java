@@ -45,8 +45,8 @@ final class RunScores {
    * A model's score, as it is kept for a resume.
    *
    * @param checksum see {@link Scoring#checksum}
-   * @param marks of the first questions, or of all; empty from earlier releases
-   * @param answers null if no text may be kept, and from earlier releases
+   * @param marks of the first questions, or of all; empty if they were not kept
+   * @param answers null if no text may be kept
    * @param fresh whether this process has measured it, and not read it from a file
    */
   record Saved(
@@ -55,10 +55,6 @@ final class RunScores {
       List<Double> marks,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable WrittenAnswers answers,
       @JsonIgnore boolean fresh) {
-    Saved {
-      marks = Objects.requireNonNullElse(marks, List.of());
-    }
-
     /** Whether it is higher than another on the questions that both models have answered. */
     boolean beats(Saved other) {
       int common = Math.min(marks.size(), other.marks.size());

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.estafette.actor.record.HeldOutQuestion;
 import org.estafette.actor.record.ValidationTime;
+import org.estafette.training.migration.EarlierFields;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.text.Json;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +42,10 @@ record ValidationFile(
   static ValidationFile read(Path file) {
     try {
       ValidationFile read =
-          Files.exists(file) ? Json.LINES.readValue(file.toFile(), ValidationFile.class) : null;
+          Files.exists(file)
+              ? Json.LINES.readValue(
+                  EarlierFields.complete(Files.readAllBytes(file)), ValidationFile.class)
+              : null;
       return read == null ? EMPTY : read;
     } catch (IOException e) {
       LOG.warn(

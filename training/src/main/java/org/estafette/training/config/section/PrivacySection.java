@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.method.Scope;
+import org.estafette.algorithm.privacy.PrivateMean;
 import org.estafette.training.config.key.Keys;
 import org.estafette.training.config.key.SectionReader;
 
@@ -100,5 +101,13 @@ public record PrivacySection(
         + " privacy, add"
         + (differentiallyPrivate() ? " --set " + EPSILON.name() + "=off" : "")
         + (masked ? " --set " + MASKED.name() + "=false" : "");
+  }
+
+  /** The mechanism of a run with these workers and shards, and with that much noise. */
+  public PrivateMean.Plan plan(WorkersSection workers, ShardsSection shards, double multiplier) {
+    // Workers that change shards keep traces of each in their optimizers: all share everything.
+    int apart = shards.choice().name().equals("own") ? shards.count() : 1;
+    return new PrivateMean.Plan(
+        epsilon, delta, clip, multiplier, sampling, workers.count(), apart, masked);
   }
 }

@@ -86,18 +86,9 @@ public final class PrivacyBudget {
     return plan;
   }
 
-  /** The plan of a configuration with this noise. */
-  public static PrivateMean.Plan plan(RunConfig config, double noise) {
-    PrivacySection p = config.features().privacy();
-    int workers = config.workers().count();
-    // Workers that change shards keep traces of each in their optimizers: all share everything.
-    int shards = config.shards().choice().name().equals("own") ? config.shards().count() : 1;
-    return new PrivateMean.Plan(
-        p.epsilon(), p.delta(), p.clip(), noise, p.sampling(), workers, shards, p.masked());
-  }
-
   private PrivateMean.Plan calibrate() {
-    PrivateMean.Plan set = plan(config, config.features().privacy().noise());
+    PrivacySection privacy = config.features().privacy();
+    PrivateMean.Plan set = privacy.plan(config.workers(), config.shards(), privacy.noise());
     if (set.noise() > 0) {
       return set;
     }

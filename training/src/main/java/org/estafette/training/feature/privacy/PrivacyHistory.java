@@ -7,9 +7,11 @@ import java.util.List;
 import org.estafette.algorithm.privacy.PrivacyAccount;
 import org.estafette.algorithm.privacy.PrivacyAccount.Rounds;
 import org.estafette.training.checkpoint.CheckpointStore;
+import org.estafette.training.checkpoint.PrivacyLedger;
 import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.migration.folder.EarlierSpending;
 import org.estafette.training.record.RunFolder;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param newest its newest intact checkpoint; null if it has none
  * @param saved the rounds that this checkpoint lists; null if it lists none
  * @param recorded the rounds in its ledger
- * @param unrecorded those that only the checkpoint or the configuration tells of
+ * @param unrecorded those that the ledger still lacks
  */
 record PrivacyHistory(
     @Nullable StoredCheckpoint newest,
@@ -31,22 +33,10 @@ record PrivacyHistory(
     StoredCheckpoint newest = newestIn(folder);
     SavedPrivacy saved = newest == null ? null : SavedPrivacy.in(newest);
     List<Rounds> recorded = new PrivacyLedger(folder).read();
-    PrivacyAccount ledger = new PrivacyAccount(recorded);
-    PrivacyHistory known = new PrivacyHistory(newest, saved, recorded, List.of());
-    List<Rounds> unrecorded;
-    if (saved != null) {
-      unrecorded = ledger.missingFrom(saved.rounds());
-    } else if (recorded.isEmpty() || ledger.rounds() < known.version()) {
-      // A release without a ledger has trained here.
-      RunConfig config = recordedConfig(folder);
-      unrecorded =
-          config.features().privacy().differentiallyPrivate()
-              ? ledger.missingFrom(
-                  FormerSpending.of(config, known.stepsOf(config), known.version(), folder))
-              : List.of();
-    } else {
-      unrecorded = List.of();
-    }
+    List<Rounds> unrecorded =
+        saved != null
+            ? new PrivacyAccount(recorded).missingFrom(saved.rounds())
+            : EarlierSpending.unrecorded(folder);
     return new PrivacyHistory(newest, saved, recorded, unrecorded);
   }
 

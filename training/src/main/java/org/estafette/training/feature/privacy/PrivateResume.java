@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.privacy.PrivacyAccount;
+import org.estafette.training.checkpoint.PrivacyLedger;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.PrivacySection;
 import org.estafette.training.record.RunFolder;
@@ -72,7 +73,7 @@ public final class PrivateResume {
     }
   }
 
-  /** Earlier releases let such a run ask for privacy, and may have recorded rounds as spent. */
+  /** Only a server adds noise, so neither the settings nor the ledger of such a run count. */
   private static void checkNeverPrivate(RunFolder folder, RunConfig config) {
     PrivacySection privacy = config.features().privacy();
     if (privacy.differentiallyPrivate() || (privacy.masked() && config.withoutServer())) {

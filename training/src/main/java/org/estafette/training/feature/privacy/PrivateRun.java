@@ -15,6 +15,7 @@ import org.estafette.algorithm.privacy.PrivateMean;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.training.checkpoint.CheckpointStore;
+import org.estafette.training.checkpoint.PrivacyLedger;
 import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.PrivacySection;
@@ -25,16 +26,6 @@ import org.jspecify.annotations.Nullable;
 /** Connects a differentially private run with its account, across resumes and failovers. */
 public final class PrivateRun {
   private PrivateRun() {}
-
-  /** Records what only the folder's configuration tells, before {@code config} replaces it. */
-  public static void beforeNewConfig(RunFolder folder, RunConfig config) throws IOException {
-    if (config.features().privacy().differentiallyPrivate()) {
-      PrivacyHistory history = PrivacyHistory.read(folder);
-      if (history.saved() == null) {
-        new PrivacyLedger(folder).append(history.unrecorded());
-      }
-    }
-  }
 
   /**
    * Continues the account of the run in a folder, new or not, in {@code budget}.
@@ -87,7 +78,8 @@ public final class PrivateRun {
     } catch (IOException e) {
       throw new UncheckedIOException(
           new IOException(
-              "cannot write " + ledger + ", and no round is released without its line: " + e, e));
+              "cannot write " + ledger.file() + ", and no round is released without its line: " + e,
+              e));
     }
   }
 
@@ -150,7 +142,7 @@ public final class PrivateRun {
     RunFolder run = new RunFolder(model.resolve("../..").normalize());
     if (!Files.exists(run.config()) || !model.normalize().startsWith(run.checkpoints())) {
       SavedPrivacy saved = SavedPrivacy.in(CheckpointStore.open(model));
-      // Earlier releases saved an empty account for runs without a server, which had no noise.
+      // An account without rounds says nothing about noise.
       return saved == null || saved.rounds().isEmpty() ? null : saved;
     }
     RunConfig recorded = PrivacyHistory.recordedConfig(run);

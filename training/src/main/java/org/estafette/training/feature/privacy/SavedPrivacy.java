@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public record SavedPrivacy(double epsilon, double delta, List<Rounds> rounds) {
   public static final String FILE = "privacy.json";
 
-  /** What a checkpoint says; null if its run was not private, or its release did not save it. */
+  /** What a checkpoint says; null if it lists no rounds. */
   public static @Nullable SavedPrivacy in(StoredCheckpoint checkpoint) throws IOException {
     return checkpoint.files().contains(FILE)
         ? Json.LINES.readValue(checkpoint.file(FILE), SavedPrivacy.class)

@@ -1,4 +1,4 @@
-package org.estafette.training.feature.privacy;
+package org.estafette.training.checkpoint;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.IOException;
@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.algorithm.privacy.PrivacyAccount.Rounds;
 import org.estafette.platform.Platform;
@@ -21,11 +22,11 @@ import org.estafette.training.text.Json;
  * checkpoint alone would miss the rounds between itself and a crash. Lines are only appended, so a
  * superseded server cannot erase those of its successor.
  */
-final class PrivacyLedger {
+public final class PrivacyLedger {
   private final Path folder;
   private final Path file;
 
-  PrivacyLedger(RunFolder run) {
+  public PrivacyLedger(RunFolder run) {
     this.folder = run.path();
     this.file = folder.resolve("privacy.jsonl");
   }
@@ -35,7 +36,7 @@ final class PrivacyLedger {
    *
    * @throws CheckpointException if a line is damaged
    */
-  List<Rounds> read() throws IOException {
+  public List<Rounds> read() throws IOException {
     List<Rounds> all = new ArrayList<>();
     if (!Files.exists(file)) {
       return all;
@@ -62,14 +63,13 @@ final class PrivacyLedger {
   }
 
   /** Appends rounds and forces them to disk. */
-  void append(List<Rounds> rounds) throws IOException {
+  public void append(List<Rounds> rounds) throws IOException {
     if (rounds.isEmpty()) {
       return;
     }
     boolean created = !Files.exists(file);
-    StringBuilder text = new StringBuilder(created || endsWithNewline() ? "" : "\n");
-    rounds.forEach(r -> text.append(Json.line(r)).append('\n'));
-    ByteBuffer bytes = StandardCharsets.UTF_8.encode(text.toString());
+    String text = (created || endsWithNewline() ? "" : "\n") + lines(rounds);
+    ByteBuffer bytes = StandardCharsets.UTF_8.encode(text);
     try (FileChannel out =
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
       while (bytes.hasRemaining()) {
@@ -82,6 +82,11 @@ final class PrivacyLedger {
     }
   }
 
+  /** The text that records these rounds. */
+  public static String lines(List<Rounds> rounds) {
+    return rounds.stream().map(r -> Json.line(r) + "\n").collect(Collectors.joining());
+  }
+
   private boolean endsWithNewline() throws IOException {
     try (FileChannel in = FileChannel.open(file)) {
       ByteBuffer last = ByteBuffer.allocate(1);
@@ -89,8 +94,7 @@ final class PrivacyLedger {
     }
   }
 
-  @Override
-  public String toString() {
-    return file.toString();
+  public Path file() {
+    return file;
   }
 }

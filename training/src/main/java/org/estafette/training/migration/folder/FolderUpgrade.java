@@ -1,0 +1,67 @@
+package org.estafette.training.migration.folder;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.SYNC;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import org.estafette.algorithm.privacy.PrivacyAccount.Rounds;
+import org.estafette.cache.CacheLock;
+import org.estafette.platform.Flock;
+import org.estafette.platform.Platform;
+import org.estafette.training.checkpoint.PrivacyLedger;
+import org.estafette.training.migration.FolderFormat;
+import org.estafette.training.record.RunFolder;
+
+/**
+ * Upgrades a folder on disk, before its run goes on. Each file is replaced at once, and {@code
+ * config.conf} with the format's number comes last. So an upgrade that is killed leaves a folder of
+ * the earlier format that means the same, and the next one completes it.
+ */
+public final class FolderUpgrade {
+  private FolderUpgrade() {}
+
+  /**
+   * Does nothing to a folder of today's format, or to one without settings.
+   *
+   * @throws org.estafette.actor.config.ConfigException if the folder has a later format
+   */
+  public static void run(RunFolder folder) throws IOException {
+    if (!FolderFormat.isEarlier(folder.config())) {
+      return;
+    }
+    Path lock = Files.createDirectories(folder.logs()).resolve("upgrade.lock");
+    try (Flock _ = CacheLock.await(lock, () -> {})) {
+      for (Map.Entry<Path, String> file : files(folder).entrySet()) {
+        RunFolder.replace(
+            file.getKey(),
+            part ->
+                Files.writeString(part, file.getValue(), CREATE, TRUNCATE_EXISTING, WRITE, SYNC));
+        Platform.current().files().syncFolder(folder.path());
+      }
+    }
+  }
+
+  /** What is still to be written, in order. Another process may have upgraded the folder. */
+  static SequencedMap<Path, String> files(RunFolder folder) throws IOException {
+    SequencedMap<Path, String> files = new LinkedHashMap<>();
+    if (!FolderFormat.isEarlier(folder.config())) {
+      return files;
+    }
+    List<Rounds> unrecorded = EarlierSpending.unrecorded(folder);
+    if (!unrecorded.isEmpty()) {
+      PrivacyLedger ledger = new PrivacyLedger(folder);
+      files.put(
+          ledger.file(), PrivacyLedger.lines(ledger.read()) + PrivacyLedger.lines(unrecorded));
+    }
+    files.put(folder.config(), folder.readConfig());
+    return files;
+  }
+}
