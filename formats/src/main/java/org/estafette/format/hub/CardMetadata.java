@@ -16,9 +16,6 @@ import java.util.regex.Pattern;
 /**
  * The YAML front matter of a model's or a data set's card. Each top-level key is parsed on its own,
  * so that neither an error nor megabytes under another key get in its way.
- *
- * <p>If the {@code configs} are invalid YAML or exceed three million characters, they may have only
- * maps, lists and one-line texts.
  */
 public final class CardMetadata {
   private static final String FENCE = "---";
@@ -81,11 +78,6 @@ public final class CardMetadata {
         return UntrustedYaml.parse(String.join("\n", lines)).path(key);
       } catch (IllegalArgumentException inCard) {
         inSection.addSuppressed(inCard);
-      }
-      try {
-        return LenientYaml.value(lines, key);
-      } catch (IllegalArgumentException lenient) {
-        inSection.addSuppressed(lenient);
       }
       throw inSection;
     }

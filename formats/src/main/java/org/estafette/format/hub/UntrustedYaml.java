@@ -119,14 +119,10 @@ final class UntrustedYaml {
     }
   }
 
-  /** The rest of the line at which an error begins. */
+  /** The line in which an error begins. */
   private static String quote(String yaml, Mark error) {
-    int[] rest =
-        yaml.codePoints()
-            .skip(error.getIndex())
-            .takeWhile(c -> c != '\n')
-            .limit(MAX_QUOTED)
-            .toArray();
-    return rest.length == 0 ? "an unfinished value" : '"' + new String(rest, 0, rest.length) + '"';
+    String line = yaml.lines().skip(error.getLine()).findFirst().orElse("").strip();
+    int[] head = line.codePoints().limit(MAX_QUOTED).toArray();
+    return head.length == 0 ? "an unfinished value" : '"' + new String(head, 0, head.length) + '"';
   }
 }

@@ -47,8 +47,7 @@ final class CardMetadataTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {"a: b: c", "a: [b", "a b: \"c", "a: *b", "a:\n\t- b", "a: \1", "words", "-a: ["})
+  @ValueSource(strings = {"a: b: c", "a: [b", "a b: \"c", "a: *b", "a:\n\t- b", "a: \1", "words"})
   void anErrorUnderAnotherKeyShouldRefuseNothing(String error) throws IOException {
     assertThat(configs(error + "\nconfigs:\n- x\n" + error)).isEqualTo("['x']");
     assertThat(configs(error)).isEmpty();
@@ -82,7 +81,7 @@ final class CardMetadataTest {
   @Test
   void anErrorShouldBeQuoted() {
     assertRefused(
-        "configs:\n- &a a\n- !!java.io.File [a]", "\"!!java.io.File [a]\" (expected valid YAML");
+        "configs:\n- &a a\n- !!java.io.File [a]", "\"- !!java.io.File [a]\" (expected valid YAML");
     assertRefused("configs: [a", "an unfinished value");
   }
 
@@ -93,30 +92,15 @@ final class CardMetadataTest {
         .containsExactly(entry("base_model", "a/b"), entry("license", "mit"));
   }
 
-  @Test
-  void patternsInBracketsShouldNeedNoQuotes() throws IOException {
-    assertThat(configs("configs: [*.json, x/?.json , ?.csv, **/a b*, *train, 'a, *', \"*\"]"))
-        .isEqualTo("['*.json','x/?.json','?.csv','**/a b*','*train','a, *','*']");
-    assertThat(
-            configs("configs:\n- files: [ # all [\n    {path: *.csv # it's\n  }]\n- a/[?,*].csv"))
-        .isEqualTo("[{'files':[{'path':'*.csv'}]},'a/[?,*].csv']");
-    assertThat(configs("base: &b x\nconfigs: [*b]")).isEqualTo("['x']");
-    assertThat(configs("configs: [?.csv]")).isEqualTo("['?.csv']");
-    assertThat(configs("configs: [a?.csv]")).isEqualTo("['a?.csv']");
-    assertThat(configs("configs: [*" + "a ".repeat(50_000) + "]")).hasSizeGreaterThan(100_000);
-  }
-
   @ParameterizedTest
-  @ValueSource(
-      strings = {"a: b", ",", "@a", "%", "`a`", "'it's'", "\"\\d\"", "\"a", "[a] b", "-", "\1"})
-  void anErrorBesideTheFilesShouldRefuseNothing(String error) throws IOException {
-    assertThat(configs("configs:\n- note: " + error + "\n  data_files: a.csv"))
-        .endsWith(",'data_files':'a.csv'}]");
+  @ValueSource(strings = {"[*.json]", "a: b", "@a", "'it's'"})
+  void invalidYamlShouldBeRefusedWithItsLine(String files) {
+    assertRefused("configs:\n- data_files: " + files, "\"- data_files: " + files + "\" (expected");
   }
 
   @Test
-  void tabsShouldIndent() throws IOException {
-    assertThat(configs("configs:\n\t- a")).isEqualTo("['a']");
+  void aPatternShouldNotBeTakenForAKey() {
+    assertRefused("configs: [?.csv]", "expected a pattern in quotes");
   }
 
   @ParameterizedTest

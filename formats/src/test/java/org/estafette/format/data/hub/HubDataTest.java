@@ -168,7 +168,7 @@ final class HubDataTest {
     publish("---\nconfigs:\n- data_files: [a.csv, ../b.csv]\n---", "a.csv");
     assertRefused("org/set", "it lacks ../b.csv, which its README lists");
     publish("---\nconfigs:\n- data_files: *files\n---", "a.csv");
-    assertRefused("org/set", "the configs of its README have \"*files\"");
+    assertRefused("org/set", "the configs of its README have \"- data_files: *files\"");
     publish("", "train.jsonl");
     hub.gate("datasets/org/set");
     hub.set("HF_TOKEN", "");
