@@ -51,7 +51,6 @@
     <djl.tokenizers.version>0.40.0</djl.tokenizers.version>
     <config.version>1.4.9</config.version>
     <jackson.version>2.22.4</jackson.version>
-    <juniversalchardet.version>2.5.2</juniversalchardet.version>
     <hardwood.version>1.0.1.Final</hardwood.version>
     <!-- Decompressors for hardwood's Parquet reader. -->
     <lz4.version>1.15.0</lz4.version>
@@ -213,7 +212,7 @@
       <dependency>
         <groupId>commons-io</groupId>
         <artifactId>commons-io</artifactId>
-        <version>2.20.0</version>
+        <version>2.22.0</version>
       </dependency>
       <dependency>
         <groupId>org.apache.commons</groupId>
@@ -380,11 +379,6 @@
         <groupId>com.typesafe</groupId>
         <artifactId>config</artifactId>
         <version>${config.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.github.albfernandez</groupId>
-        <artifactId>juniversalchardet</artifactId>
-        <version>${juniversalchardet.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

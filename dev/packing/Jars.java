@@ -19,10 +19,11 @@ import org.estafette.platform.Platform;
  */
 record Jars(List<Path> base, List<Path> nd4j) {
   /**
-   * The native module's other dependencies belong to ND4J. Arrow files need its FlatBuffers too.
+   * The native module's other dependencies belong to ND4J. Arrow files need its FlatBuffers too,
+   * and texts its Commons IO.
    */
   private static final Pattern SHARED =
-      Pattern.compile("(aeron|agrona|apiguardian|slf4j|jspecify|flatbuffers)-.*");
+      Pattern.compile("(aeron|agrona|apiguardian|slf4j|jspecify|flatbuffers|commons-io)-.*");
 
   /** Takes our own jars from the build in {@code app}, and asks Maven for the others. */
   static Jars of(Platform platform, Path root, Path app) throws IOException, InterruptedException {

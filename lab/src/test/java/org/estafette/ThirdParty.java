@@ -39,10 +39,7 @@ final class ThirdParty {
           entry("BSD.3.Clause( License)?", "BSD-3-Clause"),
           entry("Public Domain, per Creative Commons CC0", "CC0-1.0"),
           entry("EPL-2.0", "EPL-2.0"),
-          entry("Mozilla Public License Version 1.1", "MPL-1.1"),
           entry("LGPL, version 2.1|LGPL-2.1-only", "LGPL-2.1-only"),
-          entry(".*\\(LGPL-3.0\\)", "LGPL-3.0-only"),
-          entry(".*\\(GPL-3.0\\)", "GPL-3.0-only"),
           entry(".*\\(GPL\\) version 2, or any later version", "GPL-2.0-or-later"),
           entry("GPLv2 with Classpath exception", "GPL-2.0-only WITH Classpath-exception-2.0"));
 

@@ -14,7 +14,7 @@ record SeedFile(Path path) implements AddressSource {
   public List<HostPort> lookUp() throws LookupException {
     List<String> lines;
     try {
-      lines = UnicodeText.of(Files.readAllBytes(path)).lines().toList();
+      lines = UnicodeText.decode(Files.readAllBytes(path)).lines().toList();
     } catch (NoSuchFileException e) {
       throw new LookupException(path + " does not exist yet (expected one HOST:PORT per line)");
     } catch (IOException e) {

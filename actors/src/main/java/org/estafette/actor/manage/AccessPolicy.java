@@ -69,7 +69,7 @@ record AccessPolicy(
   private static String password(Path file) {
     String key = "estafette.management.password-file = " + file;
     try {
-      String password = UnicodeText.of(Files.readAllBytes(file)).strip();
+      String password = UnicodeText.decode(Files.readAllBytes(file)).strip();
       if (password.isEmpty() || password.indexOf('\n') >= 0) {
         throw new ConfigException(key + " (expected one line, the password)");
       }

@@ -163,7 +163,7 @@ public record ManagementTarget(
 
   private static String read(Path file, String what) {
     try {
-      return UnicodeText.of(Files.readAllBytes(file)).strip();
+      return UnicodeText.decode(Files.readAllBytes(file)).strip();
     } catch (IOException e) {
       throw new ConfigException(what + " = " + file + " cannot be read: " + e);
     }

@@ -1,8 +1,6 @@
 package org.estafette.cli.options;
 
 import java.io.IOException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.estafette.actor.config.ConfigException;
@@ -54,17 +52,17 @@ public final class ChatOptions {
       return ChatTokenizer.NO_TEMPLATE;
     }
     String option = "--chat-template " + file;
-    byte[] bytes;
+    String text;
     try (var in = Files.newInputStream(file)) {
-      bytes = in.readNBytes(MAX_TEMPLATE_BYTES + 1);
+      byte[] bytes = in.readNBytes(MAX_TEMPLATE_BYTES + 1);
+      text = bytes.length > MAX_TEMPLATE_BYTES ? "" : UnicodeText.of(bytes);
     } catch (IOException e) {
       throw new ConfigException(option + " (expected a file that can be read)", e);
+    } catch (IllegalArgumentException e) {
+      throw new ConfigException(option + ": " + e.getMessage(), e);
     }
-    Charset charset = UnicodeText.encoding(bytes);
-    String text =
-        charset == null ? "" : new String(UnicodeText.utf8(bytes, charset), StandardCharsets.UTF_8);
     boolean json = file.toString().endsWith(".json");
-    if (bytes.length > MAX_TEMPLATE_BYTES || !text.contains("messages") || json) {
+    if (!text.contains("messages") || json) {
       throw new ConfigException(
           option
               + " (expected a Jinja template that writes `messages`, such as a model's"

@@ -194,8 +194,8 @@ public final class TopologyCommand implements Callable<Integer> {
       throw new IOException("--edges " + file + " cannot be read (expected a file of edges)");
     }
     try {
-      return EdgeList.parse(UnicodeText.of(Files.readAllBytes(file)).lines().toList());
-    } catch (IllegalArgumentException e) {
+      return EdgeList.parse(UnicodeText.decode(Files.readAllBytes(file)).lines().toList());
+    } catch (IllegalArgumentException | IOException e) {
       throw new IllegalArgumentException(file + ", " + e.getMessage(), e);
     }
   }

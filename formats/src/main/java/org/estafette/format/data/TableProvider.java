@@ -254,7 +254,7 @@ public final class TableProvider implements DatasetProvider {
   private static TableColumns site(String file) throws UnreadableDataException {
     try (InputStream in = Files.newInputStream(Path.of(file))) {
       // Indented, and in the UTF-16 of PowerShell, it is several times as long as in a run.
-      return TableColumns.parse(UnicodeText.of(in.readNBytes(16 * TableColumns.MAX_BYTES)));
+      return TableColumns.parse(UnicodeText.decode(in.readNBytes(16 * TableColumns.MAX_BYTES)));
     } catch (IOException e) {
       throw UnreadableDataException.wrap(file, 0, e);
     }

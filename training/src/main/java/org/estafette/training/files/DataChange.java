@@ -71,6 +71,21 @@ record DataChange(String what, List<DataPiece> pieces, boolean training, String 
     return Optional.of(new DataChange(what, pieces, training, effect));
   }
 
+  /** Whether the files are as they were, so that only their reading can have changed. */
+  boolean hasSameFiles(DataManifest before, DataManifest now) {
+    String listing = now.head.listing();
+    return !now.pieces.isEmpty()
+        && (pieces.isEmpty() || (!listing.isEmpty() && listing.equals(before.head.listing())));
+  }
+
+  /** Names the files that give other tokens, or all if their numbers do not tell. */
+  static String reread(DataManifest before, DataManifest now) {
+    List<DataPiece> recounted = surplus(before.pieces, now.pieces, DataChange::split);
+    Set<String> all = names(recounted.isEmpty() ? now.pieces : recounted);
+    return all.stream().limit(NAMED).map(VisibleText::of).collect(Collectors.joining(", "))
+        + (all.size() > NAMED ? " and others" : "");
+  }
+
   /**
    * For a streamed text that has other paths now; empty unless those that it has kept go on where
    * they were.

@@ -1,10 +1,12 @@
 package org.estafette.training.files;
 
+import com.typesafe.config.Config;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ExampleDataset;
@@ -72,6 +74,16 @@ public final class DataCheck {
     if (change != null) {
       boolean byEpochs = !config.epochs().off();
       if (!isOnlyOutput(change, reading)) {
+        if (recorded != null && change.hasSameFiles(recorded, now) && readsAlike(before, config)) {
+          throw new ConfigException(
+              "the run in "
+                  + folder.path()
+                  + " would now get other tokens from "
+                  + DataChange.reread(recorded, now)
+                  + " (expected the same, as neither files nor settings have changed); if the text"
+                  + " is not UTF-8, set data.encoding to what the run began with, and otherwise"
+                  + " start a new run from the checkpoint with --model");
+        }
         if (occasion != Occasion.RESUME) {
           throw refusal(change, occasion, folder, config, parts.dataset());
         }
@@ -157,6 +169,18 @@ public final class DataCheck {
     return config.epochs().off() || before.data().size() == size
         ? Optional.empty()
         : Optional.of(DataChange.ofSize(before.data().size(), size));
+  }
+
+  /** Whether both ask for the same tokens. A file has only one right encoding. */
+  private static boolean readsAlike(RunConfig before, RunConfig now) {
+    return Stream.of("seed", "model.context", "loss", "data")
+        .allMatch(key -> reading(before).getValue(key).equals(reading(now).getValue(key)));
+  }
+
+  private static Config reading(RunConfig config) {
+    Config keys = config.source().getConfig("estafette").withoutPath("data.encoding");
+    // A path may have moved, but the order of several matters.
+    return config.data().paths().size() == 1 ? keys.withoutPath("data.path") : keys;
   }
 
   private static boolean isOnlyOutput(DataChange change, DataReading reading) {

@@ -2,6 +2,7 @@ package org.estafette.training.invitation;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -11,7 +12,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.algorithm.data.UnicodeText;
+import org.estafette.algorithm.data.DecodedStream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the invitation that a node was given: as text, in a file or in its environment. */
@@ -116,7 +117,9 @@ public final class GivenInvitation {
 
   private static String read(Path file) {
     try (InputStream in = Files.newInputStream(file)) {
-      return UnicodeText.of(in.readNBytes(MAX_FILE_BYTES));
+      // An invitation is ASCII, so the words around it may be in any encoding.
+      byte[] head = in.readNBytes(MAX_FILE_BYTES);
+      return DecodedStream.lenient(head, StandardCharsets.UTF_8);
     } catch (IOException e) {
       return "";
     }

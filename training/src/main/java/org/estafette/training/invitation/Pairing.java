@@ -97,9 +97,9 @@ public record Pairing(
     if (!Files.exists(file)) {
       return Optional.empty();
     }
-    String text = UnicodeText.of(Files.readAllBytes(file));
+    byte[] content = Files.readAllBytes(file);
     try {
-      JsonNode root = JSON.readTree(text);
+      JsonNode root = JSON.readTree(UnicodeText.of(content));
       Map<String, String> limits = new TreeMap<>();
       root.path("limits").properties().forEach(e -> limits.put(e.getKey(), e.getValue().asText()));
       List<String> earlier = new ArrayList<>();

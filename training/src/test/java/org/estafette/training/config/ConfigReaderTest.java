@@ -336,19 +336,25 @@ final class ConfigReaderTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "windows-1252"})
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
   void shouldReadAFileInWhateverFormAnEditorSavedIt(String charset, @TempDir Path dir)
       throws Exception {
     Files.writeString(dir.resolve("more.conf"), "estafette.seed = 7");
     String text = "include \"more.conf\"\n# Größe\nestafette {\n  data.path = \"Bücher\"\n}\n";
     for (String end : new String[] {"\n", "\r\n", "\r"}) {
-      String mark = charset.startsWith("UTF") ? "\uFEFF" : "";
       Path file = dir.resolve("run.conf");
-      Files.write(file, (mark + text.replace("\n", end)).getBytes(charset));
+      Files.write(file, ("\uFEFF" + text.replace("\n", end)).getBytes(charset));
       RunConfig config = ConfigReader.read(file, Map.of());
       assertThat(config.data().path()).isEqualTo("Bücher");
       assertThat(config.seed()).isEqualTo(7);
     }
+  }
+
+  @Test
+  void shouldRefuseAFileThatIsNotUnicodeWithItsLine(@TempDir Path dir) throws Exception {
+    Path file = Files.write(dir.resolve("run.conf"), "\n# Größe\n".getBytes("windows-1252"));
+    assertThatThrownBy(() -> ConfigReader.read(file, Map.of()))
+        .hasMessageContainingAll("run.conf", "line 2 is not UTF-8: save the file as UTF-8");
   }
 
   @Test

@@ -227,6 +227,15 @@ class DataCheckTest {
   }
 
   @Test
+  void aResumeShouldRefuseToReadTheSameFileOtherwise() throws IOException {
+    Files.write(text, (Files.readString(text) + "Zażółć gęślą.\n").getBytes("windows-1250"));
+    begin(books, "data.encoding", "windows-1250");
+    assertThatThrownBy(() -> goOn(Occasion.RESUME, "data.encoding", "ISO-8859-1"))
+        .hasMessageContainingAll("other tokens from tiny.txt", "data.encoding");
+    assertThat(goOn(Occasion.RESUME, "data.encoding", "cp1250")).isEmpty();
+  }
+
+  @Test
   void shouldRefuseOtherChatsWithAsManyTokens() throws IOException {
     beginChats(chats("a.jsonl", 10, 40));
     chats("a.jsonl", 20, 50);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.LocalDate;
 import java.util.HashMap;
 import java.util.List;
@@ -29,7 +30,8 @@ public final class ChatFuzz {
   public static void fuzzerTestOneInput(byte[] data) throws IOException {
     ChatReader reader = new ChatReader(TOKENIZER, NAMES, 64, false);
     try (JsonRecords records =
-        new JsonRecords("f", new ByteArrayInputStream(data), NAMES.wanted())) {
+        new JsonRecords(
+            "f", new ByteArrayInputStream(data), StandardCharsets.UTF_8, NAMES.wanted())) {
       records.expectChats();
       while (records.next()) {
         Map<String, Object> values = new HashMap<>();

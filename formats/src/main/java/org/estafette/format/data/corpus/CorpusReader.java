@@ -2,20 +2,25 @@ package org.estafette.format.data.corpus;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import org.estafette.algorithm.data.Corpus;
+import org.estafette.algorithm.data.DecodedStream;
 import org.estafette.algorithm.data.Document;
 import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.algorithm.data.UnicodeText;
 import org.estafette.format.data.file.DataFile;
 import org.estafette.format.data.file.StreamReader;
 import org.estafette.format.data.file.TextDecoder;
 import org.estafette.format.data.file.TextDetector;
+import org.estafette.format.data.file.TextKey;
 import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.format.data.folder.DocumentCandidate;
 import org.estafette.format.data.folder.FolderScanner;
@@ -40,34 +45,40 @@ import org.jspecify.annotations.Nullable;
 public final class CorpusReader {
   private final long maxBytes;
   private final ReadProgress progress;
-  private final @Nullable TextDecoder decoder;
+  private final @Nullable Charset decoder;
+  private final boolean composes;
   private final Set<Path> excluded;
 
   private CorpusReader(
-      long maxBytes, ReadProgress progress, @Nullable TextDecoder decoder, Set<Path> excluded) {
+      long maxBytes,
+      ReadProgress progress,
+      @Nullable Charset decoder,
+      boolean composes,
+      Set<Path> excluded) {
     if (maxBytes < 1) {
       throw new IllegalArgumentException("maxBytes=" + maxBytes + " (expected >= 1)");
     }
     this.maxBytes = maxBytes;
     this.progress = progress;
     this.decoder = decoder;
+    this.composes = composes;
     this.excluded = excluded;
   }
 
   /**
    * @param maxBytes maximum amount of text, above 0
-   * @param encoding of files that are not Unicode; "auto" to recognise it
+   * @param encoding the value of {@code data.encoding}
    * @param progress receives the progress of reading
    * @param excluded absolute paths of the folders to skip
    */
   public CorpusReader(long maxBytes, String encoding, ReadProgress progress, Set<Path> excluded) {
-    this(maxBytes, progress, new TextDecoder(encoding, false), excluded);
+    this(maxBytes, progress, TextDecoder.charset(encoding), false, excluded);
   }
 
   /** A reader for runs that began with rules 2: it normalizes text to NFC. */
   public static CorpusReader composing(
       long maxBytes, String encoding, ReadProgress progress, Set<Path> excluded) {
-    return new CorpusReader(maxBytes, progress, new TextDecoder(encoding, true), excluded);
+    return new CorpusReader(maxBytes, progress, TextDecoder.charset(encoding), true, excluded);
   }
 
   /**
@@ -76,7 +87,7 @@ public final class CorpusReader {
    * by name.
    */
   public static CorpusReader ofFirstRelease(long maxBytes, ReadProgress progress) {
-    return new CorpusReader(maxBytes, progress, null, Set.of());
+    return new CorpusReader(maxBytes, progress, null, false, Set.of());
   }
 
   /**
@@ -138,21 +149,36 @@ public final class CorpusReader {
     }
     List<Notice> notices = new ArrayList<>(found);
     notices.addAll(selection.notices(maxBytes));
-    List<Document> documents = decoded(selection.documents(), notices);
+    List<Document> documents = decoded(path + "/", selection.documents());
     return new LoadedCorpus(new Corpus(documents), notices);
   }
 
-  private List<Document> decoded(List<Document> documents, List<Notice> notices) {
+  /** Converts the documents and orders them by content hash. */
+  private List<Document> decoded(String folder, List<Document> documents)
+      throws UnreadableDataException {
     if (decoder == null) {
       return documents;
     }
-    List<Document> decoded = decoder.decode(documents);
-    notices.addAll(decoder.notices());
+    List<Document> decoded = new ArrayList<>();
+    for (Document document : documents) {
+      try {
+        byte[] utf8 = TextDecoder.utf8(document.bytes(), decoder);
+        byte[] bytes = composes ? UnicodeText.composed(utf8) : utf8;
+        TextKey key = new TextKey();
+        key.add(bytes);
+        decoded.add(new Document(document.source(), document.name(), bytes, key.value()));
+      } catch (IOException e) {
+        throw UnreadableDataException.wrap(folder + document.name(), 0, e);
+      }
+    }
+    decoded.sort(Comparator.comparingLong(Document::key).thenComparing(Document::name));
     return decoded;
   }
 
   private int binaryAt(byte[] content) {
-    return decoder == null ? TextDetector.binaryAt(content) : TextDecoder.binaryAt(content);
+    return decoder == null
+        ? TextDetector.binaryAt(content)
+        : TextDecoder.binaryAt(content, decoder);
   }
 
   private LoadedCorpus readFile(Path path) throws UnreadableDataException {
@@ -172,8 +198,11 @@ public final class CorpusReader {
       throw new UnreadableDataException(file, "it is empty");
     }
     List<Notice> notices = new ArrayList<>();
+    if (size > limit && decoder != null) {
+      content = wholeCharacters(content, decoder);
+    }
     Document document =
-        decoded(List.of(new Document(fileName(path), fileName(path), content)), notices).getFirst();
+        decoded("", List.of(new Document(fileName(path), fileName(path), content))).getFirst();
     if (size > limit) {
       document =
           new Document(
@@ -193,7 +222,21 @@ public final class CorpusReader {
 
   static UnreadableDataException notText(Path path, int binaryAt) {
     return new UnreadableDataException(
-        path.toString(), binaryAt, "it is not text (zero bytes or many control characters)", null);
+        path.toString(),
+        binaryAt,
+        "it is not text (zero bytes or many control characters); if it is UTF-16, save it as UTF-8,"
+            + " or set data.encoding",
+        null);
+  }
+
+  /** The limit may fall within a character, which has up to four bytes. */
+  private static byte[] wholeCharacters(byte[] content, Charset encoding) {
+    byte[] whole = content;
+    while (content.length - whole.length < 3
+        && DecodedStream.lenient(whole, encoding).endsWith("\uFFFD")) {
+      whole = Arrays.copyOf(whole, whole.length - 1);
+    }
+    return whole;
   }
 
   private static byte[] wholeLines(byte[] content) {

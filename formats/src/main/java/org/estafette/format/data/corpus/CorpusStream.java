@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Function;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.data.TextSplit;
@@ -49,7 +48,7 @@ public final class CorpusStream implements AutoCloseable {
   /** Texts up to this size are read once; longer ones need a first pass for size and checksum. */
   private static final int SINGLE_PASS_BYTES = 1 << 26;
 
-  /** The same from data.rules 6 on, where the first pass only finds the encoding. */
+  /** The same from data.rules 6 on, which need no first pass. */
   private static final int STREAMED_BYTES = 1 << 21;
 
   /** A sample of files is drawn only if no file is more than this part of it. */
@@ -90,11 +89,8 @@ public final class CorpusStream implements AutoCloseable {
   /** The format of each file; null for what data.rules 2 makes of its name. */
   private final @Nullable Function<DocumentCandidate, DataFile> formats;
 
-  /** Encoding of non-Unicode texts. Unless it is configured, the first such text decides. */
-  private @Nullable Charset fallback;
-
-  /** Names of the encodings other than Unicode that files were read in. */
-  private final Set<String> converted = new TreeSet<>();
+  /** Of the files that have no byte-order mark. */
+  private final Charset encoding;
 
   private final Map<String, List<Notice>> csvNotices = new TreeMap<>();
 
@@ -129,7 +125,7 @@ public final class CorpusStream implements AutoCloseable {
     this.path = path;
     this.single = single;
     this.field = options.field();
-    this.fallback = TextDecoder.charset(options.encoding());
+    this.encoding = TextDecoder.charset(options.encoding());
     this.zip = zip;
     this.files = new ArrayList<>(files);
     this.files.sort(Comparator.comparing(file -> file.composed().name()));
@@ -397,11 +393,6 @@ public final class CorpusStream implements AutoCloseable {
     if (ofCsv.size() > MAX_CSV_NOTICES) {
       all.add(Notice.note("and " + (ofCsv.size() - MAX_CSV_NOTICES) + " more such notes"));
     }
-    for (String charset : converted) {
-      all.add(
-          Notice.plain(
-              "text was converted from " + charset + "; set data.encoding if that is wrong"));
-    }
     if (binaryFiles > 0) {
       all.add(
           Notice.plain(
@@ -509,17 +500,7 @@ public final class CorpusStream implements AutoCloseable {
         Records records =
             format(file) == DataFile.PARQUET
                 ? parquet(file, wanted, nested)
-                : format(file)
-                    .open(
-                        label(file),
-                        in,
-                        TextDecoder.charset(options.encoding()),
-                        options.csv(),
-                        wanted,
-                        nested)) {
-      if (records instanceof CsvRecords csv && !csv.charset().name().startsWith("UTF-")) {
-        converted.add(csv.charset().name());
-      }
+                : format(file).open(label(file), in, encoding, options.csv(), wanted, nested)) {
       boolean more = reader.read(records);
       if (records instanceof CsvRecords csv) {
         csvNotices.put(file.name(), csv.notices());
@@ -569,10 +550,11 @@ public final class CorpusStream implements AutoCloseable {
     if (known != null) {
       return known;
     }
+    long before = read;
     try (InputStream in = stream(file)) {
       int whole = sampled == null ? SINGLE_PASS_BYTES : STREAMED_BYTES;
       byte[] content = in.readNBytes(whole);
-      int binaryAt = TextDecoder.binaryAt(content);
+      int binaryAt = TextDecoder.binaryAt(content, encoding);
       if (binaryAt >= 0) {
         if (single && piece == null) {
           throw CorpusReader.notText(path, binaryAt);
@@ -581,18 +563,14 @@ public final class CorpusStream implements AutoCloseable {
         return null;
       }
       if (content.length < whole) {
-        byte[] text = composedIfWanted(UnicodeText.utf8(content, encoding(content)));
+        byte[] text = composedIfWanted(TextDecoder.utf8(content, encoding));
         return text.length == 0 ? null : StreamedDocument.of(source, text);
       }
-      StreamedDocument text;
-      if (sampled == null) {
-        text = scanLarge(file, source, encoding(content));
-      } else {
-        long before = read;
-        Charset charset = encoding(TextDecoder.evidence(content, in));
-        read = before;
-        text = new StreamedDocument(source, 0, file.size(), sink -> pieces(file, charset, sink));
-      }
+      read = before;
+      StreamedDocument text =
+          sampled == null
+              ? scanLarge(file, source)
+              : new StreamedDocument(source, 0, file.size(), sink -> pieces(file, sink));
       largeDocuments.put(file.name(), text);
       return text;
     } catch (IOException e) {
@@ -604,41 +582,27 @@ public final class CorpusStream implements AutoCloseable {
     return rewritten ? UnicodeText.composed(text) : text;
   }
 
-  private Charset encoding(byte[] text) {
-    Charset unicode = UnicodeText.encoding(text);
-    if (unicode != null) {
-      return unicode;
-    }
-    if (fallback == null) {
-      fallback = TextDecoder.detect(List.of(text));
-    }
-    converted.add(fallback.name());
-    return fallback;
-  }
-
-  private StreamedDocument scanLarge(DocumentCandidate file, String source, Charset charset)
+  private StreamedDocument scanLarge(DocumentCandidate file, String source)
       throws UnreadableDataException {
     TextKey key = new TextKey();
     long[] size = {0};
     long before = read;
     pieces(
         file,
-        charset,
         piece -> {
           key.add(piece);
           size[0] += piece.length;
           return true;
         });
     read = before;
-    return new StreamedDocument(
-        source, key.value(), size[0], reader -> pieces(file, charset, reader));
+    return new StreamedDocument(source, key.value(), size[0], reader -> pieces(file, reader));
   }
 
-  private void pieces(DocumentCandidate file, Charset charset, StreamedDocument.Reader reader)
+  private void pieces(DocumentCandidate file, StreamedDocument.Reader reader)
       throws UnreadableDataException {
     try (InputStream in = stream(file)) {
-      new PieceReader(in, charset, StreamedDocument.PIECE)
-          .forEach(piece -> reader.accept(composedIfWanted(piece)));
+      new PieceReader(TextDecoder.open(in, encoding), StreamedDocument.PIECE)
+          .forEach(piece -> reader.accept(composedIfWanted(UnicodeText.lineFeeds(piece))));
     } catch (IOException e) {
       throw UnreadableDataException.wrap(label(file), read, e);
     }

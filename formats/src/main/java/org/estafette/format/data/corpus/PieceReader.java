@@ -1,48 +1,22 @@
 package org.estafette.format.data.corpus;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import org.estafette.algorithm.data.UnicodeText;
 
-/** Reads a text of any length in pieces that end at line boundaries. */
+/** Reads UTF-8 of any length in pieces that end at line boundaries. */
 final class PieceReader {
   private final InputStream in;
-  private final Charset charset;
-  private final boolean converts;
-
-  /** Bytes per code unit of the encoding. */
-  private final int unit;
-
-  /** Index of the low byte within a code unit. */
-  private final int low;
-
   private final byte[] buffer;
   private int filled;
 
   /**
    * @param size maximum bytes per piece
    */
-  PieceReader(InputStream in, Charset charset, int size) {
-    this(in, charset, size, true);
-  }
-
-  /** Cuts a text in UTF-8 without changing it. */
-  static PieceReader verbatim(byte[] text, int size) {
-    return new PieceReader(new ByteArrayInputStream(text), StandardCharsets.UTF_8, size, false);
-  }
-
-  private PieceReader(InputStream in, Charset charset, int size, boolean converts) {
-    this.converts = converts;
+  PieceReader(InputStream in, int size) {
     this.in = in;
-    this.charset = charset;
-    this.unit =
-        charset.name().startsWith("UTF-16") ? 2 : charset.name().startsWith("UTF-32") ? 4 : 1;
-    this.low = charset.name().endsWith("BE") ? unit - 1 : 0;
-    this.buffer = new byte[size / 4 * 4];
+    this.buffer = new byte[size];
   }
 
   /** Passes the pieces to the reader until it returns false. */
@@ -53,16 +27,15 @@ final class PieceReader {
     }
   }
 
-  /** The next piece in UTF-8, with line feeds unless it is verbatim; empty at the end. */
-  byte[] next() throws IOException {
+  /** The next piece; empty at the end. */
+  private byte[] next() throws IOException {
     int read = in.readNBytes(buffer, filled, buffer.length - filled);
     filled += read;
     int end = filled < buffer.length ? filled : end();
-    byte[] raw = Arrays.copyOf(buffer, end);
-    byte[] piece = converts ? UnicodeText.utf8(raw, charset) : raw;
+    byte[] piece = Arrays.copyOf(buffer, end);
     System.arraycopy(buffer, end, buffer, 0, filled - end);
     filled -= end;
-    return piece.length == 0 && end > 0 ? next() : piece;
+    return piece;
   }
 
   /**
@@ -72,29 +45,21 @@ final class PieceReader {
   private int end() {
     int any = 0;
     int space = 0;
-    for (int at = buffer.length - 2 * unit; at > 0; at -= unit) {
-      if (space == 0 && unit == 1 && buffer[at] == ' ' && isText(at - 1) && isText(at + 1)) {
+    for (int at = buffer.length - 2; at > 0; at--) {
+      if (space == 0 && buffer[at] == ' ' && isText(at - 1) && isText(at + 1)) {
         space = at;
       }
-      if (isLineFeed(at)) {
-        if (unit > 1 || (isText(at + 1) && isText(buffer[at - 1] == '\r' ? at - 2 : at - 1))) {
-          return at + unit;
+      if (buffer[at] == '\n') {
+        if (isText(at + 1) && isText(buffer[at - 1] == '\r' ? at - 2 : at - 1)) {
+          return at + 1;
         }
-        any = Math.max(any, at + unit);
+        any = Math.max(any, at + 1);
       }
       if (any > 0 && any - at > 1 << 16) {
         break;
       }
     }
     return any > 0 ? any : space > 0 ? space : character();
-  }
-
-  private boolean isLineFeed(int at) {
-    boolean feed = buffer[at + low] == '\n';
-    for (int i = 0; i < unit; i++) {
-      feed &= i == low || buffer[at + i] == 0;
-    }
-    return feed;
   }
 
   private boolean isText(int at) {
@@ -116,19 +81,15 @@ final class PieceReader {
   }
 
   private boolean isAccent(int at) {
-    String text = new String(buffer, at, Math.min(4, buffer.length - at), charset);
+    String text = new String(buffer, at, Math.min(4, buffer.length - at), StandardCharsets.UTF_8);
     return !text.isEmpty() && Character.getType(text.codePointAt(0)) == Character.NON_SPACING_MARK;
   }
 
   /** Start of the character that precedes {@code end}. */
   private int character(int end) {
-    int at = end - unit;
-    if (charset.equals(StandardCharsets.UTF_8)) {
-      while (at > 0 && at > end - 4 && (buffer[at] & 0xC0) == 0x80) {
-        at--;
-      }
-    } else if (unit == 2 && at > 0 && (buffer[at + 1 - low] & 0xFC) == 0xDC) {
-      at -= unit;
+    int at = end - 1;
+    while (at > 0 && at > end - 4 && (buffer[at] & 0xC0) == 0x80) {
+      at--;
     }
     return at;
   }

@@ -2,6 +2,8 @@ package org.estafette.format.data.corpus;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HexFormat;
@@ -66,22 +68,24 @@ public final class SkippedData {
       if (all.isSingle()) {
         return;
       }
+      Charset encoding = TextDecoder.charset(options.encoding());
       long text = 0;
       for (DocumentCandidate file : largestFirst(all.files())) {
         // Most folders are decided by their larger files, so the others are not opened.
         if (2 * text >= all.size()) {
           break;
         }
-        text += kind(file) == Kind.TEXT ? file.size() : 0;
+        text += kind(file, encoding) == Kind.TEXT ? file.size() : 0;
       }
       if (2 * text < all.size()) {
-        refuseIfLarger(path, all.files(), text);
+        refuseIfLarger(path, all.files(), text, encoding);
       }
       List<String> strays =
           DocumentCandidate.names(
               all.files().stream()
-                  .filter(
-                      file -> TokenFileNames.isNamed(file.name()) && kind(file) == Kind.UNREAD_DATA)
+                  .filter(file ->
+                      TokenFileNames.isNamed(file.name())
+                          && kind(file, encoding) == Kind.UNREAD_DATA)
                   .toList());
       if (!strays.isEmpty()) {
         notices.accept(
@@ -101,7 +105,7 @@ public final class SkippedData {
       if (text >= bytes) {
         break;
       }
-      text += kind(file) == Kind.TEXT ? file.size() : 0;
+      text += kind(file, StandardCharsets.UTF_8) == Kind.TEXT ? file.size() : 0;
     }
     return text < bytes;
   }
@@ -109,8 +113,16 @@ public final class SkippedData {
   /** Refuses a path if those of these files that cannot be read have more bytes than are used. */
   public static void refuseIfLarger(Path path, List<DocumentCandidate> files, long used)
       throws UnreadableDataException {
+    refuseIfLarger(path, files, used, StandardCharsets.UTF_8);
+  }
+
+  private static void refuseIfLarger(
+      Path path, List<DocumentCandidate> files, long used, Charset encoding)
+      throws UnreadableDataException {
     List<DocumentCandidate> unread =
-        largestFirst(files).stream().filter(file -> kind(file) == Kind.UNREAD_DATA).toList();
+        largestFirst(files).stream()
+            .filter(file -> kind(file, encoding) == Kind.UNREAD_DATA)
+            .toList();
     long bytes = unread.stream().mapToLong(DocumentCandidate::size).sum();
     if (bytes > used) {
       String first = unread.getFirst().name();
@@ -142,7 +154,7 @@ public final class SkippedData {
     return MEDIA_AND_PROGRAMS.contains(DataFile.extension(name));
   }
 
-  private static Kind kind(DocumentCandidate file) {
+  private static Kind kind(DocumentCandidate file, Charset encoding) {
     String name = file.name();
     String extension = DataFile.extension(name);
     if (file.size() == 0
@@ -159,7 +171,7 @@ public final class SkippedData {
       if (PROGRAMS.contains(HexFormat.of().formatHex(head, 0, Math.min(4, head.length)))) {
         return Kind.OTHER;
       }
-      return NEVER_TEXT.contains(extension) || TextDecoder.binaryAt(head) >= 0
+      return NEVER_TEXT.contains(extension) || TextDecoder.binaryAt(head, encoding) >= 0
           ? Kind.UNREAD_DATA
           : Kind.TEXT;
     } catch (IOException e) {

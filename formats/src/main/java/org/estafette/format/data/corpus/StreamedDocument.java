@@ -1,10 +1,12 @@
 package org.estafette.format.data.corpus;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import org.estafette.algorithm.data.DecodedStream;
 import org.estafette.algorithm.data.UnicodeText;
 import org.estafette.format.data.file.TextKey;
 import org.estafette.format.data.file.UnreadableDataException;
@@ -60,7 +62,9 @@ public record StreamedDocument(String source, long key, long size, Pieces pieces
   StreamedDocument rewritten() throws UnreadableDataException {
     ByteBuffer text = ByteBuffer.allocate((int) size);
     pieces.read(piece -> text.put(piece).hasRemaining());
-    return of(source, UnicodeText.composed(UnicodeText.utf8(text.array(), StandardCharsets.UTF_8)));
+    String whole =
+        DecodedStream.lenient(UnicodeText.lineFeeds(text.array()), StandardCharsets.UTF_8);
+    return of(source, UnicodeText.composed(whole.getBytes(StandardCharsets.UTF_8)));
   }
 
   /** The first {@code bytes} bytes of this document, cut at the end of a line. */
@@ -89,7 +93,7 @@ public record StreamedDocument(String source, long key, long size, Pieces pieces
       reader.accept(text);
       return;
     }
-    PieceReader pieces = PieceReader.verbatim(text, PIECE);
+    PieceReader pieces = new PieceReader(new ByteArrayInputStream(text), PIECE);
     try {
       pieces.forEach(reader);
     } catch (UnreadableDataException e) {

@@ -77,7 +77,7 @@ public final class TextRequest {
       Option.text(
           "encoding",
           TextDecoder.AUTO,
-          "Encoding of non-Unicode files, such as windows-1252; \"auto\" detects it.");
+          "Encoding of files without a byte-order mark, such as windows-1252; \"auto\": UTF-8.");
   public static final Option<String> FIELD =
       Option.text(
           "field",

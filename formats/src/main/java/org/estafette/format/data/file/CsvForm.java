@@ -1,28 +1,36 @@
 package org.estafette.format.data.file;
 
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.dataformat.csv.CsvFactory;
+import com.fasterxml.jackson.dataformat.csv.CsvParser;
+import com.fasterxml.jackson.dataformat.csv.CsvSchema;
+import java.io.IOException;
+import java.io.Reader;
+import java.io.StringReader;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
-import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.estafette.format.chat.FieldNames;
 
 /**
- * How a CSV file of texts is laid out, as its beginning shows.
+ * How a CSV file is laid out, as its beginning shows.
+ *
+ * <p>The header is the first of 30 lines that has a wanted column, with a comma, a tab, a semicolon
+ * or a bar between its cells. A line that has nothing else is a title if a wider one repeats it.
  *
  * <p>Unquoted spaces count as padding if they follow the header's separators or, except with {@code
  * --chat-template none}, most separators of the first lines.
  *
  * @param above the number of lines before the header
- * @param title the first of those lines that has a title or a comment; empty if none has
+ * @param title the first of those lines that is neither blank nor {@code sep=;}; else empty
  * @param padded whether spaces around a cell are only layout
+ * @param found false if no line has a wanted column. The header is then the first with several
+ *     cells, so that an error can list them.
  */
-public record CsvForm(int above, String title, char separator, boolean padded) {
+public record CsvForm(int above, String title, char separator, boolean padded, boolean found) {
   /** How much of a file may be taken for layout. */
   public enum Rules {
     /** Nothing, as before data.rules 5. */
@@ -30,117 +38,126 @@ public record CsvForm(int above, String title, char separator, boolean padded) {
     /** Titles, and spaces if the header has them too. Texts that are joined need their spaces. */
     BY_HEADER,
     /** Also a space that follows most separators. */
-    BY_ROWS
+    BY_ROWS,
+    /** Also whole rows above the header, as spreadsheets have them for groups of columns. */
+    TABLE
   }
+
+  private static final CsvFactory CSV =
+      CsvFactory.builder()
+          .streamReadConstraints(
+              StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build())
+          .build();
+
+  private static final CsvFactory TRIMMING =
+      CSV.rebuild().enable(CsvParser.Feature.TRIM_SPACES).build();
 
   private static final String SEPARATORS = ",\t;|";
 
   /** The header is looked for in this many lines. */
-  private static final int TOP = 200;
+  private static final int TOP = 30;
+
+  /** Padding is looked for in this many. */
+  private static final int SAMPLE = 200;
 
   /** A first line with which Excel is told the separator. */
   private static final Pattern HINT = Pattern.compile("\"?sep=.\"?");
 
-  private static final Pattern COMMENT = Pattern.compile("\\s*\"?(#|//)(?!\"?[,\t;|])");
-
-  /** Every reader must find the same header, whichever columns it wants. */
-  private static final Set<String> USUAL_NAMES =
-      Stream.concat(new FieldNames("", false).wanted().stream(), Stream.of("id", "text", "answer"))
-          .collect(Collectors.toUnmodifiableSet());
-
   /**
-   * A line that may be the header.
+   * A line that may be the header, if its cells are separated so.
    *
-   * @param filled the number of its cells that are not empty
-   * @param names how many of those are names that columns are expected to have
+   * @param cells those that are not empty
+   * @param names those that are wanted
    */
-  private record Line(int index, String text, char separator, int filled, long names) {
-    boolean isComment() {
-      return COMMENT.matcher(text).lookingAt();
+  private record Line(int index, char separator, List<String> cells, List<String> names) {
+    /** A cell may happen to hold one wanted name, such as "text", and the column be missing. */
+    boolean mayBeRowOf(Line first, String text) {
+      int width = first.cells.size() + (text.charAt(0) == separator ? 1 : 0);
+      return index > first.index
+          && names.size() == 1
+          && width >= Math.max(2, cells.size())
+          && !text.startsWith("#");
     }
 
-    /** A row of data may hold a word such as "text" too, but is no wider than its header. */
-    boolean mayStandAbove(Line header) {
-      boolean unnamedIndex = text.charAt(0) == separator;
-      return isComment()
-          || filled + (unnamedIndex ? 1 : 0) < Math.max(2, header.filled)
-          || (header.names > 1 && (names == 0 || header.names == header.filled));
+    boolean isTitleOf(Line other) {
+      return cells.size() == 1
+          && other.cells.size() > 1
+          && other.names.stream().anyMatch(cells.getFirst()::equalsIgnoreCase);
     }
   }
 
   /**
    * @param head the beginning of the file
    * @param usual the separator of a file with one column
+   * @param wanted tells the names of the columns that are to be read
    */
-  static CsvForm of(String head, char usual, Set<String> wanted, Rules rules) {
-    List<String> texts = head.lines().limit(TOP).toList();
+  public static CsvForm of(String head, char usual, Predicate<String> wanted, Rules rules) {
+    List<String> texts = head.lines().limit(SAMPLE).toList();
     List<Line> lines =
-        IntStream.range(0, texts.size())
-            .mapToObj(i -> line(i, texts.get(i), usual, wanted))
-            .filter(line -> line.filled > 0)
-            .dropWhile(line -> HINT.matcher(line.text).matches())
+        IntStream.range(0, Math.min(TOP, texts.size()))
+            .filter(i -> !HINT.matcher(texts.get(i)).matches())
+            .mapToObj(i -> line(texts, i, usual, wanted))
+            .filter(line -> !line.cells.isEmpty())
+            .limit(rules == Rules.LITERAL ? 1 : TOP)
             .toList();
     if (lines.isEmpty()) {
-      return new CsvForm(0, "", usual, false);
+      return new CsvForm(0, "", usual, false, false);
     }
     Line first = lines.getFirst();
-    if (rules == Rules.LITERAL) {
-      return new CsvForm(first.index, "", first.separator, false);
-    }
-    Line header = header(lines);
+    Line header =
+        lines.stream()
+            .filter(line -> !line.names.isEmpty() && lines.stream().noneMatch(line::isTitleOf))
+            .findFirst()
+            .filter(line -> rules == Rules.TABLE || !line.mayBeRowOf(first, texts.get(first.index)))
+            .or(() -> lines.stream().filter(line -> line.cells.size() > 1).findFirst())
+            .orElse(first);
     String rows = String.join("\n", texts.subList(header.index + 1, texts.size()));
     boolean padded =
-        header.filled > 1
-            && (isPadded(header.text.replaceAll(" +", " "), header.separator)
-                || (rules == Rules.BY_ROWS && isPadded(rows, header.separator)));
-    return new CsvForm(
-        header.index, header.equals(first) ? "" : first.text, header.separator, padded);
+        rules != Rules.LITERAL
+            && header.cells.size() > 1
+            && (isPadded(texts.get(header.index).replaceAll(" +", " "), header.separator)
+                || (rules != Rules.BY_HEADER && isPadded(rows, header.separator)));
+    String title = header.equals(first) ? "" : texts.get(first.index);
+    return new CsvForm(header.index, title, header.separator, padded, !header.names.isEmpty());
   }
 
-  private static Line line(int index, String text, char usual, Set<String> wanted) {
-    List<String> used = Arrays.stream(SEPARATORS.split("")).filter(text::contains).toList();
-    // The separator that gives a wanted column; else the first that occurs.
-    String separator =
-        used.stream()
-            .filter(one -> cells(text, one).stream().anyMatch(wanted::contains))
-            .findFirst()
-            .orElse(used.isEmpty() ? String.valueOf(usual) : used.getFirst());
-    List<String> cells = cells(text, separator);
-    long names =
-        cells.stream()
-            .filter(c -> wanted.contains(c) || USUAL_NAMES.contains(c.toLowerCase(Locale.ROOT)))
-            .distinct()
-            .count();
-    return new Line(index, text, separator.charAt(0), cells.size(), names);
+  /** Takes the separator that gives the most wanted columns, and then the most cells. */
+  private static Line line(List<String> texts, int index, char usual, Predicate<String> wanted) {
+    return (usual + SEPARATORS)
+        .chars()
+        .distinct()
+        .mapToObj(separator -> {
+          List<String> cells = cells(texts.subList(index, texts.size()), (char) separator);
+          return new Line(index, (char) separator, cells, cells.stream().filter(wanted).toList());
+        })
+        .max(
+            Comparator.comparingInt((Line line) -> line.names.size())
+                .thenComparingInt(line -> line.cells.size()))
+        .orElseThrow();
   }
 
-  private static List<String> cells(String line, String separator) {
-    return Arrays.stream(line.split(Pattern.quote(separator)))
-        .map(cell -> cell.replace("\"", "").strip())
-        .filter(cell -> !cell.isEmpty())
-        .toList();
-  }
-
-  private static Line header(List<Line> lines) {
-    Comparator<Line> likelihood =
-        Comparator.comparing((Line line) -> line.names > 0 && !line.isComment())
-            .thenComparingLong(Line::names)
-            .thenComparing(line -> line.names == 0 && line.filled > 1 && !line.isComment());
-    Line best = lines.getFirst();
-    boolean inCell = false;
-    for (int i = 0; i < lines.size(); i++) {
-      Line line = lines.get(i);
-      boolean settled = best.names > 0 && !best.isComment();
-      // Below a header, a quoted text may hold anything, even another table.
-      boolean data = settled && (inCell || best.names > 1 || line.text.contains("\""));
-      if (!data
-          && likelihood.compare(line, best) > 0
-          && lines.subList(0, i).stream().allMatch(above -> above.mayStandAbove(line))) {
-        best = line;
+  /** The filled cells of the row with which these lines begin. A line of invalid CSV is one. */
+  private static List<String> cells(List<String> texts, char separator) {
+    // A name in quotes may have line breaks.
+    boolean open = texts.getFirst().chars().filter(c -> c == '"').count() % 2 == 1;
+    String row = open ? String.join("\n", texts) : texts.getFirst();
+    List<String> cells = new ArrayList<>();
+    try (CsvParser csv = parser(new StringReader(row), separator, true)) {
+      if (csv.nextToken() != null) {
+        while (csv.nextToken() == JsonToken.VALUE_STRING) {
+          cells.add(csv.getText().strip());
+        }
       }
-      inCell ^= line.text.chars().filter(c -> c == '"').count() % 2 == 1;
+    } catch (IOException e) {
+      return List.of(texts.getFirst());
     }
-    return best;
+    return cells.stream().filter(cell -> !cell.isEmpty()).toList();
+  }
+
+  static CsvParser parser(Reader text, char separator, boolean padded) throws IOException {
+    CsvParser csv = (padded ? TRIMMING : CSV).createParser(text);
+    csv.setSchema(CsvSchema.emptySchema().withColumnSeparator(separator));
+    return csv;
   }
 
   /** Whether one space follows most separators. Several are the indentation of a text. */
@@ -157,7 +174,7 @@ public record CsvForm(int above, String title, char separator, boolean padded) {
   }
 
   /** What the file has besides its table, in words; empty if {@link Rules#LITERAL} reads it too. */
-  String layout() {
+  public String layout() {
     List<String> parts = new ArrayList<>();
     if (!title.isEmpty()) {
       parts.add(Phrases.count(above, "line") + " above the header (" + Phrases.quoted(title) + ")");

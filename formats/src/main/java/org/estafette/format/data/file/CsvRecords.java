@@ -2,46 +2,29 @@ package org.estafette.format.data.file;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.dataformat.csv.CsvFactory;
 import com.fasterxml.jackson.dataformat.csv.CsvParser;
-import com.fasterxml.jackson.dataformat.csv.CsvSchema;
 import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import org.estafette.algorithm.data.UnicodeText;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The rows of a table below the header that names its columns. Cells are separated by commas, tabs,
- * semicolons or bars, whichever gives a wanted column.
- */
+/** The rows of a table below the header that names its columns, which {@link CsvForm} finds. */
 public final class CsvRecords implements Records {
-  private static final CsvFactory CSV =
-      CsvFactory.builder()
-          .streamReadConstraints(
-              StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build())
-          .build();
-
-  private static final CsvFactory TRIMMING =
-      CSV.rebuild().enable(CsvParser.Feature.TRIM_SPACES).build();
-
-  /** Bytes at the beginning from which encoding and separator are recognised. */
+  /** Bytes at the beginning in which the header is sought. */
   private static final int HEAD = 1 << 20;
 
   private static final String FENCE = "```";
 
   private final String file;
-  private final Charset charset;
   private final CsvParser csv;
   private final List<String> row = new ArrayList<>();
   private final List<String> columns;
@@ -58,38 +41,41 @@ public final class CsvRecords implements Records {
 
   /**
    * @param file for messages
-   * @param encoding of a file that is not Unicode; null to recognise it
+   * @param encoding of a file without a byte-order mark
+   * @param wanted tells the names of the columns that are to be read
    */
   public CsvRecords(
       String file,
       InputStream bytes,
-      @Nullable Charset encoding,
-      Set<String> wanted,
+      Charset encoding,
+      Predicate<String> wanted,
       CsvForm.Rules rules)
       throws IOException {
     this.file = file;
-    BufferedInputStream in = new BufferedInputStream(bytes);
+    BufferedInputStream in = new BufferedInputStream(TextDecoder.open(bytes, encoding));
     in.mark(HEAD);
-    byte[] head = in.readNBytes(HEAD);
+    String beginning = new String(in.readNBytes(HEAD), StandardCharsets.UTF_8);
     in.reset();
-    this.charset = recognise(head, encoding);
-    String beginning = new String(UnicodeText.utf8(head, charset), StandardCharsets.UTF_8);
     char usual = DataFile.extension(file).equals("tsv") ? '\t' : ',';
     this.form = CsvForm.of(beginning, usual, wanted, rules);
     this.unrecognised =
         rules == CsvForm.Rules.LITERAL
             ? CsvForm.of(beginning, usual, wanted, CsvForm.Rules.BY_HEADER).layout()
             : "";
-    // A decoder reports what a charset alone would replace.
-    BufferedReader text = new BufferedReader(new InputStreamReader(in, charset.newDecoder()));
-    this.csv = (form.padded() ? TRIMMING : CSV).createParser(text);
-    csv.setSchema(CsvSchema.emptySchema().withColumnSeparator(form.separator()));
+    BufferedReader text = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
+    for (int i = 0; i < form.above(); i++) {
+      text.readLine();
+    }
+    this.csv = CsvForm.parser(text, form.separator(), form.padded());
 
-    skipToHeader(text);
     readFilledRow();
     this.columns = row.stream().map(String::strip).toList();
-    this.wantedColumns = wanted.stream().map(columns::indexOf).filter(i -> i >= 0).toList();
-    for (String name : wanted) {
+    this.wantedColumns =
+        IntStream.range(0, columns.size())
+            .filter(i -> wanted.test(columns.get(i)))
+            .boxed()
+            .toList();
+    for (String name : columns.stream().filter(wanted).toList()) {
       if (columns.indexOf(name) != columns.lastIndexOf(name)) {
         throw new UnreadableDataException(
             file, position() + ": several columns are named \"" + name + "\"; rename the others");
@@ -97,36 +83,8 @@ public final class CsvRecords implements Records {
     }
   }
 
-  private static Charset recognise(byte[] head, @Nullable Charset configured) {
-    Charset unicode = UnicodeText.encoding(head);
-    if (unicode == null) {
-      return configured != null ? configured : TextDecoder.detect(List.of(head));
-    }
-    // A beginning in ASCII says nothing about the rest.
-    boolean ascii =
-        head.length == HEAD
-            && unicode.equals(StandardCharsets.UTF_8)
-            && new String(head, unicode).chars().allMatch(c -> c < 0x80);
-    return ascii && configured != null ? configured : unicode;
-  }
-
-  private void skipToHeader(BufferedReader text) throws IOException {
-    try {
-      text.mark(1);
-      if (text.read() != '\uFEFF') {
-        text.reset();
-      }
-      for (int i = 0; i < form.above(); i++) {
-        text.readLine();
-      }
-    } catch (CharacterCodingException e) {
-      throw wrongEncoding(e);
-    }
-  }
-
-  /** The encoding in which the file is read. */
-  public Charset charset() {
-    return charset;
+  public CsvForm form() {
+    return form;
   }
 
   /** Whether wanted columns are read differently than by {@link CsvForm.Rules#LITERAL}. */
@@ -174,7 +132,9 @@ public final class CsvRecords implements Records {
               + row.size()
               + " cells (expected "
               + columns.size()
-              + ", as in the header): put a text that contains the separator in double quotes");
+              + ", as in the header in line "
+              + (form.above() + 1)
+              + "): put a text that contains the separator in double quotes");
     }
     if (found && firstSpaced == 0 && wantedColumns.stream().anyMatch(this::isSpaced)) {
       firstSpaced = line;
@@ -216,17 +176,10 @@ public final class CsvRecords implements Records {
         }
       }
       return false;
-    } catch (CharacterCodingException e) {
-      throw wrongEncoding(e);
     } catch (JsonProcessingException e) {
       throw new UnreadableDataException(
           file, 0, "the row at " + position() + " is not valid CSV: " + e.getOriginalMessage(), e);
     }
-  }
-
-  private UnreadableDataException wrongEncoding(CharacterCodingException cause) {
-    return new UnreadableDataException(
-        file, 0, "it is not all " + charset + ": save it as UTF-8, or set data.encoding", cause);
   }
 
   @Override
@@ -243,6 +196,11 @@ public final class CsvRecords implements Records {
   @Override
   public List<String> fields() {
     return columns;
+  }
+
+  /** The line on which the current row begins. */
+  public int line() {
+    return line;
   }
 
   @Override

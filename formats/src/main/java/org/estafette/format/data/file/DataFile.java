@@ -13,7 +13,6 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Set;
 import java.util.zip.GZIPInputStream;
-import org.jspecify.annotations.Nullable;
 
 /** Formats of data files, detected by name and first bytes. */
 public enum DataFile {
@@ -67,20 +66,20 @@ public enum DataFile {
    * Opens records that are read from front to back, which Parquet is not.
    *
    * @param file for messages
-   * @param encoding of a table that is not Unicode; null to recognise it
+   * @param encoding of JSON or CSV without a byte-order mark
    * @param nested whether columns may hold more than strings
    */
   public Records open(
       String file,
       InputStream in,
-      @Nullable Charset encoding,
+      Charset encoding,
       CsvForm.Rules csv,
       Set<String> wanted,
       boolean nested)
       throws IOException {
     return switch (this) {
-      case JSON_RECORDS -> new JsonRecords(file, in, wanted);
-      case CSV -> new CsvRecords(file, in, encoding, wanted, csv);
+      case JSON_RECORDS -> new JsonRecords(file, in, encoding, wanted);
+      case CSV -> new CsvRecords(file, in, encoding, wanted::contains, csv);
       case ARROW -> new ArrowRecords(file, in, wanted, nested);
       case TEXT, PARQUET -> throw new IllegalStateException(this + " is no stream of records");
     };

@@ -6,9 +6,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
-import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -30,6 +30,7 @@ public final class JsonRecords implements Records {
       JsonFactory.builder()
           .streamReadConstraints(
               StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build())
+          .disable(JsonFactory.Feature.CHARSET_DETECTION)
           .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
           .build();
 
@@ -71,16 +72,14 @@ public final class JsonRecords implements Records {
 
   /**
    * @param file for messages
+   * @param encoding of a file without a byte-order mark
    */
-  public JsonRecords(String file, InputStream in, Set<String> wanted) throws IOException {
+  public JsonRecords(String file, InputStream in, Charset encoding, Set<String> wanted)
+      throws IOException {
     this.file = file;
     this.wanted = wanted;
-    this.lines = new LineFeed(in);
-    try {
-      this.json = JSON.createParser(lines);
-    } catch (CharConversionException e) {
-      throw new UnreadableDataException(file, 0, "line 1 is not text: " + e.getMessage(), e);
-    }
+    this.lines = new LineFeed(TextDecoder.open(in, encoding).uncheckedIfUtf8());
+    this.json = JSON.createParser(lines);
   }
 
   /**
@@ -131,15 +130,11 @@ public final class JsonRecords implements Records {
       }
       return false;
     } catch (JsonProcessingException e) {
-      // Jackson has no offsets in bytes unless the file is in UTF-8.
-      if (chats && ownLine && hasLines() && json.currentLocation().getByteOffset() >= 0) {
+      if (chats && ownLine && hasLines()) {
         resume(e);
         return true;
       }
       throw new UnreadableDataException(file, 0, here() + " is not valid JSON: " + reason(e), e);
-    } catch (CharConversionException e) {
-      // Jackson takes zero bytes at the start for a sign of UTF-32.
-      throw new UnreadableDataException(file, 0, here() + " is not text: " + e.getMessage(), e);
     }
   }
 
@@ -149,8 +144,10 @@ public final class JsonRecords implements Records {
     Matcher unexpected = UNEXPECTED.matcher(message);
     if (!unexpected.lookingAt()) {
       return message.startsWith("Invalid UTF-8")
-          ? message + " (expected a file that is saved as UTF-8)"
-          : message;
+          ? "it is not UTF-8: " + TextDecoder.REMEDY
+          : message.contains("code 0)")
+              ? "it has a zero character: " + TextDecoder.REMEDY
+              : message;
     }
     return switch (unexpected.group(1)) {
       case "/", "#" -> "it has a comment, which JSON does not allow";

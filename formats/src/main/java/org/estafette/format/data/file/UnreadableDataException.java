@@ -1,5 +1,6 @@
 package org.estafette.format.data.file;
 
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
@@ -40,9 +41,11 @@ public class UnreadableDataException extends IOException {
 
   /** Adds the file and position to a failure, unless it already has them. */
   public static UnreadableDataException wrap(String file, long offset, IOException cause) {
+    // A failure to decode names its line.
+    long place = cause instanceof CharConversionException ? 0 : offset;
     return cause instanceof UnreadableDataException unreadable
         ? unreadable
-        : new UnreadableDataException(file, offset, reason(cause), cause);
+        : new UnreadableDataException(file, place, reason(cause), cause);
   }
 
   /** For a table that has none of the wanted columns. */

@@ -52,6 +52,7 @@ public final class UnsupportedFormats {
     return switch (extension) {
       case "bin", "ds", "npy" ->
           "is no text: if it holds tokens, unpack it, and give it with --tokenizer";
+      case "txt" -> "has zero bytes: if it is UTF-16, save it as UTF-8, or set data.encoding";
       case "zip", "npz" -> "is an archive: unpack it first";
       case "pdf", "doc", "docx", "epub", "odt" -> "is no plain text: extract its text first";
       default ->

@@ -7,11 +7,11 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import java.io.BufferedReader;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.temporal.Temporal;
@@ -28,6 +28,7 @@ import org.estafette.format.data.file.DataFile;
 import org.estafette.format.data.file.JsonRecords;
 import org.estafette.format.data.file.ParquetRecords;
 import org.estafette.format.data.file.Records;
+import org.estafette.format.data.file.TextDecoder;
 import org.estafette.format.data.file.UnreadableDataException;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +81,9 @@ final class RecordCopier {
         case PARQUET -> copier.objects(ParquetRecords.openAll(file));
         case ARROW -> copier.objects(copier.arrow(in));
       }
+    } catch (CharConversionException e) {
+      throw new UnreadableDataException(
+          name, 0, "it is not in UTF-8, which a slice needs; name the whole split", e);
     }
     return copier.read;
   }
@@ -89,7 +93,7 @@ final class RecordCopier {
   }
 
   private static Records json(String name, InputStream in) throws IOException {
-    JsonRecords records = new JsonRecords(name, in, new FieldNames("", false).wanted());
+    JsonRecords records = new JsonRecords(name, in, UTF_8, new FieldNames("", false).wanted());
     records.expectChats();
     records.keepAllFields();
     return records;
@@ -103,20 +107,19 @@ final class RecordCopier {
   }
 
   private void lines(InputStream in) throws IOException {
-    try (BufferedReader text = new BufferedReader(new InputStreamReader(in, UTF_8.newDecoder()))) {
+    try (BufferedReader text =
+        new BufferedReader(new InputStreamReader(TextDecoder.open(in, UTF_8), UTF_8))) {
       for (String line = text.readLine(); line != null && read < to; line = text.readLine()) {
         if (read++ >= from) {
           out.write((line + "\n").getBytes(UTF_8));
         }
       }
-    } catch (CharacterCodingException e) {
-      throw new UnreadableDataException(
-          file.toString(), 0, "it is not in UTF-8, which a slice needs; name the whole split", e);
     }
   }
 
   private void rows(InputStream in) throws IOException {
-    try (var csv = new CsvRecords(file.toString(), in, null, Set.of(), CsvForm.Rules.BY_HEADER)) {
+    try (var csv =
+        new CsvRecords(file.toString(), in, UTF_8, "text"::equals, CsvForm.Rules.BY_HEADER)) {
       write(csv.fields());
       while (read < to && csv.nextRow()) {
         if (read++ >= from) {

@@ -1,8 +1,6 @@
 package org.estafette.format.data.stream;
 
-import java.nio.charset.StandardCharsets;
-import java.util.Comparator;
-import java.util.stream.Stream;
+import org.estafette.format.data.file.CsvForm;
 import org.estafette.format.data.file.DataFile;
 
 /** Finds where the records of a file end, while it is read from front to back. */
@@ -16,28 +14,13 @@ interface RecordEnds {
   /** For a file with this beginning, which is in ISO 8859-1. */
   static RecordEnds of(DataFile format, String head) {
     if (format == DataFile.CSV) {
-      return new Rows(separator(head));
+      String header = head.lines().findFirst().orElse("");
+      return new Rows(CsvForm.of(header, ',', _ -> false, CsvForm.Rules.LITERAL).separator());
     }
     boolean spread =
         format == DataFile.JSON_RECORDS
             && head.matches("(?s)(\u00EF\u00BB\u00BF)?\\s*(\\[\\s*\\{|\\{\\s*\\n\\s*\").*");
     return spread ? new JsonObjects() : LINES;
-  }
-
-  /** Whether the first line of a table names this column, so that it can head every piece. */
-  static boolean hasHeader(byte[] head, String column) {
-    String text = new String(head, StandardCharsets.UTF_8);
-    return text.lines()
-        .limit(1)
-        .flatMap(line -> Stream.of(line.split("[" + separator(line) + "]")))
-        .anyMatch(cell -> cell.replaceAll("[\"\uFEFF]", "").strip().equals(column));
-  }
-
-  private static char separator(String table) {
-    String header = table.lines().findFirst().orElse("");
-    return Stream.of(',', '\t', ';', '|')
-        .max(Comparator.comparingLong(each -> header.chars().filter(c -> c == each).count()))
-        .orElseThrow();
   }
 
   /** The rows of a table, whose quoted cells may have line breaks. */

@@ -7,6 +7,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
+import java.nio.charset.Charset;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -17,7 +18,10 @@ import org.estafette.format.data.file.JsonRecords;
 
 /** Takes the broken lines out of text or of JSON lines, so that each costs only itself. */
 final class SoundLines {
-  /** Plain text with more lines in this many that are not UTF-8 is in another encoding. */
+  /**
+   * Plain text with more lines in this many that are not UTF-8 is not damaged but in another
+   * encoding. The decoder gets it whole, and so refuses it.
+   */
   private static final int STRAY = 100;
 
   private static final String NOT_UTF8 = "it is not UTF-8";
@@ -26,17 +30,16 @@ final class SoundLines {
   private record Broken(int line, int from, int to, String reason) {}
 
   private final byte[] text;
+  private final Charset encoding;
   private final List<Broken> broken = new ArrayList<>();
   private final CharsetDecoder utf8 = StandardCharsets.UTF_8.newDecoder();
   private final CharBuffer decoded = CharBuffer.allocate(1 << 12);
 
-  /** The lines that are UTF-8, and not just ASCII. */
-  private int unicode;
-
   /**
-   * @param encoded whether the user has named an encoding for text that is not Unicode
+   * @param encoding of the text; lines in any other than UTF-8 are left to the decoder
    */
-  SoundLines(byte[] text, DataFile format, boolean encoded) throws IOException {
+  SoundLines(byte[] text, DataFile format, Charset encoding) throws IOException {
+    this.encoding = encoding;
     this.text = text;
     int lines = 0;
     for (int from = 0, to; from < text.length; from = to, lines++) {
@@ -51,7 +54,7 @@ final class SoundLines {
       }
     }
     long foreign = broken.stream().filter(line -> line.reason().equals(NOT_UTF8)).count();
-    if (format == DataFile.TEXT && foreign > Math.max(unicode, encoded ? 0 : lines / STRAY)) {
+    if (format == DataFile.TEXT && foreign > Math.max(1, lines / STRAY)) {
       broken.removeIf(line -> line.reason().equals(NOT_UTF8));
     }
   }
@@ -93,7 +96,7 @@ final class SoundLines {
       }
       ascii &= text[i] > 0;
     }
-    if (!ascii) {
+    if (!ascii && encoding.equals(StandardCharsets.UTF_8)) {
       ByteBuffer line = ByteBuffer.wrap(text, from, to - from);
       utf8.reset();
       while (line.hasRemaining()) {
@@ -101,14 +104,16 @@ final class SoundLines {
           return NOT_UTF8;
         }
       }
-      unicode++;
     }
     return "";
   }
 
   private String faultOfJson(int from, int to) throws IOException {
     int start = from + mark(from);
-    try (JsonParser json = JsonRecords.JSON.createParser(text, start, to - start)) {
+    try (JsonParser json =
+        encoding.equals(StandardCharsets.UTF_8)
+            ? JsonRecords.JSON.createParser(text, start, to - start)
+            : JsonRecords.JSON.createParser(new String(text, start, to - start, encoding))) {
       for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
         if (token != JsonToken.START_OBJECT) {
           return "it is no JSON object";

@@ -36,6 +36,7 @@ import org.estafette.format.data.corpus.CorpusStream;
 import org.estafette.format.data.corpus.DocumentChunk;
 import org.estafette.format.data.corpus.TextPart;
 import org.estafette.format.data.corpus.TextRequest;
+import org.estafette.format.data.file.CsvForm;
 import org.estafette.format.data.file.DataFile;
 import org.estafette.format.data.file.RangeFile;
 import org.estafette.format.data.file.StreamReader;
@@ -89,7 +90,7 @@ final class TextPieces implements Pieces {
   /** By file. */
   private final Cut[] cuts;
 
-  /** What reading has found, such as another encoding, is said once. */
+  /** What reading has found, such as a title above a header, is said once. */
   private final Set<String> told = ConcurrentHashMap.newKeySet();
 
   TextPieces(List<RangeFile> files, DatasetRequest request, Tokenizer tokenizer)
@@ -170,9 +171,20 @@ final class TextPieces implements Pieces {
     byte[] text = unpacked(file, head);
     boolean cuttable =
         file.format() == DataFile.CSV
-            ? RecordEnds.hasHeader(text, request.get(TextRequest.FIELD))
+            ? beginsWithHeader(text)
             : SoundLines.begin(text, file.format());
     return cuttable ? new Cut(Pieces.packedBytesFor(files), true) : Cut.NONE;
+  }
+
+  /** Only a header in the first line can head every piece. */
+  private boolean beginsWithHeader(byte[] table) {
+    String header = new String(table, StandardCharsets.UTF_8).lines().findFirst().orElse("");
+    return CsvForm.of(
+            header.replace("\uFEFF", ""),
+            ',',
+            request.get(TextRequest.FIELD)::equals,
+            CsvForm.Rules.LITERAL)
+        .found();
   }
 
   private static byte[] unpacked(RangeFile file, byte[] head) throws IOException {
@@ -335,8 +347,8 @@ final class TextPieces implements Pieces {
     if (format == DataFile.CSV || (count(file) == 1 && !SoundLines.begin(lines.text(), format))) {
       return lines.text();
     }
-    boolean encoded = TextDecoder.charset(request.get(TextRequest.ENCODING)) != null;
-    return new SoundLines(lines.text(), format, encoded)
+    return new SoundLines(
+            lines.text(), format, TextDecoder.charset(request.get(TextRequest.ENCODING)))
         .without(damage, lines.unit(), lines.first());
   }
 

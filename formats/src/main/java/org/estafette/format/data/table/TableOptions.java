@@ -77,8 +77,8 @@ public record TableOptions(OptionValues values) {
     return values.get(SCHEMA);
   }
 
-  /** Null if it is to be recognised. */
-  @Nullable Charset encoding() {
+  /** Of a file without a byte-order mark. */
+  Charset encoding() {
     return TextDecoder.charset(values.get(TextRequest.ENCODING));
   }
 }

@@ -4,11 +4,6 @@ import static org.estafette.format.data.file.Phrases.count;
 import static org.estafette.format.data.file.Phrases.quoted;
 import static org.estafette.format.data.table.TableCells.listed;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.dataformat.csv.CsvFactory;
-import com.fasterxml.jackson.dataformat.csv.CsvParser;
-import com.fasterxml.jackson.dataformat.csv.CsvSchema;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,8 +26,8 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.estafette.algorithm.data.UnicodeText;
 import org.estafette.format.GitLfs;
+import org.estafette.format.data.file.CsvForm;
 import org.estafette.format.data.file.CsvRecords;
 import org.estafette.format.data.file.DataFile;
 import org.estafette.format.data.file.JsonRecords;
@@ -46,22 +41,19 @@ import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the table in a file. Unlike {@link CsvRecords}, which streams texts, it holds all rows, and
- * so can tell them from the titles, totals and notes with which spreadsheets surround them.
+ * Finds the table in a file. It holds all rows, and so can tell them from the totals and notes with
+ * which spreadsheets surround them.
  *
- * <p>Cells may be separated by commas, semicolons, tabs or bars, and the text may be UTF-8, UTF-16
- * or an older encoding such as Windows-1252. Titles and {@code sep=;} above the header and blank
- * rows are passed over. Totals and notes below the last row are left out and named, and so is a
- * last row that holds the sums of its columns.
+ * <p>{@link CsvForm} finds the header and the separator. Blank rows are passed over. Titles above
+ * the header, and totals and notes below the last row, are left out and named, and so is a last row
+ * that holds the sums of its columns.
  */
 final class TableReader {
   private static final int MAX_BYTES = 1 << 27;
-  private static final List<Character> SEPARATORS = List.of(',', '\t', ';', '|');
 
-  /** The header is looked for in that many rows. */
-  private static final int TOP = 30;
+  /** Totals and notes are looked for in that many rows at the end. */
+  private static final int BOTTOM = 30;
 
-  private static final CsvFactory CSV = new CsvFactory();
   private static final Pattern TOTAL =
       Pattern.compile(
           "(?iu)((grand|sub)["
@@ -100,10 +92,10 @@ final class TableReader {
   }
 
   /**
-   * @param encoding of a file that is not Unicode; null to recognise it
+   * @param encoding of a file without a byte-order mark
    * @throws UnreadableDataException if it is no table, or has none of the wanted columns
    */
-  TableCells read(@Nullable Charset encoding) throws UnreadableDataException {
+  TableCells read(Charset encoding) throws UnreadableDataException {
     if (Files.isDirectory(path)) {
       throw refusal("it is a folder (expected one table: a CSV, TSV or Parquet file)");
     }
@@ -119,7 +111,7 @@ final class TableReader {
       TableCells table =
           head.startsWith("PAR1")
               ? parquet()
-              : PythonRows.areIn(file) ? pythonRows(bytes) : delimited(text(bytes, head, encoding));
+              : PythonRows.areIn(file) ? pythonRows(bytes) : delimited(bytes, head, encoding);
       if (table.rows().isEmpty()) {
         throw refusal("it has no rows below its header");
       }
@@ -148,7 +140,8 @@ final class TableReader {
   private TableCells pythonRows(byte[] bytes) throws IOException {
     Set<String> fields = new LinkedHashSet<>();
     List<Map<String, String>> read = new ArrayList<>();
-    try (JsonRecords records = new JsonRecords(file, new ByteArrayInputStream(bytes), Set.of())) {
+    try (JsonRecords records =
+        new JsonRecords(file, new ByteArrayInputStream(bytes), StandardCharsets.UTF_8, Set.of())) {
       records.keepAllFields();
       while (records.next()) {
         Map<String, String> cells = new HashMap<>();
@@ -179,7 +172,7 @@ final class TableReader {
     };
   }
 
-  private String text(byte[] bytes, String head, @Nullable Charset configured) throws IOException {
+  private void checkIsText(byte[] bytes, String head, Charset encoding) throws IOException {
     if (head.startsWith("PK\3\4") || head.startsWith("\u00D0\u00CF\u0011\u00E0")) {
       throw refusal(
           DataFile.extension(file).equals("zip")
@@ -190,31 +183,49 @@ final class TableReader {
     if (bytes.length < GitLfs.MAX_BYTES && GitLfs.isPointer(bytes)) {
       throw refusal("it is a Git LFS pointer, not the data: run git lfs pull in its repository");
     }
-    if (TextDecoder.binaryAt(bytes) >= 0 || DataFile.named(file) == DataFile.JSON_RECORDS) {
+    if (DataFile.named(file) == DataFile.JSON_RECORDS) {
       throw refusal("it is neither CSV, TSV nor Parquet: save the table in one of these formats");
     }
-    Charset charset = UnicodeText.encoding(bytes);
-    if (charset == null) {
-      charset = configured != null ? configured : TextDecoder.detect(List.of(bytes));
-      note("is read as " + charset + "; set data.encoding if that is wrong");
+    if (TextDecoder.binaryAt(bytes, encoding) >= 0) {
+      throw refusal(
+          "it is not text (expected CSV, TSV or Parquet); if it is UTF-16, save it as UTF-8, or set"
+              + " data.encoding");
     }
-    return new String(UnicodeText.utf8(bytes, charset), StandardCharsets.UTF_8);
   }
 
-  /** A row that may be the header, if the cells are separated so. */
-  private record Header(char separator, Row row, long score) {}
+  private TableCells delimited(byte[] bytes, String head, Charset encoding) throws IOException {
+    checkIsText(bytes, head, encoding);
+    try (CsvRecords csv =
+        new CsvRecords(
+            file,
+            new ByteArrayInputStream(bytes),
+            encoding,
+            name -> wantedKeys.contains(TableCells.key(name)),
+            CsvForm.Rules.TABLE)) {
+      return delimited(csv);
+    }
+  }
 
-  private TableCells delimited(String text) throws IOException {
-    Header header = header(text);
-    List<String> names = checked(header.row().cells());
+  private TableCells delimited(CsvRecords csv) throws IOException {
+    if (csv.fields().isEmpty()) {
+      throw refusal("it is empty (expected a header and rows)");
+    }
+    List<String> names = checked(csv.fields().stream().map(TableCells::tidy).toList());
+    CsvForm form = csv.form();
+    if (!form.title().isEmpty()) {
+      note("is read without " + form.layout());
+    }
     List<Row> rows = new ArrayList<>();
     List<Row> shorter = new ArrayList<>();
-    for (Row row : rows(text, header.separator(), Integer.MAX_VALUE)) {
+    long size = 0;
+    while (csv.nextRow()) {
+      List<String> cells = new ArrayList<>(csv.cells());
+      cells.replaceAll(TableCells::tidy);
       // Files that were concatenated repeat their header.
-      if (row.number() <= header.row().number() || row.cells().equals(names)) {
+      if (cells.stream().allMatch(String::isEmpty) || cells.equals(names)) {
         continue;
       }
-      List<String> cells = row.cells();
+      Row row = new Row(csv.line(), cells);
       if (cells.stream().skip(names.size()).anyMatch(cell -> !cell.isEmpty())) {
         throw refusal(
             "line "
@@ -223,8 +234,10 @@ final class TableReader {
                 + cells.size()
                 + " cells (expected "
                 + names.size()
-                + ", as in the header): put a cell that contains "
-                + quoted(String.valueOf(header.separator()))
+                + ", as in the header in line "
+                + (form.above() + 1)
+                + "): put a cell that contains "
+                + quoted(String.valueOf(form.separator()))
                 + " in double quotes");
       }
       if (cells.size() < names.size()) {
@@ -232,7 +245,8 @@ final class TableReader {
         cells.addAll(Collections.nCopies(names.size() - cells.size(), ""));
       }
       rows.add(row);
-      checkSize((long) rows.size() * names.size());
+      size += cells.size();
+      checkSize(size);
     }
     dropSummaries(rows, names);
     shorter.removeIf(row -> rows.isEmpty() || row.number() > rows.getLast().number());
@@ -244,66 +258,13 @@ final class TableReader {
               + shorter.getFirst().number()
               + "; their last columns count as empty");
     }
-    return new TableCells(file, names, rows, header.separator());
-  }
-
-  /** The row with the most wanted names, and then the most names. */
-  private Header header(String text) throws IOException {
-    Header best = null;
-    for (char separator : SEPARATORS) {
-      for (Row row : rows(text, separator, TOP)) {
-        Set<String> names = new HashSet<>();
-        row.cells().stream()
-            .filter(cell -> cell.chars().anyMatch(Character::isLetter) || wanted.contains(cell))
-            .forEach(cell -> names.add(TableCells.key(cell)));
-        long score = names.size() + (names.stream().filter(wantedKeys::contains).count() << 32);
-        if (best == null || score > best.score()) {
-          best = new Header(separator, row, score);
-        }
-      }
-    }
-    if (best == null) {
-      rows(text, ',', Integer.MAX_VALUE); // Says so if it is not valid.
-      throw refusal("it is empty (expected a header and rows)");
-    }
-    return best;
-  }
-
-  /**
-   * The rows that have anything in them.
-   *
-   * @param most if it is {@link #TOP}, the separator is only tried, and an error ends the rows
-   */
-  private List<Row> rows(String text, char separator, int most) throws IOException {
-    List<Row> rows = new ArrayList<>();
-    long size = 0;
-    int line = 1;
-    try (CsvParser csv = CSV.createParser(text)) {
-      csv.setSchema(CsvSchema.emptySchema().withColumnSeparator(separator));
-      while (rows.size() < most && csv.nextToken() != null) {
-        line = csv.currentLocation().getLineNr();
-        List<String> cells = new ArrayList<>();
-        while (csv.nextToken() == JsonToken.VALUE_STRING) {
-          cells.add(TableCells.tidy(csv.getText()));
-          checkSize(size + cells.size());
-        }
-        if (!cells.stream().allMatch(String::isEmpty)) {
-          rows.add(new Row(line, cells));
-          size += cells.size();
-        }
-      }
-    } catch (JsonProcessingException e) {
-      if (most != TOP) {
-        throw refusal("the row at line " + line + " is not valid CSV: " + e.getOriginalMessage());
-      }
-    }
-    return rows;
+    return new TableCells(file, names, rows, form.separator());
   }
 
   /** Takes totals and notes off the end. */
   private void dropSummaries(List<Row> rows, List<String> names) {
     int end = rows.size();
-    while (end > 1 && rows.size() - end < TOP && isSummary(rows.subList(0, end))) {
+    while (end > 1 && rows.size() - end < BOTTOM && isSummary(rows.subList(0, end))) {
       Row last = rows.get(end - 1);
       String first = last.get(firstFilled(last));
       if (numeric != null

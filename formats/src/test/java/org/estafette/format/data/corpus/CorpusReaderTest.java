@@ -107,9 +107,6 @@ class CorpusReaderTest {
     for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE")) {
       forms.put("marked " + charset, ("\uFEFF" + text).getBytes(charset));
     }
-    forms.put("UTF-16LE", text.getBytes("UTF-16LE"));
-    forms.put("UTF-16BE", text.getBytes("UTF-16BE"));
-    forms.put("windows-1252", text.getBytes("windows-1252"));
     forms.put("Windows", text.replace("\n", "\r\n").getBytes(StandardCharsets.UTF_8));
     forms.put("old Mac", text.replace('\n', '\r').getBytes(StandardCharsets.UTF_8));
     for (Map.Entry<String, byte[]> form : forms.entrySet()) {
@@ -118,38 +115,7 @@ class CorpusReaderTest {
       assertThat(loaded.corpus().documents().getFirst().bytes())
           .as(form.getKey())
           .isEqualTo(expected);
-      assertThat(loaded.notices())
-          .as(form.getKey())
-          .hasSize(form.getKey().matches(".*UTF-(16|32).*|windows.*") ? 1 : 0);
     }
-  }
-
-  @Test
-  void shouldRecogniseOneEncodingForAFolderAndAcceptAnOverride() throws IOException {
-    write("plain.txt", "Grüße");
-    Files.write(folder.resolve("a.txt"), "Съешь же ещё этих".getBytes("windows-1251"));
-    String more = "mягких французских булок, да выпей чаю. Широкая электрификация губерний";
-    Files.write(folder.resolve("b.txt"), more.getBytes("windows-1251"));
-    LoadedCorpus loaded =
-        new CorpusReader(ALL, "windows-1251", ReadProgress.NONE, Set.of()).read(folder);
-    assertThat(loaded.corpus().documents().stream().map(CorpusReaderTest::text))
-        .containsExactlyInAnyOrder("Grüße", "Съешь же ещё этих", more);
-    assertThat(loaded.notices())
-        .map(Notice::line)
-        .containsExactly(
-            "2 of 3 files were converted from windows-1251; set data.encoding if that is wrong");
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> new CorpusReader(ALL, "latin one", ReadProgress.NONE, Set.of()))
-        .withMessageContaining("data.encoding = latin one (expected auto, or an encoding");
-  }
-
-  /** A damaged character is no reason to misread all others. */
-  @Test
-  void shouldLeaveDamagedUtf8AsItIs() throws IOException {
-    byte[] damaged = "Größe, Übung, Bücher".getBytes(StandardCharsets.UTF_8);
-    damaged[2] = 'x';
-    Path file = Files.write(folder.resolve("text.txt"), damaged);
-    assertThat(read(file, ALL).corpus().documents().getFirst().bytes()).isEqualTo(damaged);
   }
 
   /** Otherwise a node would train on what the coordinator validates with. */

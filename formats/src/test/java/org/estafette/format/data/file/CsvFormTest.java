@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import org.estafette.format.data.ChatFolder;
 import org.estafette.format.data.chat.ChatData;
 import org.junit.jupiter.api.Test;
@@ -34,9 +33,9 @@ final class CsvFormTest extends ChatFolder {
         "\uFEFFOrders,\r\n,\r\n",
         "Orders, March; final\n\n",
         "Prompt\n",
-        "Prompt, completion and more\n",
-        "# columns: id, prompt, completion\n# a 5\" disk\n",
-        "sep=,\nExported,2026-01-02\nSystem,CRM\n"
+        "# from the shop\n# a 5\" disk\n",
+        "\"Orders\n",
+        "sep=,\nExported,2026-01-02\n"
       })
   void whatStandsAboveTheHeaderShouldBeLeftOutAndSaid(String above) throws IOException {
     assertThat(read(above + CLEAN)).isEqualTo(EXAMPLES);
@@ -78,7 +77,18 @@ final class CsvFormTest extends ChatFolder {
         "prompt,completion\ninput,output\n"
       })
   void aRowShouldNotBeTakenForTheHeader(String csv) {
-    assertThat(CsvForm.of(csv, ',', Set.of("text"), CsvForm.Rules.BY_ROWS).layout()).isEmpty();
+    assertThat(CsvForm.of(csv, ',', "text"::equals, CsvForm.Rules.BY_ROWS).layout()).isEmpty();
+  }
+
+  @Test
+  void aTitleWithAWantedNameShouldBeRefusedWithTheColumnsSeen() {
+    assertThatThrownBy(() -> read("Prompt, answer and more\n" + CLEAN))
+        .hasMessageContaining("[Prompt, answer and more]");
+  }
+
+  @Test
+  void aNameInQuotesMayHaveALineBreak() throws IOException {
+    assertThat(read("\"no.\nof order\";prompt;completion\n1;Q;A\n2;R;B, C\n")).isEqualTo(EXAMPLES);
   }
 
   @Test

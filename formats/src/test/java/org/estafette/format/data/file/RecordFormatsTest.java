@@ -98,8 +98,6 @@ class RecordFormatsTest {
     Path csv = data.write("a.csv", table.getBytes(Charset.forName("windows-1252")));
     assertThat(targets(data.measure(csv, "encoding", "windows-1252")))
         .isEqualTo(targets(data.measure(data.write("a.txt", text))));
-    data.measure(csv);
-    assertThat(data.notices).singleElement().asString().contains("set data.encoding if");
   }
 
   @Test

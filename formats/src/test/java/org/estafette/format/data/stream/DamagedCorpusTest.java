@@ -84,9 +84,18 @@ final class DamagedCorpusTest {
   }
 
   @Test
-  void textInAnotherEncodingShouldBeConvertedAndNotLeftOut() throws IOException {
-    data.writeAll(".txt", 2, 300);
-    replace("train-1.txt", "ab", "\u00E9");
+  void textInAnotherEncodingShouldBeRefused() throws IOException {
+    data.writeAll(".txt", 1, 300);
+    replace("train-0.txt", "0>", "0>\u00E9");
+    assertThatThrownBy(() -> data.open(data.set))
+        .hasMessageContainingAll("train-0.txt", "is not UTF-8", "data.encoding");
+  }
+
+  @ParameterizedTest
+  @CsvSource({".txt", ".jsonl"})
+  void textInANamedEncodingShouldBeConvertedAndNotLeftOut(String extension) throws IOException {
+    data.writeAll(extension, 2, 300);
+    replace("train-1" + extension, "ab", "\u00E9");
     StreamedText text = data.open(data.set, "encoding", "windows-1252");
     assertThat(numbers(text)).hasSize(600);
     assertThat(faults(text).leftOut()).isEmpty();

@@ -22,7 +22,6 @@ import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.data.TableDataset;
-import org.estafette.algorithm.data.UnicodeText;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.format.data.TableProvider;
 import org.estafette.notice.Notices;
@@ -114,7 +113,7 @@ class TableProviderTest {
     TableColumns clean = describe(file(CLEAN));
     List<byte[]> variants =
         List.of(
-            german.getBytes(UnicodeText.WESTERN),
+            german.getBytes(UTF_8),
             ("\uFEFFsep=;\r\n" + german).getBytes(UTF_8),
             ("\uFEFF" + german.replace(';', '\t')).getBytes(UTF_16LE),
             CLEAN
@@ -146,6 +145,27 @@ class TableProviderTest {
           """)
   void whatCannotBeReadIsRefusedWithItsCause(String text, String cause) {
     assertThatThrownBy(() -> describe(file(text.replace('/', '\n')))).hasMessageContaining(cause);
+  }
+
+  @Test
+  void aWesternTableNeedsItsEncoding() throws IOException {
+    byte[] western = CLEAN.getBytes("windows-1252");
+
+    assertThatThrownBy(() -> describe(file(western)))
+        .hasMessageContainingAll("line 2", "data.encoding");
+    TableColumns clean = describe(file(CLEAN));
+    options.put("encoding", "windows-1252");
+    assertThat(describe(file(western)).columns()).isEqualTo(clean.columns());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {"Outcome,,,", "X1,X2,X3,Y"})
+  void aRowAboveTheHeaderIsLeftOutAndNamed(String above) throws IOException {
+    assertThat(describe(file(above + "\n" + CLEAN)).columns())
+        .isEqualTo(describe(file(CLEAN)).columns());
+    assertThat(notices).anyMatch(n -> n.contains("1 line above the header (\"" + above));
   }
 
   @Test

@@ -16,7 +16,6 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.TokenDataset;
-import org.estafette.algorithm.data.UnicodeText;
 import org.estafette.format.data.DataFolder;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -114,7 +113,7 @@ final class TextSampleTest {
   @Test
   void aLongFileShouldBeReadInItsEncodingEvenIfThatShowsLate() throws IOException {
     String text = "Plain words.\n".repeat(250_000) + "Zurück über die große Brücke.\n".repeat(20);
-    Path file = data.write("a.txt", text.getBytes(UnicodeText.WESTERN));
+    Path file = data.write("a.txt", text.getBytes("windows-1252"));
     String heldOut = data.write("b.txt", "Another text.").toString();
     assertThat(training(file, "validation", heldOut, "encoding", "windows-1252"))
         .hasSize(text.length())

@@ -47,7 +47,7 @@ public final class HoconFile {
     }
     try {
       byte[] content = Files.readAllBytes(file);
-      String text = UnicodeText.of(content);
+      String text = UnicodeText.decode(content);
       String written = new String(content, StandardCharsets.UTF_8);
       // The library reads plain UTF-8 itself, and resolves its includes.
       boolean plain = Files.isRegularFile(file) && written.replace("\r\n", "\n").equals(text);

@@ -2,10 +2,11 @@ package org.estafette.training.config.setting;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.Set;
 import java.util.regex.Pattern;
-import org.estafette.algorithm.data.UnicodeText;
+import org.estafette.algorithm.data.DecodedStream;
 
 /**
  * Recognises invitations, tokens and keys by their form, also damaged ones. Errors and logs pass
@@ -69,7 +70,9 @@ public final class Secrets {
     }
     String text;
     try {
-      text = UnicodeText.of(Files.readAllBytes(file.toPath())).strip();
+      // A secret is ASCII, and must be found even in a file that cannot be decoded.
+      byte[] content = Files.readAllBytes(file.toPath());
+      text = DecodedStream.lenient(content, StandardCharsets.UTF_8).replace("\0", "").strip();
     } catch (IOException e) {
       return false; // Whoever needs the file says why it cannot be read.
     }
