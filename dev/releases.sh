@@ -1,4 +1,4 @@
-# The released commits. Sourced in the root of the project by dev/nightly and dev/record-release.
+# The released commits. Sourced in the root of the project by dev/nightly.
 RELEASED=actors/src/test/resources/released
 
 # Prints the commits that have fixtures.

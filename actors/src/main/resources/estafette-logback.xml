@@ -4,7 +4,7 @@
   <appender name="ESTAFETTE" class="ch.qos.logback.core.FileAppender">
     <file>${estafette.log:-${estafette.nowhere}}</file>
     <encoder class="ch.qos.logback.core.encoder.LayoutWrappingEncoder">
-      <layout class="org.estafette.actor.cli.RedactingLayout">
+      <layout class="org.estafette.actor.log.RedactingLayout">
         <pattern>%d{HH:mm:ss.SSS} %-5level %logger{24} %msg%n</pattern>
       </layout>
     </encoder>
@@ -14,10 +14,10 @@
     <filter class="ch.qos.logback.classic.filter.ThresholdFilter">
       <level>${estafette.console:-ERROR}</level>
     </filter>
-    <filter class="org.estafette.actor.cli.ClosedTransportFilter"/>
-    <filter class="org.estafette.actor.cli.BindFailureFilter"/>
+    <filter class="org.estafette.actor.log.ClosedTransportFilter"/>
+    <filter class="org.estafette.actor.log.BindFailureFilter"/>
     <encoder class="ch.qos.logback.core.encoder.LayoutWrappingEncoder">
-      <layout class="org.estafette.actor.cli.RedactingLayout">
+      <layout class="org.estafette.actor.log.RedactingLayout">
         <pattern>%-5level %msg%n%nopex</pattern>
       </layout>
     </encoder>
@@ -25,7 +25,7 @@
   <appender name="CAUTION" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder class="ch.qos.logback.core.encoder.LayoutWrappingEncoder">
-      <layout class="org.estafette.actor.cli.RedactingLayout">
+      <layout class="org.estafette.actor.log.RedactingLayout">
         <!-- Logback trims a pattern, so the label is indented by its width. -->
         <pattern>%9(caution)   %msg%n</pattern>
       </layout>

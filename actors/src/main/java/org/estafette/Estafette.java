@@ -3,9 +3,9 @@ package org.estafette;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.apiguardian.api.API;
-import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.actor.data.UnreadableDataException;
 import org.estafette.format.ModelFileException;
+import org.estafette.training.checkpoint.CheckpointException;
 
 /**
  * Trains a model on workers in this process.
@@ -30,8 +30,8 @@ public final class Estafette {
    * Starts a run, and returns when its workers are about to begin. Other machines can join it just
    * like a run of {@code estafette train}.
    *
-   * @throws org.estafette.actor.config.ConfigException if a setting cannot be used, or if this JVM
-   *     lacks a flag; the message says which, and what is expected
+   * @throws org.estafette.training.config.setting.ConfigException if a setting cannot be used, or
+   *     if this JVM lacks a flag; the message says which, and what is expected
    * @throws IOException if the data cannot be read or the run's folder cannot be written
    */
   public static Training train(TrainingConfig config) throws IOException {

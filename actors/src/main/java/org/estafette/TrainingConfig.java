@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.session.MachineSetup;
 import org.estafette.actor.session.PretrainedModel;
 import org.estafette.actor.session.RunStart;
@@ -19,6 +18,7 @@ import org.estafette.notice.Notice;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.rule.Preset;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.record.RunFolder;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package org.estafette;
 
 import java.nio.file.Path;
 import org.apiguardian.api.API;
-import org.estafette.actor.record.Summary;
+import org.estafette.training.record.summary.Summary;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -4,9 +4,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.ConfigWriter;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
 
 /** Configurations as another node sends them: read, or refused with a message. */

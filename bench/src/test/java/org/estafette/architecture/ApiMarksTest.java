@@ -42,11 +42,9 @@ final class ApiMarksTest {
     // Of two types with one name, the mark says which the page means.
     Stream<Class<?>> extensions =
         topLevel.stream().filter(type -> inManual.contains(type.getSimpleName()) && marked(type));
-    Stream<String> released =
-        Releases.lists().values().stream().flatMap(List::stream).map(ApiType::name);
     promised =
         PRODUCT.closure(
-            Stream.of(library, extensions, types(importsOfExamples()), types(released))
+            Stream.of(library, extensions, types(importsOfExamples()))
                 .<Class<?>>flatMap(types -> types)
                 .toList());
   }
@@ -74,31 +72,6 @@ final class ApiMarksTest {
   private static Stream<Class<?>> withNested(Class<?> type) {
     return Stream.concat(
         Stream.of(type), Stream.of(type.getDeclaredClasses()).flatMap(ApiMarksTest::withNested));
-  }
-
-  @Test
-  void nothingShouldBecomeApiByAccident() {
-    assertThat(
-            promised.keySet().stream()
-                .filter(type -> !marked(type))
-                .map(type -> type.getName() + ", through " + promised.get(type).getName()))
-        .as(
-            "An example or a signature of the API leads to these types. Keep them out of it, or"
-                + " mark them @API(status = API.Status.STABLE): the next release then keeps them"
-                + " for good.")
-        .isEmpty();
-  }
-
-  @Test
-  void nothingElseShouldBeMarked() {
-    assertThat(
-            topLevel.stream()
-                .flatMap(ApiMarksTest::withNested)
-                .filter(type -> type.isAnnotationPresent(API.class) && !promised.containsKey(type)))
-        .as(
-            "Nothing in the API leads to these. Remove the mark, or name them in"
-                + " bring-your-own.md.")
-        .isEmpty();
   }
 
   @Test

@@ -1,6 +1,5 @@
 package org.estafette.architecture;
 
-import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,14 +23,6 @@ import org.junit.jupiter.api.TestFactory;
 
 /** Enforces the dependency rules between packages. */
 final class ArchitectureTest {
-  /** Former names that lead to their successors, against the direction of the rules. */
-  private static final Set<String> ALIASES =
-      Set.of(
-          "org.estafette.actor.cli.Main",
-          "org.estafette.actor.config.ConfigReader",
-          "org.estafette.actor.config.RunConfig",
-          "org.estafette.actor.run.RunFactory");
-
   private static JavaClasses product;
 
   @BeforeAll
@@ -40,22 +31,13 @@ final class ArchitectureTest {
         new ClassFileImporter()
             .withImportOption(location ->
                 !location.contains("/test-classes/") && !location.contains("-tests.jar"))
-            .importPackages("org.estafette")
-            .that(describe("are no aliases", type -> !ALIASES.contains(type.getName())));
+            .importPackages("org.estafette");
   }
 
   @TestFactory
   Stream<DynamicTest> projectShouldFollowRule() {
     return Rules.all().entrySet().stream()
         .map(r -> DynamicTest.dynamicTest(r.getKey(), () -> r.getValue().check(product)));
-  }
-
-  @Test
-  void productShouldUseNoAlias() {
-    noClasses()
-        .should()
-        .dependOnClassesThat(describe("are aliases", type -> ALIASES.contains(type.getName())))
-        .check(product);
   }
 
   /** The tests run on JDK 25, where such a timeout does no harm. */

@@ -13,7 +13,7 @@ enum MavenModule {
   NATIVE(List.of("platform", "notice", "cache", "memory", "kernel", "device", "channel")),
   ALGORITHMS(List.of("algorithm", "simulation", "history", "fault"), TOPOLOGY, NATIVE),
   FORMATS(List.of("format"), ALGORITHMS),
-  METHODS(List.of("methods", "algorithm.peer.gossip"), FORMATS),
+  METHODS(List.of("methods"), FORMATS),
   TRAINING(List.of("training"), FORMATS),
   ACTORS(List.of("actor", ""), TRAINING),
   CLI(List.of("cli"), ACTORS),

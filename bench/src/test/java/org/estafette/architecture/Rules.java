@@ -156,6 +156,7 @@ final class Rules {
           "manage",
           "cluster",
           "session",
+          "log",
           // The command line.
           "cli.progress",
           "cli.client",

@@ -10,7 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.estafette.actor.cli.RedactingLayout;
+import org.estafette.actor.log.RedactingLayout;
 import org.estafette.training.config.setting.Secrets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

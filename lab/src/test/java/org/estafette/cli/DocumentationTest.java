@@ -179,6 +179,9 @@ final class DocumentationTest {
     Set<String> names = new TreeSet<>();
     files.forEach(f -> names.add(f.getFileName().toString().replace(".java", "")));
     for (Markdown page : pages) {
+      if (page.file().endsWith("CHANGELOG.md")) {
+        continue; // Tells of what was, too.
+      }
       for (String code : page.codes()) {
         if (code.matches("([A-Z][a-z0-9]+){2,}") && !code.matches(".*(Exception|Error)")) {
           assertThat(names).as(page.file().toString()).contains(code);

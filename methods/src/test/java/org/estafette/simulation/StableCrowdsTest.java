@@ -16,7 +16,6 @@ import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.guard.GuardPlan;
-import org.estafette.algorithm.legacy.FormerRoster;
 import org.estafette.algorithm.mailbox.FifoQueue;
 import org.estafette.algorithm.mailbox.QueueOptions;
 import org.estafette.algorithm.method.OptionValues;
@@ -42,12 +41,12 @@ import org.estafette.algorithm.peer.PeerProvider;
 import org.estafette.algorithm.peer.PeerWorker;
 import org.estafette.algorithm.peer.RoundPace;
 import org.estafette.algorithm.peer.RoundReceipt;
-import org.estafette.algorithm.peer.gossip.DpSgd;
 import org.estafette.algorithm.peer.relay.RelaySweep;
 import org.estafette.algorithm.scheduler.OptimizerLimits;
 import org.estafette.algorithm.scheduler.Scheduler;
 import org.estafette.algorithm.scheduler.Weighting;
 import org.estafette.algorithm.scheduler.Weights;
+import org.estafette.algorithm.scheduler.fixed.WholeStepRoster;
 import org.estafette.algorithm.server.LocalSgdWorker;
 import org.estafette.algorithm.server.ParameterServer;
 import org.estafette.algorithm.server.RoundCoordinator;
@@ -63,6 +62,7 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Precision;
 import org.estafette.memory.VectorPool;
+import org.estafette.methods.peer.gossip.DpSgd;
 import org.estafette.topology.Graph;
 import org.estafette.topology.MixingMatrix;
 import org.estafette.topology.RelayTree;
@@ -368,7 +368,7 @@ final class StableCrowdsTest {
                   0,
                   OptionalInt.empty(),
                   workers)
-              : FormerRoster.ofPeers(SCHEDULE);
+              : WholeStepRoster.ofPeers(SCHEDULE);
       PeerPaces.Limits limits =
           new PeerPaces.Limits(
               _ -> relay ? Double.POSITIVE_INFINITY : 8, MOST_WEIGHT, () -> 100_000, false);

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import org.estafette.actor.record.Summary;
+import org.estafette.training.record.summary.Summary;
 import org.estafette.training.run.TinyRuns;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

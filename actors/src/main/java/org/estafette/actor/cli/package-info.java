@@ -1,7 +1,4 @@
-/**
- * The names that other people's commands and logging configurations use. The command line itself is
- * in {@code org.estafette.cli}.
- */
+/** How another module adds a command. The command line itself is in {@code org.estafette.cli}. */
 @NullMarked
 package org.estafette.actor.cli;
 

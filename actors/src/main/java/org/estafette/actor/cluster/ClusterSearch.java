@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.discovery.AddressAliases;
 import org.estafette.actor.discovery.AddressProbe;
 import org.estafette.actor.discovery.AddressSource;
@@ -22,6 +21,7 @@ import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.LookupException;
 import org.estafette.actor.discovery.ProbeResult;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.setting.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,13 +2,13 @@ package org.estafette.actor.cluster;
 
 import java.io.IOException;
 import java.util.Optional;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.https.NotAdmittedException;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.feature.stages.ChainSettings;
 import org.estafette.training.feature.stages.StageParts;

@@ -21,7 +21,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.control.DownedNode;
 import org.estafette.actor.discovery.AddressSource;
 import org.estafette.actor.discovery.JoinException;
@@ -31,6 +30,7 @@ import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.worker.WorkerSpawner;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.wire.UpdateCodec;
 import org.jspecify.annotations.Nullable;
 

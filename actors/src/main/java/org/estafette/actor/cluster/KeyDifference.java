@@ -1,7 +1,7 @@
 package org.estafette.actor.cluster;
 
-import org.estafette.actor.config.ConfigException;
 import org.estafette.training.config.section.SecuritySection;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.security.KeyFolder;
 import org.jspecify.annotations.Nullable;
 

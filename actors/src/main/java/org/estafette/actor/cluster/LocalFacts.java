@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.estafette.actor.protocol.NodeFacts;
-import org.estafette.actor.record.MachineInfo;
 import org.estafette.channel.Endpoint;
 import org.estafette.platform.Platform;
 import org.estafette.training.feature.stages.StageParts;
+import org.estafette.training.record.summary.MachineInfo;
 import org.estafette.training.run.RunParts;
 
 /** Describes this machine to the run. */

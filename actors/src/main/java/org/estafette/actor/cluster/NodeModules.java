@@ -2,7 +2,6 @@ package org.estafette.actor.cluster;
 
 import akka.actor.typed.javadsl.ActorContext;
 import java.util.List;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.module.ModuleActor;
 import org.estafette.actor.module.ModuleHost;
 import org.estafette.actor.protocol.NodeFacts;
@@ -11,6 +10,7 @@ import org.estafette.memory.Layout;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.exchange.PortPlan;
 import org.estafette.training.feature.paths.ConfiguredModules;
 import org.estafette.training.monitor.NodeHealth.Check;

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.https.Dialer;
 import org.estafette.actor.https.HttpsDialer;
@@ -12,6 +11,7 @@ import org.estafette.actor.https.NotAdmittedException;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.files.Backoff;
 import org.estafette.training.invitation.Invitation;
@@ -84,7 +84,8 @@ final class RouteChoice implements AutoCloseable {
    *
    * @param rejoins whether the caller makes another attempt when this one ends
    * @throws JoinException if the run cannot be reached
-   * @throws org.estafette.actor.config.ConfigException if the address or a setting is invalid
+   * @throws org.estafette.training.config.setting.ConfigException if the address or a setting is
+   *     invalid
    */
   JoinedNode start(boolean rejoins) {
     return RoutedNode.follow(attempt(choose(), rejoins));

@@ -6,9 +6,9 @@ import akka.cluster.typed.Cluster;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.function.Consumer;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.training.config.section.SecuritySection;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.security.KeyFolder;
 import org.estafette.training.security.TlsProbe;
 

@@ -6,13 +6,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.algorithm.schedule.WarmupStableDecay;
 import org.estafette.training.config.ChangeableKeys;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.ConfigWriter;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.monitor.RunControl.Reply;
 import org.estafette.training.record.Metric;
 

@@ -6,10 +6,10 @@ import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import javax.net.ssl.SSLContext;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.UnicodeText;
 import org.estafette.training.config.section.ManagementSection;
 import org.estafette.training.config.section.SecuritySection;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.security.KeyFolder;
 import org.jspecify.annotations.Nullable;
 

@@ -18,7 +18,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.DoubleStream;
-import org.estafette.actor.record.Exchanges;
 import org.estafette.training.monitor.LiveEvent;
 import org.estafette.training.monitor.RunState;
 import org.estafette.training.monitor.RunStatus;
@@ -26,6 +25,7 @@ import org.estafette.training.monitor.RunView;
 import org.estafette.training.monitor.StageStatus;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.Telemetry;
+import org.estafette.training.record.summary.Exchanges;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -13,11 +13,11 @@ import java.util.function.ToLongFunction;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.record.WorkerLink;
 import org.estafette.algorithm.PeerId;
 import org.estafette.training.monitor.Line;
 import org.estafette.training.monitor.LiveRun;
 import org.estafette.training.monitor.WorkerMachines;
+import org.estafette.training.record.summary.WorkerLink;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -12,11 +12,11 @@ import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.ModelPurpose;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.record.Verdict;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.training.config.section.WorkersSection;
 import org.estafette.training.monitor.WorkerMachines;
 import org.estafette.training.process.LoopAnswer;
+import org.estafette.training.record.summary.Verdict;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.estafette.actor.control.RegisteredWorker;
-import org.estafette.actor.record.FindingKind;
-import org.estafette.actor.record.Verdict;
+import org.estafette.training.record.summary.FindingKind;
+import org.estafette.training.record.summary.Verdict;
 
 /** Knows which workers' scripts have failed, and which of them will be back. By their keys. */
 final class ScriptFailures {

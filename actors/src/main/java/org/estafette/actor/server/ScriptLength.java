@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 import org.estafette.actor.control.LiveConfig;
-import org.estafette.actor.record.FindingKind;
-import org.estafette.actor.record.Verdict;
 import org.estafette.training.feed.StepBudget;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.process.ScriptLoop;
+import org.estafette.training.record.summary.FindingKind;
+import org.estafette.training.record.summary.Verdict;
 
 /**
  * The length of a run whose scripts read the data: its tokens if the user has given them or the

@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.record.FindingKind;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.ledger.Loop;
 import org.estafette.algorithm.ledger.LoopLedger;
@@ -16,6 +15,7 @@ import org.estafette.training.monitor.ScriptProgress.Saved;
 import org.estafette.training.process.LoopAnswer;
 import org.estafette.training.process.ScriptLoop;
 import org.estafette.training.process.ScriptLoop.Kind;
+import org.estafette.training.record.summary.FindingKind;
 import org.jspecify.annotations.Nullable;
 
 /**

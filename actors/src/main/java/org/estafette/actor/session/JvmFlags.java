@@ -3,8 +3,8 @@ package org.estafette.actor.session;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.kernel.VectorModule;
+import org.estafette.training.config.setting.ConfigException;
 
 /**
  * The flags of this JVM. {@code ./estafette} and its child processes read them from

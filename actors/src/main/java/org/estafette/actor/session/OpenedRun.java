@@ -84,7 +84,8 @@ public record OpenedRun(
   /**
    * A resumed run, which uses {@code config} from now on.
    *
-   * @throws org.estafette.actor.config.ConfigException if that would break its privacy guarantee
+   * @throws org.estafette.training.config.setting.ConfigException if that would break its privacy
+   *     guarantee
    */
   static OpenedRun resumed(
       RunFolder folder, Supplier<RunConfig> before, RunConfig config, DataCheck.Occasion occasion)
@@ -214,7 +215,8 @@ public record OpenedRun(
   /**
    * A copy with the configuration of its parts and the manifest of their data.
    *
-   * @throws org.estafette.actor.config.ConfigException if the run cannot go on with that data
+   * @throws org.estafette.training.config.setting.ConfigException if the run cannot go on with that
+   *     data
    */
   public OpenedRun checked(RunParts parts, Consumer<Notice> notices) throws IOException {
     if (previous != null && previous.stream() == null && parts.feed().streams()) {

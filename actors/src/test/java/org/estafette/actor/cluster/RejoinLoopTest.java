@@ -11,10 +11,10 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.device.DeviceLostException;
 import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.setting.ConfigException;
 import org.junit.jupiter.api.Test;
 
 final class RejoinLoopTest {

@@ -8,9 +8,9 @@ import akka.http.scaladsl.model.IllegalUriException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.training.config.ChangeableKeys;
 import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.setting.ConfigException;
 
 /**
  * Requests to the management: a path with a query, an Origin and the body of a change, a line each.

@@ -7,13 +7,13 @@ import java.util.List;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.record.WorkerLink;
 import org.estafette.algorithm.PeerId;
 import org.estafette.channel.Endpoint;
 import org.estafette.training.monitor.Line;
 import org.estafette.training.monitor.LiveRun;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.record.PreviousRun;
+import org.estafette.training.record.summary.WorkerLink;
 import org.junit.jupiter.api.Test;
 
 final class LinkMonitorTest {

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides for a server and for peers what each worker's step and exchange cost, what it does next,
- * with how many bits, and who waits. {@link PlannedRoster} does so for new runs, and the package
- * {@code legacy} for former settings. All times are in seconds.
+ * with how many bits, and who waits. {@link PlannedRoster} does so with weights by agreement, and
+ * the package {@code fixed} otherwise. All times are in seconds.
  */
 public abstract class Roster {
   protected final LocalSteps schedule;

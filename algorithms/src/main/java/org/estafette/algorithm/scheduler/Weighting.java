@@ -7,8 +7,8 @@ import org.estafette.algorithm.PseudoGradient;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how much an update counts. {@link Weights} does so for new runs, and the package {@code
- * legacy} for former settings.
+ * Decides how much an update counts. {@link Weights} does so by agreement, and the package {@code
+ * fixed} by formulas.
  */
 public interface Weighting {
   /** The whole batches that all workers are expected to train while this one trains one. */

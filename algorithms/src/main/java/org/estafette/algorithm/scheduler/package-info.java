@@ -45,8 +45,8 @@
  * round ({@link SteadyPaces}). In an all-reduce, they train ahead from most of their own update,
  * and give up on a hop after a timeout.
  *
- * <p>The package {@code legacy} has the other roster and weightings, so no caller asks which kind
- * of run it serves. {@code DecisionsTest} records what both decide.
+ * <p>The package {@code fixed} has the other roster and weightings, so no caller asks which kind of
+ * run it serves. {@code DecisionsTest} records what both decide.
  *
  * <p>Allowed here: messages, pace. Not allowed: servers, peers, models, clocks.
  */

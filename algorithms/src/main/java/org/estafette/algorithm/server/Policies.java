@@ -4,16 +4,16 @@ import static org.estafette.algorithm.scheduler.Constants.MOST_WEIGHT;
 
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.ledger.LoopLedger;
-import org.estafette.algorithm.legacy.FormerRoster;
-import org.estafette.algorithm.legacy.FormerRoster.Estimate;
-import org.estafette.algorithm.legacy.FormerRoster.Waiting;
-import org.estafette.algorithm.legacy.FormerWeights;
 import org.estafette.algorithm.outer.PhasedOuter;
 import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.scheduler.OptimizerLimits;
 import org.estafette.algorithm.scheduler.Scheduler;
 import org.estafette.algorithm.scheduler.Timing;
 import org.estafette.algorithm.scheduler.Weighting;
+import org.estafette.algorithm.scheduler.fixed.FormulaWeights;
+import org.estafette.algorithm.scheduler.fixed.WholeStepRoster;
+import org.estafette.algorithm.scheduler.fixed.WholeStepRoster.Estimate;
+import org.estafette.algorithm.scheduler.fixed.WholeStepRoster.Waiting;
 import org.estafette.algorithm.train.ScaledRate;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 record Policies<S extends StepSharing>(
     KnownWorkers workers, StepBudget budget, S sharing, Weighting weighting) {
 
-  /** With legacy weights for rewards, short rounds expire if an exchange lasts so many steps. */
+  /** With weights by steps for rewards, short rounds expire if an exchange lasts so many steps. */
   private static final double LONGEST_EXCHANGE_WITH_REWARDS = 8;
 
   static Policies<AsyncSharing> asynchronous(ServerPlan plan) {
@@ -117,24 +117,24 @@ record Policies<S extends StepSharing>(
 
   private static Scheduler former(ServerPlan plan, Waiting waiting, Weighting weighting) {
     Estimate estimate = hasRewards(plan) ? Estimate.SMOOTHED : Estimate.LATEST;
-    return new Scheduler(new FormerRoster(plan.localSteps(), waiting, estimate), weighting);
+    return new Scheduler(new WholeStepRoster(plan.localSteps(), waiting, estimate), weighting);
   }
 
   private static Weighting formerAsynchronousWeights(ServerPlan plan, boolean waits) {
     if (Double.isNaN(plan.weight()) && plan.rate() instanceof ScaledRate rate) {
-      return FormerWeights.byShareOfSteps(plan.localSteps(), rate, waits);
+      return FormulaWeights.byShareOfSteps(plan.localSteps(), rate, waits);
     }
     return plan.weight() == ServerPlan.BY_STEPS && hasRewards(plan)
-        ? FormerWeights.byRewardSteps(plan.localSteps())
+        ? FormulaWeights.byRewardSteps(plan.localSteps())
         : formerWeights(plan);
   }
 
   private static Weighting formerWeights(ServerPlan plan) {
     if (Double.isNaN(plan.weight())) {
-      return FormerWeights.bySpeed(plan.localSteps());
+      return FormulaWeights.bySpeed(plan.localSteps());
     }
     return plan.weight() == ServerPlan.BY_STEPS
-        ? FormerWeights.bySteps(plan.localSteps())
-        : FormerWeights.fixed(plan.localSteps(), plan.weight());
+        ? FormulaWeights.bySteps(plan.localSteps())
+        : FormulaWeights.fixed(plan.localSteps(), plan.weight());
   }
 }

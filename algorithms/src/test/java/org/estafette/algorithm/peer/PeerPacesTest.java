@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Map;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
-import org.estafette.algorithm.legacy.FormerRoster;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.scheduler.Link;
 import org.estafette.algorithm.scheduler.LinkTimes;
+import org.estafette.algorithm.scheduler.fixed.WholeStepRoster;
 import org.estafette.algorithm.train.TrainOrder;
 import org.junit.jupiter.api.Test;
 
@@ -31,7 +31,7 @@ class PeerPacesTest {
   }
 
   private static PeerPaces bySpeed(LocalSteps schedule) {
-    return new PeerPaces(FormerRoster.ofPeers(schedule), true, PeerPaces.Limits.NONE);
+    return new PeerPaces(WholeStepRoster.ofPeers(schedule), true, PeerPaces.Limits.NONE);
   }
 
   private Map<PeerId, RoundPace> finished(

@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.platform.Platform;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.text.Json;
 import org.jspecify.annotations.Nullable;
 

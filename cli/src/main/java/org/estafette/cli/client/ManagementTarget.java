@@ -7,8 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.UnicodeText;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.security.KeyFolder;
 import org.jspecify.annotations.Nullable;
 

@@ -4,8 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
-import org.estafette.actor.record.Exchanges;
-import org.estafette.actor.record.Pushes;
 import org.estafette.algorithm.model.LayerRange;
 import org.estafette.training.config.StrategyWords;
 import org.estafette.training.monitor.RunStatus;
@@ -14,6 +12,8 @@ import org.estafette.training.record.NumberFormats;
 import org.estafette.training.record.RewardProgress;
 import org.estafette.training.record.RewardText;
 import org.estafette.training.record.Telemetry;
+import org.estafette.training.record.summary.Exchanges;
+import org.estafette.training.record.summary.Pushes;
 import org.jspecify.annotations.Nullable;
 
 /** Formats a run's status as text. */

@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.tokenizer.Tokenizers;
 import org.estafette.cli.print.ReadProgressPrinter;
 import org.estafette.cli.process.ExitStatus;
@@ -13,6 +12,7 @@ import org.estafette.format.data.corpus.TextReader;
 import org.estafette.format.tokenizer.BpeTrainer;
 import org.estafette.format.tokenizer.WordCounts;
 import org.estafette.notice.Notices;
+import org.estafette.training.config.setting.ConfigException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.platform.Platform;
+import org.estafette.training.config.setting.ConfigException;
 
 /**
  * What an {@link Election} needs of a file system: only one of several can create a file, a rename

@@ -2,11 +2,11 @@ package org.estafette.cli.job;
 
 import java.util.List;
 import java.util.stream.Stream;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.NodeSettings;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Setting;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.machine.ConfiguredThreads;

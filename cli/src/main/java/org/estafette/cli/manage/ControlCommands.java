@@ -1,9 +1,9 @@
 package org.estafette.cli.manage;
 
 import java.util.List;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.PeerId;
 import org.estafette.cli.client.ManagementClient;
+import org.estafette.training.config.setting.ConfigException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 

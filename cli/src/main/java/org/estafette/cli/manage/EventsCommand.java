@@ -1,8 +1,8 @@
 package org.estafette.cli.manage;
 
-import org.estafette.actor.config.ConfigException;
 import org.estafette.cli.client.EventFormatter;
 import org.estafette.cli.client.ManagementClient;
+import org.estafette.training.config.setting.ConfigException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

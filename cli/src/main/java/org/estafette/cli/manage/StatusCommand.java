@@ -1,9 +1,9 @@
 package org.estafette.cli.manage;
 
 import java.nio.file.Path;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.cli.client.ManagementClient;
 import org.estafette.cli.client.StatusFormatter;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.monitor.RunStatus;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

@@ -5,11 +5,11 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.tokenizer.ChatMessage;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
+import org.estafette.training.config.setting.ConfigException;
 
 /** A chat with a model, formatted by its chat template. */
 final class Conversation {

@@ -10,12 +10,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.diagnostic.Diagnostic;
 import org.estafette.algorithm.diagnostic.Diagnostic.Finding;
 import org.estafette.algorithm.method.Methods;
 import org.estafette.algorithm.train.DeviceValidator;
 import org.estafette.memory.Float32Vector;
+import org.estafette.training.config.setting.ConfigException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

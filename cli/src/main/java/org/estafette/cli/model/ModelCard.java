@@ -10,11 +10,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.record.FineTuneResult;
-import org.estafette.actor.record.Summary;
-import org.estafette.actor.record.TaskScore;
-import org.estafette.actor.record.TaskScores;
 import org.estafette.actor.session.StoredModel;
 import org.estafette.format.data.folder.DataSetName;
 import org.estafette.format.hub.HubName;
@@ -23,8 +18,13 @@ import org.estafette.format.model.ModelTerms;
 import org.estafette.format.model.StoredAdapter;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.record.PlainText;
 import org.estafette.training.record.RunFolder;
+import org.estafette.training.record.summary.FineTuneResult;
+import org.estafette.training.record.summary.Summary;
+import org.estafette.training.record.summary.TaskScore;
+import org.estafette.training.record.summary.TaskScores;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -7,13 +7,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.session.CheckpointLocator;
 import org.estafette.actor.session.StoredModel;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.platform.Platform;
 import org.estafette.training.checkpoint.ModuleFiles;
 import org.estafette.training.checkpoint.StoredCheckpoint;
+import org.estafette.training.config.setting.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /** The paths of a checkpoint, each as an ordinary model in a temporary folder. */

@@ -2,8 +2,8 @@ package org.estafette.cli.node;
 
 import java.util.Map;
 import java.util.Optional;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.training.config.Request;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.invitation.GivenInvitation;
 import org.estafette.training.invitation.Invitation;

@@ -1,6 +1,6 @@
 package org.estafette.cli.node;
 
-import org.estafette.actor.config.ConfigException;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;

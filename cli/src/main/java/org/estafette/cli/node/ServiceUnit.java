@@ -10,11 +10,11 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.cli.process.ExitStatus;
 import org.estafette.notice.Notice;
 import org.estafette.platform.Network;
 import org.estafette.platform.Platform;
+import org.estafette.training.config.setting.ConfigException;
 
 /**
  * The file with which systemd or launchd keeps a paired machine waiting. It holds no secret.

@@ -5,11 +5,11 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.format.data.folder.DataSetName;
 import org.estafette.format.hub.HubName;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.section.DataSection;
+import org.estafette.training.config.setting.ConfigException;
 
 /** Checks the values that several commands take, and turns them into those of settings. */
 public final class TypedValues {

@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.estafette.actor.record.FineTuneResult;
-import org.estafette.actor.record.HeldOutQuestion;
-import org.estafette.actor.record.TaskScore;
-import org.estafette.actor.record.TaskScores;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.training.record.RewardText;
 import org.estafette.training.record.RewardedAnswer;
+import org.estafette.training.record.summary.FineTuneResult;
+import org.estafette.training.record.summary.HeldOutQuestion;
+import org.estafette.training.record.summary.TaskScore;
+import org.estafette.training.record.summary.TaskScores;
 import org.jspecify.annotations.Nullable;
 
 /** Prints what a fine-tune has achieved: answers and losses before and after. */

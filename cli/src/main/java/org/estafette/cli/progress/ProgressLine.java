@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.estafette.actor.record.BytesPerToken;
-import org.estafette.actor.record.Exchanges;
-import org.estafette.actor.record.Pushes;
 import org.estafette.algorithm.reward.RewardFigures;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.NumberFormats;
 import org.estafette.training.record.RewardText;
+import org.estafette.training.record.summary.BytesPerToken;
+import org.estafette.training.record.summary.Exchanges;
+import org.estafette.training.record.summary.Pushes;
 
 /**
  * Formats a run's progress line, as pure functions. In a terminal the line fits the width: the

@@ -1,7 +1,7 @@
 package org.estafette.cli.progress;
 
-import org.estafette.actor.record.TaskScore;
 import org.estafette.training.record.Metric;
+import org.estafette.training.record.summary.TaskScore;
 import org.jspecify.annotations.Nullable;
 
 /** What a display keeps between two points: the last validation and the forecast. */

@@ -2,13 +2,13 @@ package org.estafette.cli.train;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.session.OpenedRun;
 import org.estafette.algorithm.model.LayoutText;
 import org.estafette.cli.options.TypedValues;
 import org.estafette.memory.Layout;
 import org.estafette.training.config.ConfigWriter;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.model.InitialModel;
 import org.estafette.training.model.ScriptFiles;
 import org.estafette.training.plan.EngineKind;

@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.estafette.actor.cluster.Coordinator;
 import org.estafette.actor.protocol.RunEnd;
-import org.estafette.actor.record.Summary;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.session.GatewayPlan;
 import org.estafette.actor.session.InvitedRun;
@@ -22,6 +21,7 @@ import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.feed.StepBudget;
 import org.estafette.training.record.RunFolder;
+import org.estafette.training.record.summary.Summary;
 import org.estafette.training.run.StateCheckpoints;
 import org.jspecify.annotations.Nullable;
 

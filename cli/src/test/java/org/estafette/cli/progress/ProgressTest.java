@@ -11,10 +11,10 @@ import java.util.OptionalDouble;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
-import org.estafette.actor.record.Exchanges;
-import org.estafette.actor.record.Pushes;
-import org.estafette.actor.record.Staleness;
 import org.estafette.training.record.Metric;
+import org.estafette.training.record.summary.Exchanges;
+import org.estafette.training.record.summary.Pushes;
+import org.estafette.training.record.summary.Staleness;
 import org.junit.jupiter.api.Test;
 
 class ProgressTest {

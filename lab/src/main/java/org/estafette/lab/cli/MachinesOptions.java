@@ -4,12 +4,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.cli.train.DryRun;
 import org.estafette.lab.experiment.Experiment;
 import org.estafette.lab.reproduce.MachineSpeedup;
 import org.estafette.lab.reproduce.RewardSpeedup;
 import org.estafette.training.config.section.RewardsSection;
+import org.estafette.training.config.setting.ConfigException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

@@ -10,13 +10,13 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.cli.process.ChildJvm;
 import org.estafette.cli.process.ExitStatus;
 import org.estafette.cli.process.RunFailedException;
 import org.estafette.lab.soak.ProcessSoak;
 import org.estafette.lab.soak.SoakVerdict;
 import org.estafette.platform.Platform;
+import org.estafette.training.config.setting.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.Augmentation;
 import org.estafette.algorithm.data.Cifar10;
 import org.estafette.algorithm.data.ImageDataset;
@@ -23,6 +22,7 @@ import org.estafette.lab.experiment.RelayQuadratics;
 import org.estafette.lab.experiment.RelaySpeeds;
 import org.estafette.lab.experiment.model.ModelClaims;
 import org.estafette.lab.experiment.optimizer.OptimizerClaims;
+import org.estafette.training.config.setting.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /** The published experiments that can be reproduced. */

@@ -13,10 +13,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.estafette.Progress;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.lab.experiment.Experiment;
 import org.estafette.lab.experiment.ExperimentResult;
 import org.estafette.notice.Notice;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.run.RunParts;
 import org.jspecify.annotations.Nullable;
 

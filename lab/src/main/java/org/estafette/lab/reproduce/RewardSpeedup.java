@@ -3,9 +3,9 @@ package org.estafette.lab.reproduce;
 import java.util.List;
 import java.util.Map;
 import org.estafette.Progress;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.lab.experiment.Experiment;
 import org.estafette.lab.experiment.ExperimentResult;
+import org.estafette.training.config.setting.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**

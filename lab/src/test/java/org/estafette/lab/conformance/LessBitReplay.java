@@ -7,11 +7,11 @@ import java.util.Objects;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.peer.Neighbourhood;
 import org.estafette.algorithm.peer.PeerMethod;
-import org.estafette.algorithm.peer.gossip.LessBit;
 import org.estafette.algorithm.train.ReferenceTrainer;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Precision;
+import org.estafette.methods.peer.gossip.LessBit;
 import org.estafette.testing.MethodsInStep;
 
 /** LessBit on a ring of quadratics, with the graph's Laplacian in place of weights. */

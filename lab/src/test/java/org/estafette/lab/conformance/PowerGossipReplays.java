@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.estafette.algorithm.peer.PeerMethod;
-import org.estafette.algorithm.peer.gossip.EdgeBasis;
-import org.estafette.algorithm.peer.gossip.PowerGossip;
 import org.estafette.algorithm.train.ReferenceTrainer;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Precision;
+import org.estafette.methods.peer.gossip.EdgeBasis;
+import org.estafette.methods.peer.gossip.PowerGossip;
 import org.estafette.testing.MethodsInStep;
 import org.estafette.testing.Mixing;
 

@@ -11,14 +11,14 @@ import java.util.regex.Pattern;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.peer.Neighbourhood;
 import org.estafette.algorithm.peer.PeerMethod;
-import org.estafette.algorithm.peer.gossip.AsyncPushSum;
-import org.estafette.algorithm.peer.gossip.PairwiseAverage;
-import org.estafette.algorithm.peer.gossip.PushSum;
 import org.estafette.algorithm.train.Sgd;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
+import org.estafette.methods.peer.gossip.AsyncPushSum;
+import org.estafette.methods.peer.gossip.PairwiseAverage;
+import org.estafette.methods.peer.gossip.PushSum;
 import org.estafette.testing.MethodsInStep;
 import org.estafette.testing.Mixing;
 

@@ -7,10 +7,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import org.estafette.actor.record.Exchanges;
-import org.estafette.actor.record.Pushes;
-import org.estafette.actor.record.Staleness;
-import org.estafette.actor.record.WorkerLink;
 import org.estafette.training.monitor.FaultStatus;
 import org.estafette.training.monitor.LiveEvent;
 import org.estafette.training.monitor.MetricsHistory;
@@ -25,6 +21,10 @@ import org.estafette.training.record.Metric;
 import org.estafette.training.record.PreviousRun;
 import org.estafette.training.record.Telemetry;
 import org.estafette.training.record.WorkerMachine;
+import org.estafette.training.record.summary.Exchanges;
+import org.estafette.training.record.summary.Pushes;
+import org.estafette.training.record.summary.Staleness;
+import org.estafette.training.record.summary.WorkerLink;
 
 /** A run of two workers that only records the commands it receives. */
 public final class FakeRun implements RunView, RunControl {

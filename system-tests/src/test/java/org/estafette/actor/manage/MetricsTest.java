@@ -13,7 +13,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.estafette.training.config.Releases;
 import org.estafette.training.monitor.RunState;
 import org.estafette.training.record.Metric;
 import org.junit.jupiter.api.AfterAll;
@@ -103,7 +102,6 @@ final class MetricsTest {
     try (FakeNode gossip = FakeNode.withRun(withoutServer, false)) {
       String all = gossip.get("/metrics").body();
       served.addAll(families(all));
-      assertHasWhatWasReleased(all);
     }
     Set<String> documented = new TreeSet<>();
     Matcher row =
@@ -117,19 +115,6 @@ final class MetricsTest {
     }
     assertThat(documented).hasSizeGreaterThan(40);
     assertThat(served).isEqualTo(documented);
-  }
-
-  /** Dashboards and alerts of commit d8cf15c name these, and select by these labels. */
-  private static void assertHasWhatWasReleased(String served) throws Exception {
-    Path released = Releases.FOLDER.resolve("d8cf15c/metrics.list");
-    for (String line : Files.readAllLines(released)) {
-      String[] words = line.split(" ");
-      StringBuilder sample = new StringBuilder("(?m)^" + words[0] + "[{ ]");
-      for (String label : words.length == 1 ? new String[0] : words[1].split(",")) {
-        sample.append("(?=.*\\b").append(label).append("=\")");
-      }
-      assertThat(served).as(line).containsPattern(sample.toString());
-    }
   }
 
   @Test

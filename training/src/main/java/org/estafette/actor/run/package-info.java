@@ -1,4 +1,4 @@
-/** Names that released programs use. Runs are built in {@code org.estafette.training.run}. */
+/** How a user replaces server and workers. Runs are built in {@code org.estafette.training.run}. */
 @NullMarked
 package org.estafette.actor.run;
 

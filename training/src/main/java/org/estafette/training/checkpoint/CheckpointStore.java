@@ -21,7 +21,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.cache.Cache;
 import org.estafette.cache.CacheFiles;
 import org.estafette.cache.NoRoomException;

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.format.gguf.GgufModel;
 import org.estafette.format.model.ModelTerms;
 

@@ -11,7 +11,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32C;
-import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.format.IndentedJson;
 import org.estafette.format.safetensors.Dtype;
 

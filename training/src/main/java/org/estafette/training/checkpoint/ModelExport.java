@@ -6,7 +6,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.UnaryOperator;
-import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.format.safetensors.Dtype;
 import org.estafette.format.safetensors.SafetensorsWriter;
 import org.estafette.format.safetensors.WeightFiles;

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
-import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.algorithm.path.ModuleStore;
 import org.estafette.algorithm.path.Modules;
 import org.estafette.algorithm.path.PathPlan;

@@ -11,7 +11,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.algorithm.privacy.PrivacyAccount.Rounds;
 import org.estafette.platform.Platform;
 import org.estafette.training.record.RunFolder;

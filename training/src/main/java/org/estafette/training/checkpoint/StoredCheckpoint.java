@@ -7,7 +7,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
-import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.format.safetensors.SafetensorsFile;
 import org.estafette.format.safetensors.WeightFiles;
 import org.estafette.memory.FlatVector;

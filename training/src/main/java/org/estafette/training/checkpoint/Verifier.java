@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.zip.CRC32C;
-import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.safetensors.SafetensorsFile;
 import org.estafette.format.safetensors.SafetensorsHeader;

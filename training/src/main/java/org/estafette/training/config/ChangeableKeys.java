@@ -3,8 +3,8 @@ package org.estafette.training.config;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.training.config.reference.UnknownKeyCheck;
+import org.estafette.training.config.setting.ConfigException;
 
 /** The keys that can be changed during a run; docs/management.md says when each takes effect. */
 public final class ChangeableKeys {

@@ -2,7 +2,6 @@ package org.estafette.training.config;
 
 import com.typesafe.config.Config;
 import java.util.function.Consumer;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.method.Scope;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.data.DataFiles;
@@ -14,6 +13,7 @@ import org.estafette.training.config.reference.DeclaredKeys;
 import org.estafette.training.config.reference.Reference;
 import org.estafette.training.config.reference.ShortForms;
 import org.estafette.training.config.section.ModelSection;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Setting;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.config.setting.Source;

@@ -5,10 +5,10 @@ import java.util.Collection;
 import java.util.EnumSet;
 import java.util.Objects;
 import java.util.Set;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.training.config.rule.Known;
 import org.estafette.training.config.rule.Preset;
 import org.estafette.training.config.rule.Situation;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
 import org.jspecify.annotations.Nullable;
 

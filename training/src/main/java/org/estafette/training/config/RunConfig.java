@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.topology.advice.GraphRequirements;
@@ -53,6 +52,7 @@ import org.estafette.training.config.section.StagesSection;
 import org.estafette.training.config.section.StalenessSection;
 import org.estafette.training.config.section.TopologySection;
 import org.estafette.training.config.section.WorkersSection;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Setting;
 import org.estafette.training.config.setting.Settings;
 

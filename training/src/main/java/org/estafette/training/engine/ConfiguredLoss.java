@@ -11,7 +11,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.loss.CrossEntropy;
 import org.estafette.algorithm.loss.Dpo;
@@ -33,6 +32,7 @@ import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.MethodChoice;
 import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.config.key.UserClasses;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.plan.Objective;
 import org.estafette.training.plan.RunPlan;
 

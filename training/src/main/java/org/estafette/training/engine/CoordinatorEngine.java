@@ -1,11 +1,11 @@
 package org.estafette.training.engine;
 
 import java.util.Map;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.train.LocalScorer;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.memory.Footprint;
+import org.estafette.training.config.setting.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,12 +2,12 @@ package org.estafette.training.engine;
 
 import java.util.Map;
 import java.util.Objects;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.train.LocalScorer;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.memory.Footprint;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.feed.StepBudget;
 import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.plan.ExchangeKind;

@@ -2,7 +2,6 @@ package org.estafette.training.engine;
 
 import java.io.IOException;
 import java.util.function.UnaryOperator;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.RowTable;
 import org.estafette.algorithm.data.TableDataset;
@@ -16,6 +15,7 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.Processors;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.machine.WorkerDevices;
 import org.estafette.training.model.ConfiguredModel;
 

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.function.IntToDoubleFunction;
 import org.estafette.algorithm.guard.GuardState;
 import org.estafette.algorithm.ledger.SampleLedger;
-import org.estafette.algorithm.legacy.FormerRoster;
 import org.estafette.algorithm.pace.BatchSize;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.pace.ShardChoice;
@@ -21,6 +20,7 @@ import org.estafette.algorithm.peer.PeerProgress;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.scheduler.OptimizerLimits;
 import org.estafette.algorithm.scheduler.Scheduler;
+import org.estafette.algorithm.scheduler.fixed.WholeStepRoster;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.server.WorkerRecord;
 import org.estafette.algorithm.train.TrainOrder;
@@ -221,7 +221,7 @@ public final class DecentralizedExchange extends Exchange {
           setup().plan().feed() == FeedKind.EPOCHS
               ? new LocalSteps.Fixed(ConfiguredPeers.plan(config, 0).steps())
               : schedule;
-      return new PeerPaces(FormerRoster.ofPeers(steps), runWide, PeerPaces.Limits.NONE);
+      return new PeerPaces(WholeStepRoster.ofPeers(steps), runWide, PeerPaces.Limits.NONE);
     }
     int neighbours = ConfiguredPeers.maxNeighbours(config);
     IntToDoubleFunction longest =

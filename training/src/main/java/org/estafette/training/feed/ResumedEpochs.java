@@ -3,10 +3,10 @@ package org.estafette.training.feed;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Topic;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.plan.SharedModelKind;
 
 /** What becomes of the epochs of a run when it is resumed. */

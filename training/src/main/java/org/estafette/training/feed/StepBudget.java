@@ -2,7 +2,6 @@ package org.estafette.training.feed;
 
 import java.util.Locale;
 import java.util.Objects;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.CountedEpochs;
 import org.estafette.algorithm.data.Dataset;
@@ -16,6 +15,7 @@ import org.estafette.algorithm.pace.BatchSize;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.Epochs;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Source;
 import org.jspecify.annotations.Nullable;
 

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.ReadProgress;
@@ -19,6 +18,7 @@ import org.estafette.format.data.table.TableColumns;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
 
 /**

@@ -19,7 +19,6 @@ import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.download.PartialFile;
 import org.estafette.format.download.Retries;
@@ -29,6 +28,7 @@ import org.estafette.format.model.KnownDigests;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.platform.Flock;
+import org.estafette.training.config.setting.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /** Brings a part into the cache: from this disk what is there, and the rest from the run. */

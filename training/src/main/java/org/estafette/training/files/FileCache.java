@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.cache.Cache;
 import org.estafette.cache.NoRoomException;
 import org.estafette.cache.Sizes;
@@ -16,6 +15,7 @@ import org.estafette.format.download.Retries;
 import org.estafette.format.model.KnownDigests;
 import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
+import org.estafette.training.config.setting.ConfigException;
 
 /** What a machine has fetched from runs: a {@link CachedPart} of its cache for each content. */
 final class FileCache {

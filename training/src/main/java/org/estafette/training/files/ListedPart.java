@@ -4,10 +4,10 @@ import java.text.Normalizer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.model.KnownDigests;
 import org.estafette.platform.Platform;
+import org.estafette.training.config.setting.ConfigException;
 
 /**
  * A {@link Part} in a manifest.

@@ -3,11 +3,11 @@ package org.estafette.training.files;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Consumer;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.cache.Sizes;
 import org.estafette.format.download.Retries;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.training.config.setting.ConfigException;
 
 /** Asks a coordinator for its manifest until it has one. */
 final class Manifests {

@@ -6,7 +6,7 @@ import java.net.URI;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.estafette.actor.config.ConfigException;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Secrets;
 import org.jspecify.annotations.Nullable;
 

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.DecodedStream;
+import org.estafette.training.config.setting.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the invitation that a node was given: as text, in a file or in its environment. */

@@ -11,8 +11,8 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.platform.Sha256;
+import org.estafette.training.config.setting.ConfigException;
 
 /**
  * All that a node needs to join a run: where its gateway is, how to recognise it, and a secret.

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
-import org.estafette.actor.config.ConfigException;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Secrets;
 import org.estafette.training.security.ServerCertificate;
 import org.jspecify.annotations.Nullable;

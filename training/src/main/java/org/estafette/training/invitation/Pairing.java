@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.UnicodeText;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.security.SecretFiles;
 import org.jspecify.annotations.Nullable;
 

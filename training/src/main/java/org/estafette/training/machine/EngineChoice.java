@@ -2,11 +2,11 @@ package org.estafette.training.machine;
 
 import java.util.List;
 import java.util.Optional;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.format.model.ModelArchitecture;
 import org.estafette.format.model.PretrainedProvider;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.Processors;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.model.BaseSettings;
 import org.estafette.training.plan.Circumstance;
 import org.estafette.training.plan.EngineKind;

@@ -8,7 +8,6 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.device.ComputePrecision;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceProvider.Card;
@@ -17,6 +16,7 @@ import org.estafette.device.Devices;
 import org.estafette.kernel.GemmProviders;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.section.Processors;
+import org.estafette.training.config.setting.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**

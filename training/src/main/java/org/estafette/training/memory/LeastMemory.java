@@ -2,9 +2,9 @@ package org.estafette.training.memory;
 
 import java.util.List;
 import java.util.Locale;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.memory.Footprint;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Setting;
 import org.estafette.training.machine.EngineChoice;
 import org.estafette.training.machine.WorkerDevices;

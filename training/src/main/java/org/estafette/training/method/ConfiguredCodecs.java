@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.codec.CodecProvider;
 import org.estafette.algorithm.codec.Encoding;
 import org.estafette.algorithm.codec.FeedbackUse;
@@ -27,6 +26,7 @@ import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.MethodChoice;
 import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.config.section.ExchangeSection;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.wire.Payloads;
 import org.jspecify.annotations.Nullable;
 

@@ -12,7 +12,7 @@ public final class ConfiguredFaults {
   /**
    * Reads the configured plan; {@link FaultPlan#NONE} if there is none.
    *
-   * @throws org.estafette.actor.config.ConfigException if it cannot be read
+   * @throws org.estafette.training.config.setting.ConfigException if it cannot be read
    */
   public static FaultPlan plan(RunConfig config) {
     String file = config.faults().plan();

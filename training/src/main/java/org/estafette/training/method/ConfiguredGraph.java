@@ -2,7 +2,6 @@ package org.estafette.training.method;
 
 import java.util.Locale;
 import java.util.function.Consumer;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.graph.GraphProvider;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.notice.Notice;
@@ -20,6 +19,7 @@ import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.MethodChoice;
 import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.config.section.TopologySection;
+import org.estafette.training.config.setting.ConfigException;
 
 /**
  * The graph and the mixing weights of a run without a server, and whether training on them

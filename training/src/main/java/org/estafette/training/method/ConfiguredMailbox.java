@@ -1,13 +1,13 @@
 package org.estafette.training.method;
 
 import java.util.Map;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.mailbox.QueueOptions;
 import org.estafette.algorithm.mailbox.UpdateQueue;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.config.key.UserClasses;
+import org.estafette.training.config.setting.ConfigException;
 
 /** Creates the mailbox that a configuration names: a registered policy, or a user's class. */
 public final class ConfiguredMailbox {

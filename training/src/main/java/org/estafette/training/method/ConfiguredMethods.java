@@ -2,10 +2,8 @@ package org.estafette.training.method;
 
 import java.util.Locale;
 import java.util.Optional;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.DataOrder;
 import org.estafette.algorithm.data.Partition;
-import org.estafette.algorithm.legacy.StepWeight;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.outer.AveragingOuter;
 import org.estafette.algorithm.outer.OuterOptimizer;
@@ -16,6 +14,7 @@ import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.robust.Aggregation;
 import org.estafette.algorithm.robust.RobustBuffer;
+import org.estafette.algorithm.scheduler.fixed.StepWeight;
 import org.estafette.algorithm.server.ServerPlan;
 import org.estafette.algorithm.train.EstimatedGradients;
 import org.estafette.algorithm.train.InnerOptimizer;
@@ -34,6 +33,7 @@ import org.estafette.training.config.section.InnerSection;
 import org.estafette.training.config.section.LocalStepsSection;
 import org.estafette.training.config.section.OuterSection;
 import org.estafette.training.config.section.ScheduleSection;
+import org.estafette.training.config.setting.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the methods that a configuration names. */

@@ -4,7 +4,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Collectors;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.mailbox.Delivery;
 import org.estafette.algorithm.mailbox.UpdateQueue;
 import org.estafette.algorithm.method.StrategyKind;
@@ -23,6 +22,7 @@ import org.estafette.topology.RelayTree;
 import org.estafette.topology.advice.GraphRequirements;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.MethodKind;
+import org.estafette.training.config.setting.ConfigException;
 
 /** Creates the parts of a worker without a server from the configuration. */
 public final class ConfiguredPeers {

@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.data.ExampleDataset;
@@ -29,6 +28,7 @@ import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.ModelSection;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
 
 /**

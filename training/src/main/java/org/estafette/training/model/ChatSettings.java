@@ -3,7 +3,6 @@ package org.estafette.training.model;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.answer.AnswerParser;
 import org.estafette.format.chat.ChatSurvey;
@@ -15,6 +14,7 @@ import org.estafette.notice.Notice;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.config.section.EvaluationSection;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
 
 /**

@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.model.DecoderStages;
 import org.estafette.algorithm.model.FrozenBase;
@@ -36,6 +35,7 @@ import org.estafette.platform.Platform;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.config.section.ModelSection;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.feed.TableSettings;
 import org.jspecify.annotations.Nullable;
 

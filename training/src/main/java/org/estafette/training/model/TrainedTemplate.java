@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.tokenizer.ChatTurns;
 import org.estafette.format.data.chat.ChatData;
@@ -13,6 +12,7 @@ import org.estafette.format.tokenizer.ChatTokenizer;
 import org.estafette.format.tokenizer.TokenizerFolder;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
 import org.jspecify.annotations.Nullable;
 

@@ -7,7 +7,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.data.TokenDataset;
@@ -17,6 +16,7 @@ import org.estafette.format.model.PretrainedProvider;
 import org.estafette.format.tokenizer.TokenizerFolder;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.setting.ConfigException;
 
 /**
  * Checks that a pretrained model has a row for each token of the data. Its tokenizer may have more:

@@ -3,9 +3,9 @@ package org.estafette.training.monitor;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.estafette.actor.record.Exchanges;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
+import org.estafette.training.record.summary.Exchanges;
 import org.jspecify.annotations.Nullable;
 
 /** Counts the exchanges, lost messages and graph repairs of a run without a server. */

@@ -11,11 +11,11 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
-import org.estafette.actor.record.Verdict;
-import org.estafette.actor.record.WorkerLink;
 import org.estafette.algorithm.PeerId;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.PreviousRun;
+import org.estafette.training.record.summary.Verdict;
+import org.estafette.training.record.summary.WorkerLink;
 import org.jspecify.annotations.Nullable;
 
 /**

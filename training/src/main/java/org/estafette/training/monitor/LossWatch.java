@@ -2,8 +2,8 @@ package org.estafette.training.monitor;
 
 import java.util.Locale;
 import java.util.Optional;
-import org.estafette.actor.record.Trend;
-import org.estafette.actor.record.Verdict;
+import org.estafette.training.record.summary.Trend;
+import org.estafette.training.record.summary.Verdict;
 import org.jspecify.annotations.Nullable;
 
 /** Notices when a run's model diverges. Fed by one thread, read by any. */

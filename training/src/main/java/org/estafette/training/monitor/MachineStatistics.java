@@ -3,7 +3,7 @@ package org.estafette.training.monitor;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import org.estafette.actor.record.AnswerShares;
+import org.estafette.training.record.summary.AnswerShares;
 
 /** Adds up the rounds of one machine's workers. */
 final class MachineStatistics {

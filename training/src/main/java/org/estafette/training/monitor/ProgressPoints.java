@@ -2,11 +2,11 @@ package org.estafette.training.monitor;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.estafette.actor.record.FineTuneResult;
-import org.estafette.actor.record.Pushes;
-import org.estafette.actor.record.Staleness;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.RewardProgress;
+import org.estafette.training.record.summary.FineTuneResult;
+import org.estafette.training.record.summary.Pushes;
+import org.estafette.training.record.summary.Staleness;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,10 +2,10 @@ package org.estafette.training.monitor;
 
 import java.util.Map;
 import java.util.TreeMap;
-import org.estafette.actor.record.BytesPerToken;
-import org.estafette.actor.record.DiscardedWork;
-import org.estafette.actor.record.Pushes;
-import org.estafette.actor.record.Staleness;
+import org.estafette.training.record.summary.BytesPerToken;
+import org.estafette.training.record.summary.DiscardedWork;
+import org.estafette.training.record.summary.Pushes;
+import org.estafette.training.record.summary.Staleness;
 import org.jspecify.annotations.Nullable;
 
 /** Counts applied and refused pushes, their bytes, and discarded rounds. */

@@ -2,9 +2,9 @@ package org.estafette.training.monitor;
 
 import java.util.List;
 import java.util.function.Supplier;
-import org.estafette.actor.record.TaskScore;
 import org.estafette.training.record.RewardProgress;
 import org.estafette.training.record.RewardedAnswer;
+import org.estafette.training.record.summary.TaskScore;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the held-out score of a run with rewards, and finds answers to show. */

@@ -9,13 +9,6 @@ import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.estafette.actor.record.AnswerShares;
-import org.estafette.actor.record.DiscardedWork;
-import org.estafette.actor.record.Exchanges;
-import org.estafette.actor.record.FineTuneResult;
-import org.estafette.actor.record.Pushes;
-import org.estafette.actor.record.Staleness;
-import org.estafette.actor.record.TaskScore;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
@@ -32,6 +25,13 @@ import org.estafette.training.record.RewardedAnswer;
 import org.estafette.training.record.ShareText;
 import org.estafette.training.record.Telemetry;
 import org.estafette.training.record.WorkerMachine;
+import org.estafette.training.record.summary.AnswerShares;
+import org.estafette.training.record.summary.DiscardedWork;
+import org.estafette.training.record.summary.Exchanges;
+import org.estafette.training.record.summary.FineTuneResult;
+import org.estafette.training.record.summary.Pushes;
+import org.estafette.training.record.summary.Staleness;
+import org.estafette.training.record.summary.TaskScore;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,12 +3,12 @@ package org.estafette.training.monitor;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.List;
-import org.estafette.actor.record.AnswerShares;
-import org.estafette.actor.record.Exchanges;
-import org.estafette.actor.record.Pushes;
-import org.estafette.actor.record.Staleness;
 import org.estafette.training.record.RewardProgress;
 import org.estafette.training.record.Telemetry;
+import org.estafette.training.record.summary.AnswerShares;
+import org.estafette.training.record.summary.Exchanges;
+import org.estafette.training.record.summary.Pushes;
+import org.estafette.training.record.summary.Staleness;
 import org.jspecify.annotations.Nullable;
 
 /**

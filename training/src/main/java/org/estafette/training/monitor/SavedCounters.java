@@ -4,12 +4,12 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Map;
-import org.estafette.actor.record.DiscardedWork;
-import org.estafette.actor.record.Exchanges;
-import org.estafette.actor.record.Pushes;
-import org.estafette.actor.record.Staleness;
-import org.estafette.actor.record.WorkerDoubt;
 import org.estafette.training.record.Metric;
+import org.estafette.training.record.summary.DiscardedWork;
+import org.estafette.training.record.summary.Exchanges;
+import org.estafette.training.record.summary.Pushes;
+import org.estafette.training.record.summary.Staleness;
+import org.estafette.training.record.summary.WorkerDoubt;
 import org.jspecify.annotations.Nullable;
 
 /**

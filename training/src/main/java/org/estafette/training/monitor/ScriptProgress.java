@@ -1,7 +1,7 @@
 package org.estafette.training.monitor;
 
 import java.util.List;
-import org.estafette.actor.record.Verdict;
+import org.estafette.training.record.summary.Verdict;
 import org.jspecify.annotations.Nullable;
 
 /** How far the users' scripts have come, for checkpoints and the verdict. Thread-safe. */

@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
-import org.estafette.actor.record.AnswerShares;
 import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
@@ -20,6 +19,7 @@ import org.estafette.algorithm.RoundReport;
 import org.estafette.training.monitor.MachineStatistics.Role;
 import org.estafette.training.record.PlainText;
 import org.estafette.training.record.WorkerMachine;
+import org.estafette.training.record.summary.AnswerShares;
 import org.jspecify.annotations.Nullable;
 
 /** Follows the role and the answers of each machine in a run with rewards. Thread-safe. */

@@ -2,10 +2,10 @@ package org.estafette.training.monitor;
 
 import java.util.HashMap;
 import java.util.Map;
-import org.estafette.actor.record.WorkerLosses;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
+import org.estafette.training.record.summary.WorkerLosses;
 import org.jspecify.annotations.Nullable;
 
 /**

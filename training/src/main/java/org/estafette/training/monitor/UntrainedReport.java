@@ -2,11 +2,11 @@ package org.estafette.training.monitor;
 
 import java.util.Optional;
 import java.util.function.DoubleFunction;
-import org.estafette.actor.record.FindingKind;
-import org.estafette.actor.record.FineTuneResult;
-import org.estafette.actor.record.TaskScores;
-import org.estafette.actor.record.Verdict;
 import org.estafette.training.record.EventTopic;
+import org.estafette.training.record.summary.FindingKind;
+import org.estafette.training.record.summary.FineTuneResult;
+import org.estafette.training.record.summary.TaskScores;
+import org.estafette.training.record.summary.Verdict;
 
 /** Tells the user what the validation of the untrained model has shown. */
 public final class UntrainedReport {

@@ -2,12 +2,12 @@ package org.estafette.training.monitor;
 
 import java.util.List;
 import java.util.Map;
-import org.estafette.actor.record.FineTuneResult;
-import org.estafette.actor.record.HeldOutQuestion;
-import org.estafette.actor.record.TaskScore;
-import org.estafette.actor.record.Trend;
 import org.estafette.algorithm.model.Score;
 import org.estafette.training.record.RewardedAnswer;
+import org.estafette.training.record.summary.FineTuneResult;
+import org.estafette.training.record.summary.HeldOutQuestion;
+import org.estafette.training.record.summary.TaskScore;
+import org.estafette.training.record.summary.Trend;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -4,12 +4,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.estafette.actor.record.WorkerDoubt;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.server.Doubts;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.WorkerMachine;
+import org.estafette.training.record.summary.WorkerDoubt;
 
 /** The workers that a run doubts, with their machines. Thread-safe. */
 public final class WorkerDoubts {

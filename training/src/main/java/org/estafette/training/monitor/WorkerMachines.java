@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.estafette.actor.record.WorkerLink;
 import org.estafette.algorithm.PeerId;
 import org.estafette.training.record.WorkerMachine;
+import org.estafette.training.record.summary.WorkerLink;
 import org.jspecify.annotations.Nullable;
 
 /** The machine and the link of each worker. Thread-safe. */

@@ -2,10 +2,10 @@ package org.estafette.training.monitor;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.estafette.actor.record.Pushes;
-import org.estafette.actor.record.WorkerLink;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.WorkerMachine;
+import org.estafette.training.record.summary.Pushes;
+import org.estafette.training.record.summary.WorkerLink;
 import org.jspecify.annotations.Nullable;
 
 /** Adds up one worker's work, its pushes' outcomes and its restarts. */

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.List;
 import java.util.Map;
-import org.estafette.actor.record.Staleness;
-import org.estafette.actor.record.WorkerLink;
 import org.estafette.training.record.WorkerMachine;
+import org.estafette.training.record.summary.Staleness;
+import org.estafette.training.record.summary.WorkerLink;
 import org.jspecify.annotations.Nullable;
 
 /**

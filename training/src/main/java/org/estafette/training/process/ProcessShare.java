@@ -24,7 +24,7 @@ public record ProcessShare(int workers, int threads, String devices) {
   /**
    * The share of that many workers on this machine.
    *
-   * @throws org.estafette.actor.config.ConfigException if it names a GPU that is hidden
+   * @throws org.estafette.training.config.setting.ConfigException if it names a GPU that is hidden
    */
   public static ProcessShare of(Processors config, int workers) {
     int processors = Runtime.getRuntime().availableProcessors();

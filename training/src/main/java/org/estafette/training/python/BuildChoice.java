@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.platform.Gpu;
 import org.estafette.platform.Platform;
+import org.estafette.training.config.setting.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**

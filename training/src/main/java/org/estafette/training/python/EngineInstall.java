@@ -75,7 +75,7 @@ public final class EngineInstall {
    * For this machine. Nothing is fetched or written yet.
    *
    * @param named null for the build that suits the GPUs
-   * @throws org.estafette.actor.config.ConfigException if there is no such build
+   * @throws org.estafette.training.config.setting.ConfigException if there is no such build
    */
   public static EngineInstall of(@Nullable TorchBuild named, Map<String, String> environment) {
     BuildChoice choice = BuildChoice.of(Platform.current(), Gpus.present(), named);

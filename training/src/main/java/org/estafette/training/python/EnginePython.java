@@ -11,12 +11,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.cache.Cache;
 import org.estafette.cache.UserCache;
 import org.estafette.platform.Platform;
 import org.estafette.platform.Tools;
 import org.estafette.training.config.PlainCause;
+import org.estafette.training.config.setting.ConfigException;
 
 /** Finds a Python with the libraries of the PyTorch engine, or offers to install one. */
 public final class EnginePython {

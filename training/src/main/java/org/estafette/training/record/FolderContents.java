@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.stream.Stream;
-import org.estafette.actor.record.Summary;
+import org.estafette.training.record.summary.Summary;
 import org.jspecify.annotations.Nullable;
 
 /**

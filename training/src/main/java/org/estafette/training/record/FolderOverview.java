@@ -13,14 +13,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.record.FineTuneResult;
-import org.estafette.actor.record.Summary;
-import org.estafette.actor.record.TaskScore;
 import org.estafette.training.config.ChangedSetting;
 import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.WholeNumber;
 import org.estafette.training.migration.FalsePrivacy;
+import org.estafette.training.record.summary.FineTuneResult;
+import org.estafette.training.record.summary.Summary;
+import org.estafette.training.record.summary.TaskScore;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,8 +1,8 @@
 package org.estafette.training.record;
 
 import java.util.List;
-import org.estafette.actor.record.WorkerLink;
 import org.estafette.cache.Sizes;
+import org.estafette.training.record.summary.WorkerLink;
 import org.jspecify.annotations.Nullable;
 
 /** The columns that describe a worker's machine and link, in the report and in the terminal. */

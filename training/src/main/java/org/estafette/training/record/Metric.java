@@ -6,12 +6,12 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 import java.util.Map;
-import org.estafette.actor.record.Exchanges;
-import org.estafette.actor.record.HeldOutQuestion;
-import org.estafette.actor.record.Pushes;
-import org.estafette.actor.record.Staleness;
-import org.estafette.actor.record.TaskScore;
-import org.estafette.actor.record.TaskScores;
+import org.estafette.training.record.summary.Exchanges;
+import org.estafette.training.record.summary.HeldOutQuestion;
+import org.estafette.training.record.summary.Pushes;
+import org.estafette.training.record.summary.Staleness;
+import org.estafette.training.record.summary.TaskScore;
+import org.estafette.training.record.summary.TaskScores;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -93,7 +93,7 @@ public record PreviousRun(String name, List<Metric.ProgressPoint> progress) {
         data = data.withoutPath(key);
       }
       return data.root();
-    } catch (ConfigException | org.estafette.actor.config.ConfigException e) {
+    } catch (ConfigException | org.estafette.training.config.setting.ConfigException e) {
       return ConfigFactory.empty().root();
     }
   }

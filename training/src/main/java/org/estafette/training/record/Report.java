@@ -13,15 +13,15 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.estafette.actor.record.FindingKind;
-import org.estafette.actor.record.FineTuneResult;
-import org.estafette.actor.record.MachineInfo;
-import org.estafette.actor.record.Pushes;
-import org.estafette.actor.record.Summary;
-import org.estafette.actor.record.Verdict;
-import org.estafette.actor.record.WorkerDoubt;
 import org.estafette.algorithm.reward.RewardFigures;
 import org.estafette.training.config.StrategyWords;
+import org.estafette.training.record.summary.FindingKind;
+import org.estafette.training.record.summary.FineTuneResult;
+import org.estafette.training.record.summary.MachineInfo;
+import org.estafette.training.record.summary.Pushes;
+import org.estafette.training.record.summary.Summary;
+import org.estafette.training.record.summary.Verdict;
+import org.estafette.training.record.summary.WorkerDoubt;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,9 +1,9 @@
 package org.estafette.training.record;
 
 import java.util.Objects;
-import org.estafette.actor.record.FineTuneResult;
-import org.estafette.actor.record.Summary;
-import org.estafette.actor.record.Verdict;
+import org.estafette.training.record.summary.FineTuneResult;
+import org.estafette.training.record.summary.Summary;
+import org.estafette.training.record.summary.Verdict;
 
 /** The report's card for a fine-tune: the result before and after, and the best checkpoint. */
 final class ReportFineTune {

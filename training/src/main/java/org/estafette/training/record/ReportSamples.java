@@ -2,7 +2,7 @@ package org.estafette.training.record;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.estafette.actor.record.HeldOutQuestion;
+import org.estafette.training.record.summary.HeldOutQuestion;
 
 /** The report's text samples: the one from the last validation, and some earlier ones. */
 final class ReportSamples {

@@ -13,8 +13,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.training.config.ChangedSetting;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.text.NaturalOrder;
 
 /**

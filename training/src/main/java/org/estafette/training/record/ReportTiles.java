@@ -5,18 +5,18 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.stream.Stream;
-import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.record.Exchanges;
-import org.estafette.actor.record.FineTuneResult;
-import org.estafette.actor.record.PrivacySpent;
-import org.estafette.actor.record.Pushes;
-import org.estafette.actor.record.Staleness;
-import org.estafette.actor.record.Summary;
-import org.estafette.actor.record.TaskScore;
-import org.estafette.actor.record.TaskScores;
 import org.estafette.training.config.ChangedSetting;
 import org.estafette.training.config.StrategyWords;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.migration.FalsePrivacy;
+import org.estafette.training.record.summary.Exchanges;
+import org.estafette.training.record.summary.FineTuneResult;
+import org.estafette.training.record.summary.PrivacySpent;
+import org.estafette.training.record.summary.Pushes;
+import org.estafette.training.record.summary.Staleness;
+import org.estafette.training.record.summary.Summary;
+import org.estafette.training.record.summary.TaskScore;
+import org.estafette.training.record.summary.TaskScores;
 import org.jspecify.annotations.Nullable;
 
 /** The headline figures of a run, from its summary or, if it has not ended, from its last point. */

@@ -7,11 +7,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.estafette.actor.record.AnswerShares;
-import org.estafette.actor.record.FineTuneResult;
-import org.estafette.actor.record.Summary;
-import org.estafette.actor.record.WorkerLink;
 import org.estafette.algorithm.PeerId;
+import org.estafette.training.record.summary.AnswerShares;
+import org.estafette.training.record.summary.FineTuneResult;
+import org.estafette.training.record.summary.Summary;
+import org.estafette.training.record.summary.WorkerLink;
 import org.estafette.training.text.NaturalOrder;
 
 /** The report's table of worker statistics. */

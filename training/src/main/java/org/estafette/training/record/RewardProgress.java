@@ -3,7 +3,7 @@ package org.estafette.training.record;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Objects;
-import org.estafette.actor.record.TaskScore;
+import org.estafette.training.record.summary.TaskScore;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.estafette.actor.record.TaskScore;
 import org.estafette.algorithm.reward.RewardFigures;
+import org.estafette.training.record.summary.TaskScore;
 import org.jspecify.annotations.Nullable;
 
 /** Words the {@link RewardFigures}, in the same way for reports and the terminal. */

@@ -10,9 +10,9 @@ import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.stream.Stream;
-import org.estafette.actor.record.Summary;
 import org.estafette.platform.Platform;
 import org.estafette.training.migration.FolderFormat;
+import org.estafette.training.record.summary.Summary;
 
 /**
  * The folder of a run: {@code config.conf}, {@code metrics.jsonl}, {@code summary.json}, {@code
@@ -137,7 +137,7 @@ public record RunFolder(Path path) {
   /**
    * The effective configuration as HOCON, in today's format.
    *
-   * @throws org.estafette.actor.config.ConfigException if the folder has a later format
+   * @throws org.estafette.training.config.setting.ConfigException if the folder has a later format
    */
   public String readConfig() throws IOException {
     return FolderFormat.text(Files.readString(config()), config());

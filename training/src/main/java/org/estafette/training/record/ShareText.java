@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.estafette.actor.record.AnswerShares;
+import org.estafette.training.record.summary.AnswerShares;
 
 /** Words for the machines' shares of the answers, in the terminal and the report. */
 public final class ShareText {

@@ -30,7 +30,7 @@ interface Grader {
   /**
    * The rewards of groups that were submitted.
    *
-   * @throws org.estafette.actor.config.ConfigException if a reward keeps failing
+   * @throws org.estafette.training.config.setting.ConfigException if a reward keeps failing
    */
   Grades grade(List<SampledGroup> step);
 }

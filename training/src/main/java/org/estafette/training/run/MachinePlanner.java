@@ -2,7 +2,6 @@ package org.estafette.training.run;
 
 import java.util.List;
 import java.util.Optional;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.reward.RewardTask;
 import org.estafette.memory.Footprint;
 import org.estafette.notice.Label;
@@ -11,6 +10,7 @@ import org.estafette.training.config.PlainCause;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.ModelSection;
 import org.estafette.training.config.section.StagesSection;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.engine.Engine;
 import org.estafette.training.engine.JavaEngine;
 import org.estafette.training.exchange.Exchange;

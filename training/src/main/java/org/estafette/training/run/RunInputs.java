@@ -2,7 +2,6 @@ package org.estafette.training.run;
 
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.data.Routing;
@@ -12,6 +11,7 @@ import org.estafette.format.data.stream.StreamedCorpus;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.feature.paths.RoutedData;
 import org.estafette.training.feature.regions.RegionPlacement;

@@ -6,8 +6,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.record.TaskScore;
+import org.estafette.training.config.setting.ConfigException;
+import org.estafette.training.record.summary.TaskScore;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -10,8 +10,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.training.config.PlainCause;
+import org.estafette.training.config.setting.ConfigException;
 
 /**
  * A user's Python function with the signature of TRL's rewards.

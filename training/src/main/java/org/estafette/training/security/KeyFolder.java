@@ -16,9 +16,9 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.channel.FrameKey;
 import org.estafette.training.config.section.SecuritySection;
+import org.estafette.training.config.setting.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -18,8 +18,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.platform.Platform;
+import org.estafette.training.config.setting.ConfigException;
 
 /** Creates key folders. */
 public final class KeyFolderGenerator {

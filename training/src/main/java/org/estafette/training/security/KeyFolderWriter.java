@@ -12,10 +12,10 @@ import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.platform.OwnerOnly;
 import org.estafette.platform.Platform;
 import org.estafette.platform.PlatformFiles;
+import org.estafette.training.config.setting.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**

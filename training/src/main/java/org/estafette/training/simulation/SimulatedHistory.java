@@ -2,7 +2,6 @@ package org.estafette.training.simulation;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Event;
 import org.estafette.algorithm.PeerId;
@@ -10,6 +9,7 @@ import org.estafette.algorithm.Update;
 import org.estafette.history.AssignedSteps;
 import org.estafette.history.HistoryListener;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.history.HistoryRecorder;
 import org.estafette.training.run.RunParts;
 

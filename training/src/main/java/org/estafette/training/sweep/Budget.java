@@ -1,7 +1,7 @@
 package org.estafette.training.sweep;
 
 import java.util.List;
-import org.estafette.actor.config.ConfigException;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.record.NumberFormats;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package org.estafette.training.sweep;
 
 import java.util.List;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.search.RandomSearch;
 import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.setting.ConfigException;
 
 /** The values that a sweep tries for one key. Values are text, as {@code --set} takes them. */
 public sealed interface KeyRange permits Interval, Choices {

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.search.RandomSearch;
+import org.estafette.training.config.setting.ConfigException;
 
 /** The ranges of a sweep, and the values that its trials get. */
 public record SearchSpace(List<KeyRange> ranges, RandomSearch search) {

@@ -5,12 +5,12 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import org.estafette.actor.record.FineTuneResult;
-import org.estafette.actor.record.Summary;
-import org.estafette.actor.record.TaskScore;
-import org.estafette.actor.record.TaskScores;
 import org.estafette.training.plan.Measure;
 import org.estafette.training.record.PlainText;
+import org.estafette.training.record.summary.FineTuneResult;
+import org.estafette.training.record.summary.Summary;
+import org.estafette.training.record.summary.TaskScore;
+import org.estafette.training.record.summary.TaskScores;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,6 @@
 package org.estafette.training.validation;
 
 import java.util.List;
-import org.estafette.actor.record.HeldOutQuestion;
 import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.data.Examples;
 import org.estafette.algorithm.data.Routing;
@@ -11,6 +10,7 @@ import org.estafette.algorithm.tokenizer.ChatTurns;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.algorithm.train.Scorer;
 import org.estafette.format.answer.AnswerParser;
+import org.estafette.training.record.summary.HeldOutQuestion;
 import org.jspecify.annotations.Nullable;
 
 /** The held-out example whose last answer the model writes at each sample. */

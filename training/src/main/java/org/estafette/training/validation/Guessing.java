@@ -3,12 +3,12 @@ package org.estafette.training.validation;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import org.estafette.actor.record.FindingKind;
-import org.estafette.actor.record.Verdict;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.training.config.section.ModelSection;
 import org.estafette.training.model.BaseSettings;
 import org.estafette.training.plan.Objective;
+import org.estafette.training.record.summary.FindingKind;
+import org.estafette.training.record.summary.Verdict;
 import org.estafette.training.run.RunParts;
 
 /**

@@ -6,13 +6,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.estafette.actor.record.DiscardedWork;
-import org.estafette.actor.record.Exchanges;
-import org.estafette.actor.record.FindingKind;
-import org.estafette.actor.record.FineTuneResult;
-import org.estafette.actor.record.Trend;
-import org.estafette.actor.record.Verdict;
-import org.estafette.actor.record.WorkerDoubt;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.peer.PeerLedger;
@@ -28,6 +21,13 @@ import org.estafette.training.plan.FeedKind;
 import org.estafette.training.plan.Privacy;
 import org.estafette.training.plan.Refinement;
 import org.estafette.training.record.NumberFormats;
+import org.estafette.training.record.summary.DiscardedWork;
+import org.estafette.training.record.summary.Exchanges;
+import org.estafette.training.record.summary.FindingKind;
+import org.estafette.training.record.summary.FineTuneResult;
+import org.estafette.training.record.summary.Trend;
+import org.estafette.training.record.summary.Verdict;
+import org.estafette.training.record.summary.WorkerDoubt;
 import org.estafette.training.run.RunParts;
 
 /**

@@ -1,13 +1,13 @@
 package org.estafette.training.validation;
 
 import java.util.concurrent.CancellationException;
-import org.estafette.actor.record.HeldOutQuestion;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.tokenizer.ChatTurns;
 import org.estafette.algorithm.train.Scorer;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.engine.TextSampler;
+import org.estafette.training.record.summary.HeldOutQuestion;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -5,8 +5,8 @@ import java.util.concurrent.atomic.DoubleAdder;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
-import org.estafette.actor.record.ValidationTime;
 import org.estafette.kernel.ComputeThreads;
+import org.estafette.training.record.summary.ValidationTime;
 import org.jspecify.annotations.Nullable;
 
 /**

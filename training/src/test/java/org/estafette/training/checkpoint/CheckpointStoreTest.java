@@ -17,7 +17,6 @@ import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
-import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.cache.Cache;
 import org.estafette.format.model.Transformers;
 import org.estafette.format.safetensors.SafetensorsFile;

@@ -1,10 +1,6 @@
 package org.estafette.training.config;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.stream.Stream;
 
 /** What the released commits wrote and shipped, for the tests of every module. */
 public final class Releases {
@@ -15,11 +11,4 @@ public final class Releases {
           .normalize();
 
   private Releases() {}
-
-  /** The file or folder of that name in each release's folder. */
-  public static List<Path> files(String name) throws IOException {
-    try (Stream<Path> all = Files.list(FOLDER)) {
-      return all.filter(Files::isDirectory).sorted().map(release -> release.resolve(name)).toList();
-    }
-  }
 }

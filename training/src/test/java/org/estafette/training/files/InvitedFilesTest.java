@@ -134,6 +134,15 @@ final class InvitedFilesTest {
   }
 
   @Test
+  void shouldKnowAGossipMethodByTheClassOfItsRelease() {
+    String text =
+        "estafette { strategy = gossip, gossip.method ="
+            + " \"org.estafette.methods.peer.gossip.D2$Provider\" }";
+    assertThatThrownBy(() -> InvitedFiles.confine(ConfigReader.joined(text, Settings.NONE)))
+        .hasMessageContaining("(expected d2:");
+  }
+
+  @Test
   void aShareOfItsOwnShouldNotBringBackTheCoordinatorsValidationFile() {
     String text = "estafette.data { path = run.txt, validation = private.txt }";
     Map<String, String> own = Map.of("data.path", "mine.txt", "data.validation", "0.2");

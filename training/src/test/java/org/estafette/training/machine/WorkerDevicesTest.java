@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.device.ComputePrecision;
 import org.estafette.kernel.GemmBfloat16;
 import org.estafette.kernel.GemmProviders;
@@ -15,6 +14,7 @@ import org.estafette.notice.Notices;
 import org.estafette.platform.Gpu;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.section.Processors;
+import org.estafette.training.config.setting.ConfigException;
 import org.junit.jupiter.api.Test;
 
 class WorkerDevicesTest {

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import org.estafette.actor.record.Verdict;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.Partition;
@@ -17,6 +16,7 @@ import org.estafette.format.data.DataFiles;
 import org.estafette.format.data.TextProvider;
 import org.estafette.format.data.stream.StreamedCorpus;
 import org.estafette.training.record.RunFolder;
+import org.estafette.training.record.summary.Verdict;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

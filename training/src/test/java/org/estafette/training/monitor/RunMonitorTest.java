@@ -9,9 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.estafette.actor.record.DiscardedWork;
-import org.estafette.actor.record.TaskScore;
-import org.estafette.actor.record.WorkerDoubt;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
@@ -24,6 +21,9 @@ import org.estafette.training.record.RewardProgress;
 import org.estafette.training.record.RewardedAnswer;
 import org.estafette.training.record.Telemetry;
 import org.estafette.training.record.WorkerMachine;
+import org.estafette.training.record.summary.DiscardedWork;
+import org.estafette.training.record.summary.TaskScore;
+import org.estafette.training.record.summary.WorkerDoubt;
 import org.junit.jupiter.api.Test;
 
 final class RunMonitorTest {

@@ -6,8 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.estafette.actor.record.AnswerShares;
-import org.estafette.actor.record.Staleness;
 import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Header;
@@ -18,6 +16,8 @@ import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.ShareText;
 import org.estafette.training.record.WorkerMachine;
+import org.estafette.training.record.summary.AnswerShares;
+import org.estafette.training.record.summary.Staleness;
 import org.junit.jupiter.api.Test;
 
 final class ShareTrackerTest {

@@ -9,9 +9,9 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.cache.Cache;
 import org.estafette.platform.Platform;
+import org.estafette.training.config.setting.ConfigException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -8,8 +8,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.estafette.actor.record.Pushes;
-import org.estafette.actor.record.Staleness;
+import org.estafette.training.record.summary.Pushes;
+import org.estafette.training.record.summary.Staleness;
 import org.estafette.training.text.Json;
 
 /** Lines for logs of metrics, and what they add up to. */

@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
-import org.estafette.actor.record.Pushes;
-import org.estafette.actor.record.Staleness;
+import org.estafette.training.record.summary.Pushes;
+import org.estafette.training.record.summary.Staleness;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -12,10 +12,10 @@ import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.estafette.actor.record.MachineInfo;
-import org.estafette.actor.record.Pushes;
-import org.estafette.actor.record.Staleness;
-import org.estafette.actor.record.Summary;
+import org.estafette.training.record.summary.MachineInfo;
+import org.estafette.training.record.summary.Pushes;
+import org.estafette.training.record.summary.Staleness;
+import org.estafette.training.record.summary.Summary;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
-import org.estafette.actor.record.MachineInfo;
-import org.estafette.actor.record.Pushes;
-import org.estafette.actor.record.Staleness;
-import org.estafette.actor.record.Summary;
 import org.estafette.algorithm.random.CounterRandom;
+import org.estafette.training.record.summary.MachineInfo;
+import org.estafette.training.record.summary.Pushes;
+import org.estafette.training.record.summary.Staleness;
+import org.estafette.training.record.summary.Summary;
 
 /** A made-up run that looks like a real one: workers of unequal speed, one of them killed once. */
 final class SampleRun {

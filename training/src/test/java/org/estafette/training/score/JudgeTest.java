@@ -11,13 +11,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.estafette.actor.record.ScoreWarnings;
-import org.estafette.actor.record.TaskScore;
-import org.estafette.actor.record.TaskScores;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.format.answer.AnswerParser;
 import org.estafette.format.answer.ChatFormats;
 import org.estafette.format.chat.Question;
+import org.estafette.training.record.summary.ScoreWarnings;
+import org.estafette.training.record.summary.TaskScore;
+import org.estafette.training.record.summary.TaskScores;
 import org.estafette.training.text.Json;
 import org.junit.jupiter.api.Test;
 

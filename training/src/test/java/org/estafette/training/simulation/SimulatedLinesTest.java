@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.estafette.actor.config.ConfigException;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.record.EventTopic;
 import org.estafette.training.record.Metric;

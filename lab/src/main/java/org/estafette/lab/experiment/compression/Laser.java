@@ -3,10 +3,10 @@ package org.estafette.lab.experiment.compression;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.estafette.algorithm.peer.gossip.MatrixSlice;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
+import org.estafette.methods.peer.gossip.MatrixSlice;
 
 /**
  * LASER (arXiv 2310.13033): gradients of low rank over a {@link NoisyChannel}. All workers know a

@@ -6,12 +6,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
-import org.estafette.algorithm.peer.gossip.MatrixSlice;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Layout;
+import org.estafette.methods.peer.gossip.MatrixSlice;
 
 /**
  * LASER against uncompressed gradients over the same noisy channel, each at its best learning rate.

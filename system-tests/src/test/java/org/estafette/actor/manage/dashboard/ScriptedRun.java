@@ -9,10 +9,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import org.estafette.actor.record.Exchanges;
-import org.estafette.actor.record.Pushes;
-import org.estafette.actor.record.Staleness;
-import org.estafette.actor.record.WorkerLink;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.training.monitor.LiveEvent;
 import org.estafette.training.monitor.MetricsHistory;
@@ -26,6 +22,10 @@ import org.estafette.training.record.Metric;
 import org.estafette.training.record.PreviousRun;
 import org.estafette.training.record.Telemetry;
 import org.estafette.training.record.WorkerMachine;
+import org.estafette.training.record.summary.Exchanges;
+import org.estafette.training.record.summary.Pushes;
+import org.estafette.training.record.summary.Staleness;
+import org.estafette.training.record.summary.WorkerLink;
 
 /**
  * A deterministic fake run that advances on request: workers of unequal speed, one of which is lost

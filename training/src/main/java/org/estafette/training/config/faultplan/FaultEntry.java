@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.PeerId;
 import org.estafette.training.config.reference.UnknownKeyCheck;
+import org.estafette.training.config.setting.ConfigException;
 
 /** One section of a fault plan. Unknown keys are errors. */
 final class FaultEntry {

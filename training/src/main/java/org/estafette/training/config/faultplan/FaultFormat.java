@@ -9,10 +9,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.PeerId;
 import org.estafette.fault.Fault;
 import org.estafette.fault.FaultKind;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.HoconFile;
 
 /**

@@ -7,11 +7,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.fault.Fault;
 import org.estafette.fault.FaultKind;
 import org.estafette.fault.FaultPlan;
 import org.estafette.fault.RandomFaultMix;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.HoconFile;
 
 /**

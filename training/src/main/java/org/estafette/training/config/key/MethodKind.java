@@ -10,7 +10,6 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.codec.CodecProvider;
 import org.estafette.algorithm.data.DataOrder;
 import org.estafette.algorithm.data.DataOrderProvider;
@@ -46,6 +45,7 @@ import org.estafette.algorithm.train.GradientSource;
 import org.estafette.algorithm.train.InnerOptimizerProvider;
 import org.estafette.topology.NameSuggestion;
 import org.estafette.topology.Topologies;
+import org.estafette.training.config.setting.ConfigException;
 
 /**
  * A kind of method that a configuration can name: its key, where its options are, and the

@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.OptionReader;
+import org.estafette.training.config.setting.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the section {@code estafette}. Errors say which key is wrong and where it was set. */

@@ -4,7 +4,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.util.Arrays;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.estafette.actor.config.ConfigException;
+import org.estafette.training.config.setting.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**

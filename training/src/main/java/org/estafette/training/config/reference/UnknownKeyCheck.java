@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.topology.NameSuggestion;
+import org.estafette.training.config.setting.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /** Rejects keys that are not in the reference configuration. */

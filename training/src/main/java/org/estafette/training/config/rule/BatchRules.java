@@ -1,8 +1,8 @@
 package org.estafette.training.config.rule;
 
 import java.util.List;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.training.config.section.ModelSection;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Source;
 
 /**

@@ -1,11 +1,11 @@
 package org.estafette.training.config.section;
 
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.method.Scope;
 import org.estafette.training.config.key.Keys;
 import org.estafette.training.config.key.SectionReader;
+import org.estafette.training.config.setting.ConfigException;
 
 /**
  * {@code estafette.evaluation}.

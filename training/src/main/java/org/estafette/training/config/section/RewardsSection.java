@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.method.Scope;
@@ -13,6 +12,7 @@ import org.estafette.algorithm.reward.Advantages;
 import org.estafette.algorithm.reward.Grpo;
 import org.estafette.training.config.key.Keys;
 import org.estafette.training.config.key.SectionReader;
+import org.estafette.training.config.setting.ConfigException;
 
 /**
  * {@code estafette.rewards}.

@@ -15,7 +15,6 @@ import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.UnicodeText;
 import org.estafette.format.chat.VisibleText;
 

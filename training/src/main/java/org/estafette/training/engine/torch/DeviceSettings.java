@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.device.DeviceMemoryException;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.machine.DeviceProof;
 import org.estafette.training.process.ProcessFailure;
 

@@ -2,12 +2,12 @@ package org.estafette.training.feature.paths;
 
 import java.time.Duration;
 import java.util.List;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.path.ModulePlacement;
 import org.estafette.algorithm.path.ModuleServer;
 import org.estafette.algorithm.path.PathShape;
 import org.estafette.device.ProcessMemory;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.setting.ConfigException;
 
 /** The module servers of a run with paths, as far as its configuration describes them. */
 public final class ConfiguredModules {

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.LongSupplier;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.privacy.MaskingServer;
 import org.estafette.algorithm.privacy.MaskingWorker;
 import org.estafette.algorithm.privacy.PrivateMean;
@@ -19,6 +18,7 @@ import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.PrivacySection;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.plan.Privacy;
 import org.estafette.training.plan.RunPlan;
 

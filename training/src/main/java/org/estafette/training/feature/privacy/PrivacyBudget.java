@@ -3,12 +3,12 @@ package org.estafette.training.feature.privacy;
 import java.util.List;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
-import org.estafette.actor.record.PrivacySpent;
 import org.estafette.algorithm.privacy.PrivacyAccount;
 import org.estafette.algorithm.privacy.PrivacyAccount.Rounds;
 import org.estafette.algorithm.privacy.PrivateMean;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.PrivacySection;
+import org.estafette.training.record.summary.PrivacySpent;
 import org.jspecify.annotations.Nullable;
 
 /** A run's budget of differential privacy: what is spent, and the noise for what remains. */

@@ -6,11 +6,11 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.privacy.PrivacyAccount;
 import org.estafette.training.checkpoint.PrivacyLedger;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.PrivacySection;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.record.RunFolder;
 
 /** Refuses a resume after which the ε that a run reports would not be true. */

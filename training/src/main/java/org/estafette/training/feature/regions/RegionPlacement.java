@@ -3,10 +3,10 @@ package org.estafette.training.feature.regions;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.RegionsSection;
+import org.estafette.training.config.setting.ConfigException;
 
 /** Says which region a worker belongs to, and which regions a machine serves. */
 public final class RegionPlacement {

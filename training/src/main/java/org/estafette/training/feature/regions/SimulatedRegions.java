@@ -1,7 +1,7 @@
 package org.estafette.training.feature.regions;
 
-import org.estafette.actor.config.ConfigException;
 import org.estafette.training.config.section.RegionsSection;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.exchange.Exchange;
 import org.jspecify.annotations.Nullable;
 

@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.model.lora.LoraLayout;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.model.BaseWeights;
@@ -17,6 +16,7 @@ import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.ModelSection;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.model.InitialModel;
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package org.estafette.training.feature.stages;
 
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.stage.Schedule;
 import org.estafette.channel.ChannelConfig;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.MethodChoice;
 import org.estafette.training.config.key.MethodKind;
+import org.estafette.training.config.setting.ConfigException;
 
 /** What the settings say about chains of stages. */
 public final class ChainSettings {

@@ -19,7 +19,7 @@ public interface StageSource extends AutoCloseable {
    * among them may be removed from the disk.
    *
    * @throws IOException if the link fails for too long, or the thread is interrupted
-   * @throws org.estafette.actor.config.ConfigException if trying again cannot help
+   * @throws org.estafette.training.config.setting.ConfigException if trying again cannot help
    */
   StoredWeights weights(Layout tensors) throws IOException;
 

@@ -1,7 +1,6 @@
 package org.estafette.training.migration.folder;
 
 import java.io.UncheckedIOException;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.StreamPosition;
 import org.estafette.algorithm.data.StreamedText;
@@ -11,6 +10,7 @@ import org.estafette.format.data.stream.StreamedCorpus;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.StreamSection;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.feed.Datasets;
 import org.estafette.training.feed.Feed;
 import org.estafette.training.feed.ResumedEpochs;

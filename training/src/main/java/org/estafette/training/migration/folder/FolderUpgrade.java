@@ -31,7 +31,7 @@ public final class FolderUpgrade {
   /**
    * Does nothing to a folder of today's format, or to one without settings.
    *
-   * @throws org.estafette.actor.config.ConfigException if the folder has a later format
+   * @throws org.estafette.training.config.setting.ConfigException if the folder has a later format
    */
   public static void run(RunFolder folder) throws IOException {
     if (!FolderFormat.isEarlier(folder.config())) {

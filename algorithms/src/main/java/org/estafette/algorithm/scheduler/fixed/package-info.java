@@ -1,0 +1,13 @@
+/**
+ * A roster of whole steps, and weights by fixed formulas, among them those of the published
+ * methods. They serve every run without weights by agreement, behind {@link
+ * org.estafette.algorithm.scheduler.Scheduler}: runs that name them, runs without tuning, and those
+ * with tables, images, privacy, regions, paths, stages, a core, or merging that the user has
+ * chosen.
+ *
+ * <p>Allowed here: the scheduler's types, pace. Not allowed: servers, peers, clocks.
+ */
+@NullMarked
+package org.estafette.algorithm.scheduler.fixed;
+
+import org.jspecify.annotations.NullMarked;

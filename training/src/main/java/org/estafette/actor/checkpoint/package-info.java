@@ -1,8 +1,0 @@
-/**
- * Names that released programs use. Checkpoints are stored in {@code
- * org.estafette.training.checkpoint}.
- */
-@NullMarked
-package org.estafette.actor.checkpoint;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,23 @@
+package org.estafette.training.checkpoint;
+
+import org.estafette.format.ModelFileException;
+
+/** Thrown if a checkpoint cannot be written or is corrupt. */
+public final class CheckpointException extends ModelFileException {
+  private static final long serialVersionUID = 1;
+
+  public CheckpointException(String message) {
+    super(message);
+  }
+
+  public CheckpointException(String message, Throwable cause) {
+    super(message, cause);
+  }
+
+  /** The same failure, as the type that programs catch. */
+  public static CheckpointException of(ModelFileException e) {
+    return e instanceof CheckpointException own
+        ? own
+        : new CheckpointException(String.valueOf(e.getMessage()), e);
+  }
+}

@@ -1,0 +1,67 @@
+package org.estafette.training.record.summary;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A fine-tune's scores on the same held-out questions.
+ *
+ * @param name of the score, such as "exact"
+ * @param before of the untrained model; null if it is not measured
+ * @param after of the final model; likewise
+ * @param output what a reward function has printed, shortened
+ * @param failure why a score is missing, in several lines; null if none has failed
+ */
+@API(status = API.Status.STABLE)
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record TaskScores(
+    String name,
+    @Nullable TaskScore before,
+    @Nullable TaskScore after,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> output,
+    @Nullable String failure) {
+  /** Stored scores may lack the output. */
+  public TaskScores {
+    output = Objects.requireNonNullElse(output, List.of());
+  }
+
+  /** For a score that has neither printed anything nor failed. */
+  public TaskScores(String name, @Nullable TaskScore before, @Nullable TaskScore after) {
+    this(name, before, after, List.of(), null);
+  }
+
+  /** Sentences on the answers that were cut off, empty or left out, and on a failure. */
+  @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
+  public List<String> warnings() {
+    return Stream.concat(ScoreWarnings.of(this).stream(), Stream.ofNullable(failure)).toList();
+  }
+
+  /** Both in words. */
+  @Override
+  public String toString() {
+    TaskScore any = after != null ? after : before;
+    return shown(before, after)
+        + " before, "
+        + shown(after, before)
+        + " after, by "
+        + name
+        + (any == null
+            ? ""
+            : String.format(
+                Locale.ROOT,
+                " on %,d held-out answer%s",
+                any.answers(),
+                any.answers() == 1 ? "" : "s"));
+  }
+
+  static String shown(@Nullable TaskScore score, @Nullable TaskScore other) {
+    return score == null ? "not measured" : score.beside(other);
+  }
+}
