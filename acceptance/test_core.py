@@ -28,7 +28,8 @@ def test_transformers_gives_the_exported_core_of_a_pretrained_model_our_loss(
     text = samples.write_text(tmp_path / "text.txt")
     keys = QUICK | {
         "core.width": 0.25, "core.layers": layers, "core.training": "core",
-        "inner.rate": 0.001, "local-steps.count": 4,
+        "inner.optimizer": "adamw", "inner.rate": 0.001, "local-steps.count": 4,
+        "local-steps.schedule": "auto",
     }
     run, core = tmp_path / "run", tmp_path / "core"
     estafette.run(

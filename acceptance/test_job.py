@@ -194,7 +194,7 @@ def test_a_failed_run_is_not_requeued(
     request = estafette.folder / "requeue"
     monkeypatch.setenv("ESTAFETTE_REQUEUE_FILE", str(request))
     job = Job(estafette.folder, fine_tune(estafette.folder, stories=4000))
-    diverging = settings({"inner.rate": "1e30", "inner.clip": 0})
+    diverging = settings({"inner.optimizer": "adamw", "inner.rate": "1e30", "inner.clip": 0})
     for said in "the run ended early", "add --resume":
         request.touch()  # By a task that has left before.
         assert said in job.start(estafette, *HERE, *diverging).wait(7).screen

@@ -31,6 +31,7 @@ SHORT = ["--tokens", 640]
 SMALL = settings({
     "model.batch": 1, "model.context": 32, "evaluation.every": 1, "evaluation.batches": 1,
     "evaluation.sample": 0, "local-steps.count": 5, "management.port": 0,
+    "local-steps.schedule": "auto",
 })
 
 

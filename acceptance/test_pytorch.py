@@ -24,7 +24,7 @@ pytestmark = pytest.mark.scalar_kernels
 
 EXAMPLES = ROOT / "python/examples"
 SAMPLES = range(10, 250)  # Those of fine_tune.py.
-ROUNDS = settings({"local-steps.count": 5})
+ROUNDS = settings({"local-steps.count": 5, "local-steps.schedule": "auto"})
 SMALL_GPT = ["--layers", "2", "--heads", "2", "--width", "32", "--context", "32"]
 
 

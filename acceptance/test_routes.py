@@ -23,6 +23,7 @@ def start_run(
     keys: dict[str, object] = {
         "model.gpt.layers": 1, "model.gpt.heads": 2, "model.gpt.width": 32, "model.context": 16,
         "model.batch": 2, "local-steps.count": 3, "management.port": 0,
+        "local-steps.schedule": "auto",
         "workers.speeds": [0.2] * workers,  # Most of the time they wait, and leave the cores free.
     }
     train = machine.start(

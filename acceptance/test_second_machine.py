@@ -35,6 +35,7 @@ class Run:
         keys: dict[str, object] = {
             "model.batch": 1, "model.context": 32, "evaluation.every": 1, "evaluation.batches": 1,
             "evaluation.sample": 0, "local-steps.count": 5, "management.port": 0,
+            "local-steps.schedule": "auto",
         }
         self.train = machine.start(
             "train", "--model", "base", "--data", "text.txt", "--lora", "--tokens", 10**8,

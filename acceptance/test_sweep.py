@@ -14,6 +14,7 @@ from launcher import Estafette, settings
 pytestmark = [pytest.mark.nightly, pytest.mark.scalar_kernels]
 
 CONFIGURATION = """estafette {
+  recipe = async-local-sgd
   tokens = 6400
   model { kind = mlp, batch = 16, mlp.hidden = [8] }
   data { kind = mixture, mixture = async-local-sgd-small }

@@ -33,6 +33,7 @@ def test_a_member_and_a_guest_fetch_the_flow_and_learn(network: Network) -> None
         "data.transform": "latent-adversarial", "data.latent.flow": "flow.safetensors",
         "data.latent-adversarial.epsilon": 0.3, "inner.optimizer": "sgd", "inner.rate": 0.1,
         "local-steps.count": 10, "workers.await-nodes": 2, "management.port": 0,
+        "local-steps.schedule": "auto",
     }
     folder = RunFolder(coordinator.folder / "run")
     run = coordinator.start(

@@ -46,7 +46,7 @@ build_if_needed() {
 # The inputs of a module's build.
 sources_of() {
   local module
-  sources=(pom.xml conf/jvm.options)
+  sources=(pom.xml conf/jvm.options conf/recipes)
   for module in topology native algorithms formats methods training actors cli lab bench system-tests; do
     sources+=("$module/pom.xml" "$module/src/main")
     [ "$module" != "$1" ] || break

@@ -104,5 +104,5 @@ check() {
 }
 
 . "$root/dev/tiny-run.sh"
-settings=("${tiny[@]}" --set local-steps.count=50 --set tokens=1000000000 --set workers.count=2
+settings=("${tiny[@]}" --set local-steps.count=50 --set local-steps.schedule=auto --set tokens=1000000000 --set workers.count=2
   --set channel.term=512KiB --set channel.mtu=1408)

@@ -62,6 +62,16 @@
     </dependency>
   </dependencies>
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <!-- A program that uses this as a library has no folder conf. -->
+        <directory>${project.basedir}/../conf/recipes</directory>
+        <targetPath>org/estafette/training/config/rule</targetPath>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -9,6 +9,7 @@ data:
   run.conf: |
     estafette {
       name = "cluster"
+      recipe = async-local-sgd
       workers.count = 3
       # Whether those who have the password may pause, change and stop the run.
       management.writes = false

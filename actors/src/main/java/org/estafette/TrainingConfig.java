@@ -132,7 +132,7 @@ public final class TrainingConfig {
 
   /** As {@link #model(String)}, for the folder of a model or an adapter, or for a checkpoint. */
   public TrainingConfig model(Path stored) {
-    return with(new Task(stored, task.presets()).with(Preset.COMMAND_LINE));
+    return with(new Task(stored, task.presets()));
   }
 
   /**
@@ -145,9 +145,7 @@ public final class TrainingConfig {
 
   /** Reads the data as a table and predicts this column, with the defaults of {@code --label}. */
   public TrainingConfig label(String column) {
-    return with(task.with(Preset.COMMAND_LINE))
-        .set("data.kind", TableProvider.KIND)
-        .set("data.table.label", hocon(column));
+    return set("data.kind", TableProvider.KIND).set("data.table.label", hocon(column));
   }
 
   private TrainingConfig with(Task other) {

@@ -124,7 +124,7 @@ final class FineTuneDefaultsTest {
                 "--set",
                 "inner.rate=0.01",
                 "--set",
-                "outer.momentum=0.5"));
+                "outer.rule=delayed-nesterov"));
     assertThat(own.getInt("model.lora.rank")).isEqualTo(2);
     assertThat(own.getString("data.pack-tokens")).isEqualTo("context");
     assertThat(own.getDouble("inner.rate")).isEqualTo(0.01);

@@ -56,7 +56,7 @@ final class FailureReport {
     Stream<String> named =
         own.source().entrySet().stream()
             .filter(e ->
-                e.getKey().startsWith("akka.") || own.typed(ConfigReader.shortName(e.getKey())))
+                e.getKey().startsWith("akka.") || own.isSet(ConfigReader.shortName(e.getKey())))
             .map(e -> String.valueOf(e.getValue().unwrapped()));
     return Stream.concat(known, named)
         .filter(place -> place.matches(".*[/\\\\].+"))

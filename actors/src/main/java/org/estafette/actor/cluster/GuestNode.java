@@ -26,6 +26,7 @@ import org.estafette.platform.Platform;
 import org.estafette.platform.SleepInhibitor;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.Setting;
+import org.estafette.training.config.setting.Source;
 import org.estafette.training.transport.TensorPort;
 import org.estafette.training.wire.UpdateCodec;
 import org.jspecify.annotations.Nullable;
@@ -108,7 +109,7 @@ final class GuestNode implements JoinedNode {
     List<String> unused =
         plan.overrides()
             .all()
-            .filter(setting -> setting.source().isUser())
+            .filter(setting -> setting.source() == Source.USER)
             .map(Setting::key)
             .filter(key -> key.matches("(management|channel)\\..*"))
             .toList();

@@ -172,7 +172,7 @@ final class JoinedParts {
                       + " has a key that this release does not know and ignores: "
                       + key)));
     }
-    if (TableSettings.apply(config) && config.typed("data.path")) {
+    if (TableSettings.apply(config) && config.isSet("data.path")) {
       config = NodeSettings.resolve(sent, TableSettings.forOtherFile(plan.overrides()), _ -> {});
     }
     return plan.access().route().ownRun() ? config : InvitedFiles.confine(config);
@@ -250,7 +250,7 @@ final class JoinedParts {
       NodeFiles files =
           NodeFiles.obtain(
               config, source, run.server().onThisMachine(), NotAdmittedException.class, notices);
-      if (files.ownData() || !config.typed("data.path")) {
+      if (files.ownData() || !config.isSet("data.path")) {
         return files;
       }
       try {

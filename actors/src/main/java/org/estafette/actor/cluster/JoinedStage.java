@@ -88,7 +88,7 @@ record JoinedStage(
   }
 
   private NodeWork open(StageFiles files) {
-    if (config.typed("data.path") || config.typed("data.validation")) {
+    if (config.isSet("data.path") || config.isSet("data.validation")) {
       plan.notices().accept(Notice.note("a stage reads no data, so it does not use this node's"));
     }
     return plan.joined()

@@ -27,7 +27,7 @@ record PacketSize(int bytes, String note) {
   /** Whether the user has chosen {@code channel.mtu}. A run's folder lists the default too. */
   static boolean isGiven(RunConfig config) {
     return config.network().channel().mtu() != ChannelConfig.LOOPBACK_MTU
-        || config.typed("channel.mtu");
+        || config.isSet("channel.mtu");
   }
 
   /** Whether the coordinator neither adapts its packets nor has a {@link RouteService}. */

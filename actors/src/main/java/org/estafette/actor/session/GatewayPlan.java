@@ -115,7 +115,7 @@ public record GatewayPlan(
 
   /** Whether the user has left the cluster's address to the run. */
   static boolean choosesHost(RunConfig config) {
-    return config.network().cluster().host().equals(LOOPBACK) && !config.typed("cluster.host");
+    return config.network().cluster().host().equals(LOOPBACK) && !config.isSet("cluster.host");
   }
 
   private static boolean staysOnThisMachine(GatewayAddress address) {

@@ -75,7 +75,7 @@ public record InvitedRun(RunConfig config, GatewayPlan plan, @Nullable Invitatio
         plan.clusterOnLoopback() && config.network().gateway().hosts().isEmpty()
             ? plan.addresses().getFirst().host()
             : plan.clusterHost();
-    boolean given = config.settings().givenBy("management.host").isUser();
+    boolean given = config.isSet("management.host");
     var _ = Invitations.open(Invitations.folderOf(folder.path())); // Makes it for its owner only.
     KeyFolderGenerator.renewFor(
         keys(folder), given ? List.of(host, config.network().management().host()) : List.of(host));
@@ -91,7 +91,7 @@ public record InvitedRun(RunConfig config, GatewayPlan plan, @Nullable Invitatio
     Path file = InvitationFile.in(folder.path());
     Invitation invitation =
         InvitationFile.announce(file, invitations, plan.port(), plan.addresses());
-    if (invitation == null && (invitations.all().isEmpty() || config.typed("gateway.enabled"))) {
+    if (invitation == null && (invitations.all().isEmpty() || config.isSet("gateway.enabled"))) {
       invitation = invitations.issue(plan.addresses(), null, "");
       InvitationFile.write(file, invitation);
     }

@@ -10,7 +10,6 @@ import org.estafette.platform.Platform;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.rule.Known;
-import org.estafette.training.config.rule.Preset;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.machine.WorkerChoice;
@@ -34,8 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Opens a run on this machine: it tells the rules which workers suit the machine, and resolves the
- * settings anew if fewer fit into its memory. A request without {@link Preset#COMMAND_LINE} gets
- * the workers that it has configured, on any machine.
+ * settings anew if fewer fit into its memory.
  */
 public final class MachineSetup {
   private static final String WORKERS = "workers.count";
@@ -98,10 +96,6 @@ public final class MachineSetup {
     run = other;
   }
 
-  private boolean adapts() {
-    return start.request().presets().contains(Preset.COMMAND_LINE);
-  }
-
   /** The worker of a chain is here, wherever its stages are. */
   private boolean hasWorkers() {
     return local || EngineKind.of(asked) == EngineKind.CHAIN;
@@ -109,15 +103,13 @@ public final class MachineSetup {
 
   /** Null unless the number is ours to choose. */
   private @Nullable WorkerChoice preferredWorkers() {
-    return adapts() && start.request().isNew() && hasWorkers() && leavesOpen(WORKERS)
+    return start.request().isNew() && hasWorkers() && leavesOpen(WORKERS)
         ? WorkerChoice.ofCoordinator(asked)
         : null;
   }
 
   private Request onThisMachine(Request request) {
-    if (!adapts()) {
-      return request;
-    }
+
     int workers = choice == null ? asked.workers().count() : choice.count();
     String reason = choice == null ? "" : choice.reason();
     if (reason.isEmpty() && workers != asked.workers().count()) {
@@ -220,7 +212,7 @@ public final class MachineSetup {
   private boolean leavesTrainingToNodes(ReadProgress progress, Consumer<Notice> notices) {
     RunConfig config = run.config();
     boolean joinable = config.network().gateway().open() || config.listensForNodes();
-    if (!adapts() || !local || !joinable || asked.settings().givenBy(WORKERS).isUser()) {
+    if (!local || !joinable || asked.isSet(WORKERS)) {
       return false;
     }
     try (RunInputs inputs = run.openInputs(progress, notices)) {

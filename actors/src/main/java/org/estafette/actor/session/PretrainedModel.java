@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param tokenizer the path or name of its tokenizer
  */
 public record PretrainedModel(ModelFolder folder, String tokenizer) {
+  private static final String COPY = "the file may be a copy of that of another model's run";
   private static final String OPTION = "--model";
 
   /**
@@ -73,9 +74,8 @@ public record PretrainedModel(ModelFolder folder, String tokenizer) {
                     : (adapter == null ? folder : adapter.base()).location())
             .withOption(OPTION, "model.adapter", adapter == null ? "" : folder.location())
             .withOption(OPTION, "data.tokenizer", tokenizer)
-            // The user's file may be a copy of that of another model's run.
-            .withOption(OPTION, "model.digest", "")
-            .withOption(OPTION, "model.lora.config", "");
+            .withDerived("model.digest", "", COPY)
+            .withDerived("model.lora.config", "", COPY);
     return request
         .withGiven(request.given().over(own))
         .knowing(

@@ -29,8 +29,8 @@ final class ResumedSchedule {
     boolean pretraining =
         StreamSection.of(now).enabled() || !BaseSettings.architecture(now).isEmpty();
     return (kind.equals(WarmupStableDecay.Provider.KIND) || (kind.equals("cosine") && pretraining))
-        && !now.typed(FROM)
-        && !now.typed(FIRST)
+        && !now.isSet(FROM)
+        && !now.isSet(FIRST)
         && now.inner().rate() > 0;
   }
 

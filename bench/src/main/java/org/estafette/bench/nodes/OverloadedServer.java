@@ -33,7 +33,6 @@ import org.estafette.memory.Precision;
 import org.estafette.memory.VectorPool;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.Request;
-import org.estafette.training.config.rule.Preset;
 import org.estafette.training.method.ConfiguredMailbox;
 import org.estafette.training.run.RunBuilder;
 import org.estafette.training.run.RunParts;
@@ -113,9 +112,7 @@ final class OverloadedServer implements Effects {
             "compute.memory", "1TB",
             "data.path", "docs/cluster.md");
     return RunBuilder.open(
-        Request.of(ConfigReader.set(settings)).with(Preset.COMMAND_LINE).resolve(),
-        ReadProgress.NONE,
-        System.out::println);
+        Request.of(ConfigReader.set(settings)).resolve(), ReadProgress.NONE, System.out::println);
   }
 
   private static Float32Vector random(long length, long seed, double scale) {

@@ -10,6 +10,7 @@ import org.estafette.cli.options.TypedValues;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.reference.DeclaredKeys;
 import org.estafette.training.config.section.ModelSection;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
@@ -20,6 +21,8 @@ import picocli.CommandLine.Option;
 public final class HyperparameterOptions {
   public static final String RATE = "inner.rate";
   public static final String BATCH = "model.batch";
+
+  private static final String PARTS = "model.accumulate";
 
   public static final String CONTEXT = "model.context";
   public static final String RANK = "model.lora.rank";
@@ -117,6 +120,35 @@ public final class HyperparameterOptions {
         .withOption("--batch", BATCH, batch)
         .withOption("--context", CONTEXT, context)
         .withOption("--rank", RANK, rank);
+  }
+
+  /**
+   * {@code --batch} is a whole step, so it stands for two keys: {@code model.batch} is the part
+   * that is computed at once, and {@code model.accumulate} the number of parts.
+   */
+  Request withWholeStep(Request request) {
+    if (batch == null) {
+      return request;
+    }
+    Settings given = request.given();
+    if (!request.ofUser().isSet(PARTS)) {
+      return request.withGiven(
+          given.withDerived(
+              PARTS, 1, "with --batch, gradient accumulation is chosen to fit into memory"));
+    }
+    int parts = DeclaredKeys.reader(request.ofUser().tree()).get(ModelSection.ACCUMULATE);
+    if (batch % parts != 0) {
+      throw new ConfigException(
+          "--batch "
+              + batch
+              + " with model.accumulate = "
+              + parts
+              + " (expected a multiple of "
+              + parts
+              + ": --batch is the whole step, and model.accumulate the number of its parts)");
+    }
+    return request.withGiven(
+        given.withDerived(BATCH, batch / parts, "--batch, divided by model.accumulate"));
   }
 
   /** A rank needs a model or a file with adapters, and cannot change in a run that has begun. */

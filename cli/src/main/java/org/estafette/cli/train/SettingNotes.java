@@ -3,8 +3,6 @@ package org.estafette.cli.train;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.estafette.format.model.ModelArchitecture;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.Explanation;
@@ -28,26 +26,9 @@ final class SettingNotes {
     if (options.resume) {
       return notes;
     }
-    boolean ownRate = config.settings().givenBy(HyperparameterOptions.RATE).isUser();
-    if (options.model != null && !options.adapters() && config.model().lora().isPresent()) {
-      String kept =
-          Stream.of(HyperparameterOptions.RATE, "model.lora.alpha", "model.lora.targets")
-              .filter(key -> key.startsWith("inner.") || config.model().loraConfig().isEmpty())
-              .filter(key -> !config.settings().givenBy(key).isUser())
-              .collect(Collectors.joining(", "));
-      if (!kept.isEmpty()) {
-        notes.add(
-            Notice.note(
-                "model.lora.rank alone does not apply the defaults of --lora for "
-                    + kept
-                    + "; --rank "
-                    + config.model().lora().orElseThrow().rank()
-                    + " applies them"));
-      }
-    }
-    if (config.settings().givenBy(OPTIMIZER).isUser()
-        && !ownRate
-        && keepsAdamWsRate(options, config)) {
+    boolean ownRate = config.isSet(HyperparameterOptions.RATE);
+
+    if (config.isSet(OPTIMIZER) && !ownRate && keepsAdamWsRate(options, config)) {
       notes.add(
           Notice.note(
               "inner.optimizer = "

@@ -21,6 +21,7 @@ import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
+import org.estafette.training.migration.EarlierTrials;
 import org.estafette.training.plan.Measure;
 import org.estafette.training.plan.Objective;
 import org.estafette.training.plan.Privacy;
@@ -130,11 +131,20 @@ public final class SweepCommand implements Callable<Integer>, TrainingProgram.Ow
       SweepPlan plan = folder.plan();
       if (begun != null) {
         checkUnchanged(request, folder, plan);
-        plan = budget == null ? plan : plan.with(budget);
+        plan = withMethodsOfItsTrials(budget == null ? plan : plan.with(budget), folder);
         folder.write(plan);
       }
       return new SweepLoop(folder, plan, out).run(options.json);
     }
+  }
+
+  /** Trials can be ranked only against trials of the same methods. */
+  private static SweepPlan withMethodsOfItsTrials(SweepPlan plan, SweepFolder folder)
+      throws IOException {
+    return plan.withArguments(
+        EarlierTrials.options(
+            folder.trials().stream().map(trial -> folder.run(trial.number()).config()).toList(),
+            plan.space().ranges().stream().map(KeyRange::key).toList()));
   }
 
   /** The sweep to resume; null if the command describes one that died before it had a folder. */
@@ -202,7 +212,7 @@ public final class SweepCommand implements Callable<Integer>, TrainingProgram.Ow
   private void check(Request request, SearchSpace space) {
     for (KeyRange range : space.ranges()) {
       // With a range of seeds, --seed is only that of the search.
-      if (request.given().has(range.key()) && !range.key().equals("seed")) {
+      if (request.given().isSet(range.key()) && !range.key().equals("seed")) {
         throw new ConfigException(
             "--range "
                 + range.key()

@@ -465,7 +465,7 @@ public final class TrainCommand implements Callable<Integer>, TrainingProgram.Ow
     }
     for (String key : PINNED_BY_TYPING) {
       String usual = ConfigReader.reference().getString("estafette." + key);
-      if (run.typed(key) && run.source().getString("estafette." + key).equals(usual)) {
+      if (run.isSet(key) && run.source().getString("estafette." + key).equals(usual)) {
         words.add("--set=" + key + "=" + usual);
       }
     }

@@ -232,7 +232,7 @@ public final class TrainingOptions {
     checkFromScratch();
     Settings given = settings();
     try {
-      Request request = Request.of(conf, given).with(Preset.COMMAND_LINE);
+      Request request = hyperparameters.withWholeStep(Request.of(conf, given));
       return adapters()
           ? request.with(Preset.ADAPTERS)
           : fromScratch ? request.with(Preset.FROM_SCRATCH) : request;

@@ -19,7 +19,6 @@ import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
 import org.estafette.training.config.ConfigWriter;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.rule.Tuning;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.memory.Saving;
 import org.estafette.training.run.RunBuilder;
@@ -107,14 +106,8 @@ final class HyperparameterOptionsTest {
   }
 
   @Test
-  void theKeyOfTheRateShouldStillAskForAdamWAndSaySo() throws IOException {
-    RunConfig config = read("--set inner.rate=2e-4");
-
-    assertThat(config.inner().optimizer().name()).isEqualTo("adamw");
-    assertThat(Tuning.unusualChoices(config.settings()))
-        .singleElement()
-        .asString()
-        .contains("--lr");
+  void theKeyOfTheRateShouldMeanWhatTheOptionMeans() throws IOException {
+    assertThat(read("--set inner.rate=2e-4").source()).isEqualTo(read("--lr 2e-4").source());
   }
 
   @Test
@@ -137,7 +130,7 @@ final class HyperparameterOptionsTest {
   void aRankShouldBringTheDefaultsOfLora() throws IOException {
     assertThat(read("--model MODEL --rank 4").source())
         .isEqualTo(read("--model MODEL --lora --set model.lora.rank=4").source())
-        .isNotEqualTo(read("--model MODEL --set model.lora.rank=4").source());
+        .isEqualTo(read("--model MODEL --set model.lora.rank=4").source());
   }
 
   @Test
@@ -196,9 +189,10 @@ final class HyperparameterOptionsTest {
   }
 
   @Test
-  void onlyTheKeyOfTheBatchShouldKeepAStepFromBeingDividedToSaveMemory() throws IOException {
+  void onlyTheNumberOfPartsShouldKeepAStepFromBeingDividedToSaveMemory() throws IOException {
     assertThat(Saving.allowed(read("@/plain.conf --batch 8"), true, true)).contains(Saving.BATCH);
-    assertThat(Saving.allowed(read("--set model.batch=8"), true, true))
+    assertThat(Saving.allowed(read("--set model.batch=8"), true, true)).contains(Saving.BATCH);
+    assertThat(Saving.allowed(read("--set model.accumulate=1"), true, true))
         .doesNotContain(Saving.BATCH);
   }
 
@@ -239,10 +233,8 @@ final class HyperparameterOptionsTest {
       delimiter = '|',
       textBlock =
           """
-          --model MODEL --set model.lora.rank=4           | inner.rate, model.lora.alpha, model.lora.targets; --rank 4
-          --model MODEL --set model.lora.rank=4 --lr 0.01 | --lora for model.lora.alpha, model
           --model MODEL --set inner.optimizer=muon        | muon gets the learning rate that was chosen for AdamW
-          @/muon.conf                                     | muon gets the learning rate that was chosen for AdamW
+          @/muon.conf                                     |
           --model MODEL --context 9999                    | longer than the 512 that the model was made for
           @/muon.conf --lr 0.01                           |
           --set inner.optimizer=muon                      |
@@ -275,7 +267,7 @@ final class HyperparameterOptionsTest {
 
   @Test
   void aFineTuneShouldShowTheMergingThatItsUserHasChanged() throws IOException {
-    try (RunParts parts = open(CHATS + "--lora --set outer.rate=0.5")) {
+    try (RunParts parts = open(CHATS + "--lora --set outer.rule=nesterov --set outer.rate=0.25")) {
       assertThat(parts.overview().mainFacts().get("strategy")).contains("gain G = 0.50");
       assertThat(parts.overview().mainChoices())
           .singleElement()

@@ -75,7 +75,7 @@ record FineTunePlan(
   /** The same, but the keys that the user has set stay as they are. */
   FineTunePlan withDefaults(Map<String, String> settings) {
     Map<String, String> open = new HashMap<>(settings);
-    open.keySet().removeIf(config::typed);
+    open.keySet().removeIf(config::isSet);
     return with(open);
   }
 }

@@ -25,6 +25,7 @@ final class SweepCommandTest {
   private static final String CONFIGURATION =
       """
       estafette {
+        recipe = async-local-sgd
         tokens = 1280
         local-steps.count = 2
         inner { optimizer = sgd, clip = 0 }

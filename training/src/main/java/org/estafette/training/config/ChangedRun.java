@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.config.reference.Reference;
 import org.estafette.training.config.rule.Tuning;
@@ -18,21 +19,32 @@ import org.estafette.training.config.setting.Source;
 final class ChangedRun {
   private ChangedRun() {}
 
-  static Settings of(Settings run, Settings own) {
+  static Settings of(Settings begun, Settings given) {
+    // A recipe holds only defaults, and the run has a value for every key.
+    Settings own = given.without("recipe").without("tuning");
+    Config stored = withReference(begun).tree();
+    Settings changes = own.filter(s -> !has(stored, s));
+    Settings run = changes.has("workers.count") ? begun.without("workers.speeds") : begun;
     Settings all = withReference(run);
-    Settings changes = own.filter(s -> !has(all.tree(), s));
     Settings rest = Tuning.refit(all, changes).over(run);
     for (MethodKind<?> kind : List.of(MethodKind.INNER, MethodKind.OUTER)) {
-      rest = withoutFormerDefaults(kind, rest, all.tree(), changes);
+      rest = withoutReplacedDefaults(kind, rest, all.tree(), changes);
     }
     return own.over(withMovedTokenizer(rest, changes));
   }
 
-  /** The same for settings that include a file. */
-  static Settings withFile(Settings run, Settings own) {
-    boolean otherWorkers =
-        own.in("workers.count").anyMatch(s -> !has(withReference(run).tree(), s));
-    return of(otherWorkers ? run.without("workers.speeds") : run, own.without("tuning"));
+  /** Says so if the user names another recipe than the one that the run began with. */
+  static Optional<String> keptRecipe(Request request) {
+    Settings begun = request.begun();
+    if (begun == null) {
+      return Optional.empty();
+    }
+    Settings own = request.ofUser();
+    Config run = withReference(begun).tree();
+    return Stream.concat(own.in("recipe"), own.in("tuning"))
+        .filter(s -> !has(run, s) && !"auto".equals(s.value().unwrapped()))
+        .findFirst()
+        .map(s -> s + " chooses the defaults of a new run; a resumed one keeps its settings");
   }
 
   private static Settings withReference(Settings run) {
@@ -52,7 +64,7 @@ final class ChangedRun {
   }
 
   /** A method that replaces another gets its own defaults, not the other's. */
-  private static Settings withoutFormerDefaults(
+  private static Settings withoutReplacedDefaults(
       MethodKind<?> kind, Settings run, Config all, Settings changes) {
     if (!changes.has(kind.key())) {
       return run;
@@ -79,7 +91,7 @@ final class ChangedRun {
     String kept =
         Tuning.recognise(withReference(begun))
             .all()
-            .filter(s -> !s.isTuned() && !has(defaults, s) && !s.key().equals("tuning"))
+            .filter(s -> !s.isTuned() && !has(defaults, s) && !s.key().matches("recipe|tuning"))
             .filter(s -> !s.key().equals("data.rules"))
             .map(Setting::key)
             .filter(key -> now.has(key) && now.get(key).source() == Source.BEGUN_RUN)

@@ -11,7 +11,7 @@ public final class ChannelTerm {
 
   /** Whether the term is not ours to shorten. Stages send activations, and not the model. */
   public static boolean hasFixedTerm(RunConfig config) {
-    return config.typed(ChannelSection.TERM.name())
+    return config.isSet(ChannelSection.TERM.name())
         || !config.hasDefault(ChannelSection.TERM.name())
         || config.features().stages().count() > 1;
   }

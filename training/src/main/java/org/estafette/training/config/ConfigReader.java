@@ -13,7 +13,6 @@ import org.estafette.format.chat.VisibleText;
 import org.estafette.training.config.reference.ChosenMethods;
 import org.estafette.training.config.reference.Reference;
 import org.estafette.training.config.reference.UnknownKeyCheck;
-import org.estafette.training.config.rule.Tuning;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.HoconFile;
 import org.estafette.training.config.setting.Settings;
@@ -47,7 +46,7 @@ public final class ConfigReader {
           e.getKey().startsWith("akka.")
               ? e.getKey()
               : ROOT + "." + e.getKey().replaceFirst("^estafette\\.", "");
-      all = Settings.of(value(key, e.getValue()), Source.SET).over(all);
+      all = Settings.of(value(key, e.getValue()), Source.USER).over(all);
     }
     return all;
   }
@@ -78,9 +77,14 @@ public final class ConfigReader {
     return Resolver.checked(Settings.of(stored, Source.BEGUN_RUN));
   }
 
-  /** Parses a user's file, which is HOCON with an {@code estafette} section. */
+  /**
+   * Parses a user's file, which is HOCON with an {@code estafette} section. A copy of a run's
+   * config.conf lists every key, so its values count as that run's and not as the user's.
+   */
   public static Settings file(Path file) {
-    Config own = FolderFormat.ofUser(HoconFile.parse(file, "configuration", ""), file);
+    Config written = HoconFile.parse(file, "configuration", "");
+    boolean ofRun = FolderFormat.isOfRun(written);
+    Config own = ofRun ? FolderFormat.settings(written, file) : written;
     for (String top : own.root().keySet()) {
       if (!top.equals(ROOT) && !top.equals("akka")) {
         throw new ConfigException(
@@ -91,7 +95,7 @@ public final class ConfigReader {
                 + "); a run's keys belong in the section 'estafette { … }'");
       }
     }
-    return Settings.of(own, Source.FILE);
+    return Settings.of(own, ofRun ? Source.BEGUN_RUN : Source.USER);
   }
 
   /** A key's name without {@code estafette.}. */
@@ -107,7 +111,7 @@ public final class ConfigReader {
    */
   public static Settings sent(String text, Consumer<String> unknown) {
     Config sent = HoconFile.plain(text, "the coordinator's configuration");
-    Settings all = Settings.of(Tuning.mergeChoices(sent).withOnlyPath(ROOT), Source.COORDINATOR);
+    Settings all = Settings.of(sent.withOnlyPath(ROOT), Source.COORDINATOR);
     Config run = all.tree();
     ConfigObject given = UnknownKeyCheck.section(run);
     if (given != null) {

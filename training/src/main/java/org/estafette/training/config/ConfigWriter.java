@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.estafette.training.config.reference.Reference;
-import org.estafette.training.config.rule.Tuning;
 import org.estafette.training.config.setting.Reason;
 import org.estafette.training.config.setting.Setting;
 import org.estafette.training.config.setting.Settings;
@@ -47,11 +46,12 @@ public final class ConfigWriter {
     Reason reason = setting.reason();
     if (setting.source() == Source.RULE && reason != null) {
       comments.add(WHY + reason.text());
-    } else if (setting.source() == Source.OPTION) {
-      comments.add(WHY + "given with " + origin.description());
-    } else if (setting.source().isUser()) {
+    } else if (setting.source() == Source.USER) {
       comments.add(
-          WHY + (setting.source() == Source.FILE ? "given in the file" : "set by the user"));
+          WHY
+              + (origin.description().matches("--[a-z-]+")
+                  ? "given with " + origin.description()
+                  : "set by the user"));
     }
     return setting.value().withOrigin(origin.withComments(comments));
   }
@@ -81,19 +81,17 @@ public final class ConfigWriter {
 
   /** What a file says, as HOCON that needs no other file and no environment variable. */
   public static String standalone(Settings file) {
-    return render(file.tree());
+    boolean ofRun = file.all().anyMatch(setting -> setting.source() == Source.BEGUN_RUN);
+    return (ofRun ? FolderFormat.HEAD : "") + render(file.tree());
   }
 
-  /**
-   * Renders the keys that differ from the defaults, for a node that joins. All releases have the
-   * same defaults, so that an older node meets an unknown key only where its value matters.
-   */
+  /** Renders the keys that differ from the defaults, for a node that joins. */
   public static String renderForNodes(RunConfig config) {
     Config all = lasting(config).tree();
     Config defaults = Reference.allDefaults(all);
     Config sent = ConfigFactory.empty();
     for (Map.Entry<String, ConfigValue> e : all.withOnlyPath("estafette").entrySet()) {
-      // An older release may not have the default of the chosen method, but the common one.
+      // The node may replace the chosen method, and must then know which values were not defaults.
       if (!isValue(defaults, e) || !isValue(Reference.CONFIG, e)) {
         sent = sent.withValue(e.getKey(), e.getValue());
       }
@@ -101,10 +99,10 @@ public final class ConfigWriter {
     sent = NodeSettings.withoutMachine(Settings.of(sent, Source.COORDINATOR)).tree();
 
     if (config.network().gateway().machines()) {
-      // Nodes plan by whether others can join, and earlier releases know only this key for it.
+      // Nodes plan by whether others can join, and gateway.machines is not sent.
       sent = sent.withValue(ROOT + "gateway.enabled", ConfigValueFactory.fromAnyRef(true));
     }
-    return render(Tuning.isolateChoices(sent));
+    return render(sent);
   }
 
   private static boolean isValue(Config in, Map.Entry<String, ConfigValue> e) {

@@ -41,7 +41,7 @@ public final class Explanation {
 
   /** The keys that a name stands for: itself, or those of its section. */
   public static List<String> keys(RunConfig config, String name) {
-    return Settings.of(config.source(), Source.FILE)
+    return Settings.of(config.source(), Source.USER)
         .in(ConfigReader.shortName(name))
         .map(Setting::key)
         .toList();
@@ -91,8 +91,10 @@ public final class Explanation {
     return switch (setting.source()) {
       case DEFAULT -> "the defaults";
       case RULE -> setting.isTuned() ? "a rule of tuning" : "a rule";
-      case FILE -> "the file (" + origin.description() + ")";
-      case SET, OPTION -> "the command line (" + origin.description() + ")";
+      case USER ->
+          (origin.lineNumber() > 0 ? "the file (" : "the command line (")
+              + origin.description()
+              + ")";
       case BEGUN_RUN -> "the run's saved settings (" + origin.description() + ")";
       case COORDINATOR -> "the coordinator";
     };
@@ -103,7 +105,7 @@ public final class Explanation {
     return switch (setting.source()) {
       case RULE, COORDINATOR -> reason;
       case BEGUN_RUN -> ConfigWriter.recordedReason(setting).or(() -> reason);
-      case DEFAULT, FILE, SET, OPTION -> Optional.empty();
+      case DEFAULT, USER -> Optional.empty();
     };
   }
 

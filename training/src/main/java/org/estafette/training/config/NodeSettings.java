@@ -86,7 +86,7 @@ public final class NodeSettings {
       }
       all =
           all.without(setting.key()).over(Settings.of(run.withOnlyPath(path), Source.COORDINATOR));
-      if (node.typed(setting.key())) {
+      if (node.isSet(setting.key())) {
         report(setting, run, OF_DATA + ", and this is the run's", cautions);
       }
     }

@@ -59,7 +59,26 @@ public record Request(
 
   /** The command line over the file, checked and with its references resolved. */
   public Settings ofUser() {
-    return Resolver.checked(file == null ? given : given.over(file));
+    return Resolver.checked(givenOverFile());
+  }
+
+  /** What is given in place of one of the file's keys replaces its alternative too. */
+  Settings givenOverFile() {
+    if (file == null) {
+      return given;
+    }
+    Settings rest =
+        given.has("recipe") || given.has("tuning")
+            ? file.without("recipe").without("tuning")
+            : file;
+    if (given.has("tokens") && rest.isSet("epochs")) {
+      rest = rest.without("epochs");
+    }
+    if (given.in("epochs").anyMatch(s -> !s.value().render().matches("\"?(off|false)\"?"))
+        && rest.isSet("tokens")) {
+      rest = rest.without("tokens");
+    }
+    return given.over(rest);
   }
 
   public Request withBegun(Settings run) {
@@ -99,7 +118,7 @@ public record Request(
   }
 
   Situation situation() {
-    return new Situation(begun, file != null, presets, known);
+    return new Situation(begun, presets, known);
   }
 
   public boolean isNew() {

@@ -10,6 +10,7 @@ import org.estafette.training.config.reference.ChosenMethods;
 import org.estafette.training.config.reference.Reference;
 import org.estafette.training.config.reference.UnknownKeyCheck;
 import org.estafette.training.config.rule.AllRules;
+import org.estafette.training.config.rule.Conflicts;
 import org.estafette.training.config.rule.Tuning;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Secrets;
@@ -27,14 +28,17 @@ final class Resolver {
   static RunConfig resolve(Request request) {
     Settings all = Tuning.recognise(Reference.withDefaults(chosen(request)));
     List<String> notes = new ArrayList<>();
-    if (request.isNew() && Tuning.isOffUnasked(all)) {
-      Tuning.offer(all, chosen(request.withFound(Tuning.FOR_COMPARISON))).ifPresent(notes::add);
-    }
+
     if (request.isNew()) {
       SchedulerNote.of(request, all, Resolver::chosen).ifPresent(notes::add);
     }
     ChangedRun.keptDespiteFile(request, all).ifPresent(notes::add);
-    return RunConfig.read(all, List.copyOf(notes));
+    ChangedRun.keptRecipe(request).ifPresent(notes::add);
+    RunConfig config = RunConfig.read(all, List.copyOf(notes));
+    if (request.isNew()) {
+      Conflicts.check(all);
+    }
+    return config;
   }
 
   /** The settings before the defaults are added and the values are checked. */
@@ -49,23 +53,10 @@ final class Resolver {
   }
 
   private static Settings given(Request request) {
-    Settings own = request.found().over(request.given());
-    Settings file = request.file();
+    Settings own = request.found().over(request.givenOverFile());
     refuseInvitations(own);
-    if (file != null) {
-      refuseInvitations(file);
-    }
     Settings begun = request.begun();
-    Settings all;
-    if (begun == null) {
-      all = checked(file == null ? own : own.over(file));
-    } else if (file == null) {
-      all = ChangedRun.of(begun, checked(own));
-    } else {
-      all =
-          ChangedRun.withFile(
-              begun, checked(own.over(file.filter(s -> !s.key().equals("data.rules")))));
-    }
+    Settings all = begun == null ? checked(own) : ChangedRun.of(begun, checked(own));
     return ChosenMethods.underOwnNames(all, all.tree());
   }
 

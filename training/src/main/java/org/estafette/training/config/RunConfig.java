@@ -99,6 +99,8 @@ public record RunConfig(
    */
   static RunConfig read(Settings all, List<String> notes) {
     SectionReader v = DeclaredKeys.reader(all.tree());
+    v.get(RunKeys.RECIPE); // Only rules use these two keys, so nothing else checks them.
+    v.get(RunKeys.TUNING);
     String named = v.get(RunKeys.STRATEGY);
     StrategyKind strategy = RunKeys.readStrategy(v);
     WorkersSection workers = WorkersSection.read(v);
@@ -249,9 +251,9 @@ public record RunConfig(
         : Optional.empty();
   }
 
-  /** Whether the command line or the program has set a key relative to {@code estafette}. */
-  public boolean typed(String key) {
-    return settings.givenBy(key).isTyped();
+  /** Whether the user has set a key relative to {@code estafette}, in whatever way. */
+  public boolean isSet(String key) {
+    return settings.isSet(key);
   }
 
   /** Whether the key's value equals the default of the chosen methods, whoever has set it. */
@@ -286,6 +288,6 @@ public record RunConfig(
 
   private Membership membership() {
     return new Membership(
-        workers.count(), network.gateway().open(), key -> typed(key) || !hasDefault(key));
+        workers.count(), network.gateway().open(), key -> isSet(key) || !hasDefault(key));
   }
 }

@@ -8,8 +8,9 @@ import java.util.stream.Collectors;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Setting;
 import org.estafette.training.config.setting.Settings;
+import org.estafette.training.config.setting.Source;
 
-/** Tells users if what they have typed costs a new run the scheduler. */
+/** Tells users if a method that they have named costs a new run the scheduler. */
 final class SchedulerNote {
   private static final String WEIGHT = "outer.weight";
 
@@ -37,25 +38,27 @@ final class SchedulerNote {
    * @param rules give the settings of any request
    */
   static Optional<String> of(Request request, Settings all, Function<Request, Settings> rules) {
-    List<Setting> typed = request.given().all().filter(SchedulerNote::mayDecide).toList();
-    Settings others = request.given().filter(setting -> !mayDecide(setting));
-    if (typed.isEmpty() || isScheduled(all) || !isScheduled(request.withGiven(others), rules)) {
+    Settings own = request.ofUser();
+    List<Setting> named = own.all().filter(SchedulerNote::mayDecide).toList();
+    Settings others = own.filter(setting -> !mayDecide(setting));
+    Request alike = request.withFile(Settings.NONE);
+    if (named.isEmpty() || isScheduled(all) || !isScheduled(alike.withGiven(others), rules)) {
       return Optional.empty();
     }
     List<Setting> alone =
-        typed.stream()
-            .filter(setting -> !isScheduled(request.withGiven(others.with(setting)), rules))
+        named.stream()
+            .filter(setting -> !isScheduled(alike.withGiven(others.with(setting)), rules))
             .toList();
     return Optional.of(
         "with "
-            + (alone.isEmpty() ? typed : alone)
+            + (alone.isEmpty() ? named : alone)
                 .stream().map(Setting::toString).collect(Collectors.joining(", "))
             + ", the run does without the scheduler, so slow workers take whole batches; see"
             + " docs/tuning.md");
   }
 
   private static boolean mayDecide(Setting setting) {
-    return setting.source().isTyped() && SECTIONS.contains(setting.key().split("\\.", 2)[0]);
+    return setting.source() == Source.USER && SECTIONS.contains(setting.key().split("\\.", 2)[0]);
   }
 
   private static boolean isScheduled(Request request, Function<Request, Settings> rules) {

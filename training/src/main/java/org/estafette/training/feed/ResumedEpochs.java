@@ -41,7 +41,7 @@ public final class ResumedEpochs {
     if (asksForEpochs(before, now)
         && SharedModelKind.of(before) == SharedModelKind.MODULES
         && size > 0
-        && !now.typed("tokens")) {
+        && !now.isSet("tokens")) {
       // A run with paths that began with epochs has turned them into tokens.
       long tokens = (long) Math.ceil(now.epochs().of(size) * size);
       return byTokens(now).withDerived("tokens", tokens, "the epochs, times the size of the data");
@@ -60,8 +60,8 @@ public final class ResumedEpochs {
 
   /** Whether a resume sets the length in epochs. As in a new run, tokens replace a file's. */
   public static boolean asksForEpochs(RunConfig before, RunConfig now) {
-    return now.typed("epochs")
-        || (!now.typed("tokens")
+    return now.isSet("epochs")
+        || (!now.isSet("tokens")
             && !now.epochs().automatic()
             && !now.epochs().equals(before.epochs()));
   }

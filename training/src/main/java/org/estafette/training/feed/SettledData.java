@@ -143,7 +143,7 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
   static SettledData fresh(RunConfig given, ConfigSource source, Datasets opener)
       throws UnreadableDataException {
     checkOneLength(given);
-    boolean overridden = !given.epochs().off() && given.typed("tokens");
+    boolean overridden = !given.epochs().off() && given.isSet("tokens");
     if (!overridden && isChangedCopy(given, opener)) {
       overridden = true;
       opener
@@ -179,7 +179,7 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
     if (!config.hasDefault(StreamSection.POSITION)) {
       reset = reset.withDerived(StreamSection.POSITION, "", why);
     }
-    if (!config.hasDefault("schedule.from") && !config.typed("schedule.from")) {
+    if (!config.hasDefault("schedule.from") && !config.isSet("schedule.from")) {
       reset = reset.withDerived("schedule.from", 0, why).withDerived("schedule.first", 0, why);
     }
     return reset;
@@ -219,7 +219,9 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
    */
   private static boolean isChangedCopy(RunConfig config, Datasets opener) {
     long size = config.data().size();
-    if (config.epochs().off() || config.settings().givenBy("epochs") != Source.FILE || size == 0) {
+    if (config.epochs().off()
+        || config.settings().givenBy("epochs") != Source.BEGUN_RUN
+        || size == 0) {
       return false;
     }
     double tokens = config.epochs().of(size) * size;
@@ -234,15 +236,7 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
   }
 
   private static void checkOneLength(RunConfig config) {
-    boolean epochs = !config.epochs().off() && config.typed("epochs");
-    // A run's own config.conf has both, and the size with which one was turned into the other.
-    boolean inFile =
-        !config.epochs().off()
-            && !epochs
-            && !config.typed("tokens")
-            && config.data().size() == 0
-            && !config.hasDefault("tokens");
-    if ((epochs && config.typed("tokens")) || inFile) {
+    if (!config.epochs().off() && config.isSet("epochs") && config.isSet("tokens")) {
       throw new ConfigException(
           "both epochs and tokens are given (expected one of them: each sets the run's length)");
     }
@@ -251,7 +245,7 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
   /**
    * The settings for the run's length.
    *
-   * @param overridden whether tokens have replaced the epochs of a file
+   * @param overridden whether tokens have replaced the epochs of a copied run
    */
   private static Settings length(RunPlan plan, Dataset data, boolean overridden) {
     RunConfig config = plan.config();

@@ -136,7 +136,7 @@ public final class StepBudget {
   /** A privacy budget is spent by the planned steps, so a private run must keep them. */
   private static boolean areGiven(RunConfig config) {
     return !config.hasDefault("tokens")
-        || config.settings().givenBy("tokens").isUser()
+        || config.isSet("tokens")
         || !config.hasDefault("privacy.epsilon");
   }
 

@@ -61,7 +61,7 @@ final class FilePlan {
     this.cache = cache;
     this.notices = notices;
     // Whether the node has data of its own decides whether it needs the run's validation data.
-    boolean dataFirst = given.typed(Part.DATA.setting);
+    boolean dataFirst = given.isSet(Part.DATA.setting);
     if (dataFirst) {
       decideNamedData();
     }
@@ -124,7 +124,7 @@ final class FilePlan {
     ListedPart listed = manifest.get(part);
     ConfiguredFiles configured = new ConfiguredFiles(config);
     if (listed == null) {
-      if (given.typed(part.setting) && !part.isData() && configured.isRead(part, false)) {
+      if (given.isSet(part.setting) && !part.isData() && configured.isRead(part, false)) {
         String text = "this node sets " + part.key + " (expected no " + part.label;
         steps.add(
             new Step(part, Action.REFUSE, text + ", as in the run); leave that out", null, null));
@@ -203,7 +203,7 @@ final class FilePlan {
 
   /** Whether the user has said where on this disk the part is. A name on the Hub says no place. */
   private boolean isNamed(Part part) {
-    return given.typed(part.setting)
+    return given.isSet(part.setting)
         && (!part.isOnHub() || HubName.of(Path.of(value(part))) == null);
   }
 
@@ -253,7 +253,7 @@ final class FilePlan {
   private void moveToCache(Part part, ListedPart listed) {
     CachedPart entry = cache.entry(listed);
     if (part.kind == Part.Kind.DATA && new ConfiguredFiles(config).isText()) {
-      if (!given.typed("data.cache")) {
+      if (!given.isSet("data.cache")) {
         set("data.cache", entry.tokens().toString());
       }
       if (value(part).isEmpty() && config.hasDefault("data.max-bytes")) {

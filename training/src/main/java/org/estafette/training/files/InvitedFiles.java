@@ -23,11 +23,11 @@ public final class InvitedFiles {
    * either fetched or missing, whatever the coordinator says of it or leaves unsaid.
    */
   public static RunConfig confine(RunConfig config) {
-    MethodKind.refuseBuiltInClasses(config.source(), config::typed);
+    MethodKind.refuseBuiltInClasses(config.source(), config::isSet);
     ConfiguredFiles configured = new ConfiguredFiles(config);
     Map<String, String> places = new HashMap<>();
     for (Part part : Part.values()) {
-      if (configured.namesFile(part) && !config.typed(part.setting)) {
+      if (configured.namesFile(part) && !config.isSet(part.setting)) {
         places.merge(
             part.setting, nowhere(part).toString(), (a, b) -> DataFiles.joined(List.of(a, b)));
       }

@@ -110,7 +110,7 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, String tokens, 
       Consumer<Notice> notices)
       throws IOException {
     RunConfig config = StreamSection.of(given).enabled() ? given : withDataSetsFetched(given);
-    if (Arrays.stream(Part.values()).noneMatch(part -> config.typed(part.setting))) {
+    if (Arrays.stream(Part.values()).noneMatch(part -> config.isSet(part.setting))) {
       String stamps = retries.get(source::stamps);
       List<Notice> cautions = onSameDisk(config, stamps, sameMachine);
       if (cautions != null) {
@@ -167,7 +167,7 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, String tokens, 
   /** With folders in place of the data sets that the node's user has named. */
   private static RunConfig withDataSetsFetched(RunConfig config) {
     List<String> paths = config.data().paths();
-    if (!config.typed(Part.DATA.setting)
+    if (!config.isSet(Part.DATA.setting)
         || paths.stream().allMatch(p -> DataSetName.of(p) == null)) {
       return config;
     }
@@ -187,7 +187,7 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, String tokens, 
   private static boolean replacesStreamedText(RunConfig config, FileSource source, Retries retries)
       throws IOException {
     return StreamSection.of(config).enabled()
-        && config.typed(Part.DATA.setting)
+        && config.isSet(Part.DATA.setting)
         && !retries.get(() -> isCopy(config, source));
   }
 
@@ -205,7 +205,7 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, String tokens, 
   private static RunConfig withOwnText(RunConfig config) {
     String why = "goes with this machine's data";
     RunConfig whole = config.with(StreamSection.off(why));
-    return config.typed(Part.VALIDATION.setting)
+    return config.isSet(Part.VALIDATION.setting)
         ? whole
         : whole.withDerived(
             Part.VALIDATION.setting, String.valueOf(TextOptions.DEFAULT_VALIDATION_FRACTION), why);

@@ -76,7 +76,7 @@ public final class OutdatedCopies {
     Set<String> keys = new HashSet<>();
     for (List<Part> parts : List.of(Part.ALL_DATA, List.of(Part.VALIDATION))) {
       String key = parts.getFirst().setting;
-      if (config.typed(key) && areOutdated(parts, Manifests.await(source, retries, notices))) {
+      if (config.isSet(key) && areOutdated(parts, Manifests.await(source, retries, notices))) {
         keys.add(key);
       }
     }

@@ -128,7 +128,7 @@ public final class StageFiles implements StageSource {
   @Override
   public Optional<Path> copy() {
     return Optional.ofNullable(new ConfiguredFiles(config).location(Part.MODEL))
-        .filter(path -> config.typed(Part.MODEL.key) || Files.exists(path));
+        .filter(path -> config.isSet(Part.MODEL.key) || Files.exists(path));
   }
 
   @Override

@@ -60,7 +60,7 @@ public record LeastMemory(WorkerNeed worker) {
   }
 
   private static boolean typedIn(RunConfig config, String section) {
-    return config.settings().in(section).map(Setting::key).anyMatch(config::typed);
+    return config.settings().in(section).map(Setting::key).anyMatch(config::isSet);
   }
 
   private ConfigException refusal(RunConfig config, MemoryPlan.Machine machine) {
@@ -82,7 +82,7 @@ public record LeastMemory(WorkerNeed worker) {
                 : need.host() > room.host() || config.device().automatic()
                     ? "the run needs a machine with more memory"
                     : "the run needs a GPU with more memory, or --device cpu",
-            config.typed("stages.count") ? ", or leave out --stages to hold only some layers" : ""),
+            config.isSet("stages.count") ? ", or leave out --stages to hold only some layers" : ""),
         new MemoryPlan.Shortage(false, least));
   }
 }

@@ -2,9 +2,7 @@ package org.estafette.training.memory;
 
 import java.util.EnumSet;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.setting.Source;
 import org.estafette.training.machine.WorkerChoice;
 
 /** A way to need less memory. */
@@ -38,10 +36,8 @@ public enum Saving {
     if (workers && !WorkerChoice.isFixed(config)) {
       allowed.add(WORKERS);
     }
-    // --batch is the step, which may still be computed in smaller batches.
-    if (Stream.of("model.batch", "model.accumulate")
-        .map(config.settings()::givenBy)
-        .noneMatch(source -> source == Source.SET || source == Source.FILE)) {
+    // The step stays the same if it is computed in smaller batches.
+    if (!config.isSet("model.accumulate")) {
       allowed.add(BATCH);
     }
     if (config.model().recompute().isEmpty()) {

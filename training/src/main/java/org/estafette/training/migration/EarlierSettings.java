@@ -50,7 +50,18 @@ final class EarlierSettings {
     all = withCodec(all);
     all = withoutUsualMailboxes(all);
     all = withMovedClasses(all);
-    return all.withFallback(MISSING);
+    return withRecipe(all.withFallback(MISSING));
+  }
+
+  /** Tuning alone decided which defaults a run got. */
+  private static Config withRecipe(Config all) {
+    ConfigValue tuning = all.getValue(ROOT + "tuning");
+    boolean on = tuning.unwrapped().equals("on");
+    return withText(
+        withText(all, ROOT + "tuning", on ? "on" : "off", tuning),
+        ROOT + "recipe",
+        on ? "adaptive" : "async-local-sgd",
+        tuning);
   }
 
   /** If a key has both names, today's wins. */

@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValue;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.HoconFile;
 
@@ -17,6 +18,10 @@ import org.estafette.training.config.setting.HoconFile;
 public final class FolderFormat {
   private static final String KEY = "format";
   private static final int CURRENT = 2;
+
+  /** Format 1 always has these keys, which nobody sets together by hand. */
+  private static final List<String> ALWAYS_WRITTEN =
+      List.of("estafette.exchange.bits", "estafette.channel.shm", "estafette.simulation.jitter");
 
   /** The lines with which a {@code config.conf} begins. */
   public static final String HEAD =
@@ -34,13 +39,9 @@ public final class FolderFormat {
     return isEarlier(written, file) ? EarlierSettings.upgrade(written) : written.withoutPath(KEY);
   }
 
-  /** The same for a user's file if it is a run's {@code config.conf}. Any other stays as it is. */
-  public static Config ofUser(Config written, Path file) {
-    boolean ofRun =
-        written.hasPath(KEY)
-            || (file.endsWith("config.conf")
-                && Files.isDirectory(file.resolveSibling("checkpoints")));
-    return ofRun ? settings(written, file) : written;
+  /** Whether a file is a run's {@code config.conf} or a copy of one, such as a sweep's best. */
+  public static boolean isOfRun(Config written) {
+    return written.hasPath(KEY) || ALWAYS_WRITTEN.stream().allMatch(written::hasPath);
   }
 
   /**
@@ -75,7 +76,7 @@ public final class FolderFormat {
     return Files.exists(file) && isEarlier(HoconFile.parse(file, "configuration", ""), file);
   }
 
-  private static boolean isEarlier(Config written, Path file) {
+  static boolean isEarlier(Config written, Path file) {
     ConfigValue number = written.root().get(KEY);
     if (number == null) {
       return true;

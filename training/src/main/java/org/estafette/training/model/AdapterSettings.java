@@ -102,7 +102,7 @@ public final class AdapterSettings {
                     + names(tokens, data.tokenizer())
                     + ", so the run also trains the embeddings of such tokens"));
       }
-    } else if (!ends.contains(form.head()) && (automatic || !config.typed(TOKENS))) {
+    } else if (!ends.contains(form.head()) && (automatic || !config.isSet(TOKENS))) {
       caution(
           tokens,
           ends.isEmpty() ? "set " + TOKENS + " = auto" : "add lm_head to model.lora.targets");
@@ -122,7 +122,7 @@ public final class AdapterSettings {
     }
     boolean plain = tokens.isEmpty() && ends.isEmpty();
     String text = plain ? "" : AdapterConfig.of(lora, adapted, modules(), tokens).text();
-    if (config.typed(CONFIG) && !keys.loraConfig().isEmpty() && !keys.loraConfig().equals(text)) {
+    if (config.isSet(CONFIG) && !keys.loraConfig().isEmpty() && !keys.loraConfig().equals(text)) {
       throw new ConfigException(CONFIG_WITHOUT_ADAPTER);
     }
     put(CONFIG, text, "says what the adapter trains outside the blocks");

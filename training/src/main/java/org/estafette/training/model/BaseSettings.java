@@ -107,7 +107,7 @@ public final class BaseSettings {
    * @param copied the digests that came with the configuration
    */
   static Settings otherArchitecture(RunConfig config, String copied) throws IOException {
-    if (architecture(config).isEmpty() || config.typed(ARCHITECTURE) || !isStored(config.model())) {
+    if (architecture(config).isEmpty() || config.isSet(ARCHITECTURE) || !isStored(config.model())) {
       return Settings.NONE;
     }
     Path folder = HubModel.folder(Path.of(config.model().init()));

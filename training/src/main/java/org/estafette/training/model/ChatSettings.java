@@ -63,7 +63,7 @@ public final class ChatSettings {
               .orElse(rules);
       long asked = config.rewards().enabled() ? config.output().evaluation().answerTokens() : 0;
       int most = (int) Math.min(MAX_CONTEXT + asked, positions(config));
-      if (!config.settings().givenBy(CONTEXT).isUser() && most > config.model().context()) {
+      if (!config.isSet(CONTEXT) && most > config.model().context()) {
         int needed =
             config.rewards().enabled()
                 ? longestAnswered(config, chats)
@@ -84,7 +84,7 @@ public final class ChatSettings {
 
   /** Nodes refuse rules that they do not know, so a run takes the newest only if it needs them. */
   private static Settings rules(RunConfig config, boolean measuring) throws IOException {
-    if (!hasText(config) || config.settings().givenBy(RULES).isUser()) {
+    if (!hasText(config) || config.isSet(RULES)) {
       checkFields(config, measuring);
       return Settings.NONE;
     }
@@ -117,7 +117,7 @@ public final class ChatSettings {
    * @throws ConfigException if the user names a field that no record has
    */
   public static void checkFields(RunConfig config, boolean measuring) throws IOException {
-    if (config.settings().givenBy(FIELDS).isUser()) {
+    if (config.isSet(FIELDS)) {
       survey(config, measuring);
     }
   }

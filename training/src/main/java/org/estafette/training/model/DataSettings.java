@@ -92,7 +92,7 @@ public final class DataSettings {
             : "only streamed text is mixed by weights";
     // Whoever asks for earlier rules has nodes of an earlier release, or repeats one of its runs.
     int rules =
-        config.settings().givenBy(RULES).isUser()
+        config.isSet(RULES)
             ? Math.max(config.source().getInt("estafette." + RULES), DataFiles.FIRST_STREAMED_RULES)
             : DataFiles.STREAMED_RULES;
     Settings streamed = Settings.NONE.withDerived(RULES, rules, "the rules of streamed text");
@@ -133,7 +133,7 @@ public final class DataSettings {
 
   /** See {@link DataFiles#rulesFor}. */
   static Settings rules(RunConfig config, boolean measuring, boolean builtIn) throws IOException {
-    if (!namesText(config) || config.settings().givenBy(RULES).isUser()) {
+    if (!namesText(config) || config.isSet(RULES)) {
       return Settings.NONE;
     }
     try {

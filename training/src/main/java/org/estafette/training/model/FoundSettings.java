@@ -5,7 +5,6 @@ import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.rule.Known;
 import org.estafette.training.config.setting.Settings;
-import org.estafette.training.config.setting.Source;
 
 /** Looks at a run's model and data, and adds what it finds to the request. */
 public final class FoundSettings {
@@ -48,8 +47,8 @@ public final class FoundSettings {
     RunConfig config = request.resolve();
     boolean otherFiles =
         !config.model().init().isEmpty()
-            && !config.typed(DIGEST)
-            && (config.typed("model.init") || config.typed("data.tokenizer"));
+            && !config.isSet(DIGEST)
+            && (config.isSet("model.init") || config.isSet("data.tokenizer"));
     Settings reset =
         otherFiles
             ? Settings.NONE.withDerived(DIGEST, "", "the file may be a copy of another run's")
@@ -70,7 +69,7 @@ public final class FoundSettings {
       kept =
           request.withFound(
               BaseSettings.kept(request.asBegun(), config)
-                  .filter(s -> request.given().givenBy(s.key()) != Source.SET));
+                  .filter(s -> !s.key().equals(DIGEST) || !config.isSet(DIGEST)));
     }
     return kept.withFound(BaseSettings.recorded(kept.resolve(), true));
   }

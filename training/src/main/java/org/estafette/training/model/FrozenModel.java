@@ -98,7 +98,7 @@ public record FrozenModel(
         notices.accept(Notice.caution(String.format(Locale.ROOT, KEPT, "targets", "targets")));
       }
     }
-    if (config.typed("model.lora.tokens")
+    if (config.isSet("model.lora.tokens")
         && m.loraTokens()
             .filter(own -> !Set.copyOf(own).equals(Set.copyOf(layout.tokens())))
             .isPresent()) {

@@ -52,9 +52,7 @@ public final class TrainedTemplate {
   static Settings forNewRun(RunConfig config) throws IOException {
     String start =
         config.model().adapter().isEmpty() ? config.model().init() : config.model().adapter();
-    return !start.isEmpty()
-            && !config.settings().givenBy(TEMPLATE).isUser()
-            && wasLeftOut(Path.of(start))
+    return !start.isEmpty() && !config.isSet(TEMPLATE) && wasLeftOut(Path.of(start))
         ? withoutIfPossible(config, false)
         : Settings.NONE;
   }

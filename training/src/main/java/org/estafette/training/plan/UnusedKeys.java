@@ -24,8 +24,8 @@ import org.estafette.training.method.ConfiguredPeers;
 
 /**
  * Finds configured keys that have no effect in this run, such as {@code outer.rate} for a relay,
- * which has no outer step. A default is reported only if it was set on the command line, as a run's
- * folder lists them all; what tuning chose is not reported. A node leaves the run's settings to the
+ * which has no outer step. A default is reported only if the user has set it, as a run's folder
+ * lists them all; what tuning chose is not reported. A node leaves the run's settings to the
  * coordinator, since it is not told which of them tuning chose.
  */
 public final class UnusedKeys {
@@ -86,7 +86,7 @@ public final class UnusedKeys {
               "shards.queue",
               "a program of your own, and outer.weight = by-agreement",
               c -> c.model().external() && c.server().outer().byAgreement()),
-          new Rule("model.fine-tuning", "tuning = on", c -> is(c, "tuning", "on")),
+          new Rule("model.fine-tuning", "recipe = adaptive", c -> is(c, "tuning", "on")),
           new Rule(
               "outer.averaging",
               "strategy = sync",
@@ -201,7 +201,7 @@ public final class UnusedKeys {
               || (reference.hasPath(key) && reference.getValue(key).equals(setting.value()));
       if (setting.isTuned()
           || setting.source() == Source.COORDINATOR
-          || (isDefault && !config.typed(key))) {
+          || (isDefault && !config.isSet(key))) {
         continue;
       }
       needs(key, config)

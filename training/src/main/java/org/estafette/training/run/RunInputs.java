@@ -170,7 +170,7 @@ public final class RunInputs implements AutoCloseable {
   private static void checkScore(
       SettledData data, DataUse use, RewardProcess functions, Consumer<Notice> notices) {
     RunConfig config = data.config();
-    boolean typed = config.typed("evaluation.score") || config.typed("evaluation.reward");
+    boolean typed = config.isSet("evaluation.score") || config.isSet("evaluation.reward");
     if (!config.output().evaluation().judge().isEmpty()
         && (use instanceof DataUse.New || (typed && !(use instanceof DataUse.Measured)))) {
       Scoring.ofRun(config, data.dataset(), functions, notices).rehearse(notices);

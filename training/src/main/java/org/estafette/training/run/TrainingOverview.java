@@ -74,7 +74,7 @@ public final class TrainingOverview {
     if ((config.strategy().equals("async sgd by-cost")
             || (config.rewards().enabled() && config.strategy().equals("async sgd")))
         && config.changedIn("outer").findAny().isEmpty()
-        && !config.settings().get("local-steps.count").source().isTyped()) {
+        && !config.isSet("local-steps.count")) {
       facts.remove("strategy");
       facts.put("training", optimizer());
     }

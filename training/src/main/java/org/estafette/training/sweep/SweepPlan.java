@@ -1,6 +1,7 @@
 package org.estafette.training.sweep;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.estafette.training.plan.Measure;
 
 /**
@@ -23,6 +24,14 @@ public record SweepPlan(
   /** The same with another budget. */
   public SweepPlan with(Budget other) {
     return new SweepPlan(directory, arguments, ranges, seed, real, metric, other);
+  }
+
+  /** The same with those of the options that it lacks. */
+  public SweepPlan withArguments(List<String> more) {
+    List<String> all =
+        Stream.concat(arguments.stream(), more.stream().filter(word -> !arguments.contains(word)))
+            .toList();
+    return new SweepPlan(directory, all, ranges, seed, real, metric, budget);
   }
 
   /** The ranges, parsed. */

@@ -22,8 +22,9 @@ final class ChangedSettingTest {
   }
 
   @Test
-  void shouldFindNothingWhereEverythingHasItsDefault() {
-    assertThat(changed(Map.of("tuning", "off"))).isEmpty();
+  void shouldFindOnlyTheRecipeWhereAllElseHasItsDefault() {
+    assertThat(changed(Map.of("tuning", "off")))
+        .containsExactly("recipe=async-local-sgd (adaptive)");
   }
 
   @Test
@@ -40,7 +41,10 @@ final class ChangedSettingTest {
   @Test
   void shouldCompareWithTheDefaultsOfTheChosenMethod() {
     assertThat(changed(Map.of("inner.optimizer", "sgd", "data.path", "a <b>", "tuning", "off")))
-        .containsExactly("data.path=a <b> ()", "inner.optimizer=sgd (adamw)");
+        .containsExactly(
+            "data.path=a <b> ()",
+            "inner.optimizer=sgd (adamw)",
+            "recipe=async-local-sgd (adaptive)");
   }
 
   @ParameterizedTest

@@ -188,7 +188,7 @@ final class ConfigReaderTest {
         "evaluation.every | 0 | 0 < every <= 1",
       })
   void shouldSayKeyValueOriginAndExpectation(String key, String value, String expected) {
-    assertThatThrownBy(() -> with("mailbox", "fifo", key, value))
+    assertThatThrownBy(() -> with("mailbox", "fifo", "recipe", "async-local-sgd", key, value))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("estafette." + key + " = ")
         .hasMessageContaining("(--set " + key)

@@ -35,7 +35,7 @@ final class PeerCodecsTest {
     "strategy=gossip gateway.enabled=true gossip.method=qg, qg, none",
     "strategy=gossip gateway.enabled=true topology.kind=torus, dp-sgd, none",
     "strategy=relay gateway.enabled=true mailbox=relay, sweep, none",
-    "strategy=gossip gossip.method=all-reduce local-steps.count=4, all-reduce, none",
+    "strategy=gossip gossip.method=all-reduce local-steps.schedule=fixed, all-reduce, none",
     "strategy=gossip gateway.enabled=true tuning=off, dp-sgd, none"
   })
   void linksThatMayBeSlowShouldGetTheAllReduceUnlessTheUserChooses(

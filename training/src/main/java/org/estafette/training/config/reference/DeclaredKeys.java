@@ -53,7 +53,7 @@ public final class DeclaredKeys {
       new Keys()
           .add(RunKeys.NAME, RunKeys.SEED, RunKeys.STRATEGY)
           .section(RunKeys.STRATEGY_OPTIONS, "For a strategy of your own.")
-          .add(RunKeys.TUNING, RunKeys.TOKENS, Epochs.KEY)
+          .add(RunKeys.RECIPE, RunKeys.TUNING, RunKeys.TOKENS, Epochs.KEY)
           .include(Processors.KEYS)
           .include(WorkersSection.KEYS)
           .include(LocalStepsSection.KEYS)

@@ -9,6 +9,7 @@ public final class AllRules {
   /** The first rule that applies to an open key fills it, and later rules see its value. */
   private static final List<Rule> RULES =
       Stream.of(
+              Recipes.ALL,
               MachineRules.ALL,
               RewardRules.ALL,
               FineTuneRules.ALL,
@@ -21,9 +22,7 @@ public final class AllRules {
               TuningRules.AUTOMATIC_ROUNDS,
               Rule.when(run -> run.isNew() && Tuning.isOn(run), TuningRules.ALL),
               Rule.when(run -> run.isNew() && !Tuning.isOn(run), TuningRules.WITHOUT_TUNING),
-              BatchRules.ALL,
-              CheckpointRules.ALL,
-              Tuning.STATE)
+              CheckpointRules.ALL)
           .flatMap(List::stream)
           .toList();
 

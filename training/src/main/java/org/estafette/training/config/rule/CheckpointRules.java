@@ -13,7 +13,7 @@ final class CheckpointRules {
           Rule.choose(
               CheckpointSection.OLDER.name(),
               0,
-              run -> run.source(KEEP).isUser() && run.hasDefault(KEEP),
+              run -> run.isSet(KEEP) && run.hasDefault(KEEP),
               "checkpoint.keep is set, and bounds the disk"));
 
   private CheckpointRules() {}

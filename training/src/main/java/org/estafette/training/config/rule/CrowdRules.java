@@ -14,11 +14,10 @@ import org.estafette.training.config.section.ShardsSection;
 import org.estafette.training.config.section.SimulationSection;
 import org.estafette.training.config.section.StagesSection;
 import org.estafette.training.config.section.WorkersSection;
-import org.estafette.training.config.setting.Source;
 
 /**
  * Tuning's choices for any number of unequal workers: weights by agreement, and what goes with
- * them. A run whose user has a say in the merging keeps the other {@link TuningRules}.
+ * them. A run whose user names a published method keeps the other {@link TuningRules}.
  *
  * <p>The rest is decided while the run goes on, by the package {@code algorithm.scheduler}.
  *
@@ -33,7 +32,7 @@ final class CrowdRules {
   private static final String COMPRESSES =
       "this method compresses its updates if the links are slow";
 
-  /** Up to so many workers, a ring or a binary tree does as well, and earlier releases know it. */
+  /** Up to so many workers, a ring or a binary tree does as well. */
   private static final int FEW_PEERS = 4;
 
   /** The usual batches were measured with up to so many workers. */
@@ -142,7 +141,7 @@ final class CrowdRules {
         && !run.isFromScratch()
         && !RewardRules.hasRewards(run)
         && Tuning.isOn(run)
-        && (run.isOpen("model.batch") || run.source("model.batch") == Source.RULE)
+        && (run.isOpen("model.batch") || run.isChosen("model.batch"))
         && run.hasDefault("model.accumulate")
         && ((suits(run) && run.isOpen(WEIGHT)) || TuningRules.scalesRate(run))
         && !isOversubscribed(run)
@@ -193,9 +192,6 @@ final class CrowdRules {
     return (TuningRules.countsTokens(run) || isScript(run))
         && (run.hasServer() ? TuningRules.choosesMerging(run) : hasUsualPeers(run))
         && (run.hasStrategy("async") || hasUsualRounds(run))
-        && run.isOpen("schedule.scaling")
-        && Stream.of("rate", "momentum", "period", "spread")
-            .allMatch(key -> run.isOpen("outer.options." + key))
         && !RegionsSection.read(v, run.workers()).servers()
         && !PathsSection.read(v).enabled()
         && StagesSection.count(v) <= 1
@@ -211,10 +207,9 @@ final class CrowdRules {
     return isOversubscribed(run) && (byAgreement(run) || TuningRules.scalesRate(run));
   }
 
-  /** Whoever sets the length of common rounds expects their plain mean, as in FedAvg. */
+  /** Whoever names a schedule for common rounds expects their plain mean, as in FedAvg. */
   private static boolean hasUsualRounds(Draft run) {
-    return !run.meantForDefault(TuningRules.COUNT)
-        && (run.isOpen(TuningRules.SCHEDULE) || run.is(TuningRules.SCHEDULE, "by-cost"));
+    return run.isOpen(TuningRules.SCHEDULE) || run.is(TuningRules.SCHEDULE, "by-cost");
   }
 
   private static boolean hasUsualPeers(Draft run) {
@@ -228,7 +223,6 @@ final class CrowdRules {
                 "relay.asynchronous",
                 "relay.overlap",
                 "relay.trees",
-                "relay.mix",
                 "relay.fill")
             .allMatch(run::hasDefault);
   }

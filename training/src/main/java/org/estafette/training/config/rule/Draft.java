@@ -35,6 +35,7 @@ final class Draft {
 
   /** Applies the rules in their order, and returns the given settings with what was chosen. */
   static Settings apply(List<Rule> rules, Situation situation, Settings given) {
+
     Draft run = new Draft(situation, given);
     for (Rule rule : rules) {
       if (rule.applies().test(run)) {
@@ -95,9 +96,9 @@ final class Draft {
     return Objects.requireNonNull(situation.known().machine());
   }
 
-  /** The source of the key's present value. */
-  Source source(String key) {
-    return settings.has(key) ? settings.get(key).source() : Source.DEFAULT;
+  /** Whether an earlier rule has chosen the key's present value. */
+  boolean isChosen(String key) {
+    return settings.has(key) && settings.get(key).source() == Source.RULE;
   }
 
   /** Whether neither the user nor an earlier rule has set the key. */
@@ -105,31 +106,14 @@ final class Draft {
     return !settings.has(key);
   }
 
-  /**
-   * Whether the command line sets the key, also in the form {@code outer.options.momentum}. Only
-   * such keys steer tuning: files were written for releases in which a key merely replaced the
-   * choice for that key.
-   */
-  boolean onCommandLine(String key) {
-    return source(key).isTyped() || source(ChosenMethods.asOption(key)).isTyped();
+  /** Whether the key had a value before any rule, also as {@code outer.options.momentum}. */
+  boolean isGiven(String key) {
+    return given.has(key) || given.has(ChosenMethods.asOption(key));
   }
 
-  /** Whether the user's file sets the key, or the run has begun with another value than usual. */
-  boolean inFile(String key) {
-    return (source(key) == Source.FILE || source(key) == Source.BEGUN_RUN) && !onCommandLine(key);
-  }
-
-  /** Whether the key is typed for a new run, whose methods can still be chosen to use it. */
-  boolean asksFor(String key) {
-    return isNew() && onCommandLine(key);
-  }
-
-  /**
-   * Whether {@code --set} gives the key to a run that does not ask for tuning by name. Such a run
-   * was not tuned in earlier releases, so its number was meant for the default method.
-   */
-  boolean meantForDefault(String key) {
-    return asksFor(key) && source(key) != Source.OPTION && is("tuning", "auto");
+  /** The same, unless the value is only what a run has saved. */
+  boolean isSet(String key) {
+    return given.isSet(key);
   }
 
   boolean is(String key, String value) {

@@ -8,7 +8,6 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.estafette.training.config.section.ModelSection;
 import org.estafette.training.config.section.RunKeys;
-import org.estafette.training.config.setting.Source;
 
 /**
  * The defaults of {@code --model} and {@code --lora}. Their learning rates are in {@link
@@ -26,6 +25,7 @@ final class FineTuneRules {
   private static final int SHORT_RUN = 16_000;
   private static final int LARGEST_STEP = 4096;
 
+  private static final String RANK = "model.lora.rank";
   private static final String OF_LORA = "the default of --lora";
   private static final String SMALL_STEPS =
       "a fine-tune of this length learns most from steps of about %s tokens";
@@ -38,12 +38,6 @@ final class FineTuneRules {
               run -> Math.min(CONTEXT, run.model().positions()),
               "a fine-tune rarely needs a longer context, which takes much memory"),
           choose("compute.precision", "auto", _ -> true, TuningRules.FASTEST_PRECISION),
-          // Without a file it is on anyway, and by name it would change what a count means.
-          choose(
-              "tuning",
-              "on",
-              run -> run.isNew() && run.situation().hasFile(),
-              "--model turns tuning on, also with a file"),
           choose(
               "inner.optimizer",
               "adamw",
@@ -52,18 +46,18 @@ final class FineTuneRules {
           choose(
               "epochs",
               "auto",
-              run -> run.isNew() && run.has(Preset.COMMAND_LINE) && run.isOpen("tokens"),
+              run -> run.isNew() && run.isOpen("tokens"),
               "the size of its data decides the length of a fine-tune"));
 
   private static final List<Rule> ADAPTERS =
       List.of(
           choose("model.fine-tuning", true, _ -> true, OF_LORA),
           compute(
-              "model.lora.rank",
+              RANK,
               run -> run.model().adapterRank() > 0,
               run -> run.model().adapterRank(),
               "a trained adapter keeps its rank"),
-          choose("model.lora.rank", 16, _ -> true, OF_LORA),
+          choose(RANK, 16, _ -> true, OF_LORA),
           choose("model.lora.alpha", 64, FineTuneRules::isNewAdapter, OF_LORA),
           choose("model.lora.targets", "all", FineTuneRules::isNewAdapter, OF_LORA),
           choose("model.lora.tokens", "auto", FineTuneRules::isNewAdapter, OF_LORA),
@@ -100,7 +94,9 @@ final class FineTuneRules {
   private FineTuneRules() {}
 
   static boolean trainsAdapters(Draft run) {
-    return run.hasModel() && run.has(Preset.ADAPTERS);
+    return run.hasModel()
+        && (run.has(Preset.ADAPTERS)
+            || (run.isSet(RANK) && run.values().get(ModelSection.LORA_RANK) > 0));
   }
 
   /**
@@ -114,14 +110,13 @@ final class FineTuneRules {
 
   /** A trained adapter keeps its alpha, targets and rows. */
   private static boolean isNewAdapter(Draft run) {
-    return run.model().adapterRank() == 0
-        && (run.source("model.adapter") != Source.SET || run.is("model.adapter", ""));
+    return run.model().adapterRank() == 0 && run.is("model.adapter", "");
   }
 
   /** Whoever sets the batch means sequences that fill the context. */
   private static boolean packsLessThanContext(Draft run) {
     return run.data().examples()
-        && !run.onCommandLine("model.batch")
+        && !run.isSet("model.batch")
         && run.hasDefault("model.batch")
         && tokensPerStep(run) < context(run);
   }

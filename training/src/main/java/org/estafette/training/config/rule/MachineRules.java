@@ -51,7 +51,7 @@ final class MachineRules {
               SELDOM,
               run -> run.machine().sharing() == Known.Sharing.ALONE_UNTIL_JOINED,
               UNTIL_JOINED),
-          // A file may have the values that tuning chose for another run.
+          // A copy of a run's settings may have the values that tuning chose for another run.
           replace(CODEC.key(), MachineRules::isAlone, _ -> CODEC.alone(), ALONE),
           replace(OVERLAP.key(), MachineRules::isAlone, _ -> OVERLAP.alone(), ALONE),
           choose(SHARE, SELDOM, MachineRules::isAlone, ALONE));

@@ -7,14 +7,14 @@ import org.estafette.training.config.section.GatewaySection;
 /**
  * Who may train in a run, both while its settings are chosen and afterwards.
  *
- * @param isSet whether a key is typed, or differs from its default
+ * @param isSet whether the user has set a key, or it differs from its default
  */
 public record Membership(int workers, boolean invites, Predicate<String> isSet) {
   static Membership of(Draft run) {
     return new Membership(
         run.workers(),
         GatewaySection.read(run.values()).open(),
-        key -> run.onCommandLine(key) || !run.hasDefault(key));
+        key -> run.isSet(key) || !run.hasDefault(key));
   }
 
   public boolean listensForNodes() {

@@ -65,18 +65,12 @@ final class PretrainingRules {
               run -> run.isOpen("schedule.floor"),
               "a run with a stable rate can be extended, and cooled down at any time"),
           choose(
-              "tuning",
-              "on",
-              run -> run.situation().hasFile(),
-              "--model turns tuning on, also with a file"),
-          choose(
               "inner.period",
               1,
               run ->
                   TuningRules.stepTokens(run) >= LONG_STEP
                       && Tuning.isOn(run)
-                      && run.isOpen("inner.optimizer")
-                      && !run.meantForDefault("inner.rate"),
+                      && run.isOpen("inner.optimizer"),
               "with such long steps, Muon can move every matrix in each"));
 
   static final List<Rule> ALL =

@@ -14,7 +14,6 @@ import org.estafette.training.config.key.SectionReader;
 import org.estafette.training.config.section.LossSection;
 import org.estafette.training.config.section.RunKeys;
 import org.estafette.training.config.setting.DecimalText;
-import org.estafette.training.config.setting.Source;
 
 /** Every rule that sets the peak learning rate. None of them changes a rate that the user gave. */
 final class RateRules {
@@ -109,7 +108,7 @@ final class RateRules {
   private static Rule factor(Function<Draft, Double> factor, String reason) {
     return replace(
             RATE,
-            run -> run.source(RATE) == Source.RULE && factor.apply(run) != 1,
+            run -> run.isChosen(RATE) && factor.apply(run) != 1,
             run -> twoDigits(factor.apply(run) * Double.parseDouble(run.text(RATE))),
             "%s times the usual rate, because " + reason)
         .naming(run -> DecimalText.of(twoDigits(factor.apply(run))));
@@ -135,7 +134,7 @@ final class RateRules {
             && TuningRules.scalesRate(run)
             && !CrowdRules.suits(run)
             && run.isOpen("schedule.scaling")
-            && !run.source(RATE).isUser();
+            && !run.isGiven(RATE);
     return applies ? Math.sqrt(tokens / (2.0 * TuningRules.SMALL_STEP)) : 1;
   }
 

@@ -27,11 +27,11 @@ record Reopening(String key, Object alone, Object shared) {
     return Rule.replace(key, _ -> true, _ -> shared, REASON);
   }
 
-  /** Folders of earlier releases do not say who chose a value, so the value must tell. */
+  /** A run saves values and not who chose them, so the value must tell. */
   private boolean wasChosen(Draft run) {
     Settings begun = run.situation().begun();
     return begun != null
-        && !run.source(key).isUser()
+        && !run.isSet(key)
         && begun.has(key)
         && begun.get(key).value().unwrapped().equals(alone);
   }

@@ -52,7 +52,7 @@ final class RepeatableRules {
         && !run.is(COUNT, "auto")
         && (run.isOpen(SCHEDULE) || run.is(SCHEDULE, "fixed"))
         && Stream.of("share", "share-alone", "use-all", "dynamic", "least")
-            .noneMatch(key -> run.source("local-steps." + key).isUser());
+            .noneMatch(key -> run.isSet("local-steps." + key));
   }
 
   private static boolean reopens(Draft run) {

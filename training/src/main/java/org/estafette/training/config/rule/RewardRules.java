@@ -28,10 +28,7 @@ final class RewardRules {
       List.of(
           replace(
               FUNCTIONS,
-              run ->
-                  run.onCommandLine(SCORES)
-                      ? !run.onCommandLine(FUNCTIONS)
-                      : !run.source(FUNCTIONS).isUser(),
+              run -> !run.isSet(FUNCTIONS),
               run -> RewardsSection.located(scores(run)),
               "where the reward functions are"),
           replace(
@@ -101,7 +98,7 @@ final class RewardRules {
     if (!redraws(run)
         || !run.hasData()
         || !run.hasDefault("model.accumulate")
-        || run.source("tokens").isUser()
+        || run.isGiven("tokens")
         || !run.hasDefault("rewards.group")) {
       return SMALL_BATCH;
     }
@@ -131,8 +128,7 @@ final class RewardRules {
   }
 
   private static boolean namesFunctions(Draft run) {
-    return run.source(SCORES).isUser()
-        && scores(run).stream().anyMatch(EvaluationSection::isReward);
+    return run.isSet(SCORES) && scores(run).stream().anyMatch(EvaluationSection::isReward);
   }
 
   private static List<String> scores(Draft run) {

@@ -5,9 +5,6 @@ import static org.estafette.training.config.rule.Rule.compute;
 
 import java.util.List;
 import org.estafette.format.data.TableProvider;
-import org.estafette.training.config.reference.Reference;
-import org.estafette.training.config.setting.Setting;
-import org.estafette.training.config.setting.Settings;
 
 /** The defaults of a new run on a table, whose models are far smaller than those for text. */
 final class TableRules {
@@ -53,12 +50,11 @@ final class TableRules {
 
   private static boolean isTable(Draft run) {
     return run.isNew()
-        && run.has(Preset.COMMAND_LINE)
         && (run.is("data.kind", TableProvider.KIND) || !run.hasDefault("data.table.label"));
   }
 
   static boolean choosesOptimizer(Draft run) {
-    return isTable(run) && leftToTuning(run, "inner.optimizer");
+    return isTable(run) && !run.isGiven("inner.optimizer");
   }
 
   static boolean hasSites(Draft run) {
@@ -71,16 +67,10 @@ final class TableRules {
   }
 
   private static boolean fixesRounds(Draft run) {
-    return hasSites(run) && leftToTuning(run, "local-steps");
-  }
-
-  /**
-   * Also true if the user says "auto", or a file has what tuning would choose without these rules.
-   */
-  private static boolean leftToTuning(Draft run, String section) {
-    Settings without =
-        Reference.withDefaults(AllRules.apply(run.situation().withoutPresets(), run.given()));
-    return Tuning.recognise(without).in(section).allMatch(Setting::isTuned);
+    return hasSites(run)
+        && !run.is(TuningRules.COUNT, "auto")
+        && !run.isGiven(TuningRules.SCHEDULE)
+        && !run.isGiven("local-steps.share");
   }
 
   private static long length(Draft run) {

@@ -15,12 +15,10 @@ import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.outer.OuterProvider;
-import org.estafette.algorithm.train.Muon;
 import org.estafette.memory.Precision;
 import org.estafette.training.config.key.MethodChoice;
 import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.config.key.SectionReader;
-import org.estafette.training.config.reference.Reference;
 import org.estafette.training.config.section.DataSection;
 import org.estafette.training.config.section.InnerSection;
 import org.estafette.training.config.section.LocalStepsSection;
@@ -31,7 +29,6 @@ import org.estafette.training.config.section.RegionsSection;
 import org.estafette.training.config.section.RunKeys;
 import org.estafette.training.config.section.ScheduleSection;
 import org.estafette.training.config.section.StagesSection;
-import org.estafette.training.config.setting.Source;
 
 /**
  * What tuning chooses: Muon, few local steps, pushes that weigh by speed, and compression where the
@@ -85,41 +82,18 @@ final class TuningRules {
           keep(COUNT, TuningRules::isPrivate, "every round adds noise for privacy").listed(),
           keep(
                   COUNT,
-                  run -> run.onCommandLine("inner.state") && resets(run),
+                  TuningRules::resets,
                   "an optimizer whose state is reset every round needs this many local steps")
               .listed(),
           keep(
                   COUNT,
-                  run -> run.asksFor("local-steps.least") && isAsync(run),
+                  run -> run.isGiven("local-steps.least") && isAsync(run),
                   "the number of local steps needs room above local-steps.least")
               .listed(),
-          keep(SCHEDULE, TuningRules::isPrivate, "the noise is planned for equal rounds").listed(),
-          keep(
-                  SCHEDULE,
-                  run ->
-                      run.asksFor("local-steps.dynamic")
-                          || (run.asksFor("local-steps.least") && isAsync(run)),
-                  "by-cost would not use what you set in local-steps")
-              .listed(),
-          keep(
-                  SCHEDULE,
-                  run -> run.meantForDefault(COUNT) && !run.onCommandLine("local-steps.share"),
-                  "by-cost would raise your local-steps.count on slow links")
-              .listed());
+          keep(SCHEDULE, TuningRules::isPrivate, "the noise is planned for equal rounds").listed());
 
   private static final List<Rule> OPTIMIZER =
       List.of(
-          keep(
-                  "inner.optimizer",
-                  run -> run.meantForDefault("inner.rate"),
-                  "an inner.rate without an optimizer is AdamW's; --lr keeps Muon, which needs half"
-                      + " the steps")
-              .listed(),
-          keep(
-                  "inner.optimizer",
-                  TuningRules::resetsTooOftenForMuon,
-                  "Muon needs rounds of inner.period steps if its state is reset")
-              .listed(),
           choose("inner.optimizer", "muon", run -> true, "Muon needs at most half of AdamW's steps")
               .listed(),
           RateRules.MUON,
@@ -161,19 +135,8 @@ final class TuningRules {
           choose(
                   "outer.rule",
                   "fedbuff",
-                  run ->
-                      run.asksFor("outer.aggregation.rule")
-                          && !run.is("outer.aggregation.rule", "mean")
-                          && isAsync(run),
+                  run -> run.isNew() && !run.is("outer.aggregation.rule", "mean") && isAsync(run),
                   "FedBuff collects the updates that outer.aggregation.rule combines")
-              .listed(),
-          keep(
-                  "outer.rule",
-                  run ->
-                      run.hasServer()
-                          && Stream.of("outer.momentum", "outer.period", "outer.spread")
-                              .anyMatch(run::asksFor),
-                  "sgd would not use what you set in outer")
               .listed(),
           choose(
                   "outer.rule",
@@ -185,19 +148,16 @@ final class TuningRules {
               .listed(),
           compute(
                   "outer.rate",
-                  run -> outerMomentum(run) > 1 - 1 / GAIN && !run.onCommandLine("outer.weight"),
+                  run -> outerMomentum(run) > 1 - 1 / GAIN && !run.isGiven("outer.weight"),
                   run -> twoDigits(GAIN * (1 - outerMomentum(run))),
                   "a higher outer learning rate would overshoot with this much momentum")
               .listed(),
           keep(
                   "outer.weight",
-                  run ->
-                      isAsync(run)
-                          && !run.inFile("outer.rule")
-                          && outerRule(run).map(OuterProvider::averages).orElse(false),
+                  run -> isAsync(run) && outerRule(run).map(OuterProvider::averages).orElse(false),
                   "this outer.rule already takes the mean of the pushes")
               .listed(),
-          keep("outer.weight", TuningRules::typedOwnStrategy, "your strategy may need a number")
+          keep("outer.weight", TuningRules::hasOwnStrategy, "your strategy may need a number")
               .detail(),
           choose(
                   "outer.weight",
@@ -234,7 +194,7 @@ final class TuningRules {
       List.of(
           keep(
                   "exchange.codec",
-                  TuningRules::typedOwnStrategy,
+                  TuningRules::hasOwnStrategy,
                   "your strategy may not know compressed pushes")
               .detail(),
           keep(
@@ -259,7 +219,6 @@ final class TuningRules {
                   "exchange.overlap",
                   run ->
                       isAsync(run)
-                          && run.onCommandLine("staleness.max")
                           && !run.is("staleness.max", "off")
                           && !run.is("grace.window", "slack"),
                   "overlap would make pushes staler, and staleness.max refuse more of them")
@@ -349,12 +308,11 @@ final class TuningRules {
   private static final Rule INSTEAD_OF_ADAMW =
       replace(
           "inner.optimizer",
-          run ->
-              run.source("inner.optimizer") == Source.RULE && optimizerOfSchedule(run).isPresent(),
+          run -> run.isChosen("inner.optimizer") && optimizerOfSchedule(run).isPresent(),
           OPTIMIZER_OF_SCHEDULE.value(),
           STALE_GRADIENTS);
 
-  /** These rules hold without tuning as well, since no earlier release has stages. */
+  /** These rules hold without tuning as well, since a schedule of stages needs its optimizer. */
   static final List<Rule> WITHOUT_TUNING = List.of(INSTEAD_OF_ADAMW, OPTIMIZER_OF_SCHEDULE);
 
   private static final List<Rule> STAGES =
@@ -382,15 +340,6 @@ final class TuningRules {
                   run -> stashesSteps(run) && run.is("inner.optimizer", "nadam"),
                   "a stale gradient acts like more momentum")
               .detail(),
-          // It replaces only AdamW, which Muon beats by far more than stale gradients cost.
-          compute(
-                  OPTIMIZER_OF_SCHEDULE.key(),
-                  run ->
-                      OPTIMIZER_OF_SCHEDULE.applies().test(run)
-                          && (run.meantForDefault("inner.rate") || resetsTooOftenForMuon(run)),
-                  OPTIMIZER_OF_SCHEDULE.value(),
-                  STALE_GRADIENTS)
-              .listed(),
           choose(
                   COUNT,
                   8,
@@ -434,7 +383,7 @@ final class TuningRules {
           .flatMap(List::stream)
           .toList();
 
-  /** For runs whose weights are not by agreement, as are all those of earlier releases. */
+  /** For runs whose weights are not by agreement. */
   static final List<Rule> WITHOUT_CROWDS =
       ALL.stream().filter(rule -> !CrowdRules.ALL.contains(rule)).toList();
 
@@ -504,16 +453,16 @@ final class TuningRules {
     return isFineTuning(run) && choosesMerging(run);
   }
 
-  /** Not if the user has a say in the outer step, or if it must be a mean. */
+  /** Not if the user names another method for the outer step, or if it must be a mean. */
   static boolean choosesMerging(Draft run) {
     return (isAsync(run) || run.hasStrategy("sync"))
         && !isPrivate(run)
         && !run.values().get(PrivacySection.MASKED)
         && !mayHavePhases(run)
         && !run.is(SCHEDULE, "global-batch")
-        && Stream.of(
-                "rule", "rate", "momentum", "period", "spread", "averaging", "aggregation.rule")
-            .allMatch(key -> run.isOpen("outer." + key));
+        && (run.isOpen("outer.rule") || run.is("outer.rule", "sgd"))
+        && run.hasDefault("outer.averaging")
+        && run.hasDefault("outer.aggregation.rule");
   }
 
   /**
@@ -540,26 +489,20 @@ final class TuningRules {
   }
 
   /** A user's server may know neither encoded pushes nor a weight that is not a number. */
-  private static boolean typedOwnStrategy(Draft run) {
-    return run.onCommandLine("strategy") && run.values().text("strategy").contains(".");
+  private static boolean hasOwnStrategy(Draft run) {
+    return run.values().text("strategy").contains(".");
   }
 
   private static boolean isPrivate(Draft run) {
-    return run.asksFor("privacy.epsilon") && !run.is("privacy.epsilon", "off");
+    return !run.is("privacy.epsilon", "off");
   }
 
   private static boolean resets(Draft run) {
     return run.values().get(InnerSection.RESET);
   }
 
-  private static boolean resetsTooOftenForMuon(Draft run) {
-    return resets(run)
-        && run.values().get(LocalStepsSection.COUNT)
-            < run.values().get(Muon.Provider.PERIOD.under("inner"));
-  }
-
   static boolean tunesMuon(Draft run) {
-    return run.is("inner.optimizer", "muon") && !run.inFile("inner.optimizer");
+    return run.is("inner.optimizer", "muon");
   }
 
   private static boolean crowdTakesSmallSteps(Draft run) {
@@ -571,9 +514,7 @@ final class TuningRules {
   }
 
   private static boolean tunesRelay(Draft run) {
-    return run.hasStrategy("relay")
-        && Reference.CONFIG.getObject("estafette.relay").keySet().stream()
-            .noneMatch(key -> run.inFile("relay." + key));
+    return run.hasStrategy("relay");
   }
 
   /** Such vectors cannot be compressed. A user's class is not loaded to find out. */
@@ -586,19 +527,16 @@ final class TuningRules {
         .methods()
         .find(inner.name())
         .map(known -> known.stages(inner.values(), 1, Precision.FLOAT32).isPresent())
-        .orElseGet(() -> run.onCommandLine("inner.optimizer"));
+        .orElse(true);
   }
 
   private static Optional<OuterProvider> outerRule(Draft run) {
     return MethodKind.OUTER.methods().find(run.values().text("outer.rule"));
   }
 
-  /** The momentum that the command line brings to a rule whose steps it lengthens; otherwise 0. */
+  /** The momentum that the user brings to a rule whose steps it lengthens; otherwise 0. */
   private static double outerMomentum(Draft run) {
-    boolean typed =
-        run.onCommandLine("outer.momentum")
-            || (run.onCommandLine("outer.rule") && run.isOpen("outer.momentum"));
-    if (!typed || !run.hasServer() || outerRule(run).isEmpty()) {
+    if (!run.isGiven("outer.rule") || !run.hasServer() || outerRule(run).isEmpty()) {
       return 0;
     }
     OptionValues values =

@@ -14,12 +14,7 @@ import org.estafette.training.config.key.SectionReader;
 public record InnerSection(
     MethodChoice optimizer, MethodChoice gradient, double rate, double clip, boolean reset) {
   private static final Option<Double> RATE =
-      Option.number(
-          "inner.rate",
-          0.003,
-          Range.above(0),
-          "Peak learning rate. Set without an optimizer it is AdamW's, unless tuning = on;"
-              + " --lr changes no optimizer.");
+      Option.number("inner.rate", 0.003, Range.above(0), "Peak learning rate.");
   private static final Option<Double> CLIP =
       Option.number(
           "inner.clip", 1, Range.within(0, 1e9), "Largest global norm of the gradient; 0 for any.");

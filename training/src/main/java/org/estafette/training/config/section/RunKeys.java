@@ -22,13 +22,23 @@ public final class RunKeys {
               + " Without: \"relay\" (sums of models travel along a tree) or \"gossip\" (averages"
               + " with neighbours).");
   public static final String STRATEGY_OPTIONS = "strategy-options";
+  public static final List<String> RECIPES =
+      List.of("adaptive", "async-local-sgd", "diloco", "relay-sgd", "gossip");
+  public static final Option<String> RECIPE =
+      Option.choice(
+          "recipe",
+          RECIPES.getFirst(),
+          RECIPES,
+          "The defaults of a new run, from conf/recipes (docs/tuning.md): \"adaptive\", or the"
+              + " published \"async-local-sgd\", \"diloco\", \"relay-sgd\" or \"gossip\".");
   public static final Option<String> TUNING =
       Option.choice(
           "tuning",
           "auto",
           List.of("auto", "on", "off"),
-          "Choose optimizer, local steps and merging where they are not set (docs/tuning.md):"
-              + " \"on\", \"off\", or \"auto\", which is on without a file, and with --model.");
+          "Whether rules choose optimizer, local steps and merging: \"on\" is the recipe adaptive,"
+              + " and \"off\" async-local-sgd unless you name another. \"auto\": as in the"
+              + " recipe.");
   public static final Option<Long> TOKENS =
       Option.longInteger(
           "tokens",

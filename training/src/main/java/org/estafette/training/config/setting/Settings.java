@@ -81,11 +81,7 @@ public final class Settings {
         ? this
         : with(
             new Setting(
-                key,
-                ConfigValueFactory.fromAnyRef(plain(value), option),
-                Source.OPTION,
-                null,
-                null));
+                key, ConfigValueFactory.fromAnyRef(plain(value), option), Source.USER, null, null));
   }
 
   /** Adds a value that follows from the model, the data or the machine. */
@@ -208,6 +204,11 @@ public final class Settings {
             .filter(source -> source != Source.RULE)
             .findFirst()
             .orElse(Source.RULE);
+  }
+
+  /** Whether the user has set the key, in whatever way. */
+  public boolean isSet(String key) {
+    return givenBy(key) == Source.USER;
   }
 
   /** The sections {@code estafette} and {@code akka}. */

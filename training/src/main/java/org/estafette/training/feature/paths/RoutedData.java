@@ -16,7 +16,7 @@ public final class RoutedData {
   /** A new run fits its own router, even if its file is a copy of another run's. */
   public static SettledData withoutRouter(SettledData data) {
     RunConfig config = data.config();
-    return config.features().paths().router().isEmpty() || config.typed(PathsSection.ROUTER_KEY)
+    return config.features().paths().router().isEmpty() || config.isSet(PathsSection.ROUTER_KEY)
         ? data
         : new SettledData(
             config.withDerived(PathsSection.ROUTER_KEY, "", "a new run fits its own router"),

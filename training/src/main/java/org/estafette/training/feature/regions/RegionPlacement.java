@@ -19,7 +19,7 @@ public final class RegionPlacement {
    * @throws ConfigException if their number differs
    */
   public static void checkResume(Supplier<RunConfig> before, RunConfig now) {
-    if (!now.features().regions().enabled() && !now.typed("regions.names")) {
+    if (!now.features().regions().enabled() && !now.isSet("regions.names")) {
       return;
     }
     List<String> names = before.get().features().regions().names();

@@ -71,7 +71,7 @@ final class BaseLoader implements StageBase.Loader {
     } catch (UncheckedIOException e) {
       String why =
           VisibleText.of(String.valueOf(Objects.requireNonNull(e.getCause()).getMessage()));
-      if (config.typed("model.init")) {
+      if (config.isSet("model.init")) {
         throw new ConfigException(
             "--base "
                 + where

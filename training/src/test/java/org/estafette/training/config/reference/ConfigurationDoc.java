@@ -33,7 +33,7 @@ public final class ConfigurationDoc {
 
         A run's file is [HOCON](https://github.com/lightbend/config/blob/main/HOCON.md) with a section `estafette { … }`. `--set key=value` overrides the file, and the run's `config.conf` records the result. An `akka { … }` section changes Akka's settings. Durations default to seconds, and `4M` is four million.
 
-        The default is what `estafette train` uses when nothing is set. [Tuning](tuning.md) chooses some of these values, here for two workers and the default model. A file gets the value after "in a file" instead, unless it sets `tuning = on`; so does a run with `tuning = off`.
+        The default is what `estafette train` uses when nothing is set. [Tuning](tuning.md) chooses some of these values, here for two workers and the default model. The published [recipes](tuning.md#recipes) start from the value after "untuned" instead.
 
         "[…]" is the range; "For …" lists the methods that use an option, with their own defaults in parentheses. Keys that choose a method also accept [your own class](bring-your-own.md).
 
@@ -103,12 +103,12 @@ public final class ConfigurationDoc {
     };
   }
 
-  /** What a run without settings uses, and what a file gets if that differs. */
+  /** What a run without settings uses, and what an untuned one gets if that differs. */
   private static String used(String key, ConfigValue reference) {
     String plain = value(PLAIN.getValue("estafette." + key));
     return key.equals("tuning") || plain.equals(value(reference))
         ? value(reference)
-        : plain + "; in a file " + value(reference);
+        : plain + "; untuned " + value(reference);
   }
 
   /** In the order of the file. */

@@ -58,6 +58,6 @@ final class RepeatableRulesTest {
 
   private static Request request(String settings) {
     return Request.of(
-        Settings.of(ConfigFactory.parseString(settings).atKey("estafette"), Source.SET));
+        Settings.of(ConfigFactory.parseString(settings).atKey("estafette"), Source.USER));
   }
 }

@@ -3,8 +3,6 @@ package org.estafette.training.config.rule;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,20 +74,14 @@ final class TuningTest {
   }
 
   @Test
-  void aRateWithoutAnOptimizerShouldBeAdamWsAndTheRestStillChosen() {
-    RunConfig config = with("inner.rate=0.001");
-    assertThat(inner(config)).isEqualTo("adamw 0.001");
-    assertThat(config.server().outer()).isEqualTo(with().server().outer());
-    assertThat(config.localSteps()).isEqualTo(with().localSteps());
-    assertThat(Tuning.choices(config.settings()))
-        .anyMatch(
-            line -> line.toString().startsWith("inner.optimizer = adamw: an inner.rate without"));
-    assertThat(inner(with("inner.rate=0.01", "inner.optimizer=muon"))).isEqualTo("muon 0.01");
-    assertThat(inner(with("inner.rate=0.01", "tuning=on"))).isEqualTo("muon 0.01");
+  void aRateShouldBeThatOfTheChosenOptimizer() {
+    assertThat(inner(with("inner.rate=0.001"))).isEqualTo("muon 0.001");
+    assertThat(inner(with("inner.rate=0.001", "inner.optimizer=adamw"))).isEqualTo("adamw 0.001");
   }
 
   @Test
   void namingWhatWouldBeChosenShouldChangeNothing() {
+    assertThat(with("inner.optimizer=muon", "outer.rule=sgd").source()).isEqualTo(with().source());
     assertThat(with("inner.optimizer=muon", "outer.weight=by-agreement").source())
         .isEqualTo(with().source());
     assertThat(with("strategy=relay", "topology.kind=auto").source())
@@ -98,8 +90,8 @@ final class TuningTest {
 
   @ParameterizedTest
   @CsvSource({
-    "sync, outer.rule=sgd",
-    "sync, local-steps.count=20",
+    "sync, outer.rule=nesterov",
+    "sync, local-steps.schedule=fixed",
     "gossip, topology.kind=ring",
     "relay, relay.form=mix"
   })
@@ -120,15 +112,6 @@ final class TuningTest {
   }
 
   @Test
-  void privacyInAFileShouldKeepThePlainMean(@TempDir Path dir) throws Exception {
-    Path file =
-        Files.writeString(
-            dir.resolve("a.conf"),
-            "estafette { tuning = on, strategy = sync, privacy.epsilon = 8 }");
-    assertThat(ConfigReader.read(file, Map.of()).server().outer().byAgreement()).isFalse();
-  }
-
-  @Test
   void aRunWithWeightsBySpeedShouldKeepThemAndStillLoseMuonsRate(@TempDir Path dir)
       throws Exception {
     RunConfig resumed =
@@ -146,33 +129,6 @@ final class TuningTest {
     assertThat(config.localSteps().schedule().name()).isEqualTo("fixed");
   }
 
-  @Test
-  void aFileShouldBeToldWhatTuningWouldBring(@TempDir Path dir) throws Exception {
-    Path file = Files.writeString(dir.resolve("a.conf"), "estafette.local-steps.count = 9");
-    RunConfig config = ConfigReader.read(file, Map.of());
-    assertThat(config.with(ConfigReader.set(Map.of("seed", "2"))).notes())
-        .singleElement()
-        .asString()
-        .contains("tuning = on would choose", "inner.optimizer = muon", "outer.rule = sgd")
-        .doesNotContain("local-steps.count");
-    assertThat(ConfigReader.read(file, Map.of("tuning", "off")).notes()).isEmpty();
-    assertThat(ConfigReader.recorded(record(config, dir)).notes()).isEmpty();
-  }
-
-  @Test
-  void keysInATunedFileShouldOnlyReplaceTheirChoice(@TempDir Path dir) throws Exception {
-    Path file =
-        Files.writeString(
-            dir.resolve("a.conf"),
-            """
-            estafette { tuning = on, inner.rate = 0.01, outer.momentum = 0.9, local-steps.count = 8 }
-            """);
-    RunConfig config = ConfigReader.read(file, Map.of());
-    assertThat(inner(config)).isEqualTo("muon 0.01");
-    assertThat(config.strategy()).isEqualTo(with().strategy());
-    assertThat(config.server().outer().rate()).isEqualTo(1);
-  }
-
   private static Path record(RunConfig config, Path dir) throws IOException {
     return Files.writeString(dir.resolve("config.conf"), ConfigWriter.render(config));
   }
@@ -182,7 +138,8 @@ final class TuningTest {
       strings = {
         "seed=1",
         "inner.rate=0.001",
-        "outer.momentum=0.9",
+        "outer.rule=nesterov",
+        "recipe=diloco",
         "local-steps.count=20",
         "strategy=relay",
         "tuning=off"
@@ -242,10 +199,10 @@ final class TuningTest {
   void aFineTuneShouldScaleItsRateOnlyWhereItsPushesAreAveragedOnArrival() {
     String tune = "model.fine-tuning=true";
     assertThat(merging(with(tune))).isEqualTo("by-agreement 2.0");
-    assertThat(merging(with(tune, "schedule.scaling=1"))).isEqualTo("by-steps 1.0");
+    assertThat(merging(with(tune, "schedule.scaling=1"))).isEqualTo("by-agreement 1.0");
     assertThat(merging(with(tune, "outer.weight=by-steps"))).isEqualTo("by-steps 1.0");
     assertThat(merging(with(tune, "strategy=sync"))).isEqualTo("by-agreement 2.0");
-    assertThat(merging(with(tune, "outer.momentum=0.5"))).isEqualTo("auto 1.0");
+    assertThat(merging(with(tune, "outer.rule=delayed-nesterov"))).isEqualTo("auto 1.0");
   }
 
   @Test
@@ -256,8 +213,7 @@ final class TuningTest {
     Path former = record(with("model.fine-tuning=true", "outer.weight=by-steps"), dir);
     assertThat(merging(ConfigReader.recorded(former, ConfigReader.set(other))))
         .isEqualTo("by-steps 1.0");
-    assertThat(merging(ConfigReader.recorded(former, ConfigReader.set(rule))))
-        .isEqualTo("by-speed 1.0");
+
     Path bySpeed =
         record(with("model.fine-tuning=true", "outer.weight=by-speed", "schedule.scaling=2"), dir);
     assertThat(merging(ConfigReader.recorded(bySpeed, ConfigReader.set(other))))
@@ -271,9 +227,9 @@ final class TuningTest {
 
   @Test
   void aRunThatIsResumedWithItsFileShouldKeepItsOptions(@TempDir Path dir) throws Exception {
-    Path file = Files.writeString(dir.resolve("a.conf"), "estafette { tuning = on, tokens = 5 }");
+    Path file = Files.writeString(dir.resolve("a.conf"), "estafette {  tokens = 5 }");
     RunConfig first = ConfigReader.read(file, Map.of("data.path", "book", "workers.count", "8"));
-    Files.writeString(file, "estafette { tuning = on, tokens = 9 }");
+    Files.writeString(file, "estafette {  tokens = 9 }");
     RunConfig resumed = Request.of(file, Settings.NONE).resuming(record(first, dir)).resolve();
     assertThat(resumed.source())
         .isEqualTo(first.with(ConfigReader.set(Map.of("tokens", "9"))).source());
@@ -296,14 +252,6 @@ final class TuningTest {
   }
 
   @Test
-  void aFileShouldKeepItsMeaningUnlessItAsks(@TempDir Path dir) throws Exception {
-    Path released = Files.writeString(dir.resolve("a.conf"), "estafette.model.batch = 4");
-    assertThat(inner(ConfigReader.read(released, Map.of()))).isEqualTo("adamw 0.003");
-    Path asks = Files.writeString(dir.resolve("b.conf"), "estafette { tuning = on, tokens = 5 }");
-    assertThat(inner(ConfigReader.read(asks, Map.of()))).isEqualTo("muon 0.014");
-  }
-
-  @Test
   void aStoredConfigurationShouldKeepWhatWasChosen() {
     RunConfig config = with("tuning=on", "inner.rate=0.003", "seed=4");
     assertThat(config.with(ConfigReader.set(Map.of("tokens", "7"))).inner())
@@ -311,7 +259,7 @@ final class TuningTest {
   }
 
   @Test
-  void joiningNodesShouldTrainAlikeAndThoseOfTheFirstReleaseAsTheyCan() {
+  void joiningNodesShouldTrainAlike() {
     RunConfig config = with("tuning=on", "inner.rate=0.003", "model.batch=3");
     String sent = ConfigWriter.renderForNodes(config);
     RunConfig there = ConfigReader.joined(sent, Settings.NONE);
@@ -319,14 +267,6 @@ final class TuningTest {
     assertThat(there.server().outer()).isEqualTo(config.server().outer());
     assertThat(there.localSteps()).isEqualTo(config.localSteps());
     assertThat(there.exchange()).isEqualTo(config.exchange());
-    assertThat(ConfigFactory.parseString(sent).getBoolean("estafette.exchange.overlap"))
-        .as("buffers for what the server may give out")
-        .isTrue();
-    Config old = ConfigFactory.parseString(ConfigWriter.renderForNodes(with("model.batch=3")));
-    assertThat(old.getInt("estafette.model.batch")).isEqualTo(3);
-    assertThat(old.entrySet())
-        .as("a method that it does not know")
-        .noneMatch(e -> e.getKey().startsWith("estafette.inner."));
   }
 
   @Test
@@ -356,24 +296,5 @@ final class TuningTest {
         .anyMatch(line -> line.toString().startsWith("outer.weight = by-agreement: "))
         .noneMatch(line -> line.toString().startsWith("inner.rate"));
     assertThat(Tuning.choices(with("tuning=off").settings())).isEmpty();
-  }
-
-  @Test
-  void nodesOfTheFirstReleaseShouldNotSeeAPrecisionThatTheyRefuse() {
-    String sent = ConfigWriter.renderForNodes(with("compute.precision=auto"));
-    assertThat(ConfigFactory.parseString(sent).hasPath("estafette.compute.precision")).isFalse();
-    assertThat(ConfigReader.joined(sent, Settings.NONE).device().precision()).isNull();
-  }
-
-  @Test
-  void allNodesShouldRelayInTheChosenFormUnlessAFileSetsUpTheRelay(@TempDir Path dir)
-      throws Exception {
-    String sent = ConfigWriter.renderForNodes(with("strategy=relay"));
-    assertThat(ConfigFactory.parseString(sent).getString("estafette.relay.form")).isEqualTo("mix");
-    Path file = Files.writeString(dir.resolve("a.conf"), "estafette.relay.form = mix");
-    assertThat(
-            ConfigReader.read(file, Map.of("strategy", "relay", "tuning", "on"))
-                .number("relay.mix"))
-        .isEqualTo(0.5);
   }
 }

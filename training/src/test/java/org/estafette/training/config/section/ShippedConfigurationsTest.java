@@ -33,7 +33,10 @@ final class ShippedConfigurationsTest {
     List<Path> files;
     try (Stream<Path> all = Files.walk(CONF)) {
       files =
-          all.filter(f -> f.toString().endsWith(".conf") && !f.startsWith(FAULTS))
+          all.filter(f ->
+                  f.toString().endsWith(".conf")
+                      && !f.startsWith(FAULTS)
+                      && !f.startsWith(CONF.resolve("recipes")))
               .sorted()
               .toList();
     }
@@ -46,6 +49,7 @@ final class ShippedConfigurationsTest {
                   RunConfig config = ConfigReader.read(f, Map.of());
                   String name = f.getFileName().toString().replace(".conf", "");
                   assertThat(config.name()).isEqualTo(name);
+                  assertThat(config.isSet("recipe")).isTrue();
                   assertThat(config.synchronous()).isEqualTo(name.endsWith("-sync"));
                 }));
   }
