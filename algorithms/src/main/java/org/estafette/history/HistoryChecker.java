@@ -78,7 +78,7 @@ public final class HistoryChecker {
   }
 
   private StepCount checkSteps() {
-    // A resumed run keeps its batch size, but an earlier release did not record it.
+    // A resumed run keeps its batch size, but a history need not record it.
     int batch = lineage.stream().mapToInt(f -> f.steps().batchSize()).max().orElse(1);
     List<HistoryEvent.Applied> pushes =
         lineage.stream()

@@ -49,11 +49,11 @@ public sealed interface HistoryEvent {
    *
    * @param first where they begin; see {@link StepNumbers}
    * @param samples of each step
-   * @param batchSize the samples of a whole step. Both are 1 in the histories of releases that took
-   *     only whole steps
+   * @param batchSize the samples of a whole step. Both are 1 in a history that records only whole
+   *     steps
    */
   record Steps(long first, int count, int samples, int batchSize) {
-    /** For other runs, and the histories of earlier releases. */
+    /** For other runs, and for a history that records no steps. */
     public static final Steps NONE = new Steps(0, 0, 1, 1);
   }
 

@@ -9,10 +9,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.estafette.Estafette;
+import org.estafette.Training;
+import org.estafette.TrainingConfig;
 import org.estafette.format.model.PretrainedModelsTest;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.Releases;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.migration.FolderFormat;
 import org.estafette.training.process.Python;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -119,6 +123,67 @@ final class ReleasedTunedRunsTest {
     options.addAll(List.of("--data", SEVENTH.resolve("stories.txt").toString()));
     options.addAll(List.of("--set", "data.tokenizer=" + SEVENTH.resolve("shape")));
     resume(SEVENTH.resolve("streamed"), options, "data.stream", "data.weights");
+  }
+
+  @Test
+  void aRunThatChoseItsCodecByItsBitsShouldGoOnWithIt() throws Exception {
+    String text = SEVENTH.resolve("text.txt").toString();
+    resume(RELEASED.resolve("ecd038d0c/named"), List.of("--tokens", "22000", "--data", text));
+
+    assertThat(dir.resolve("run/config.conf")).content().startsWith(FolderFormat.HEAD);
+    assertThat(ConfigReader.recorded(dir.resolve("run/config.conf")).exchange().codec().name())
+        .isEqualTo("8-bit");
+  }
+
+  @Test
+  void aTableShouldGoOnInTheLibrary() throws Exception {
+    Path run = copy(RELEASED.resolve("281805e0/table"));
+
+    TrainingConfig config =
+        TrainingConfig.resume(run)
+            .set("data.path", RELEASED.resolve("281805e0/clinic.csv"))
+            .set("data.cache", dir.resolve("cache"))
+            .set("tokens", 17000);
+    try (Training training = Estafette.train(config)) {
+      var _ = training.await();
+    }
+
+    JsonNode after = new ObjectMapper().readTree(run.resolve("summary.json").toFile());
+    assertThat(after.get("tokens").asLong()).isGreaterThanOrEqualTo(17000);
+    assertThat(run.resolve("config.conf")).content().startsWith(FolderFormat.HEAD);
+  }
+
+  @Test
+  @Tag("nightly")
+  void aBranchShouldBeUpgradedAndLeaveItsRunAsItWas() throws Exception {
+    Path run = copy(RELEASED.resolve("ecd038d0c/named"));
+    Path branch = dir.resolve("branch");
+
+    InProcessCli.Result resumed =
+        InProcessCli.call(
+            "train",
+            "--resume",
+            run.resolve("checkpoints/version-00000044").toString(),
+            "--out=" + branch,
+            "--tokens=22000",
+            "--data=" + SEVENTH.resolve("text.txt"));
+
+    assertThat(resumed.status()).as(resumed.err()).isZero();
+    assertThat(branch.resolve("config.conf")).content().startsWith(FolderFormat.HEAD);
+    assertThat(run.resolve("config.conf"))
+        .hasSameBinaryContentAs(RELEASED.resolve("ecd038d0c/named/config.conf"));
+  }
+
+  @Test
+  @Tag("nightly")
+  void aScoredRunShouldGoOnWithoutTheMarksOfItsAnswers() throws Exception {
+    Path release = RELEASED.resolve("4bfdb558");
+    List<String> options = new ArrayList<>(List.of("--epochs", "1.2"));
+    options.addAll(List.of("--data", release.resolve("orders.jsonl").toString()));
+    options.addAll(List.of("--data", release.resolve("sums.jsonl").toString()));
+    options.addAll(List.of("--base", PretrainedModelsTest.folder("stories260K").toString()));
+
+    resume(release.resolve("scored"), options, "evaluation.score");
   }
 
   @Test

@@ -30,7 +30,7 @@ public final class Figures {
   /**
    * An unmodifiable copy in the order of the names, without values that are NaN or infinite.
    *
-   * @param figures null for none, as in files of earlier releases
+   * @param figures null for none
    * @throws IllegalArgumentException if a name is not allowed, or there are too many
    */
   static Map<String, Double> copyOf(@Nullable Map<String, Double> figures) {

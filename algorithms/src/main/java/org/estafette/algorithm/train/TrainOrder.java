@@ -61,7 +61,7 @@ public record TrainOrder(
    * @throws IllegalArgumentException if {@code steps} is below 1 or {@code stage} below 0
    */
   public TrainOrder {
-    share = share > 0 && share < 1 ? share : 1; // Stored orders of earlier releases have none.
+    share = share > 0 && share < 1 ? share : 1; // Any other value stands for whole batches.
 
     if (steps < 1) {
       throw new IllegalArgumentException("steps=" + steps + " (expected >= 1)");

@@ -92,8 +92,7 @@ public final class StatusFormatter {
         lines,
         "staleness",
         String.format(Locale.ROOT, "mean %.1f, max %d", s.staleness().mean(), s.staleness().max()));
-    // Earlier releases report an ε for runs without a server, which are not private.
-    if (s.epsilon() != null && s.exchanges() == null) {
+    if (s.epsilon() != null) {
       fact(lines, "privacy", String.format(Locale.ROOT, "epsilon %.2f spent", s.epsilon()));
     }
     Exchanges e = s.exchanges();

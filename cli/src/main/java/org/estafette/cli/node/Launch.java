@@ -26,7 +26,7 @@ public record Launch(boolean nodesOnly, boolean processes, @Nullable Integer sta
     return folder.path().resolve("launch.json");
   }
 
-  /** How a run was last started. The folders of earlier releases do not say. */
+  /** How a run was last started. A folder has no such file for the usual way. */
   public static Launch of(RunFolder folder) throws IOException {
     Path file = file(folder);
     try {

@@ -112,7 +112,7 @@ record DataChange(String what, List<DataPiece> pieces, boolean training, String 
     return Optional.of(new DataChange(what, List.of(), true, INCOMPARABLE));
   }
 
-  /** For a run of an earlier release, which has recorded only the number of its tokens. */
+  /** For a folder without a manifest, whose settings have only the number of its tokens. */
   static DataChange ofSize(long before, long now) {
     return new DataChange(
         String.format(Locale.ROOT, "the training data has %,d tokens instead of %,d", now, before),

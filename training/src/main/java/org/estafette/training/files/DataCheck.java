@@ -48,7 +48,7 @@ public final class DataCheck {
    * The manifest with which a run goes on. It records a change that is accepted.
    *
    * @param before the configuration that the run had
-   * @param recorded the manifest that it had; null for a run of an earlier release
+   * @param recorded the manifest that it had; null if its folder has none
    * @throws ConfigException if the data has changed, and the run must not go on with it
    */
   public static DataManifest ofBegunRun(

@@ -66,7 +66,7 @@ public final class DataManifest {
   }
 
   /**
-   * Reads that of a run. Runs of earlier releases and of a user's own program have none.
+   * Reads that of a run. A folder need not have one: a user's own program reads its data itself.
    *
    * @throws ConfigException if it is damaged
    */

@@ -84,7 +84,7 @@ final class EventFormat {
     };
   }
 
-  /** Earlier releases recorded no samples, and the earliest no steps either. */
+  /** All four fields are optional: a step is whole without them, and a push has no steps. */
   private static HistoryEvent.Steps steps(JsonNode o) throws IOException {
     int samples = o.path("step_samples").asInt(1);
     int batch = o.path("batch").asInt(1);

@@ -141,7 +141,7 @@ public final class ConfiguredCodecs {
 
   /**
    * Whether an answer to another machine may be a difference from the initial adapters. Memory is
-   * not planned for a whole model's, or runs that fitted in earlier releases would be refused.
+   * not planned for a whole model's, since that would refuse runs that fit without it.
    */
   public boolean computesInitialAdapters() {
     return initial != null

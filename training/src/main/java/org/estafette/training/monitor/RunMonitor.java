@@ -336,8 +336,7 @@ public final class RunMonitor {
     return new SavedCounters(
         s.seconds(),
         s.totalSeconds(),
-        // The bytes per token are left out: a resume resets them, and older releases lack the
-        // field.
+        // The bytes per token are left out, because a resume resets them.
         s.updates().pushes().with(null),
         s.updates().staleness(),
         s.restarts(),

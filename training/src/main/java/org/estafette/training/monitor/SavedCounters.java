@@ -1,7 +1,6 @@
 package org.estafette.training.monitor;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Map;
 import org.estafette.training.record.Metric;
@@ -24,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param exchanges of a run without a server; null with a server
  * @param wasted training in discarded rounds; null if there was none
  * @param doubts workers that may have harmed the run; null or empty for none
- * @param otherDataSteps as {@link RunMonitor#otherDataSteps}. They are saved apart, because earlier
- *     releases refuse counters with a field that they do not know.
+ * @param otherDataSteps as {@link RunMonitor#otherDataSteps}. They are saved apart, in the
+ *     checkpoint's manifest
  * @param gaps saved apart too
  * @param scripts saved apart too; null unless users' scripts train
  * @param unwritten saved apart too; the sums of pushes that the metrics had no line for yet
@@ -37,9 +36,8 @@ public record SavedCounters(
     Staleness staleness,
     int restarts,
     @Nullable Exchanges exchanges,
-    // Omitted if null, so that releases without this field can still read most checkpoints.
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable DiscardedWork wasted,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable List<WorkerDoubt> doubts,
+    @Nullable DiscardedWork wasted,
+    @Nullable List<WorkerDoubt> doubts,
     @JsonIgnore Map<String, Long> otherDataSteps,
     @JsonIgnore WorkGaps.Lasting gaps,
     @JsonIgnore ScriptProgress.@Nullable Saved scripts,

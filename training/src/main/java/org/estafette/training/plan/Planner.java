@@ -55,7 +55,7 @@ public final class Planner {
     int feed = choices.size();
     choices.addAll(List.of(Objective.of(config, facts), shared, ExchangeKind.of(config)));
     if (facts.has(Circumstance.MEASURING)) {
-      // So even a run that an earlier release should have refused can be measured.
+      // A measurement trains nothing, so neither rounds nor privacy can stand in its way.
       choices.addAll(List.of(Round.ONE_EXCHANGE, Privacy.NONE));
     } else {
       choices.add(ConfiguredMethods.hasPhases(config) ? Round.PHASES : Round.ONE_EXCHANGE);

@@ -79,7 +79,9 @@ public sealed interface Metric {
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable RewardProgress rewards,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Map<String, Double> sourceLosses)
       implements Metric {
-    /** Earlier releases wrote an ε for runs without a server, which were not private. */
+    /**
+     * Only a server adds noise, so a point of a run without one has no ε, whatever its line says.
+     */
     public ProgressPoint {
       epsilon = exchanges == null ? epsilon : null;
     }
@@ -222,7 +224,7 @@ public sealed interface Metric {
    * @param reason why it was merged or refused; null if it was accepted
    * @param mix the composition of the average in a run without a server; null with a server
    * @param batchShare the share of a whole batch that each step had; null for a whole one
-   * @param answers of an applied round; null without rewards, or if an earlier release wrote it
+   * @param answers of an applied round; null without rewards, or if the line does not count them
    * @param sum null for a single round
    */
   record PushRecord(

@@ -11,7 +11,7 @@ final class OwnLines {
   /** No limit in seconds. JSON has no infinity. */
   static final double ALL = Double.MAX_VALUE;
 
-  /** Earlier releases wrote only the server's note, some seconds after the checkpoint's time. */
+  /** The run's note is optional. A server's comes some seconds after the checkpoint's time. */
   private static final Pattern START =
       Pattern.compile(
           "(?:the run|server of epoch \\d+) (?:begins|goes on from version (\\d{1,18}))");

@@ -188,7 +188,7 @@ public final class Report {
   private static void verdict(Html page, FolderContents run) {
     Summary summary = run.summary();
     Verdict verdict = summary == null ? null : summary.verdict();
-    // Earlier releases have judged only fine-tunes.
+    // The verdict is optional, and a fine-tune's result has warnings too.
     FineTuneResult fineTune = summary == null ? null : summary.fineTune();
     List<String> warnings =
         verdict != null ? verdict.warnings() : fineTune != null ? fineTune.warnings() : List.of();

@@ -40,7 +40,7 @@ final class ReportWorkers {
     return byWorker;
   }
 
-  /** For the pushes of earlier releases, which do not tell their answers; 0 without rewards. */
+  /** For pushes that do not count their answers; 0 without rewards. */
   private static long answersPerStep(FolderContents run) {
     return run.progress()
         .mapToLong(

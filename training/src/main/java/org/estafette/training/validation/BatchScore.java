@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param checksum of the batch; a resumed run may have other data, or pack it differently
  * @param accuracy NaN if the model does not classify
  * @param weight the terms over which the score is a mean
- * @param conditions a hash of what else decides the loss; null from earlier releases, and if the
+ * @param conditions a hash of what else decides the loss; null if it was not recorded, or if the
  *     checksum covers that
  */
 record BatchScore(

@@ -53,11 +53,11 @@ import org.jspecify.annotations.Nullable;
  *     release wrote the summary
  * @param steps local steps of all workers together; null in the same case
  * @param doubts the workers that may have harmed the run
- * @param workerSteps the local steps of each worker since the start or the last resume; empty if an
- *     earlier release wrote the summary
+ * @param workerSteps the local steps of each worker since the start or the last resume; empty if
+ *     the file lacks them
  * @param otherDataSteps the whole batches of the run that nodes took from data of their own, by
- *     host name; empty if there were none, or if an earlier release wrote the summary
- * @param verdict on the run; null if an earlier release wrote the summary
+ *     host name; empty if there were none, or if the file lacks them
+ * @param verdict on the run; null if the file lacks it
  * @param workerBatches the samples of {@code workerSteps}, counted in whole batches; empty if every
  *     step had a whole one
  * @param sourceLosses the validation loss on each source of a streamed text at the end; empty
@@ -453,7 +453,7 @@ public record Summary(
         Map.of());
   }
 
-  /** Copies the map, and drops the ε that earlier releases wrote for runs without a server. */
+  /** Copies the map, and drops any ε of a run without a server, since only a server adds noise. */
   public Summary {
     privacy = exchanges == null ? privacy : null;
     doubts = doubts == null ? List.of() : List.copyOf(doubts);
