@@ -105,7 +105,7 @@ public final class ConfigReader {
 
   /**
    * Reads text that {@link ConfigWriter#renderForNodes} produced on another node, as plain data.
-   * Keys that this release does not know are ignored: the other node may run a newer one.
+   * Unknown keys are ignored, since the other node may have more methods on its class path.
    *
    * @param unknown called with each such key
    */

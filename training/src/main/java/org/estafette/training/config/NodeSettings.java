@@ -20,8 +20,8 @@ import org.estafette.training.config.setting.Source;
 
 /**
  * Applies the {@linkplain Scope scopes} of the keys on a node that joins a run. A setting that the
- * node may not make is left out with a caution, and not refused: earlier releases took any, and
- * many did no harm.
+ * node may not make is left out with a caution, and not refused, so that all machines can share one
+ * command line.
  */
 public final class NodeSettings {
   private static final String ROOT = "estafette.";

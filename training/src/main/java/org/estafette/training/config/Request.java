@@ -127,7 +127,7 @@ public record Request(
 
   /**
    * The configuration that the begun run has had so far. Ask only where it is needed: it may have a
-   * value that this release refuses, and that the request replaces.
+   * value that is refused, and that the request replaces.
    */
   public RunConfig asBegun() {
     return of(Settings.NONE).withBegun(Objects.requireNonNull(begun)).resolve();

@@ -134,12 +134,6 @@ final class TuningRules {
       List.of(
           choose(
                   "outer.rule",
-                  "fedbuff",
-                  run -> run.isNew() && !run.is("outer.aggregation.rule", "mean") && isAsync(run),
-                  "FedBuff collects the updates that outer.aggregation.rule combines")
-              .listed(),
-          choose(
-                  "outer.rule",
                   "sgd",
                   Draft::hasServer,
                   "outer momentum overshoots with so few local steps%s")

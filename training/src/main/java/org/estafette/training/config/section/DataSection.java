@@ -108,7 +108,7 @@ public record DataSection(
     return MethodKind.DATA.methods().find(kind.name()).orElse(null) instanceof TextProvider;
   }
 
-  /** The value of {@code data.path}. One path is no list, which older releases refuse. */
+  /** The value of {@code data.path}. A single path is plain text, and no list. */
   public static Object setting(List<String> paths) {
     return paths.size() == 1 ? paths.getFirst() : paths;
   }

@@ -1,6 +1,6 @@
 /**
  * Values by key, each with its source and the reason for it, and their forms as text: HOCON files,
- * former names of keys, numbers and hidden secrets. Begin with {@link Settings}.
+ * numbers and hidden secrets. Begin with {@link Settings}.
  *
  * <p>Uses no other part of {@code config}, and knows neither defaults nor ranges.
  */

@@ -126,6 +126,7 @@ final class RecipesTest {
           outer.momentum=0.9            | expected outer.rule = delayed-nesterov as well
           outer.options.period=4        | outer.period is set, but the recipe adaptive
           local-steps.dynamic=false     | expected local-steps.schedule = auto as well
+          outer.aggregation.rule=median | async with outer.rule =
           recipe=diloco strategy=gossip | strategy = gossip with recipe = diloco (expected sync
           recipe=diloco tuning=on       | tuning = on with recipe = diloco (expected off
           recipe=adaptive tuning=off    | tuning = off with recipe = adaptive (expected on
