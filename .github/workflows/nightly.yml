@@ -48,7 +48,6 @@ jobs:
           python3-venv unzip wireguard-go wireguard-tools
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # The part mixed-releases builds earlier commits.
           persist-credentials: false
       - uses: actions/setup-java@v5
         with:

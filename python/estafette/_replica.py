@@ -124,7 +124,6 @@ class Replica:
     def map(self, command: Mapping[str, Any]) -> None:
         with open(command["file"], "r+b") as file:
             memory = mmap.mmap(file.fileno(), 0)
-        # A worker of an earlier release gives offsets for the required tensors only.
         offsets = {o.name: at for o, at in zip(self._offered, command["offsets"]) if at >= 0}
         self._take(offsets)
         self._offsets = offsets

@@ -72,7 +72,7 @@ def _buffers(model: Any, asked: bool, unsaved_too: bool, room: int) -> Iterator[
         for name, buffer in buffers_of(model).items()
         if (name in saved or unsaved_too) and not is_batch_count(name) and _fits_a_vector(buffer)
     }
-    # This leaves out those in a checkpoint_wrapper, which the runs of earlier releases lack.
+    # This leaves out those in a checkpoint_wrapper, so that a run without them can be resumed.
     required = {
         plain(name)
         for name, buffer in model.named_buffers()

@@ -1,7 +1,7 @@
 package org.estafette.algorithm;
 
-import java.util.List;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A worker's request for the model and for work, sent when it joins and when an answer is overdue.
@@ -10,23 +10,51 @@ import org.apiguardian.api.API;
  * @param secondsPerStep expected time for a local step; NaN if unknown
  * @param diverged whether local training produced NaN or infinity, so that round {@code
  *     header.round()} is lost
- * @param codecs encodings in which the worker accepts answers; empty for plain float32 only
+ * @param offer what the worker's codec can do; null if it accepts answers in plain float32 only
  */
 @API(status = API.Status.STABLE)
-public record Pull(Header header, double secondsPerStep, boolean diverged, List<String> codecs)
+public record Pull(Header header, double secondsPerStep, boolean diverged, @Nullable Offer offer)
     implements Message {
-  /** Copies the list; pulls saved by releases without codecs have none. */
-  public Pull {
-    codecs = codecs == null ? List.of() : List.copyOf(codecs);
+  /**
+   * What a worker with a codec can do.
+   *
+   * @param adapts whether it sends the bits that it is asked for, once it compresses at all
+   * @param mayOverlap false if its machine has no memory for overlapped rounds
+   * @param readsSeries whether an answer may be a series of encoded pushes
+   * @param direct whether it can exchange directly with other workers
+   * @param initial null unless an answer may be a difference from its initial parameters
+   */
+  public record Offer(
+      boolean adapts,
+      boolean mayOverlap,
+      boolean readsSeries,
+      boolean direct,
+      @Nullable Initial initial) {
+    /** The same offer with or without the direct exchange. */
+    public Offer withDirect(boolean other) {
+      return new Offer(adapts, mayOverlap, readsSeries, other, initial);
+    }
   }
+
+  /**
+   * The initial parameters that a worker has.
+   *
+   * @param ofSeed whether they follow from a seed, so that it can make them at any time
+   */
+  public record Initial(boolean ofSeed, String digest) {}
 
   /** For a worker that accepts answers in plain float32 only. */
   public Pull(Header header, double secondsPerStep, boolean diverged) {
-    this(header, secondsPerStep, diverged, List.of());
+    this(header, secondsPerStep, diverged, null);
   }
 
   /** For a worker whose last round did not diverge. */
   public Pull(Header header, double secondsPerStep) {
     this(header, secondsPerStep, false);
+  }
+
+  /** The same pull with that offer. */
+  public Pull with(Offer other) {
+    return new Pull(header, secondsPerStep, diverged, other);
   }
 }

@@ -5,22 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.regex.Pattern;
-import org.estafette.actor.protocol.ProtocolVersions;
+import org.estafette.actor.protocol.ProtocolVersion;
 import org.junit.jupiter.api.Test;
 
 /** Everything that names Estafette's version agrees with the root POM. */
 class VersionTest {
   @Test
   void theBuildShouldKnowItsVersion() throws IOException {
-    assertThat(ProtocolVersions.RELEASE).isEqualTo(version());
-  }
-
-  @Test
-  void releasesShouldBeOrderedByTheirNumbers() {
-    assertThat(isLater("0.1.0-SNAPSHOT")).isFalse();
-    assertThat(isLater("")).isFalse();
-    assertThat(isLater(ProtocolVersions.RELEASE)).isFalse();
-    assertThat(isLater("100.0.0")).isTrue();
+    assertThat(ProtocolVersion.RELEASE).isEqualTo(version());
   }
 
   @Test
@@ -28,10 +20,6 @@ class VersionTest {
     expectVersion("CHANGELOG.md", "(?m)^## (\\S+)");
     expectVersion("docs/library.md", "estafette-actors:([^`]+)");
     expectVersion("docs/examples/library/pom.xml", "<estafette.version>([^<]+)");
-  }
-
-  private static boolean isLater(String release) {
-    return new ProtocolVersions(release, 1, 0, 2).isNamedLater();
   }
 
   private static void expectVersion(String file, String pattern) throws IOException {

@@ -410,7 +410,7 @@ final class StableCrowdsTest {
       peers.put(id, peer);
       double seconds = stepSeconds(slot);
       membership.joined(
-          id, new PeerMembership.Abilities(true, false, random.nextBoolean()), claimed(seconds));
+          id, new PeerMembership.Abilities(false, random.nextBoolean()), claimed(seconds));
       if (started) {
         membership.enter(List.of(id), _ -> false, simulator.now());
       }

@@ -13,11 +13,10 @@ import org.jspecify.annotations.Nullable;
  * @param stream the channel's stream id in that driver
  * @param udp {@code host:port} for senders that cannot map the directory; null if the channel
  *     accepts shared memory only
- * @param mtu the largest packet that may be sent to it; 0 from an earlier release, which does not
- *     say
+ * @param mtu the largest packet that may be sent to it; 0 leaves that to the sender
  * @param guest 0 for the channel itself; otherwise the number of a node to which the channel's
  *     owner forwards
- * @param term the longest term that a stream to it may have; 0 from an earlier release
+ * @param term the longest term that a stream to it may have; 0 leaves that to the sender
  */
 public record Endpoint(
     String host,
@@ -42,7 +41,7 @@ public record Endpoint(
     }
   }
 
-  /** The address of a channel itself. */
+  /** The address of a channel that sets no limits. */
   public Endpoint(String host, String directory, int stream, @Nullable String udp) {
     this(host, directory, stream, udp, 0, 0, 0);
   }

@@ -40,16 +40,11 @@ public final class PacketProbe {
 
   private final InetSocketAddress to;
   private final long run;
-  private final int stream;
-  private final ProbeFormat format;
   private final Duration patience;
 
-  private PacketProbe(
-      InetSocketAddress to, long run, int stream, ProbeFormat format, Duration patience) {
+  private PacketProbe(InetSocketAddress to, long run, Duration patience) {
     this.to = to;
     this.run = run;
-    this.stream = stream;
-    this.format = format;
     this.patience = patience;
   }
 
@@ -59,16 +54,7 @@ public final class PacketProbe {
    * @param patience how long to wait for the first answer
    */
   public static PacketProbe of(InetSocketAddress to, long run, Duration patience) {
-    return new PacketProbe(to, run, 0, ProbeFormat.ECHO, patience);
-  }
-
-  /**
-   * A probe of a channel of an earlier release, for which each size that arrives is a stream.
-   *
-   * @param stream see {@link Endpoint#stream}
-   */
-  public static PacketProbe ofEarlierRelease(InetSocketAddress to, int stream, Duration patience) {
-    return new PacketProbe(to, 0, stream, ProbeFormat.SETUP, patience);
+    return new PacketProbe(to, run, patience);
   }
 
   /** Whether any packet arrives. */
@@ -151,7 +137,7 @@ public final class PacketProbe {
       sent = arrived;
       for (int i = 0; i < arrived; i++) {
         ByteBuffer packet = ByteBuffer.allocate(sizes.get(i));
-        format.request(packet, run, stream, firstId + i);
+        ProbeFormat.request(packet, run, firstId + i);
         try {
           socket.send(packet, to);
           sent = Math.min(sent, i);
@@ -172,7 +158,7 @@ public final class PacketProbe {
         last = left <= 0 || Thread.currentThread().isInterrupted();
         selector.select(key -> {}, Math.max(1, left));
         for (int n = 0; n < 64 && socket.receive(answer.clear()) != null; n++) {
-          int index = format.answered(answer.flip()).orElse(-1) - firstId;
+          int index = ProbeFormat.answered(answer.flip()).orElse(-1) - firstId;
           if (index >= 0 && index < arrived) {
             arrived = index;
           }

@@ -185,8 +185,8 @@ public final class TensorChannel implements AutoCloseable {
   }
 
   /**
-   * Sends a tensor of {@link #TRIAL_BYTES} to a channel, which sends it back. A channel of an
-   * earlier release does not. Only one trial may be under way.
+   * Sends a tensor of {@link #TRIAL_BYTES} to a channel, which sends it back. Only one trial may be
+   * under way.
    *
    * @param self the address at which the other channel reaches this one
    * @return completed when the tensor is back intact; fails if it could not be sent

@@ -97,16 +97,6 @@ class PacketProbeTest {
   }
 
   @Test
-  void theProbeForEarlierReleasesNeedsOnlyWhatAeronAnswers() throws IOException {
-    try (TestNode node = TestNode.open(TestNode.udpConfig());
-        NarrowPath path = new NarrowPath(address(node), 1252)) {
-      int stream = node.channel.endpoint().stream();
-      assertThat(PacketProbe.ofEarlierRelease(path.address(), stream, PATIENCE).preferring(1408))
-          .isEqualTo(1248);
-    }
-  }
-
-  @Test
   void aSenderKeepsToThePacketSizeOfTheReceiver() throws IOException {
     try (TestNode sender = TestNode.open(TestNode.udpConfig());
         TestNode narrow = TestNode.open(TestNode.udpConfig().udpMtu(1248));

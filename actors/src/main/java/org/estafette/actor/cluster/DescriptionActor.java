@@ -18,7 +18,7 @@ import org.estafette.actor.protocol.ServerMessage;
  * only the coordinator's address.
  */
 final class DescriptionActor {
-  /** Name of the actor below the guardian. Nodes of earlier releases look it up by this name. */
+  /** Name of the actor below the guardian. Nodes of every protocol look it up by this name. */
   static final String NAME = "door";
 
   private DescriptionActor() {}

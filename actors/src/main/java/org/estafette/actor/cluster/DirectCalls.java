@@ -9,10 +9,8 @@ import java.net.Socket;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.estafette.actor.https.Caller;
-import org.estafette.actor.https.Dialer;
 import org.estafette.actor.https.Services;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.channel.Endpoint;
@@ -99,11 +97,6 @@ final class DirectCalls {
         (caller, request) -> write(calls.join(caller, read(request, Join.class))));
   }
 
-  /** At the node: calls {@link #OFFER}. Only earlier releases send an empty request. */
-  static byte[] askForOffer(Dialer gateway) throws IOException {
-    return gateway.call(OFFER, new byte[] {1});
-  }
-
   /** Answers {@link #OFFER} for paired machines, which so never get a key of the cluster. */
   static byte[] onlyGuests(Caller caller, byte[] request) throws IOException {
     String seen = caller.address().getHostAddress();
@@ -125,7 +118,7 @@ final class DirectCalls {
   }
 
   private @Nullable String refusal(InetAddress caller) {
-    InetAddress own = Endpoint.resolve(Objects.requireNonNull(run.address())).getAddress();
+    InetAddress own = Endpoint.resolve(run.address()).getAddress();
     String setting =
         switch (config.network().gateway().direct()) {
           case NEVER -> "the run has gateway.direct = never";

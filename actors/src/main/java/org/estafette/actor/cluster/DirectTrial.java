@@ -62,7 +62,7 @@ final class DirectTrial {
    */
   static Outcome run(Dialer gateway, WorkerRole.Plan plan, RunConfig own) throws IOException {
     DirectCalls.Offer offer =
-        DirectCalls.read(DirectCalls.askForOffer(gateway), DirectCalls.Offer.class);
+        DirectCalls.read(gateway.call(DirectCalls.OFFER, new byte[0]), DirectCalls.Offer.class);
     if (offer.refusal() != null) {
       return new Guest(offer.refusal());
     }

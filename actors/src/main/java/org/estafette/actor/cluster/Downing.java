@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.estafette.training.checkpoint.HeartbeatFile;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides who stays in the cluster under {@code cluster.survivors = server}: the side of the
@@ -28,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * run's {@link HeartbeatFile} shows that the anchor is dead.
  *
  * <p>Akka's keep-oldest would not do. It also downs the oldest node if a link fails in one
- * direction, only the leader acts on it, and release 0.1.0 refuses to join a cluster that uses it.
+ * direction, and only the leader acts on it.
  */
 final class Downing {
   private static final String ENABLED = "estafette-downing";
@@ -46,7 +45,7 @@ final class Downing {
   private final Duration dead;
   private final Duration patience;
 
-  /** Shorter, to forestall the nodes of earlier releases, which may down it for the majority. */
+  /** Shorter, so that the anchor or a standby decides before the other nodes give up. */
   private final Duration anchorsPatience;
 
   private Map<UniqueAddress, Duration> unreachable = Map.of();
@@ -128,10 +127,9 @@ final class Downing {
     if (lost) {
       withoutAnchor(silent, silence);
     } else if (cluster.selfMember().equals(anchor)) {
-      downUnreachable(silent, anchorsPatience, anchor);
-    } else if (cluster.selfAddress().equals(state.getLeader())) {
-      // An anchor of an earlier release leaves this to the leader.
-      downUnreachable(silent, patience, anchor);
+      downUnreachable(silent, anchorsPatience);
+    } else if (anchor == null && cluster.selfAddress().equals(state.getLeader())) {
+      downUnreachable(silent, patience);
     }
   }
 
@@ -142,9 +140,9 @@ final class Downing {
             && cluster.failureDetector().isAvailable(m.address()));
   }
 
-  private void downUnreachable(List<Member> silent, Duration after, @Nullable Member anchor) {
+  private void downUnreachable(List<Member> silent, Duration after) {
     for (Member m : silent) {
-      if (m.equals(anchor)) {
+      if (m.equals(cluster.selfMember())) {
         continue;
       }
       if (isReplaced(m)) {
@@ -167,11 +165,7 @@ final class Downing {
    * @param silence of the heartbeat file; empty if this node has none
    */
   private void withoutAnchor(List<Member> silent, Optional<Duration> silence) {
-    if (silence.isEmpty() && cluster.selfMember().hasRole(FailoverNotice.SERVER)) {
-      if (cutOff.compareTo(patience) >= 0) {
-        keepMajority(silent);
-      }
-    } else if (silence.isEmpty()) {
+    if (silence.isEmpty()) {
       boolean standby =
           FailoverNotice.candidates(context.getSystem())
               .anyMatch(m -> !unreachable.containsKey(m.uniqueAddress()));
@@ -185,19 +179,6 @@ final class Downing {
       } else if (silence.get().compareTo(HeartbeatFile.FRESH) < 0) {
         down(cluster.selfMember(), "it cannot reach the coordinator, whose heartbeats go on");
       }
-    }
-  }
-
-  /** For the standby of a release that writes no heartbeats, and keeps the majority itself. */
-  private void keepMajority(List<Member> silent) {
-    List<Member> all =
-        NodeActorSystem.members(context.getSystem()).filter(m -> !isDown(m)).toList();
-    int lead = all.size() - 2 * silent.size();
-    // Members are sorted by address, and the lowest breaks a tie.
-    if (lead > 0 || (lead == 0 && !silent.contains(all.getFirst()))) {
-      silent.forEach(m -> down(m, "it cannot be reached by the majority"));
-    } else {
-      down(cluster.selfMember(), "it cannot reach the majority");
     }
   }
 

@@ -15,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.estafette.actor.protocol.ControlMessage;
-import org.estafette.actor.protocol.ServiceKeys;
 import org.estafette.actor.server.RunResult;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +30,7 @@ final class FailoverNotice {
   /** Role of the node that restarts servers, and has none itself. */
   static final String LAUNCHER = "launcher";
 
-  static final ServiceKey<Message> KEY =
-      ServiceKeys.of("estafette-standby", "org.estafette.actor.node.Succession$Message");
+  static final ServiceKey<Message> KEY = ServiceKey.create(Message.class, "estafette-standby");
 
   private FailoverNotice() {}
 

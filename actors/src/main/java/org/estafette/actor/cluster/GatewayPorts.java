@@ -17,11 +17,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.gateway.Gateway;
-import org.estafette.actor.gateway.Greeting;
 import org.estafette.actor.https.HttpsPort;
 import org.estafette.actor.https.PortLimits;
 import org.estafette.actor.https.Services;
-import org.estafette.actor.protocol.ProtocolVersions;
 import org.estafette.training.invitation.Invitations;
 import org.estafette.training.invitation.MachineAddresses;
 import org.estafette.training.record.LongWait;
@@ -73,12 +71,7 @@ final class GatewayPorts {
     }
     Gateway guests = gateway();
     Map<String, Services.Call> calls = new HashMap<>(own);
-    ProtocolVersions versions = run.description().versions();
-    boolean paired = own.containsKey(Greeting.CALL);
-    ReleaseCheck release =
-        new ReleaseCheck(guests, admitted, paired, run.config(), versions, run::note);
-    calls.put(Gateway.DESCRIBE, release);
-    calls.computeIfPresent(DirectCalls.OFFER, (_, offer) -> release.before(offer));
+    calls.put(Gateway.DESCRIBE, new ProtocolCheck(guests, admitted, run::note));
     Services services = new Services(calls, run.files(), guests::accept);
     HttpsPort opened =
         HttpsPort.start(run.system(), host, number, admitted, PortLimits.DEFAULT, services);

@@ -16,7 +16,6 @@ import org.estafette.actor.gateway.Gateway;
 import org.estafette.actor.gateway.GuestLink;
 import org.estafette.actor.https.Dialer;
 import org.estafette.actor.https.NotAdmittedException;
-import org.estafette.actor.protocol.ProtocolVersions;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.server.RunResult;
@@ -28,7 +27,6 @@ import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.Setting;
 import org.estafette.training.config.setting.Source;
 import org.estafette.training.transport.TensorPort;
-import org.estafette.training.wire.UpdateCodec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,10 +100,7 @@ final class GuestNode implements JoinedNode {
     } catch (IOException e) {
       throw JoinException.temporary(String.valueOf(e.getMessage()));
     }
-    String refusal = ProtocolVersions.own(UpdateCodec.VERSION).refusal(run.versions());
-    if (!refusal.isEmpty()) {
-      throw JoinException.permanent(refusal);
-    }
+    run.checkProtocol();
     List<String> unused =
         plan.overrides()
             .all()

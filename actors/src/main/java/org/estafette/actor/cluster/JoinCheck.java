@@ -19,7 +19,6 @@ import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.gateway.GuestLink;
 import org.estafette.actor.https.Dialer;
 import org.estafette.actor.https.PortLimits;
-import org.estafette.actor.protocol.ProtocolVersions;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.Request;
@@ -32,7 +31,6 @@ import org.estafette.training.plan.EngineKind;
 import org.estafette.training.record.PlainText;
 import org.estafette.training.security.KeyFolder;
 import org.estafette.training.security.TlsProbe;
-import org.estafette.training.wire.UpdateCodec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -129,7 +127,7 @@ public final class JoinCheck {
       step = "tensors";
       report(true, TensorTrial.run(run, route.channel(run, settings, plan.offer().key()), own));
       step = "files";
-      FileSource files = MemberFiles.find(system, () -> Objects.requireNonNull(run.address()));
+      FileSource files = new MemberFiles(system, run::address);
       parts(run, plan.with(settings), files, route.packet() > 0);
     } finally {
       NodeActorSystem.end(system);
@@ -157,15 +155,12 @@ public final class JoinCheck {
 
   private void release(RunDescription run) {
     step = "release";
-    String refusal = ProtocolVersions.own(UpdateCodec.VERSION).refusal(run.versions());
-    if (!refusal.isEmpty()) {
-      throw JoinException.permanent(refusal);
-    }
+    run.checkProtocol();
     report(true, "its release " + run.release() + " is compatible with this one");
   }
 
   private void parts(
-      RunDescription run, WorkerRole.Plan plan, @Nullable FileSource files, boolean ownDriver) {
+      RunDescription run, WorkerRole.Plan plan, FileSource files, boolean ownDriver) {
     step = "files";
     List<FileSurvey.Finding> findings = JoinedParts.survey(run, plan, files);
     findings.forEach(finding -> report(finding.ok(), finding.text()));

@@ -2,7 +2,6 @@ package org.estafette.actor.cluster;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -60,7 +59,7 @@ final class JoinedParts {
    * #open}.
    */
   static NodeWork work(
-      RunDescription run, WorkerRole.Plan plan, @Nullable FileSource source, boolean ownDriver) {
+      RunDescription run, WorkerRole.Plan plan, FileSource source, boolean ownDriver) {
     RunConfig config = config(run, plan, plan.notices());
     RegionPlacement.checkNode(config);
     if (plan.offer().modules()) {
@@ -101,11 +100,11 @@ final class JoinedParts {
   /**
    * Uses the coordinator's configuration, with this node's own settings on top. This may take long.
    *
-   * @param source the run's files; null if its coordinator is of a release that serves none
+   * @param source the run's files
    * @param ownDriver whether the node runs a media driver, which takes memory
    */
   static RunParts open(
-      RunDescription run, WorkerRole.Plan plan, @Nullable FileSource source, boolean ownDriver) {
+      RunDescription run, WorkerRole.Plan plan, FileSource source, boolean ownDriver) {
     return plan.joined()
         .parts(
             run,
@@ -116,10 +115,7 @@ final class JoinedParts {
 
   /** Without its own paths, the node also reads the run's data with the run's settings. */
   private static WorkerRole.Plan withoutOutdatedCopies(
-      RunDescription run, WorkerRole.Plan plan, @Nullable FileSource source) {
-    if (source == null) {
-      return plan;
-    }
+      RunDescription run, WorkerRole.Plan plan, FileSource source) {
     try {
       Set<String> outdated =
           OutdatedCopies.keys(
@@ -141,7 +137,7 @@ final class JoinedParts {
    * @param source as for {@link #open}
    */
   static List<FileSurvey.Finding> survey(
-      RunDescription run, WorkerRole.Plan plan, @Nullable FileSource source) {
+      RunDescription run, WorkerRole.Plan plan, FileSource source) {
     try {
       WorkerRole.Plan current = withoutOutdatedCopies(run, plan, source);
       return FileSurvey.of(config(run, current, plan.notices()), source, plan.notices());
@@ -152,26 +148,8 @@ final class JoinedParts {
 
   private static RunConfig config(
       RunDescription run, WorkerRole.Plan plan, Consumer<Notice> notices) {
-    List<String> unknown = new ArrayList<>();
-    Settings sent;
-    RunConfig config;
-    try {
-      sent = ConfigReader.sent(run.config(), unknown::add);
-      config = NodeSettings.resolve(sent, plan.overrides(), notices);
-    } catch (ConfigException e) {
-      throw unknown.isEmpty() && !run.versions().isNamedLater()
-          ? e
-          : new ConfigException(
-              e.getMessage() + "; the coordinator's release is newer, so upgrade this node", e);
-    } finally {
-      unknown.forEach(key ->
-          notices.accept(
-              Notice.note(
-                  "the coordinator's release "
-                      + run.release()
-                      + " has a key that this release does not know and ignores: "
-                      + key)));
-    }
+    Settings sent = ConfigReader.sent(run.config(), _ -> {});
+    RunConfig config = NodeSettings.resolve(sent, plan.overrides(), notices);
     if (TableSettings.apply(config) && config.isSet("data.path")) {
       config = NodeSettings.resolve(sent, TableSettings.forOtherFile(plan.overrides()), _ -> {});
     }
@@ -179,7 +157,7 @@ final class JoinedParts {
   }
 
   private static RunParts load(
-      RunDescription run, WorkerRole.Plan plan, @Nullable FileSource source, boolean ownDriver) {
+      RunDescription run, WorkerRole.Plan plan, FileSource source, boolean ownDriver) {
     RunConfig config = config(run, plan, _ -> {});
     Processes processes = plan.offer().processes().apply(run.run());
     if (processes == null && EngineKind.of(config) == EngineKind.SCRIPT) {
@@ -241,12 +219,9 @@ final class JoinedParts {
   }
 
   private static NodeFiles obtain(
-      RunDescription run, RunConfig config, @Nullable FileSource source, WorkerRole.Plan plan) {
+      RunDescription run, RunConfig config, FileSource source, WorkerRole.Plan plan) {
     Consumer<Notice> notices = plan.notices();
     try {
-      if (source == null) {
-        return NodeFiles.unchecked(config, notices);
-      }
       NodeFiles files =
           NodeFiles.obtain(
               config, source, run.server().onThisMachine(), NotAdmittedException.class, notices);

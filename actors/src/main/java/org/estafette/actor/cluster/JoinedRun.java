@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -63,14 +64,11 @@ public final class JoinedRun implements AutoCloseable {
    * The parts for a run: those of the last attempt if run, configuration and files are the same,
    * otherwise new ones. The caller closes them either way.
    *
-   * @param files the run's; null if its coordinator serves none
+   * @param files the run's
    * @throws JoinException if it is not this node's run
    */
   synchronized RunParts parts(
-      RunDescription found,
-      @Nullable FileSource files,
-      Consumer<Notice> notices,
-      Supplier<RunParts> open) {
+      RunDescription found, FileSource files, Consumer<Notice> notices, Supplier<RunParts> open) {
     RunDescription before = run;
     boolean same = isSame(found);
     boolean reusable = before != null && same && values(before).equals(values(found));
@@ -98,11 +96,7 @@ public final class JoinedRun implements AutoCloseable {
 
   /** As {@link FileSource#open}, over the connection that the node has now. */
   InputStream openFile(String name, long from) throws IOException {
-    FileSource now = source;
-    if (now == null) {
-      throw new IOException("the coordinator serves no files");
-    }
-    return now.open(name, from);
+    return Objects.requireNonNull(source).open(name, from);
   }
 
   /** Without the comments, which a resume adds. */
@@ -127,13 +121,13 @@ public final class JoinedRun implements AutoCloseable {
   /** Whether it has the parts of workers for this run, which then are known to fit. */
   synchronized boolean keepsParts(RunDescription found) {
     RunDescription before = run;
-    return kept != null && before != null && before.identity() == found.identity();
+    return kept != null && before != null && before.firstRun() == found.firstRun();
   }
 
   /** Whether it is the run of the last attempt; throws if the node may join no other. */
   private boolean isSame(RunDescription found) {
     RunDescription before = run;
-    boolean same = before != null && before.identity() == found.identity();
+    boolean same = before != null && before.firstRun() == found.firstRun();
     if (before != null && !same && !anyRun) {
       throw JoinException.permanent(
           "the coordinator has started "
@@ -145,9 +139,9 @@ public final class JoinedRun implements AutoCloseable {
     return same;
   }
 
-  private static @Nullable String version(@Nullable FileSource files, Consumer<Notice> notices) {
+  private static @Nullable String version(FileSource files, Consumer<Notice> notices) {
     try {
-      return files == null ? "" : NodeFiles.version(files, notices);
+      return NodeFiles.version(files, notices);
     } catch (IOException e) {
       return null; // Loading tries harder, and explains a failure.
     }

@@ -15,7 +15,6 @@ import org.estafette.training.feature.stages.StageParts;
 import org.estafette.training.files.FileSource;
 import org.estafette.training.files.StageFiles;
 import org.estafette.training.plan.EngineKind;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a node that joins is a stage, and opens it as one.
@@ -27,7 +26,7 @@ record JoinedStage(
     RunDescription run,
     WorkerRole.Plan plan,
     RunConfig config,
-    @Nullable FileSource source,
+    FileSource source,
     boolean ownDriver) {
   /** Empty if the node is to try whole-model workers. It has then fetched nothing. */
   Optional<NodeWork> ifNeeded() {
@@ -79,9 +78,7 @@ record JoinedStage(
 
   private Optional<StageFiles> files() {
     try {
-      return source == null
-          ? Optional.empty()
-          : StageFiles.of(config, source, NotAdmittedException.class, plan.notices());
+      return StageFiles.of(config, source, NotAdmittedException.class, plan.notices());
     } catch (IOException e) {
       throw JoinedParts.cannotFetch(e);
     }

@@ -24,14 +24,12 @@ import java.util.function.Consumer;
 import org.estafette.actor.control.DownedNode;
 import org.estafette.actor.discovery.AddressSource;
 import org.estafette.actor.discovery.JoinException;
-import org.estafette.actor.protocol.ProtocolVersions;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.worker.WorkerSpawner;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
-import org.estafette.training.wire.UpdateCodec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -247,9 +245,10 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
               why -> self.tell(new NodeMessage.ContactLost(why)));
     }
     RunDescription described = m.run();
-    String refusal = ProtocolVersions.own(UpdateCodec.VERSION).refusal(described.versions());
-    if (!refusal.isEmpty()) {
-      return cannotTakePart(JoinException.permanent(refusal));
+    try {
+      described.checkProtocol();
+    } catch (JoinException e) {
+      return cannotTakePart(e);
     }
     String keys =
         KeyDifference.between(described.keys(), config.network().security(), source.toString());
@@ -265,7 +264,7 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
                     described,
                     plan,
                     config,
-                    MemberFiles.find(system, this::serverAddress),
+                    new MemberFiles(system, this::serverAddress),
                     why -> channelLost(described, why)),
             task -> opener = Thread.ofPlatform().name("estafette-opening").start(task));
     owner.opening(system, described, opening);

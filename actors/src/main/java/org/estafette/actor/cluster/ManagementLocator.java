@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.estafette.actor.manage.ManagedNode;
 import org.estafette.actor.protocol.ControlMessage;
-import org.estafette.actor.protocol.ServiceKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,8 +20,7 @@ import org.jspecify.annotations.Nullable;
  * the run.
  */
 final class ManagementLocator {
-  static final ServiceKey<Message> KEY =
-      ServiceKeys.of("estafette-management", "org.estafette.actor.node.RunSign$Message");
+  static final ServiceKey<Message> KEY = ServiceKey.create(Message.class, "estafette-management");
 
   private ManagementLocator() {}
 

@@ -1,12 +1,9 @@
 package org.estafette.actor.cluster;
 
-import akka.actor.ActorIdentity;
-import akka.actor.Identify;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.AskPattern;
-import akka.pattern.Patterns;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -27,39 +24,23 @@ final class MemberFiles implements FileSource {
   private final Supplier<String> server;
   private volatile @Nullable Found found;
 
-  private MemberFiles(ActorSystem<?> system, Supplier<String> server) {
+  /**
+   * This node need not be a member.
+   *
+   * @param server gives the {@code host:port} of the server's node, which changes with a failover
+   */
+  MemberFiles(ActorSystem<?> system, Supplier<String> server) {
     this.system = system;
     this.server = server;
   }
 
-  /**
-   * Asks whether the server's node serves files. This node need not be a member.
-   *
-   * @param server gives that node's {@code host:port}, which changes with a failover
-   * @return null if it is of a release that serves none
-   * @throws org.estafette.actor.discovery.JoinException if it does not answer
-   */
-  static @Nullable FileSource find(ActorSystem<?> system, Supplier<String> server) {
-    MemberFiles files = new MemberFiles(system, server);
-    try {
-      return files.lookUp(server.get()) == null ? null : files;
-    } catch (IOException e) {
-      throw JoinedParts.cannotFetch(e);
-    }
-  }
-
-  private @Nullable Found lookUp(String address) throws IOException {
+  private Found lookUp(String address) throws IOException {
     String path = "akka://" + system.name() + "@" + address + "/user/" + FileActor.NAME;
-    // Unlike resolveOne, this tells "there is none" from no answer.
-    Object answer =
-        PieceStream.await(
-            Patterns.ask(Adapter.toClassic(system).actorSelection(path), new Identify(1), TIMEOUT));
-    found =
-        ((ActorIdentity) answer)
-            .getActorRef()
-            .map(actor -> new Found(address, Adapter.<FileMessage.Read>toTyped(actor)))
-            .orElse(null);
-    return found;
+    var actor =
+        PieceStream.await(Adapter.toClassic(system).actorSelection(path).resolveOne(TIMEOUT));
+    Found at = new Found(address, Adapter.toTyped(actor));
+    found = at;
+    return at;
   }
 
   @Override
@@ -81,9 +62,6 @@ final class MemberFiles implements FileSource {
     String address = server.get();
     Found last = found;
     Found at = last != null && last.address().equals(address) ? last : lookUp(address);
-    if (at == null) {
-      throw new IOException("the run's server has moved to " + address + ", which serves no files");
-    }
     return new PieceStream(
         from,
         offset ->

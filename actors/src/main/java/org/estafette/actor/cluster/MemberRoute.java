@@ -3,7 +3,6 @@ package org.estafette.actor.cluster;
 import akka.actor.typed.ActorSystem;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Objects;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.channel.ChannelConfig;
@@ -83,15 +82,10 @@ final class MemberRoute {
 
   private static int reserve(ActorSystem<?> system, RunDescription run, RouteRequest request)
       throws IOException {
-    if (run.server().term() == 0) {
-      return Integer.MAX_VALUE; // An earlier release does not count.
-    }
     boolean local = run.server().onThisMachine();
     RouteService.Reserved room =
         RouteService.ask(
-            system,
-            Objects.requireNonNull(run.address()),
-            replyTo -> new RouteService.Reserve(local, replyTo));
+            system, run.address(), replyTo -> new RouteService.Reserve(local, replyTo));
     if (room.refusal() != null) {
       throw throughGateway(system, run, request, PlainText.line(room.refusal(), PlainText.REASON));
     }
@@ -114,13 +108,9 @@ final class MemberRoute {
     if (request.invitation() != null) {
       return new RouteChange(why, request.invitation());
     }
-    if (PacketSize.isEarlierRelease(run)) {
-      return noRoute(why, "the coordinator's release is too old to offer TLS");
-    }
     try {
       RouteService.GatewayOpened answer =
-          RouteService.ask(
-              system, Objects.requireNonNull(run.address()), RouteService.OpenGateway::new);
+          RouteService.ask(system, run.address(), RouteService.OpenGateway::new);
       return answer.invitation() != null
           ? new RouteChange(why, Invitation.parse(answer.invitation()))
           : noRoute(

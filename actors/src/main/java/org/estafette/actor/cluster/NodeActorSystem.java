@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.PortInUseException;
-import org.estafette.actor.protocol.ProtocolVersions;
+import org.estafette.actor.protocol.ProtocolVersion;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.ClusterSection;
 import org.estafette.training.config.section.ClusterSection.Survivors;
@@ -82,7 +82,7 @@ public final class NodeActorSystem {
     }
     cluster.bindPort().ifPresent(p -> own.put("akka.remote.artery.bind.port", p));
     own.put("akka.cluster.roles", roles);
-    own.put("akka.cluster.app-version", ProtocolVersions.RELEASE);
+    own.put("akka.cluster.app-version", ProtocolVersion.RELEASE);
     Config akka =
         config.source().hasPath("akka")
             ? config.source().withOnlyPath("akka")

@@ -27,7 +27,7 @@ record NodeResources(long run, NodeWork work, TensorPort port) implements AutoCl
       RunDescription run,
       WorkerRole.Plan plan,
       RunConfig own,
-      @Nullable FileSource files,
+      FileSource files,
       Consumer<String> lost) {
     MemberRoute.Found route = MemberRoute.find(system, run, plan.access().route(), own);
     plan.notices().accept(Notice.of(Label.ROUTE, route.text()));

@@ -2,17 +2,14 @@ package org.estafette.actor.cluster;
 
 import akka.actor.typed.ActorSystem;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Objects;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.channel.ChannelConfig;
 import org.estafette.channel.Endpoint;
 import org.estafette.channel.PacketProbe;
 import org.estafette.channel.ProbeResponder;
-import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.ChannelSection;
-import org.estafette.training.config.setting.Settings;
 
 /**
  * The largest packet that travels in both directions between a member and the server.
@@ -21,18 +18,11 @@ import org.estafette.training.config.setting.Settings;
  * @param note why there is none, or why it is not the size that was asked for; otherwise empty
  */
 record PacketSize(int bytes, String note) {
-  /** Without a gateway to fall back to, a wrong verdict would end the node. */
-  private static final Duration PATIENCE_WITH_EARLIER_RELEASE = Duration.ofSeconds(5);
 
   /** Whether the user has chosen {@code channel.mtu}. A run's folder lists the default too. */
   static boolean isGiven(RunConfig config) {
     return config.network().channel().mtu() != ChannelConfig.LOOPBACK_MTU
         || config.isSet("channel.mtu");
-  }
-
-  /** Whether the coordinator neither adapts its packets nor has a {@link RouteService}. */
-  static boolean isEarlierRelease(RunDescription run) {
-    return run.server().mtu() == 0;
   }
 
   /**
@@ -66,14 +56,9 @@ record PacketSize(int bytes, String note) {
     if (there == null) {
       return new PacketSize(0, "the coordinator has no UDP port");
     }
-    if (isEarlierRelease(run)) {
-      return ofEarlierRelease(run, there, size);
-    }
     RouteService.Probed in =
         RouteService.ask(
-            system,
-            Objects.requireNonNull(run.address()),
-            replyTo -> new RouteService.Probe(here, size, given, replyTo));
+            system, run.address(), replyTo -> new RouteService.Probe(here, size, given, replyTo));
     if (in.size() < PacketProbe.SMALLEST || in.size() > size) {
       return new PacketSize(0, "UDP packets from the coordinator to " + here + " get no answer");
     }
@@ -84,27 +69,6 @@ record PacketSize(int bytes, String note) {
     }
     return new PacketSize(
         out, out < in.wanted() ? "packets of " + in.wanted() + " bytes do not arrive" : "");
-  }
-
-  /** Only the way there can be tried; the way back is assumed to be as wide. */
-  private static PacketSize ofEarlierRelease(RunDescription run, String there, int own) {
-    int theirs = ConfigReader.joined(run.config(), Settings.NONE).network().channel().mtu();
-    int found =
-        PacketProbe.ofEarlierRelease(
-                Endpoint.resolve(there), run.server().stream(), PATIENCE_WITH_EARLIER_RELEASE)
-            .preferring(theirs);
-    if (found == theirs) {
-      return new PacketSize(Math.min(own, theirs), "");
-    }
-    return found == 0
-        ? unanswered(there)
-        : new PacketSize(
-            0,
-            "the coordinator sends UDP packets of "
-                + theirs
-                + " bytes, which do not arrive (expected it to be started with --set channel.mtu="
-                + found
-                + ")");
   }
 
   static PacketSize unanswered(String there) {

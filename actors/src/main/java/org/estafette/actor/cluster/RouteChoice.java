@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.estafette.actor.discovery.JoinException;
+import org.estafette.actor.gateway.GuestLink;
 import org.estafette.actor.https.Dialer;
 import org.estafette.actor.https.HttpsDialer;
 import org.estafette.actor.https.NotAdmittedException;
@@ -171,10 +172,10 @@ final class RouteChoice implements AutoCloseable {
   }
 
   private Way invited(Dialer gateway, RunConfig own) throws IOException {
+    GuestLink.describe(gateway).checkProtocol();
     RouteRequest.Mode mode = plan.access().route().mode();
     boolean unasked = mode == RouteRequest.Mode.AUTO && plan.access().route().paired();
     if (mode == RouteRequest.Mode.TLS || unasked) {
-      DirectCalls.askForOffer(gateway); // Only to see that it answers.
       return new AsGuest(
           gateway,
           unasked
@@ -230,7 +231,7 @@ final class RouteChoice implements AutoCloseable {
       Dialer gateway = dial(invitation);
       if (own == null) {
         try {
-          DirectCalls.askForOffer(gateway);
+          GuestLink.describe(gateway);
         } catch (IOException e) {
           LoggerFactory.getLogger(RouteChoice.class).info("no gateway: {}", e.getMessage());
           throw MemberRoute.noRoute(

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The actor at the server's node that helps a member find its route: it reserves buffers and sends
- * packets, and opens the gateway if either fails. Earlier releases do not have it.
+ * packets, and opens the gateway if either fails.
  */
 final class RouteService {
   /** Name of the actor below the guardian. */
@@ -52,7 +52,7 @@ final class RouteService {
    */
   record Probed(int size, int wanted) implements ControlMessage {}
 
-  /** Asks for {@link BufferRoom}, of a coordinator whose endpoint has a term. */
+  /** Asks for {@link BufferRoom}. */
   record Reserve(boolean local, ActorRef<Reserved> replyTo) implements Request, ControlMessage {}
 
   /** The longest term for the member's streams, or why it can have none. */

@@ -134,7 +134,7 @@ final class ServerRole extends Role {
     return checkpoints.folder().toAbsolutePath().resolveSibling("");
   }
 
-  /** Before the server can be found, so that no node takes this one for an earlier release. */
+  /** Before the server can be found, because a node asks for the files next. */
   @Override
   void spawn(ActorContext<Runnable> guardian) {
     FileActor.spawn(guardian, files);

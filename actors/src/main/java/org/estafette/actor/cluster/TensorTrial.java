@@ -31,10 +31,6 @@ final class TensorTrial {
   static String run(RunDescription run, ChannelConfig config, RunConfig own) {
     String tensor = "a tensor of " + (TensorChannel.TRIAL_BYTES >> 20) + " MiB";
     try (TensorChannel channel = TensorChannel.open(config, new NoParticipants())) {
-      if (PacketSize.isEarlierRelease(run)) {
-        return "not tried from the coordinator to this node, which the coordinator's release cannot"
-            + " do";
-      }
       channel
           .trial(run.server(), channel.endpoint().advertised(own.network().channel().advertise()))
           .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);

@@ -10,8 +10,6 @@ import java.util.function.Consumer;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
-import org.estafette.notice.Label;
-import org.estafette.notice.Notice;
 import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,9 +31,6 @@ final class TensorWatch implements AutoCloseable {
   /** Checks in a row that must fail. A busy machine or a full queue may fail one or two. */
   private static final int FAILURES = 3;
 
-  /** Checks in about a minute. */
-  private static final int SILENT_CHECKS = 20;
-
   private final ActorSystem<?> system;
   private final TensorPort port;
   private final boolean hasServer;
@@ -46,7 +41,6 @@ final class TensorWatch implements AutoCloseable {
   // Used by the watch's thread.
   private RunDescription run;
   private int failures;
-  private int silentChecks;
 
   private TensorWatch(
       ActorSystem<?> system,
@@ -108,7 +102,6 @@ final class TensorWatch implements AutoCloseable {
       }
       PacketSize found = PacketSize.check(system, run, port.endpoint());
       if (found.bytes() > 0 && found.note().isEmpty()) {
-        warnOfSilence();
         return passed();
       }
       return failed(found.note())
@@ -129,24 +122,6 @@ final class TensorWatch implements AutoCloseable {
   private boolean failed(String why) throws InterruptedException {
     LOG.info("a check of the route has failed: {}", why);
     return ++failures >= FAILURES && server() != null;
-  }
-
-  /** An earlier release cannot send probes, and a run that waits for workers sends no tensors. */
-  private void warnOfSilence() {
-    if (hasServer
-        && PacketSize.isEarlierRelease(run)
-        && port.stats().framesReceived() == 0
-        && port.stats().sessionsOpened() == 0
-        && ++silentChecks == SILENT_CHECKS) {
-      plan.notices()
-          .accept(
-              Notice.of(
-                  Label.WAITING,
-                  "no tensor has arrived for a minute; unless the run is paused or waits"
-                      + " for workers, open this node's UDP port "
-                      + port.endpoint().udp()
-                      + " (channel.port pins it)"));
-    }
   }
 
   /** The node that has the server now; null if heartbeats do not reach it. */

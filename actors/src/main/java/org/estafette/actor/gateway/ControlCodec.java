@@ -14,7 +14,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -85,7 +84,7 @@ final class ControlCodec {
         : Stream.of(type);
   }
 
-  /** The names of its messages, which released nodes rely on. */
+  /** The names of its messages. */
   Set<String> names() {
     return byName.keySet();
   }
@@ -108,11 +107,11 @@ final class ControlCodec {
   }
 
   /**
-   * Reads a message; empty if this release does not know it, as it may come from a newer one.
+   * Reads a message.
    *
-   * @throws ProtocolException if it is malformed
+   * @throws ProtocolException if it is malformed, or may not travel in this direction
    */
-  public Optional<Envelope> read(ByteBuffer bytes) throws ProtocolException {
+  public Envelope read(ByteBuffer bytes) throws ProtocolException {
     int worker;
     byte[] name;
     try {
@@ -124,7 +123,7 @@ final class ControlCodec {
     }
     Class<?> type = byName.get(new String(name, StandardCharsets.US_ASCII));
     if (type == null) {
-      return Optional.empty();
+      throw new ProtocolException("a control message has an unknown name");
     }
     byte[] fields = new byte[bytes.remaining()];
     bytes.get(fields);
@@ -133,7 +132,7 @@ final class ControlCodec {
         && Stream.of(KeyMessage.Topic.values()).noneMatch(t -> t.name().equals(keys.topic()))) {
       throw new ProtocolException("Keys has an unknown topic");
     }
-    return Optional.of(new Envelope(worker, message));
+    return new Envelope(worker, message);
   }
 
   /** A record as CBOR. */

@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +26,7 @@ import java.util.regex.Pattern;
 import org.estafette.actor.https.Caller;
 import org.estafette.actor.https.MessageSocket;
 import org.estafette.actor.protocol.HostMessage;
-import org.estafette.actor.protocol.ProtocolVersions;
+import org.estafette.actor.protocol.ProtocolVersion;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
@@ -106,11 +105,9 @@ public final class Gateway implements AutoCloseable {
     return ControlCodec.toCbor(run);
   }
 
-  /** The release that has called {@link #DESCRIBE}; earlier ones do not tell. */
-  public static Optional<ProtocolVersions> versionsIn(byte[] request) throws IOException {
-    return request.length == 0
-        ? Optional.empty()
-        : Optional.of(ControlCodec.fromCbor(request, ProtocolVersions.class));
+  /** The version of a node that has called {@link #DESCRIBE}. */
+  public static ProtocolVersion versionIn(byte[] request) throws IOException {
+    return ControlCodec.fromCbor(request, ProtocolVersion.class);
   }
 
   /** Takes over a new socket, without blocking. */

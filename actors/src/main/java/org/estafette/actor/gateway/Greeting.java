@@ -6,16 +6,16 @@ import org.estafette.actor.https.Dialer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a waiting machine asks whether there is a run. Every release must be able to read this and
- * its answer: fields may be added, but never changed or removed.
+ * How a waiting machine asks whether there is a run. Machines of every protocol must get an answer,
+ * or they would never learn that they cannot join. So fields may be added if they can be null, but
+ * never changed or removed.
  *
  * @param name of the machine
  * @param hash of the secret that it wants to pair; empty if it is paired
  * @param former the secret that it gives up with that; empty for none
  * @param skipped the number of a run that it does not join for now; 0 for none
- * @param earlierLines the ids of the lines that it had before; null from earlier releases
- * @param place differs between machines with copies of one disk, and after a reboot; null from
- *     earlier releases
+ * @param earlierLines the ids of the lines that it had before
+ * @param place differs between machines with copies of one disk, and after a reboot
  */
 public record Greeting(
     String name,

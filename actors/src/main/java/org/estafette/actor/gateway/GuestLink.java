@@ -15,7 +15,7 @@ import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.https.Dialer;
 import org.estafette.actor.https.MessageSocket;
 import org.estafette.actor.https.NotAdmittedException;
-import org.estafette.actor.protocol.ProtocolVersions;
+import org.estafette.actor.protocol.ProtocolVersion;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
@@ -27,7 +27,6 @@ import org.estafette.training.record.PlainText;
 import org.estafette.training.transport.Frame;
 import org.estafette.training.transport.TensorPort;
 import org.estafette.training.transport.Tunnel;
-import org.estafette.training.wire.UpdateCodec;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -93,9 +92,9 @@ public final class GuestLink implements Tunnel, AutoCloseable {
     thread.start();
   }
 
-  /** Asks a gateway for its run, and tells it this release, which earlier ones ignore. */
+  /** Asks a gateway for its run, and tells it this node's version. */
   public static RunDescription describe(Dialer dialer) throws IOException {
-    byte[] own = ControlCodec.toCbor(ProtocolVersions.own(UpdateCodec.VERSION));
+    byte[] own = ControlCodec.toCbor(ProtocolVersion.OWN);
     return ControlCodec.fromCbor(dialer.call(Gateway.DESCRIBE, own), RunDescription.class);
   }
 

@@ -115,15 +115,14 @@ final class GuestSession implements SocketLink.Side {
 
   /** Ends this session for a new one with the same key. */
   void giveWayTo(GuestSession next) {
-    String dialed = "it has dialed again, as after sleep or a new address";
     String replaced = WorkerMessage.Replaced.explain(node);
-    // A guest that dials again has left its old link, and never reads this.
-    link.finish(
-        new LinkMessage.Refused(replaced, true), instance != next.instance ? replaced : dialed);
-    ended(
+    String why =
         instance != next.instance
             ? replaced
-            : instance == 0 ? dialed + ", or a second node has its --key" : dialed);
+            : "it has dialed again, as after sleep or a new address";
+    // A guest that dials again has left its old link, and never reads this.
+    link.finish(new LinkMessage.Refused(replaced, true), why);
+    ended(why);
   }
 
   /** Takes the guest's workers out of the run at once, and tells it why. */
@@ -283,9 +282,7 @@ final class GuestSession implements SocketLink.Side {
     }
     return new LinkMessage.Peers(
         m.generation(),
-        m.live().stream()
-            .map(a -> new LinkMessage.Peer(a.slot(), a.incarnation(), a.readsPrefixes()))
-            .toList());
+        m.live().stream().map(a -> new LinkMessage.Peer(a.slot(), a.incarnation())).toList());
   }
 
   // The end.

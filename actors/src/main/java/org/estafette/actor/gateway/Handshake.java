@@ -1,7 +1,6 @@
 package org.estafette.actor.gateway;
 
 import java.io.IOException;
-import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -29,10 +28,7 @@ final class Handshake {
           return null;
         });
     try {
-      return codec
-          .read(socket.receive())
-          .orElseThrow(() -> new ProtocolException("the first message is unknown to this release"))
-          .message();
+      return codec.read(socket.receive()).message();
     } catch (IOException e) {
       throw arrived.isDone()
           ? new IOException("no answer within " + TIMEOUT.toSeconds() + " s", e)

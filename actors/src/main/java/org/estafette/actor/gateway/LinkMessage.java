@@ -1,18 +1,13 @@
 package org.estafette.actor.gateway;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import org.estafette.actor.protocol.HostMessage;
 import org.estafette.actor.protocol.HostOffer;
 import org.estafette.actor.protocol.HostPurpose;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.jspecify.annotations.Nullable;
 
-/**
- * The control messages that only a guest and the gateway exchange. Like all control messages, they
- * may gain fields, but never change or lose one.
- */
+/** The control messages that only a guest and the gateway exchange. */
 sealed interface LinkMessage {
   /** From a guest to the gateway. */
   sealed interface FromGuest extends LinkMessage {}
@@ -27,7 +22,7 @@ sealed interface LinkMessage {
    * Opens the socket for control messages.
    *
    * @param node the guest's key; it replaces an earlier guest with that key
-   * @param instance random, and the same for all links of one guest; 0 from earlier releases
+   * @param instance random, and the same for all links of one guest
    */
   record Hello(long run, String node, long instance) implements FromGuest {}
 
@@ -45,7 +40,7 @@ sealed interface LinkMessage {
   record Refused(String reason, boolean permanent) implements FromGateway, Last {}
 
   /** {@link ServerMessage.Register} without the addresses, which the gateway supplies. */
-  record Enrol(String key, boolean wantsModel, @Nullable NodeFacts facts) implements FromGuest {}
+  record Enrol(String key, boolean wantsModel, NodeFacts facts) implements FromGuest {}
 
   /** {@link HostMessage.RegisterHost} without the addresses, which the gateway supplies. */
   record EnrolHost(
@@ -59,10 +54,10 @@ sealed interface LinkMessage {
   record ToNeighbour(int slot, WorkerMessage.NeighbourPull pull) implements FromGuest {}
 
   /** {@link WorkerMessage.LiveWorkers} without the addresses. */
-  record Peers(@JsonProperty("epoch") long generation, List<Peer> live) implements FromGateway {}
+  record Peers(long generation, List<Peer> live) implements FromGateway {}
 
   /** A live worker. */
-  record Peer(int slot, int incarnation, boolean readsPrefixes) {}
+  record Peer(int slot, int incarnation) {}
 
   /** The machines whose gateways take over if this one dies. */
   record Standbys(List<String> hosts) implements FromGateway {}

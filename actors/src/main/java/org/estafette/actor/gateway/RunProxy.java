@@ -199,7 +199,7 @@ final class RunProxy implements SocketLink.Side {
     ActorRef<WorkerMessage> neighbour =
         neighbours.computeIfAbsent(peer.slot(), slot -> context.spawnAnonymous(neighbour(slot)));
     return new WorkerMessage.Address(
-        peer.slot(), peer.incarnation(), neighbour, owner.run().server(), peer.readsPrefixes());
+        peer.slot(), peer.incarnation(), neighbour, owner.run().server());
   }
 
   private Behavior<WorkerMessage> neighbour(int slot) {

@@ -129,7 +129,7 @@ final class SocketLink implements Tunnel {
     long due = System.nanoTime() + tick.toNanos();
     for (int i = 0; i < MESSAGES_PER_TICK && !ended.isDone(); i++) {
       ByteBuffer bytes = control.receive();
-      Envelope envelope = bytes.hasRemaining() ? side.incoming().read(bytes).orElse(null) : null;
+      Envelope envelope = bytes.hasRemaining() ? side.incoming().read(bytes) : null;
       if (envelope != null && finishing.get() == null) {
         side.received(envelope);
       } else if (envelope != null && envelope.message() instanceof LinkMessage.Last) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface HostMessage extends ControlMessage {
   /** The key under which hosts find the coordinator, if the run has a use for them. */
-  ServiceKey<ToCoordinator> KEY = ServiceKeys.of("estafette-hosts", "estafette.HostMessage");
+  ServiceKey<ToCoordinator> KEY = ServiceKey.create(ToCoordinator.class, "estafette-hosts");
 
   /** To the coordinator. */
   sealed interface ToCoordinator extends HostMessage {}

@@ -10,12 +10,9 @@ import org.estafette.training.record.PlainText;
  * @param hardware for example "8 cores, 32 GB, RTX 3060"
  * @param route how its tensors travel, for example "TLS" or "UDP, packets of 1248 bytes"
  * @param ownData whether it trains on data of its own, and not on the run's
- * @param validates whether the worker answers {@link WorkerMessage.ForScorer}; false from releases
- *     that do not say
- * @param takesDeals whether it understands {@link WorkerMessage.Deal}; likewise
+ * @param validates whether the worker answers {@link WorkerMessage.ForScorer}
  * @param dividesSteps whether it trains on any samples that an order names, and not only on whole
- *     steps; likewise
- * @param tellsLoops whether it understands {@link WorkerMessage.ScriptPlaced}; likewise
+ *     steps
  */
 public record NodeFacts(
     String host,
@@ -23,12 +20,10 @@ public record NodeFacts(
     String route,
     boolean ownData,
     boolean validates,
-    boolean takesDeals,
-    boolean dividesSteps,
-    boolean tellsLoops) {
+    boolean dividesSteps) {
   /** Of somebody who does not validate, and takes only whole steps. */
   public NodeFacts(String host, String hardware, String route, boolean ownData) {
-    this(host, hardware, route, ownData, false, true, false, true);
+    this(host, hardware, route, ownData, false, false);
   }
 
   public NodeFacts {
@@ -39,25 +34,16 @@ public record NodeFacts(
 
   /** These facts with a remark after the route, such as the worker's region. */
   public NodeFacts noting(String remark) {
-    return new NodeFacts(
-        host,
-        hardware,
-        route + ", " + remark,
-        ownData,
-        validates,
-        takesDeals,
-        dividesSteps,
-        tellsLoops);
+    return new NodeFacts(host, hardware, route + ", " + remark, ownData, validates, dividesSteps);
   }
 
   /** These facts for a worker that can take parts of steps. */
   public NodeFacts dividingSteps() {
-    return new NodeFacts(host, hardware, route, ownData, validates, takesDeals, true, tellsLoops);
+    return new NodeFacts(host, hardware, route, ownData, validates, true);
   }
 
   /** These facts for the worker that validates if the coordinator cannot. */
   public NodeFacts validating() {
-    return new NodeFacts(
-        host, hardware, route, ownData, true, takesDeals, dividesSteps, tellsLoops);
+    return new NodeFacts(host, hardware, route, ownData, true, dividesSteps);
   }
 }

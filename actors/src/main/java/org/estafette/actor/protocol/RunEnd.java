@@ -1,8 +1,8 @@
 package org.estafette.actor.protocol;
 
 /**
- * Why a run has ended, or a node's part in it. Messages and files carry the {@link #reason}, whose
- * words released nodes rely on, and only {@link #parse} reads it.
+ * Why a run has ended, or a node's part in it. Messages and files carry the {@link #reason}, and
+ * only {@link #parse} reads it.
  */
 public sealed interface RunEnd {
   /** The end of a run that has used up its budget. */

@@ -2,9 +2,8 @@ package org.estafette.actor.protocol;
 
 import akka.actor.Address;
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.internal.receptionist.DefaultServiceKey;
 import akka.actor.typed.receptionist.ServiceKey;
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonProperty;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import org.estafette.actor.mailbox.UpdateEnvelope;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.peer.RoundReceipt;
@@ -30,11 +30,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Messages to the run's actor. */
 public sealed interface ServerMessage {
-  /** The key under which workers find the run's actor. */
+  /**
+   * The key under which workers find the run's actor. Nodes of every protocol look for it, so its
+   * names are fixed; {@link ServiceKey#create} would take one from this class.
+   */
   ServiceKey<ServerMessage> KEY =
-      ServiceKeys.of("estafette-server", "org.estafette.actor.node.ServerMessage");
+      new DefaultServiceKey<>("estafette-server", "org.estafette.actor.node.ServerMessage");
 
-  /** A node asks for the description of the run. */
+  /** A node of any protocol asks for the description of the run. */
   record DescribeRun(ActorRef<RunDescription> replyTo) implements ServerMessage, ControlMessage {}
 
   /** A message of a direct exchange has arrived, which no mailbox policy sees. */
@@ -47,9 +50,8 @@ public sealed interface ServerMessage {
    *     predecessor's key and gets its slot
    * @param worker receives the reply
    * @param endpoint address for tensors to the worker
-   * @param wantsModel whether its script wants the run's model after its loop; false from releases
-   *     that do not say
-   * @param facts about its machine; null from releases that do not say
+   * @param wantsModel whether its script wants the run's model after its loop
+   * @param facts about its machine
    * @param region null in a run without regions
    */
   record Register(
@@ -57,7 +59,7 @@ public sealed interface ServerMessage {
       ActorRef<WorkerMessage> worker,
       Endpoint endpoint,
       boolean wantsModel,
-      @Nullable NodeFacts facts,
+      NodeFacts facts,
       @Nullable RegionRole region)
       implements ServerMessage, ControlMessage {
     /** A worker of no region. */
@@ -66,19 +68,14 @@ public sealed interface ServerMessage {
         ActorRef<WorkerMessage> worker,
         Endpoint endpoint,
         boolean wantsModel,
-        @Nullable NodeFacts facts) {
+        NodeFacts facts) {
       this(key, worker, endpoint, wantsModel, facts, null);
-    }
-
-    /** A worker that says nothing about its machine. */
-    public Register(
-        String key, ActorRef<WorkerMessage> worker, Endpoint endpoint, boolean wantsModel) {
-      this(key, worker, endpoint, wantsModel, null);
     }
   }
 
   /**
-   * A node gives up before any of its workers has registered, for example for lack of memory.
+   * A node gives up before any of its workers has registered, for example for lack of memory. Nodes
+   * of every protocol send and read this.
    *
    * @param key of the node, or of the worker that failed; empty if unknown
    * @param host the machine's name
@@ -103,9 +100,8 @@ public sealed interface ServerMessage {
    *
    * @param ping the stamp of the {@link WorkerMessage.Ping} that this answers; null for none
    * @param codec of the last tensor that it sent; null before the first
-   * @param padding that of the ping; null for none, and from releases that drop it
-   * @param end what its machine adds to an exchange; null from a region, and from releases before
-   *     0.8.0. Only a worker that sends it can validate its own copy of the model
+   * @param padding that of the ping; null for none
+   * @param end what its machine adds to an exchange; null from a region
    */
   record LinkReport(
       int slot,
@@ -144,7 +140,7 @@ public sealed interface ServerMessage {
   /**
    * A worker's script has ended its loop after that many epochs, and waits for the model.
    *
-   * @param stopsRun whether it asks to end the whole run; false from releases that do not say
+   * @param stopsRun whether it asks to end the whole run
    */
   record OutOfData(int slot, int incarnation, long epochs, boolean stopsRun)
       implements OfScripts, ControlMessage {}
@@ -173,22 +169,21 @@ public sealed interface ServerMessage {
   record ScriptsOverdue() implements OfScripts {}
 
   /**
-   * {@link org.estafette.algorithm.Pull} as a control message.
+   * {@link Pull} as a control message.
    *
-   * @param diverged the round in which training gave NaN or infinity; 0 for none, and from releases
-   *     that do not report it
-   * @param codecs null from releases that cannot decode answers
+   * @param diverged the round in which training gave NaN or infinity; 0 for none
+   * @param offer null from a worker without a codec
    */
   record PullRequest(
       long run,
       int slot,
       int incarnation,
       long sequence,
-      @JsonProperty("epoch") long generation,
+      long generation,
       long version,
       double secondsPerStep,
       long diverged,
-      @Nullable List<String> codecs)
+      Pull.@Nullable Offer offer)
       implements ServerMessage, ControlMessage {}
 
   /** {@link org.estafette.algorithm.KeyMessage} from a worker. */
@@ -197,7 +192,7 @@ public sealed interface ServerMessage {
       int slot,
       int incarnation,
       long sequence,
-      @JsonProperty("epoch") long generation,
+      long generation,
       long version,
       long round,
       String topic,
@@ -215,8 +210,7 @@ public sealed interface ServerMessage {
    * A worker leaves.
    *
    * @param failure why it cannot continue; null if it leaves on purpose
-   * @param process what became of its process, if that has failed; null from releases that do not
-   *     say
+   * @param process what became of its process, or null if that has not failed
    */
   record Deregister(
       int slot, int incarnation, @Nullable String failure, @Nullable ProcessEnd process)
@@ -244,7 +238,6 @@ public sealed interface ServerMessage {
    * {@link org.estafette.algorithm.Decision.Mixed}, from a worker without a server.
    *
    * @param superseded messages that its mailbox has replaced by newer ones since its last report
-   * @param receipt null from releases that send none
    */
   record Mixed(
       int slot,
@@ -260,7 +253,7 @@ public sealed interface ServerMessage {
       double mass,
       double spread,
       long superseded,
-      @Nullable RoundReceipt receipt)
+      RoundReceipt receipt)
       implements ServerMessage, ControlMessage {}
 
   /** See {@link org.estafette.algorithm.peer.PeerLedger#leaving}. */
@@ -281,7 +274,7 @@ public sealed interface ServerMessage {
       int sender,
       int senderIncarnation,
       long sequence,
-      @JsonProperty("epoch") long generation,
+      long generation,
       long version,
       long round,
       Refusal reason,
@@ -293,8 +286,7 @@ public sealed interface ServerMessage {
   }
 
   /** {@link org.estafette.algorithm.Decision.Rewired}. */
-  record Rewired(
-      int slot, int incarnation, @JsonProperty("epoch") long generation, List<Integer> neighbours)
+  record Rewired(int slot, int incarnation, long generation, List<Integer> neighbours)
       implements ServerMessage, ControlMessage {}
 
   /**
@@ -305,8 +297,8 @@ public sealed interface ServerMessage {
    * @param memoryBytes main memory that the process uses; -1 if unknown
    * @param processors processor seconds per second of the process; NaN if unknown
    * @param gpus on which the process trains
-   * @param open the round that is not pushed yet; null if there is none, and from older releases
-   * @param figures of the round, by name; null from older releases
+   * @param open the round that is not pushed yet; null if there is none
+   * @param figures of the round, by name
    */
   record Telemetry(
       int slot,
@@ -317,14 +309,14 @@ public sealed interface ServerMessage {
       double processors,
       List<DeviceUse> gpus,
       @Nullable OpenRound open,
-      @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable Map<String, Double> figures)
+      Map<String, Double> figures)
       implements ServerMessage, ControlMessage {}
 
   /**
    * What a worker has done so far in a round.
    *
    * @param meanLoss NaN if unknown
-   * @param counted tokens over which that mean is taken; 0 if unknown, as from earlier releases
+   * @param counted tokens over which that mean is taken; 0 if unknown
    */
   record OpenRound(long round, int steps, long tokens, double meanLoss, long counted) {}
 
@@ -399,7 +391,7 @@ public sealed interface ServerMessage {
       double loss,
       double accuracy,
       String failure,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Scored scored)
+      @Nullable Scored scored)
       implements ServerMessage, ControlMessage {
     /** From a process. */
     public Evaluated(

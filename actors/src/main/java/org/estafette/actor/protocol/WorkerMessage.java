@@ -1,7 +1,6 @@
 package org.estafette.actor.protocol;
 
 import akka.actor.typed.ActorRef;
-import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,17 +28,10 @@ public sealed interface WorkerMessage {
    * @param incarnation counts the workers in that slot
    * @param generation the server's fencing generation
    * @param server address for tensors to the server
-   * @param codecs push encodings that the server can decode; null from releases that do not report
-   *     them
-   * @param telemetry whether the server understands {@link ServerMessage.Telemetry}
+   * @param codecs push encodings that the server can decode
    */
   record Registered(
-      int slot,
-      int incarnation,
-      @JsonProperty("epoch") long generation,
-      Endpoint server,
-      @Nullable List<String> codecs,
-      boolean telemetry)
+      int slot, int incarnation, long generation, Endpoint server, List<String> codecs)
       implements WorkerMessage, ControlMessage {}
 
   /**
@@ -51,19 +43,14 @@ public sealed interface WorkerMessage {
    * @param runActor address for tensors to the run actor
    * @param stepsBefore local steps that each worker took in the resumed part of the run
    * @param first source of its initial parameters
-   * @param telemetry whether the run actor understands {@link ServerMessage.Telemetry}
-   * @param coordinates whether it sends {@link Deal} and answers {@link
-   *     ServerMessage.WantsToLeave}; false from releases that do not
    * @param longestStep the limit of a sound step; 0 for none
    */
   record PeerRegistered(
       int slot,
       int incarnation,
-      @JsonProperty("registrar") Endpoint runActor,
+      Endpoint runActor,
       long stepsBefore,
       First first,
-      boolean telemetry,
-      boolean coordinates,
       double longestStep)
       implements WorkerMessage, ControlMessage {}
 
@@ -81,7 +68,7 @@ public sealed interface WorkerMessage {
   record Keys(
       long run,
       long sequence,
-      @JsonProperty("epoch") long generation,
+      long generation,
       long version,
       long round,
       String topic,
@@ -104,15 +91,14 @@ public sealed interface WorkerMessage {
    * @param generation increases with each change; the same generation always means the same workers
    * @param live all of them, including the receiver
    */
-  record LiveWorkers(@JsonProperty("epoch") long generation, List<Address> live)
-      implements WorkerMessage, ControlMessage {
+  record LiveWorkers(long generation, List<Address> live) implements WorkerMessage, ControlMessage {
     /** This many addresses, compressed, fit comfortably into one transport frame. */
     public static final int MAX_WORKERS = 4_000;
   }
 
   /**
    * The workers with which one may exchange directly. Only those that have offered to do so get
-   * this, so neither guests nor earlier releases do.
+   * this, so guests do not.
    *
    * @param endpoints by slot
    */
@@ -123,24 +109,12 @@ public sealed interface WorkerMessage {
    *
    * @param actor for control messages
    * @param endpoint address for tensors
-   * @param readsPrefixes whether it is known to accept the used part of a neighbour's vector in
-   *     place of the whole; false from releases that do not say
    */
-  record Address(
-      int slot,
-      int incarnation,
-      ActorRef<WorkerMessage> actor,
-      Endpoint endpoint,
-      boolean readsPrefixes) {
-    /** A worker that needs whole vectors. */
-    public Address(int slot, int incarnation, ActorRef<WorkerMessage> actor, Endpoint endpoint) {
-      this(slot, incarnation, actor, endpoint, false);
-    }
-  }
+  record Address(int slot, int incarnation, ActorRef<WorkerMessage> actor, Endpoint endpoint) {}
 
   /**
    * The run actor changes the pace of a worker without a server from its next round on; see {@link
-   * org.estafette.algorithm.peer.RoundPace}. Workers of older releases ignore it.
+   * org.estafette.algorithm.peer.RoundPace}.
    *
    * @param reached local steps of the whole run so far
    */
@@ -160,7 +134,7 @@ public sealed interface WorkerMessage {
       int slot,
       int incarnation,
       long sequence,
-      @JsonProperty("epoch") long generation,
+      long generation,
       long version,
       long round,
       double secondsPerStep)
@@ -248,9 +222,6 @@ public sealed interface WorkerMessage {
   /** Starts the replacement of a killed worker. */
   record Restart() implements WorkerMessage {}
 
-  /** The run will send its model for the worker's script; older releases do not. */
-  record ModelPromised() implements WorkerMessage, ControlMessage {}
-
   /**
    * The run follows the loops of the worker's script. It precedes each answer to a registration.
    *
@@ -280,7 +251,7 @@ public sealed interface WorkerMessage {
   /** The model that was sent under that number has reached the training thread. */
   record ModelReceived(long id) implements WorkerMessage {}
 
-  /** The name of the run, before its answer to a registration; older releases do not send it. */
+  /** The name of the run, before its answer to a registration. */
   record RunNamed(String name) implements WorkerMessage, ControlMessage {
     public RunNamed {
       name = PlainText.line(name, PlainText.NAME);
@@ -288,11 +259,11 @@ public sealed interface WorkerMessage {
   }
 
   /**
-   * Asks for a {@link ServerMessage.LinkReport}; older releases do not.
+   * Asks for a {@link ServerMessage.LinkReport}.
    *
    * @param stamp to be sent back
    * @param whyUnused why the run goes on without this worker, and what would help; null if it does
-   *     not, and from releases that do not say
+   *     not
    * @param padding to be sent back too, so that the answer's delay shows the speed of the line
    * @param roundToEnd rounds up to this one end after their present step; 0 for none
    */

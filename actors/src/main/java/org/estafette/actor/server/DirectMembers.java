@@ -1,15 +1,15 @@
 package org.estafette.actor.server;
 
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.PeerId;
-import org.estafette.algorithm.server.direct.DirectWire;
+import org.estafette.algorithm.Pull;
 import org.estafette.channel.Endpoint;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells the workers that can exchange directly where the others are. Used by the actor's thread.
@@ -24,18 +24,20 @@ final class DirectMembers {
   }
 
   /**
-   * Returns a pull's codecs as the server is to see them. A guest reaches no other worker, and one
-   * beside the server has no line to spare, so their offers are dropped.
+   * Returns a pull's offer as the server is to see them. A guest reaches no other worker, and one
+   * beside the server has no line to spare, so they cannot exchange directly.
    */
-  List<String> pulled(PeerId sender, List<String> codecs) {
-    String offer = DirectWire.ENCODING.toString();
+  Pull.@Nullable Offer pulled(PeerId sender, Pull.@Nullable Offer offer) {
+    if (offer == null || !offer.direct()) {
+      return offer;
+    }
     RegisteredWorker worker = workers.find(sender);
-    if (worker == null || worker.guest() || worker.isBeside() || !codecs.contains(offer)) {
-      return codecs.stream().filter(codec -> !codec.equals(offer)).toList();
+    if (worker == null || worker.guest() || worker.isBeside()) {
+      return offer.withDirect(false);
     }
     members.add(worker);
     announce(); // A repeated pull may mean that messages were lost.
-    return codecs;
+    return offer;
   }
 
   /** Follows a change of the run's workers. */

@@ -44,7 +44,7 @@ final class LinkMonitor {
    */
   private record Link(RegisteredWorker worker, WorkerLink before, Deque<Double> roundTrips) {}
 
-  /** What each worker's machine adds to an exchange, if its release says so. */
+  /** What each worker's machine adds to an exchange. */
   private final Map<RegisteredWorker, Line.End> ends = new HashMap<>();
 
   LinkMonitor(WorkerMachines machines, LiveRun live, LineProbes probes, LongSupplier nanos) {
@@ -54,7 +54,7 @@ final class LinkMonitor {
     this.nanos = nanos;
   }
 
-  /** Begins to follow a worker, whose release must understand {@link WorkerMessage.Ping}. */
+  /** Begins to follow a worker. */
   void joined(RegisteredWorker worker) {
     WorkerLink known = machines.link(worker.id());
     WorkerLink before = known == null ? new WorkerLink(null, 0, 0, null) : known;

@@ -219,13 +219,9 @@ final class MeanGatherer implements AutoCloseable {
     }
   }
 
-  /**
-   * Parameters can overtake the report of their round, because the two take different routes. A
-   * worker of an earlier release is not waited for, since it may name a round that it skipped.
-   */
+  /** Parameters can overtake the report of their round, because the two take different routes. */
   private boolean hasReported(PeerId id, long round) {
-    RegisteredWorker worker = workers.find(id);
-    return worker == null || !workers.takesDeals(worker) || round(id) >= round;
+    return workers.find(id) == null || round(id) >= round;
   }
 
   private void finish(ParameterCollection answers) {

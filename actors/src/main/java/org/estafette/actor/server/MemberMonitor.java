@@ -23,7 +23,6 @@ import org.estafette.training.record.EventTopic;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.PlainText;
 import org.estafette.training.record.WorkerMachine;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -148,12 +147,15 @@ final class MemberMonitor {
         unreachable.remove(m.node());
         others.add(m.node());
         log.event(Metric.RunKind.MEMBER, "node " + node + " is a member");
-        // The first release reports Akka's default version, 0.0.0.
         if (m.member().hasRole("server") && m.member().appVersion().compareTo(release) < 0) {
           String warning =
               "standby "
                   + node
-                  + " runs an older release and may be unable to take over; upgrade it";
+                  + " runs Estafette "
+                  + m.member().appVersion()
+                  + " (expected "
+                  + release
+                  + "), and may be unable to take over; upgrade it";
           LOG.warn(warning);
           standbyWarnings.put(node, warning);
         }
@@ -188,7 +190,7 @@ final class MemberMonitor {
     }
   }
 
-  /** A node that is killed cannot say why it failed, and one of an older release does not. */
+  /** A node that is killed cannot say why it failed. */
   private void goneWithoutWorker(Member member, String node) {
     for (String role : member.getRoles()) {
       String key = role.startsWith(KEY_ROLE) ? role.substring(KEY_ROLE.length()) : "";
@@ -214,20 +216,13 @@ final class MemberMonitor {
     log.event(Metric.RunKind.MEMBER, EventTopic.NOT_JOINED.text(who + ": " + why));
   }
 
-  /**
-   * Notes that a worker has registered, and returns its machine.
-   *
-   * @param facts null from older releases
-   */
-  WorkerMachine registered(RegisteredWorker worker, @Nullable NodeFacts facts) {
+  /** Notes that a worker has registered, and returns its machine. */
+  WorkerMachine registered(RegisteredWorker worker, NodeFacts facts) {
     Address node = worker.actor().path().address();
     if (node.hasGlobalScope()) {
       working.add(node);
     }
     boolean local = !worker.guest() && RegisteredWorker.startedByRun(worker.key());
-    if (facts == null) {
-      return new WorkerMachine(node(worker), null, null, null, local);
-    }
     String host = facts.host().isEmpty() ? node(worker) : facts.host();
     return new WorkerMachine(host, facts.hardware(), facts.route(), facts.ownData(), local);
   }

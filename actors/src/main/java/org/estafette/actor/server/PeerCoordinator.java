@@ -25,7 +25,6 @@ import org.estafette.algorithm.peer.PeerLedger;
 import org.estafette.algorithm.peer.PeerMembership;
 import org.estafette.algorithm.peer.PeerProgress;
 import org.estafette.algorithm.peer.RoundPace;
-import org.estafette.algorithm.peer.RoundReceipt;
 import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.training.monitor.RunMonitor;
 
@@ -131,8 +130,7 @@ final class PeerCoordinator {
     PeerId id = worker.id();
     membership.joined(
         id,
-        new PeerMembership.Abilities(
-            workers.takesDeals(worker), withOwnData.contains(id), dividing.contains(id)),
+        new PeerMembership.Abilities(withOwnData.contains(id), dividing.contains(id)),
         Double.NaN);
     group.joined(worker);
   }
@@ -223,7 +221,6 @@ final class PeerCoordinator {
   private static Decision.Mixed round(ServerMessage.Mixed m) {
     RoundReport report =
         new RoundReport(m.steps(), m.tokens(), m.seconds(), m.meanLoss(), m.shard());
-    RoundReceipt receipt = m.receipt();
     return new Decision.Mixed(
         PeerId.worker(m.slot()),
         report,
@@ -232,7 +229,7 @@ final class PeerCoordinator {
         m.held(),
         m.mass(),
         m.spread(),
-        receipt == null ? 1 : receipt.share());
+        m.receipt().share());
   }
 
   /** A worker that is left out has taken a trial step. */

@@ -221,8 +221,6 @@ final class PeerGroup {
         port.endpoint(),
         stepsBefore,
         parameters,
-        true,
-        true,
         exchange.longestStep());
   }
 
@@ -291,8 +289,7 @@ final class PeerGroup {
         workers.all().stream()
             .filter(w -> !membership.isLeftOut(w.id()))
             .map(w ->
-                new WorkerMessage.Address(
-                    w.id().slot(), w.incarnation(), w.actor(), w.endpoint(), !workers.isOlder(w)))
+                new WorkerMessage.Address(w.id().slot(), w.incarnation(), w.actor(), w.endpoint()))
             .toList());
   }
 

@@ -162,8 +162,7 @@ final class RegionDriver implements ModelSource {
                 worker.incarnation(),
                 setup.start().generation(),
                 server.endpoint(),
-                List.of(),
-                true));
+                List.of()));
   }
 
   @Override

@@ -289,6 +289,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         new ScriptEndings(
             context,
             setup.config().workers(),
+            setup.budget().measuresTokens(),
             handover,
             workers,
             model,
@@ -539,9 +540,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       return;
     }
     CrashInjection.reached(CrashInjection.HELLO);
-    if (m.facts() != null) { // Older releases, which send none, do not know the message.
-      m.worker().tell(new WorkerMessage.RunNamed(setup.start().origin().name()));
-    }
+    m.worker().tell(new WorkerMessage.RunNamed(setup.start().origin().name()));
     RegisteredWorker known = workers.find(m.worker());
     if (known != null) {
       scripts.welcome(known);
@@ -554,14 +553,6 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     if (m.wantsModel()) {
       workers.promiseModel(worker);
     }
-    if (m.facts() == null) {
-      workers.markOlder(worker);
-    } else if (m.facts().takesDeals()) {
-      workers.markTakingDeals(worker);
-    }
-    if (m.facts() != null && m.facts().tellsLoops() && setup.budget().measuresTokens()) {
-      workers.markTellingLoops(worker);
-    }
     getContext().unwatch(m.worker()); // It may have waited as an earlier incarnation.
     getContext().watchWith(m.worker(), new ServerMessage.Gone(worker.id(), worker.incarnation()));
     setup.faults().joined(worker);
@@ -571,10 +562,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         .live()
         .registered(worker.id().toString(), key, nodes.node(worker), worker.incarnation());
     monitor.machines().registered(worker.id(), nodes.registered(worker, m.facts()));
-    // A release that does not describe its nodes may have data of its own too.
-    boolean ownData = m.facts() == null || m.facts().ownData();
+    boolean ownData = m.facts().ownData();
     model.ownData(worker.id(), ownData);
-    model.dividesSteps(worker.id(), m.facts() != null && m.facts().dividesSteps());
+    model.dividesSteps(worker.id(), m.facts().dividesSteps());
     answers.ifPresent(a -> a.joined(worker, ownData));
     scripts.welcome(worker);
     model.welcome(worker);
@@ -583,9 +573,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     if (setup.config().withoutServer()) {
       gate.ready(worker.id(), worker.incarnation()); // Its neighbours will wait for it.
     }
-    if (m.facts() != null) {
-      links.joined(worker);
-    }
+    links.joined(worker);
     if (scoring != null) {
       scoring.joined(worker, m.facts());
     }
@@ -710,7 +698,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       if (judged.isPresent()) {
         // For all, or a slow worker's copy would hold their mean back.
         workers.all().forEach(each -> monitor.figures(at, each.id(), judged.get()));
-      } else if (m.figures() != null) {
+      } else if (!m.figures().isEmpty()) {
         monitor.figures(at, worker.id(), m.figures());
       }
       ProcessUsage.Reading own = setup.parts().usage().now();

@@ -95,8 +95,8 @@ final class ScoringNodes implements NodeScorer.Nodes {
     return !begun.isDone() || waiting != null;
   }
 
-  void joined(RegisteredWorker worker, @Nullable NodeFacts facts) {
-    if (facts != null && facts.validates() && (servesData || !facts.ownData())) {
+  void joined(RegisteredWorker worker, NodeFacts facts) {
+    if (facts.validates() && (servesData || !facts.ownData())) {
       able.add(worker);
     }
   }
@@ -179,9 +179,8 @@ final class ScoringNodes implements NodeScorer.Nodes {
             : finished
                 ? "no node that can validate is left"
                 : servesData
-                    ? "no node can validate (expected one of this release, without a"
-                        + " program of its own)"
-                    : "no node can validate (expected one of this release with a copy of"
+                    ? "no node can validate (expected one without a program of its own)"
+                    : "no node can validate (expected one with a copy of"
                         + " the run's data, which this machine keeps to itself)";
     return last
         ? "the final model is not possible, so it cannot become the best checkpoint: "

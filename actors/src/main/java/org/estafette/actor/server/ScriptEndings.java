@@ -32,6 +32,7 @@ final class ScriptEndings {
 
   private final ActorContext<ServerMessage> context;
   private final WorkersSection configured;
+  private final boolean followsLoops;
   private final WorkerRegistry workers;
   private final WaitingWorkers waiting;
   private final ModelSource model;
@@ -57,11 +58,13 @@ final class ScriptEndings {
   private boolean sentLast;
 
   /**
+   * @param followsLoops whether the workers are scripts, which tell their loops and their exits
    * @param excuse takes a worker out of the rounds
    */
   ScriptEndings(
       ActorContext<ServerMessage> context,
       WorkersSection configured,
+      boolean followsLoops,
       ModelHandover handover,
       WorkerRegistry workers,
       ModelSource model,
@@ -71,6 +74,7 @@ final class ScriptEndings {
     this.loops = loops;
     this.context = context;
     this.configured = configured;
+    this.followsLoops = followsLoops;
     this.workers = workers;
     this.waiting = workers.waiting();
     this.model = model;
@@ -123,7 +127,7 @@ final class ScriptEndings {
   /** A worker has registered, or has asked again. */
   void welcome(RegisteredWorker worker) {
     failures.registered(worker.key());
-    if (workers.tellsLoops(worker)) {
+    if (followsLoops) {
       loops.place(worker);
     }
   }
@@ -283,7 +287,9 @@ final class ScriptEndings {
 
   /** The workers are told that the run has finished. From now on, their scripts' exits count. */
   void awaitExits() {
-    workers.wantingModel().stream().filter(workers::tellsLoops).forEach(finishing::add);
+    if (followsLoops) {
+      finishing.addAll(workers.wantingModel());
+    }
     if (!finishing.isEmpty()) {
       stopWaitingForOthers();
       var _ =

@@ -273,8 +273,7 @@ final class ServerDriver implements ModelSource {
                 worker.incarnation(),
                 generation,
                 setup.port().endpoint(),
-                setup.port().readable(),
-                true));
+                setup.port().readable()));
   }
 
   @Override
@@ -342,9 +341,8 @@ final class ServerDriver implements ModelSource {
             m.generation(),
             m.version(),
             m.diverged());
-    // Null from releases that do not report codecs.
-    List<String> codecs = m.codecs() == null ? List.of() : m.codecs();
-    return new Pull(h, m.secondsPerStep(), m.diverged() != 0, members.pulled(h.sender(), codecs));
+    return new Pull(
+        h, m.secondsPerStep(), m.diverged() != 0, members.pulled(h.sender(), m.offer()));
   }
 
   private void peersChanged() {

@@ -31,9 +31,6 @@ final class WorkerRegistry {
   private final TreeMap<Integer, RegisteredWorker> live = new TreeMap<>();
   private final WaitingWorkers waiting = new WaitingWorkers();
   private final Set<PeerId> wantingModel = new HashSet<>();
-  private final Set<PeerId> tellingLoops = new HashSet<>();
-  private final Set<PeerId> older = new HashSet<>();
-  private final Set<PeerId> takingDeals = new HashSet<>();
   private final Newest<ActorRef<WorkerMessage>> replaced = new Newest<>(REMEMBERED, actor -> {});
   private final int incarnationOffset;
 
@@ -65,9 +62,6 @@ final class WorkerRegistry {
     live.put(slot, worker);
     waiting.registered(worker.id());
     wantingModel.remove(worker.id());
-    tellingLoops.remove(worker.id());
-    older.remove(worker.id());
-    takingDeals.remove(worker.id());
     return worker;
   }
 
@@ -76,9 +70,7 @@ final class WorkerRegistry {
     RegisteredWorker worker = find(key);
     if (worker != null) {
       replaced.add(worker.actor());
-      if (!isOlder(worker)) {
-        worker.actor().tell(new WorkerMessage.Replaced());
-      }
+      worker.actor().tell(new WorkerMessage.Replaced());
     }
     return worker;
   }
@@ -86,33 +78,6 @@ final class WorkerRegistry {
   /** A repeated registration of such a worker must not replace its successor in turn. */
   boolean wasReplaced(ActorRef<WorkerMessage> actor) {
     return replaced.contains(actor);
-  }
-
-  /** Notes that the worker runs an older release. */
-  void markOlder(RegisteredWorker worker) {
-    older.add(worker.id());
-  }
-
-  /** Notes that the worker understands {@link WorkerMessage.Deal}. */
-  void markTakingDeals(RegisteredWorker worker) {
-    takingDeals.add(worker.id());
-  }
-
-  /** Notes that the worker understands {@link WorkerMessage.ScriptPlaced}. */
-  void markTellingLoops(RegisteredWorker worker) {
-    tellingLoops.add(worker.id());
-  }
-
-  boolean tellsLoops(RegisteredWorker worker) {
-    return tellingLoops.contains(worker.id());
-  }
-
-  boolean takesDeals(RegisteredWorker worker) {
-    return takingDeals.contains(worker.id());
-  }
-
-  boolean isOlder(RegisteredWorker worker) {
-    return older.contains(worker.id());
   }
 
   private int takeSlot(String key) {
@@ -184,7 +149,6 @@ final class WorkerRegistry {
   /** Promises a worker the model for the code after its script's loop. */
   void promiseModel(RegisteredWorker worker) {
     wantingModel.add(worker.id());
-    worker.actor().tell(new WorkerMessage.ModelPromised());
   }
 
   List<RegisteredWorker> wantingModel() {

@@ -2,7 +2,7 @@ package org.estafette.actor.session;
 
 import java.util.Map;
 import java.util.TreeMap;
-import org.estafette.actor.protocol.ProtocolVersions;
+import org.estafette.actor.protocol.ProtocolVersion;
 
 /** The versions of Estafette and its main dependencies. */
 public final class SoftwareVersions {
@@ -10,7 +10,7 @@ public final class SoftwareVersions {
 
   /** The version in the jar's manifest, or the development version outside a jar. */
   public static String own() {
-    return ProtocolVersions.RELEASE;
+    return ProtocolVersion.RELEASE;
   }
 
   static Map<String, String> all() {

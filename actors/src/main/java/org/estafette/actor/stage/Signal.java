@@ -25,7 +25,7 @@ sealed interface Signal {
   /** To a host: its chain has ended. */
   record Release() implements Signal {}
 
-  /** What a host does. The order is on the wire; older releases take HANGING for COMPUTING. */
+  /** What a host does. The order is on the wire. */
   enum Activity {
     WAITING,
     COMPUTING,

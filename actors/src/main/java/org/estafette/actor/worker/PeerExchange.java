@@ -43,7 +43,6 @@ import org.estafette.memory.Lease;
 import org.estafette.training.method.ConfiguredPeers;
 import org.estafette.training.monitor.ComputingTime;
 import org.estafette.training.transport.UpdateSink;
-import org.estafette.training.wire.Payloads;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -148,7 +147,6 @@ final class PeerExchange implements WorkerExchange {
     if (a.first() != WorkerMessage.First.SENT) {
       server.confirmed(); // Otherwise keep registering until the initial parameters arrive.
     }
-    server.understandsTelemetry(a.telemetry());
     if (a.equals(registered)) {
       confirmParameters();
       return; // The answer to a repeated registration.
@@ -242,7 +240,6 @@ final class PeerExchange implements WorkerExchange {
                 initialParameters(),
                 a.first() == WorkerMessage.First.NEIGHBOUR,
                 a.stepsBefore(),
-                a.coordinates(),
                 a.longestStep(),
                 new ToLedger(a.slot()));
     if (deal != null) {
@@ -362,11 +359,7 @@ final class PeerExchange implements WorkerExchange {
   /** The run actor says when the others have its work, or takes the model itself. */
   @Override
   public boolean beginLeaving(Departure why) {
-    if (peer == null
-        || !peer.hasModel()
-        || registered == null
-        || !registered.coordinates()
-        || !server.registered()) {
+    if (peer == null || !peer.hasModel() || registered == null || !server.registered()) {
       return false;
     }
     peer.leave(why == Departure.TRAINER_ENDED, effects);
@@ -525,7 +518,7 @@ final class PeerExchange implements WorkerExchange {
           if (address == null) {
             super.send(to, u);
           } else {
-            post(address.endpoint(), to, address.readsPrefixes() ? u : Payloads.whole(u));
+            post(address.endpoint(), to, u);
           }
         }
       }

@@ -27,7 +27,6 @@ final class ProgressReporter implements AutoCloseable {
   private Phase phase = Phase.LOADING;
   private int registration;
   private boolean hadRound;
-  private boolean pinged;
   private Traffic.Count told = Traffic.Count.NONE;
 
   /**
@@ -122,7 +121,6 @@ final class ProgressReporter implements AutoCloseable {
 
   void pinged(WorkerMessage.Ping ping) {
     String whyUnused = ping.whyUnused();
-    pinged = true;
     PeerId self = slot.id();
     if (self != null && whyUnused != null) {
       listener.unused(self, whyUnused);
@@ -130,11 +128,9 @@ final class ProgressReporter implements AutoCloseable {
     reportLink(ping);
   }
 
-  /** Sends the last figures; a run of an older release, which does not ping, gets none. */
+  /** Sends the last figures. */
   void leaving() {
-    if (pinged) {
-      reportLink(null);
-    }
+    reportLink(null);
   }
 
   /** Tells the run why a worker that it has never heard of will not come. */

@@ -79,8 +79,7 @@ final class RegionExchange implements AutoCloseable {
     var actor = context.getSelf();
     this.notSent = why -> actor.tell(new WorkerMessage.NotSent(why));
     this.encoder = setup.encoders().newEncoder(PersistentMemory.NONE);
-    if (encoder != null
-        && !encoder.agree(Objects.requireNonNullElse(registered.codecs(), List.of()))) {
+    if (encoder != null && !encoder.agree(registered.codecs())) {
       log.warn(
           "{}: the main server does not support codec {}: pushes are sent uncompressed",
           setup.key(),

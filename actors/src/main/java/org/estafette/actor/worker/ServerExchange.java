@@ -1,7 +1,6 @@
 package org.estafette.actor.worker;
 
 import akka.actor.typed.javadsl.ActorContext;
-import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
@@ -35,7 +34,6 @@ import org.estafette.channel.Endpoint;
 import org.estafette.memory.Lease;
 import org.estafette.training.feature.regions.RegionPlacement;
 import org.estafette.training.transport.TensorPort;
-import org.estafette.training.wire.Payloads;
 import org.jspecify.annotations.Nullable;
 
 /** The exchange of a worker with a server: drives a {@link ServerWorker}. */
@@ -140,7 +138,6 @@ final class ServerExchange implements WorkerExchange {
       return;
     }
     server.confirmed();
-    server.understandsTelemetry(w.telemetry());
     if (w.equals(registered)) {
       return; // The answer to a repeated registration: the worker has already started.
     }
@@ -202,13 +199,12 @@ final class ServerExchange implements WorkerExchange {
         h.version(),
         p.secondsPerStep(),
         p.diverged() ? h.round() : 0,
-        p.codecs());
+        p.offer());
   }
 
   /** Pushes are encoded only for a server that can decode them. */
   private void negotiateCodec(WorkerMessage.Registered w) {
-    List<String> readable = w.codecs() == null ? Payloads.UNNAMED : w.codecs();
-    if (encoder != null && !encoder.agree(readable)) {
+    if (encoder != null && !encoder.agree(w.codecs())) {
       context
           .getLog()
           .warn(
@@ -216,7 +212,7 @@ final class ServerExchange implements WorkerExchange {
                   + " uncompressed",
               setup.key(),
               encoder.encoding(),
-              readable);
+              w.codecs());
     }
   }
 

@@ -36,7 +36,6 @@ final class ServerRegistration {
   private @Nullable ActorRef<ServerMessage> server;
   private boolean ready;
   private boolean wantsModel;
-  private boolean telemetry;
 
   ServerRegistration(
       ActorContext<WorkerMessage> context,
@@ -130,15 +129,6 @@ final class ServerRegistration {
   /** Whether the run's actor can be reached and has confirmed the last registration. */
   boolean registered() {
     return ready && server != null && !timers.isTimerActive(REGISTER);
-  }
-
-  /** Sets whether the run's actor understands telemetry; older releases do not. */
-  void understandsTelemetry(boolean understood) {
-    telemetry = understood;
-  }
-
-  boolean understandsTelemetry() {
-    return telemetry;
   }
 
   /** Sends a message to the run's actor; drops it if the actor is unreachable. */

@@ -90,7 +90,6 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
   private long pause;
 
   private boolean leaving;
-  private boolean modelPromised;
 
   /** Whether the run has finished, and only the code after the script's loop is left. */
   private boolean awaitsScript;
@@ -243,7 +242,6 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
       case WorkerMessage.FaultOver m -> onFaultOver(m);
       case WorkerMessage.Kill m -> onKill(m);
       case WorkerMessage.Unfreeze m -> {}
-      case WorkerMessage.ModelPromised m -> modelPromised = true;
       case WorkerMessage.ScriptPlaced m -> loops.on(m);
       case WorkerMessage.LoopBegun m -> loops.ask();
       case WorkerMessage.LoopNoted m -> loops.on(m);
@@ -284,7 +282,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
     switch (inbox.poll()) {
       case WorkerMessage.Ready m -> server.ready(thread.wantsModel());
       case WorkerMessage.OutOfData m -> {
-        if (leaving || !modelPromised || self == null) {
+        if (leaving || !thread.wantsModel() || self == null) {
           return leave(WorkerExchange.Departure.TRAINER_ENDED);
         }
         local.roundOver();
@@ -380,7 +378,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
 
   private void tellTelemetry(TrainedRound round, ServerMessage.@Nullable OpenRound open) {
     PeerId self = slot.id();
-    if (server.understandsTelemetry() && self != null && round.steps() > 0) {
+    if (self != null && round.steps() > 0) {
       telemetryDue = now() + telemetryEvery;
       ProcessUsage.Reading used = usage.now();
       server.tell(

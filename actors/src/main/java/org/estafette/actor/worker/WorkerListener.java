@@ -38,7 +38,7 @@ public interface WorkerListener {
   /**
    * The run has registered a worker, for the first time or again.
    *
-   * @param run its name, or its number if the coordinator's release does not tell the name
+   * @param run its name, or its number until the coordinator has told that
    * @param route as in {@link org.estafette.actor.protocol.NodeFacts#route}
    */
   default void joined(String key, String run, PeerId worker, String route) {}

@@ -72,8 +72,8 @@ final class WorkerSlot implements AutoCloseable {
   }
 
   /**
-   * Counts the actor's registrations. Incarnations are not always unique: a server of the first
-   * release that took over without a checkpoint may assign the same one again.
+   * Counts the actor's registrations. Incarnations do not tell them apart, since each slot counts
+   * its own.
    */
   int registration() {
     return registration;

@@ -1,11 +1,11 @@
 package org.estafette.actor.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import com.typesafe.config.ConfigUtil;
+import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -14,12 +14,12 @@ import org.estafette.cache.UserCache;
 import org.estafette.channel.Endpoint;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.setting.ConfigException;
+import org.estafette.training.files.FileSource;
 import org.estafette.training.invitation.GatewayAddress;
 import org.estafette.training.invitation.Invitation;
 import org.estafette.training.invitation.Invitations;
 import org.estafette.training.process.EngineProcess;
 import org.estafette.training.python.PlayedMachine;
-import org.estafette.training.run.TinyRuns;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -64,27 +64,29 @@ final class FailureReportTest {
   }
 
   @Test
-  void shouldNotOpenTheCoordinatorsPathIfItServesNoFiles(@TempDir Path dir) throws IOException {
-    String config =
-        "estafette.data.path = " + ConfigUtil.quoteString(TinyRuns.text(dir).toString());
-    Endpoint server = new Endpoint("elsewhere", "none", 1, null);
-    var run = new RunDescription(1, 1, config, server, null, "run", null, null, 1, 1);
-    assertThatThrownBy(() -> JoinedParts.open(run, invited(Map.of()), null, false).close())
-        .isInstanceOf(ConfigException.class)
-        .hasMessageNotContaining(dir.toString());
-  }
-
-  @Test
   void shouldNotListItsPythons(@TempDir Path dir) throws IOException {
     Endpoint server = new Endpoint("elsewhere", "none", 1, null);
-    var run = new RunDescription(1, 1, "estafette.seed = 2", server, null, "run", null, null, 1, 1);
+    var run = new RunDescription(1, 1, "estafette.seed = 2", server, null, "run", "", "", 1, false);
     WorkerRole.Plan plan = invited(Map.of("engine", "torch"));
     try (PlayedMachine _ = new PlayedMachine(dir)) {
-      Throwable refusal = catchThrowable(() -> JoinedParts.open(run, plan, null, false).close());
+      Throwable refusal =
+          catchThrowable(() -> JoinedParts.open(run, plan, new NoFiles(), false).close());
       assertThat(refusal).hasMessageContaining("PATH");
       assertThat(FailureReport.of("", plan, refusal).reason())
           .contains("`estafette engine install`")
           .doesNotContain("PATH");
+    }
+  }
+
+  private static final class NoFiles implements FileSource {
+    @Override
+    public byte[] manifest() throws IOException {
+      throw new FileNotFoundException();
+    }
+
+    @Override
+    public InputStream open(String sha256, long from) throws IOException {
+      throw new FileNotFoundException();
     }
   }
 }

@@ -6,14 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.util.Map;
-import java.util.Optional;
 import org.estafette.actor.protocol.ServerMessage;
 import org.junit.jupiter.api.Test;
 
-/** The names and fields on a link are a format that released guests rely on. */
 final class ControlCodecTest {
   @Test
-  void noNameShouldChangeAndNoneShouldBeOpenedToGuestsUnnoticed() {
+  void noMessageShouldBeOpenedToGuestsUnnoticed() {
     assertThat(ControlCodec.FROM_GUEST.names())
         .containsExactlyInAnyOrder(
             "Attach",
@@ -69,7 +67,6 @@ final class ControlCodecTest {
             "MeasureHeldOut",
             "MeasureHostLink",
             "MeasureTokens",
-            "ModelPromised",
             "MoreTokens",
             "NeighbourPull",
             "ParametersWanted",
@@ -92,12 +89,10 @@ final class ControlCodecTest {
   }
 
   @Test
-  void whatANewerReleaseAddsShouldBeIgnored() throws ProtocolException {
-    record Hello(long run, String node, String added) {}
-    record Added(int slot) {}
-    assertThat(read(new Hello(7, "laptop", "more")))
-        .contains(new LinkMessage.Hello(7, "laptop", 0));
-    assertThat(read(new Added(1))).isEmpty();
+  void aMessageThatIsNotForThisDirectionShouldBeRefused() {
+    assertThatThrownBy(() -> read(new LinkMessage.Ended("finished")))
+        .isInstanceOf(ProtocolException.class)
+        .hasMessageContaining("unknown name");
   }
 
   @Test
@@ -107,8 +102,8 @@ final class ControlCodecTest {
         .hasMessageContaining("topic");
   }
 
-  private static Optional<Object> read(Object message) throws ProtocolException {
+  private static Object read(Object message) throws ProtocolException {
     byte[] bytes = ControlCodec.FROM_GUEST.write(Envelope.of(message));
-    return ControlCodec.FROM_GUEST.read(ByteBuffer.wrap(bytes)).map(Envelope::message);
+    return ControlCodec.FROM_GUEST.read(ByteBuffer.wrap(bytes)).message();
   }
 }

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.estafette.actor.protocol.HostMessage;
 import org.estafette.actor.protocol.RunDescription;
@@ -33,23 +32,18 @@ public final class ControlFuzz {
   /** Taken as a message of either direction, and as the run's description. */
   public static void fuzzerTestOneInput(byte[] data) throws ProtocolException {
     for (ControlCodec codec : CODECS) {
-      Optional<Envelope> read;
+      Envelope read;
       try {
         read = codec.read(ByteBuffer.wrap(data));
       } catch (ProtocolException e) {
         checkWords(e);
         continue;
       }
-      if (read.isPresent()) {
-        Object message = read.get().message();
-        if (!codec.carries(message)) {
-          throw new IllegalStateException("travels in the wrong direction: " + message);
-        }
-        Sender.of(message);
-        if (codec.read(ByteBuffer.wrap(codec.write(read.get()))).isEmpty()) {
-          throw new IllegalStateException("cannot be passed on: " + message);
-        }
+      if (!codec.carries(read.message())) {
+        throw new IllegalStateException("travels in the wrong direction: " + read.message());
       }
+      Sender.of(read.message());
+      codec.read(ByteBuffer.wrap(codec.write(read))); // It must be possible to pass it on.
     }
     try {
       ControlCodec.fromCbor(data, RunDescription.class);

@@ -25,7 +25,7 @@ final class GuestLinkTest {
             ConfigFactory.parseString("akka.actor.provider = local")
                 .withFallback(ConfigFactory.defaultReference()));
     Endpoint nowhere = new Endpoint("guest", "", 1, null);
-    RunDescription run = new RunDescription(1, 1, "", nowhere, null, null, null, null, 1, 0);
+    RunDescription run = new RunDescription(1, 1, "", nowhere, null, "", "", "", 1, false);
     var plan = new GuestLink.Plan(run, "laptop", Duration.ofMillis(500), Duration.ofMillis(2));
     Unreachable gateway = new Unreachable();
     try (GuestLink link = new GuestLink(kit.system(), gateway, plan, gateway)) {

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.model.Sampling;
 import org.estafette.algorithm.peer.DealtRound;
@@ -100,21 +101,30 @@ final class ControlMessagesTest {
       Endpoint both = new Endpoint("host#1", "/dev/shm/x y", 1001, "127.0.0.1:4000");
       Endpoint sharedOnly = new Endpoint("host#1", "/dev/shm/x", 1002, null);
       String config = ConfigWriter.render(ConfigReader.read(null, java.util.Map.of()));
+      NodeFacts facts = new NodeFacts("pi", "4 cores", "TLS", true);
       ControlMessage[] messages = {
-        new RunDescription(Long.MIN_VALUE, 1, config, both, "0f1e", "run", "h:1", "1.2.3", 4, 3),
-        new RunDescription(1, 1, "", sharedOnly, null, null, null, null, 0, 0),
+        new RunDescription(Long.MIN_VALUE, 1, config, both, "0f1e", "run", "h:1", "1.2.3", 4, true),
+        new RunDescription(1, 1, "", sharedOnly, null, "", "", "", 0, false),
         new ServerMessage.DescribeRun(node.getRef()),
-        new ServerMessage.Register("local-0", worker.getRef(), both, false),
-        new ServerMessage.Register("größe/ö", worker.getRef(), sharedOnly, false),
+        new ServerMessage.Register("local-0", worker.getRef(), both, false, facts),
+        new ServerMessage.Register("größe/ö", worker.getRef(), sharedOnly, true, facts),
         new ServerMessage.PullRequest(1, 2, 3, Long.MAX_VALUE, 5, 6, Double.NaN, 0, null),
-        new ServerMessage.PullRequest(1, 2, 3, 4, 5, 6, 0.25, 9, List.of("top-k/3")),
+        new ServerMessage.PullRequest(
+            1,
+            2,
+            3,
+            4,
+            5,
+            6,
+            0.25,
+            9,
+            new Pull.Offer(true, false, true, false, new Pull.Initial(true, "0a1b"))),
         new ServerMessage.Deregister(3, 2, null),
         new ServerMessage.Deregister(3, 2, "no memory on device 0"),
         new ServerMessage.WorkerPaused(3, 2, 1),
         new WorkerMessage.Pause(1),
         new WorkerMessage.Resume(Long.MAX_VALUE),
-        new WorkerMessage.Registered(3, 2, 7, sharedOnly, List.of("8-bit/1", "top-k/3"), true),
-        new WorkerMessage.Registered(3, 2, 7, sharedOnly, null, false),
+        new WorkerMessage.Registered(3, 2, 7, sharedOnly, List.of("8-bit/1", "top-k/3")),
         new WorkerMessage.RunOver("finished"),
         new ServerMessage.Mixed(
             3,
@@ -145,7 +155,6 @@ final class ControlMessagesTest {
         new WorkerMessage.LeftOut(2),
         new ServerMessage.HasParameters(3, 2),
         new ServerMessage.Tried(3, 2, 0.5, true),
-        new ServerMessage.Mixed(0, 1, 1, 1, 1, 0, Double.NaN, 0, 0, 0, 1, Double.NaN, 0, null),
         new ServerMessage.NeighbourRefused(1, 2, 3, 4, 5, 6, 7, 8, Refusal.OLD_EPOCH, "epoch=6"),
         new ServerMessage.Rewired(1, 2, 3, List.of(0, 4)),
         new ServerMessage.Telemetry(
@@ -159,8 +168,7 @@ final class ControlMessagesTest {
             new ServerMessage.OpenRound(7, 3, 1536, Double.NaN, 512),
             Map.of("reward/mean", -0.25)),
         new ServerMessage.NoParameters(1, 2, 3, 4),
-        new WorkerMessage.PeerRegistered(
-            1, 2, both, 400, WorkerMessage.First.NEIGHBOUR, true, true, 0.2),
+        new WorkerMessage.PeerRegistered(1, 2, both, 400, WorkerMessage.First.NEIGHBOUR, 0.2),
         new WorkerMessage.LiveWorkers(
             3,
             List.of(
@@ -169,16 +177,10 @@ final class ControlMessagesTest {
         new WorkerMessage.NeighbourPull(1, 2, 3, 4, 5, 6, 7, Double.NaN),
         new WorkerMessage.ParametersWanted(7, Long.MAX_VALUE, true),
         new WorkerMessage.RegisterAgain(),
-        new ServerMessage.Register("local-0", worker.getRef(), both, true),
-        new ServerMessage.Register(
-            "a",
-            worker.getRef(),
-            both,
-            false,
-            new NodeFacts("pi", "4 cores", "TLS", true).dividingSteps()),
+        new ServerMessage.Register("a", worker.getRef(), both, false, facts.dividingSteps()),
         new ServerMessage.NodeFailed("pi-1", "pi", "no memory"),
         new ServerMessage.Register(
-            "a", worker.getRef(), both, false, null, new RegionRole("eu", true)),
+            "a", worker.getRef(), both, false, facts, new RegionRole("eu", true)),
         new ServerMessage.RegionReport(
             1,
             2,
@@ -194,7 +196,6 @@ final class ControlMessagesTest {
         new WorkerMessage.RunNamed("tour"),
         new WorkerMessage.Ping(-5, "it is slow", "padding", 7),
         new WorkerMessage.EvaluateCopy(3),
-        new WorkerMessage.ModelPromised(),
         new ServerMessage.Register(
             "a", worker.getRef(), both, false, new NodeFacts("", "", "", false).validating()),
         new WorkerMessage.PrepareScorer(1, "0a1b2c3d", true, true),
@@ -205,7 +206,7 @@ final class ControlMessagesTest {
         new WorkerMessage.UnloadScorer(),
         new WorkerMessage.Graded(1, List.of(0.1, Double.NaN, Double.NEGATIVE_INFINITY)),
         new ServerMessage.Sampled(
-            1, 2, new SampledGroup(3, 4, 5, 6, List.of(List.of(7)), List.of(0.1))),
+            1, 2, new SampledGroup(3, 4, 5, 6, List.of(List.of(7)), List.of(0.1), 0.5, true)),
         new ServerMessage.Evaluated(
             1, 2, 3, true, 0.5, Double.NaN, "", new ServerMessage.Scored(true, -4, 5, List.of(6))),
         new ServerMessage.OutOfData(1, 2, 3, true),
@@ -233,7 +234,7 @@ final class ControlMessagesTest {
       };
       for (ControlMessage message : messages) {
         Object back = kit.serializationTestKit().verifySerialization(message, false);
-        if (message instanceof ServerMessage.Mixed m && m.receipt() != null) {
+        if (message instanceof ServerMessage.Mixed) {
           // Its sketch is an array.
           assertThat(back).usingRecursiveComparison().isEqualTo(message);
         } else {

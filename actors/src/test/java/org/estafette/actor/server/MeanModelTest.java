@@ -60,6 +60,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** How the actor of a run begins and ends, mostly without a server, with two fake workers. */
 @Timeout(60)
 final class MeanModelTest {
+  private static final NodeFacts FACTS = new NodeFacts("", "", "", false);
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final int VERSION = 7;
 
@@ -144,12 +145,8 @@ final class MeanModelTest {
     private final WorkerMessage.PeerRegistered admitted;
 
     PlayedWorker(ActorRef<ServerMessage> runActor, String key) {
-      this(runActor, key, null);
-    }
-
-    PlayedWorker(ActorRef<ServerMessage> runActor, String key, @Nullable NodeFacts facts) {
       this.runActor = runActor;
-      runActor.tell(new ServerMessage.Register(key, probe.getRef(), port.endpoint(), false, facts));
+      runActor.tell(new ServerMessage.Register(key, probe.getRef(), port.endpoint(), false, FACTS));
       admitted = awaited(WorkerMessage.PeerRegistered.class);
     }
 
@@ -197,16 +194,6 @@ final class MeanModelTest {
       runActor.tell(
           new ServerMessage.Deliver(new NeighbourModel(h, ExchangeTag.MODEL, parameters)));
     }
-  }
-
-  @Test
-  void shouldTellTheWorkersWhoNeedsWholeVectors() {
-    ActorRef<ServerMessage> runActor = runActor(null);
-    new PlayedWorker(runActor, "released");
-    PlayedWorker current = new PlayedWorker(runActor, "current", new NodeFacts("", "", "", false));
-    assertThat(current.awaited(WorkerMessage.LiveWorkers.class).live())
-        .extracting(WorkerMessage.Address::readsPrefixes)
-        .containsExactly(false, true);
   }
 
   @Test
@@ -338,11 +325,11 @@ final class MeanModelTest {
                 "node-" + slot,
                 TestProbe.<WorkerMessage>create(system).getRef(),
                 nodes.get(slot).endpoint(),
-                false));
+                false,
+                FACTS));
       }
       for (int slot = 0; slot < 2; slot++) {
-        runActor.tell(
-            new ServerMessage.PullRequest(run, slot, 1, 1, 1, 0, Double.NaN, 0, List.of()));
+        runActor.tell(new ServerMessage.PullRequest(run, slot, 1, 1, 1, 0, Double.NaN, 0, null));
       }
 
       assertThat(steps.poll(20, TimeUnit.SECONDS)).isPositive();

@@ -56,7 +56,7 @@ final class WorkerSlotTest {
                     0),
                 "first",
                 Props.empty());
-        first.tell(new WorkerMessage.Registered(1, 1, 1, port.endpoint(), List.of(), true));
+        first.tell(new WorkerMessage.Registered(1, 1, 1, port.endpoint(), List.of()));
         await().untilAsserted(() -> assertThat(speed("estafette-first")).isEqualTo(0.25));
       } finally {
         NodeActorSystem.end(system);

@@ -56,7 +56,7 @@ public interface CodecProvider extends MethodProvider {
     return FeedbackUse.OWN;
   }
 
-  /** Version of the byte format; increase it whenever older releases could not read the bytes. */
+  /** Version of the byte format; increase it whenever that changes. */
   default int version() {
     return 1;
   }

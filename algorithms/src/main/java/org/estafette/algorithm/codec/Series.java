@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * order. Each has the length of its encoding's name, that name, its own length, and its bytes.
  */
 public final class Series {
-  /** A worker that can read it says so among the codecs of its pull. */
+  /** Only for a worker whose pull offers to read it. */
   public static final Encoding ENCODING = new Encoding("series", 1);
 
   private static final int MOST_NAME_BYTES = Byte.MAX_VALUE;

@@ -14,10 +14,6 @@ import org.estafette.algorithm.scheduler.Work;
  */
 public record DealtRound(
     long number, int shard, long start, int steps, long position, double share) {
-  /** Rounds from a coordinator of an earlier release have no share. */
-  public DealtRound {
-    share = share > 0 && share < 1 ? share : 1;
-  }
 
   Samples samples(int batch) {
     return Samples.of(start, new Work(steps, share), batch);

@@ -75,15 +75,15 @@ final class ModelHolders {
     return allLeave() && holders.values().stream().allMatch(h -> h.stay == Stay.READY_TO_GO);
   }
 
-  void finished(Decision.Mixed round, @Nullable RoundReceipt receipt) {
+  void finished(Decision.Mixed round, RoundReceipt receipt) {
     add(round.worker());
     Holder reporter = Objects.requireNonNull(holders.get(round.worker()));
-    reporter.counted = Math.max(reporter.counted, receipt == null ? 0 : receipt.sequence());
+    reporter.counted = Math.max(reporter.counted, receipt.sequence());
     reporter.hasInherited = false;
     if (reporter.stay != Stay.STAYS) {
       return;
     }
-    Map<Integer, Long> averaged = receipt == null ? Map.of() : receipt.averaged();
+    Map<Integer, Long> averaged = receipt.averaged();
     averaged.forEach((slot, sequence) -> {
       if (slot < 0) {
         return;
@@ -97,7 +97,7 @@ final class ModelHolders {
       }
     });
     if (averaged.isEmpty() && round.fresh() > 0) {
-      // Earlier releases, and some methods of users, do not say whose messages they have used.
+      // Some methods of users do not say whose messages they have used.
       holders.values().stream()
           .filter(h -> h.stay == Stay.READY_TO_GO)
           .forEach(h -> h.passedOn = Long.MAX_VALUE);

@@ -113,8 +113,7 @@ public final class PeerLedger {
   void joined(List<KnownPeer> joined, Predicate<PeerId> hasModel, double at) {
     joined.forEach(m -> members.add(m.id));
     joined.stream().map(m -> m.id).filter(hasModel).forEach(holders::add);
-    dealer.ifPresent(
-        d -> d.joined(joined.stream().filter(m -> m.abilities.coordinated()).toList(), at));
+    dealer.ifPresent(d -> d.joined(joined, at));
   }
 
   /** Whether the worker has joined, and has neither left nor been sent away. */
@@ -154,22 +153,15 @@ public final class PeerLedger {
     return !going.containsAll(holders.all());
   }
 
-  /**
-   * A worker has finished a round; returns whether it counts.
-   *
-   * @param receipt null from an earlier release
-   */
-  public boolean finished(Decision.Mixed round, @Nullable RoundReceipt receipt, double at) {
+  /** A worker has finished a round; returns whether it counts. */
+  public boolean finished(Decision.Mixed round, RoundReceipt receipt, double at) {
     if (!has(round.worker())) {
       return false;
     }
     RoundReport report = round.report();
     List<DealtRound> dealt = List.of();
     if (dealer.isPresent()) {
-      dealt =
-          receipt == null
-              ? dealer.get().replaced(round.worker(), report.steps())
-              : dealer.get().finished(round.worker(), receipt.dealt(), report, at);
+      dealt = dealer.get().finished(round.worker(), receipt.dealt(), report, at);
       if (dealt.isEmpty()) {
         return false;
       }

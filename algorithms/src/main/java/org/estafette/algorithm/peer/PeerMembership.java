@@ -52,11 +52,10 @@ public final class PeerMembership {
   /**
    * What a worker can do.
    *
-   * @param coordinated whether it is a {@link CoordinatedPeer}; those of earlier releases are not
    * @param ownData whether nobody else has its data
    * @param divides whether it can train on parts of batches
    */
-  public record Abilities(boolean coordinated, boolean ownData, boolean divides) {}
+  public record Abilities(boolean ownData, boolean divides) {}
 
   private final PeerLedger ledger;
   private final PeerPaces paces;
@@ -84,7 +83,7 @@ public final class PeerMembership {
 
   /** A worker has joined; the time of its step is NaN if it is unknown. */
   public void joined(PeerId worker, Abilities abilities, double secondsPerStep) {
-    boolean mayWait = !usesAll && abilities.coordinated() && !abilities.ownData();
+    boolean mayWait = !usesAll && !abilities.ownData();
     KnownPeer peer = new KnownPeer(worker, abilities, mayWait, link(worker));
     peer.times.set(secondsPerStep);
     if (peers.put(worker, peer) != null) {
@@ -134,17 +133,17 @@ public final class PeerMembership {
   }
 
   /** Hands a round to {@link PeerLedger#finished}, unless it has cost its worker its place. */
-  public boolean finished(Decision.Mixed round, @Nullable RoundReceipt receipt, double at) {
+  public boolean finished(Decision.Mixed round, RoundReceipt receipt, double at) {
     KnownPeer peer = peers.get(round.worker());
     if (peer == null || !ledger.has(peer.id)) {
       return false;
     }
-    Refusal fault = receipt == null ? null : receipt.fault();
+    Refusal fault = receipt.fault();
     peer.inARow = fault == null ? 0 : peer.inARow + 1;
     if (fault != null && quarantines(round, peer, fault, at)) {
       return false;
     }
-    double share = receipt == null ? 1 : receipt.share();
+    double share = receipt.share();
     if (ledger.isNewcomer(peer.id)) {
       // Once a round counts, the others would have to wait for it.
       peer.times.set(round.report().secondsPerStep() / share);
@@ -155,11 +154,11 @@ public final class PeerMembership {
       return false;
     }
     workers.decided(round);
-    if (receipt != null && fault == null) {
+    if (fault == null) {
       paces.sketched(peer, receipt.sketch());
       compare(peer.id, receipt.sketch());
     }
-    peer.transfer = receipt == null ? null : receipt.transfer();
+    peer.transfer = receipt.transfer();
     peer.reduced = peer.transfer != null && round.held() == 0 ? round.round() : 0;
     paces.finished(peer, round.report(), share, at);
     List<KnownPeer> heard = those(p -> p.place == Place.IN && p.rounds > 0);
@@ -170,9 +169,8 @@ public final class PeerMembership {
     }
     leaveOutIfSlow(peer, at);
     leaveOutFar(round.round(), at);
-    if (receipt != null) { // It may have been the first to get a slow neighbour's last round.
-      those(p -> receipt.averaged().containsKey(p.id.slot())).forEach(p -> leaveOutIfSlow(p, at));
-    }
+    // It may have been the first to get a slow neighbour's last round.
+    those(p -> receipt.averaged().containsKey(p.id.slot())).forEach(p -> leaveOutIfSlow(p, at));
     return true;
   }
 

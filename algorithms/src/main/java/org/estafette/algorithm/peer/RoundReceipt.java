@@ -40,7 +40,7 @@ public record RoundReceipt(
   /** Nobody vouches for a guest's receipt. */
   public RoundReceipt {
     sketch = sketch == null || sketch.length > Sketcher.MOST_COORDINATES ? new byte[0] : sketch;
-    share = share > 0 && share < 1 ? share : 1; // Earlier releases send none.
+    share = share > 0 && share < 1 ? share : 1;
   }
 
   RoundReceipt exchanged(Map<Integer, Long> used, @Nullable Transfer how) {

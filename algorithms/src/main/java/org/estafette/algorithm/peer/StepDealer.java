@@ -119,24 +119,6 @@ final class StepDealer {
     return List.of(round.first(report.steps()));
   }
 
-  /** The steps in whose place a worker of an earlier release has taken some of its own choice. */
-  List<DealtRound> replaced(PeerId worker, int count) {
-    ownShards = false;
-    irregular += count;
-    List<DealtRound> rounds = new ArrayList<>();
-    for (int left = count; left > 0; left -= rounds.getLast().steps()) {
-      DealtRound round =
-          take(worker.slot(), worker.slot() % ledger.shards(), Work.whole(left), false);
-      round = round != null ? round : take(worker.slot(), earliest(false), Work.whole(left), false);
-      if (round == null) {
-        break;
-      }
-      rounds.add(round);
-      done += round.samples(ledger.batch()).count();
-    }
-    return rounds;
-  }
-
   private void deal(Holdings held, double at) {
     PeerId worker = held.worker.id;
     held.since = held.rounds.isEmpty() ? at : held.since;
@@ -289,7 +271,7 @@ final class StepDealer {
     return done / ledger.batch();
   }
 
-  /** Steps that were taken twice, or chosen by a worker itself. */
+  /** Steps that were taken twice. */
   long irregular() {
     return irregular;
   }

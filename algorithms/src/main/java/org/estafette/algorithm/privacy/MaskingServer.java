@@ -129,8 +129,7 @@ public final class MaskingServer extends ForwardingServer {
               new Decision.Refused(
                   pull.header(),
                   Refusal.UNKNOWN_WORKER,
-                  "no public key (expected one: secure aggregation is on, and the worker's release"
-                      + " may not support it)"));
+                  "no public key (expected one: secure aggregation is on)"));
       case Pull pull -> {
         int slot = pull.header().sender().slot();
         if (participants.contains(slot)) {

@@ -183,8 +183,8 @@ public final class MaskingWorker extends ForwardingWorker {
               + claimed
               + " after that of "
               + revealedFor
-              + " (expected one sum per round, as two can uncover a push): upgrade the"
-              + " coordinator");
+              + " (expected one sum per round, as two can uncover a push); do not join this"
+              + " coordinator again");
     }
     revealedFor = claimed;
     SortedMap<Integer, byte[]> seeds = new TreeMap<>();

@@ -19,14 +19,6 @@ import org.jspecify.annotations.Nullable;
  * counts only towards the length of rounds.
  */
 public final class Link {
-  /** When a worker can train during an exchange. */
-  public enum Overlap {
-    ALWAYS,
-    /** Workers of earlier releases expect none in synchronous rounds. */
-    IF_ASYNCHRONOUS,
-    /** The worker's machine has no memory for it. */
-    NEVER
-  }
 
   /**
    * @param steps that the bytes of an exchange may take in a {@linkplain RoundPlan#scaled usual
@@ -96,7 +88,7 @@ public final class Link {
   private @Nullable LinkPlan plan;
 
   /** Every simulated worker can overlap, so this is not saved. */
-  private Overlap overlap = Overlap.ALWAYS;
+  private boolean mayOverlap = true;
 
   private double shortestOverlap;
 
@@ -149,14 +141,13 @@ public final class Link {
     return direct;
   }
 
-  /** Records when the worker can overlap. */
-  public void allow(Overlap when) {
-    overlap = when;
+  /** Records whether the worker's machine has the memory to train during an exchange. */
+  public void allowOverlap(boolean allowed) {
+    mayOverlap = allowed;
   }
 
-  /** Whether the worker can overlap in rounds of that kind. */
-  public boolean mayOverlap(boolean synchronous) {
-    return overlap == Overlap.ALWAYS || (overlap == Overlap.IF_ASYNCHRONOUS && !synchronous);
+  public boolean mayOverlap() {
+    return mayOverlap;
   }
 
   /** The seconds that an overlapped round needs for the sake of the worker's copies. */

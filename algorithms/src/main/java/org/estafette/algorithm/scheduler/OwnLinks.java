@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param longestStall the steps for which a worker rather waits for an exchange than overlaps it
  */
-record OwnLinks(double longestStall, boolean synchronous) implements Links {
+record OwnLinks(double longestStall) implements Links {
   @Override
   public @Nullable LinkPlan plan(TimedWorker worker) {
     return worker.link().plan();
@@ -32,7 +32,7 @@ record OwnLinks(double longestStall, boolean synchronous) implements Links {
   public void replan(Collection<? extends TimedWorker> workers, RoundPlan run) {
     for (TimedWorker worker : workers) {
       Link link = worker.link();
-      link.replan(run, link.mayOverlap(synchronous) ? longestStall : Double.POSITIVE_INFINITY);
+      link.replan(run, link.mayOverlap() ? longestStall : Double.POSITIVE_INFINITY);
     }
   }
 }

@@ -24,7 +24,7 @@ public record Scheduler(Roster roster, Weighting weighting) {
       BatchSize batch,
       OptimizerLimits optimizer,
       double longestStall) {
-    Links links = new OwnLinks(longestStall, timing == Timing.SYNCHRONOUS);
+    Links links = new OwnLinks(longestStall);
     return of(new PlannedRoster(timing, schedule, batch, links, Integer.MAX_VALUE), optimizer);
   }
 

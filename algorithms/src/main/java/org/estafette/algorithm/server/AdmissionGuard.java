@@ -23,7 +23,6 @@ import org.estafette.algorithm.guard.PushSize;
 import org.estafette.algorithm.guard.Standing;
 import org.estafette.algorithm.pace.BatchSize;
 import org.estafette.algorithm.server.Activity.Voided;
-import org.estafette.algorithm.train.ScaledRate;
 import org.estafette.algorithm.train.StepScale;
 import org.estafette.memory.Coverage;
 import org.estafette.memory.ReadableVector;
@@ -56,12 +55,6 @@ final class AdmissionGuard {
 
   private final boolean normalized;
   private final double leastEncodedRate;
-
-  /**
-   * Whether a first round with a rate may not move: the rate of its first step is still 0 on the
-   * nodes of earlier releases.
-   */
-  private final boolean mayStartStill;
 
   /** Pushes that were accepted, of all workers. */
   private long accepted;
@@ -101,7 +94,6 @@ final class AdmissionGuard {
     this.plan = server.guard();
     this.honest = honest;
     this.bindsRounds = sharedData || model.needsRound();
-    this.mayStartStill = server.rate() instanceof ScaledRate || honest.mayStartStill();
     this.normalized = server.stepScale() == StepScale.NORMALIZED;
     this.leastEncodedRate = leastEncodedRate;
     this.history =
@@ -361,7 +353,7 @@ final class AdmissionGuard {
     return expectsMovement
         && (size.rate() > 0 || (normalized && Double.isNaN(size.rate())))
         && push.report().counted() > 0
-        && !(mayStartStill && push.header().version() == 0)
+        && !(honest.mayStartStill() && push.header().version() == 0)
         && (encoding == null || encoding.codec().endsWith("-bit"));
   }
 

@@ -10,8 +10,6 @@ import org.estafette.memory.Float32Vector;
  * link offers them in its pull, and then gets the difference from them instead of whole parameters.
  * Nobody keeps them, because they are rarely needed and as large as the model.
  *
- * <p>The offer stands among the pull's codecs, where earlier releases ignore it.
- *
  * <p>A worker with a codec offers the initial parameters if whole ones would take more than a
  * second, and gets the difference in 4 bits. A node that has not measured its link does so from 4
  * MB on, and asks for exact parameters if the link proves fast.
@@ -23,16 +21,13 @@ public final class InitialParameters {
   /** The base of an answer that is a difference from them. */
   public static final long BASE = -1;
 
-  private static final String OF_SEED = "initial:";
-  private static final String OF_SCRIPT = "script:";
-
-  private final String prefix;
+  private final boolean ofSeed;
   private final Supplier<Optional<Float32Vector>> values;
   private final Supplier<String> digest;
 
   private InitialParameters(
-      String prefix, Supplier<Optional<Float32Vector>> values, Supplier<String> digest) {
-    this.prefix = prefix;
+      boolean ofSeed, Supplier<Optional<Float32Vector>> values, Supplier<String> digest) {
+    this.ofSeed = ofSeed;
     this.values = values;
     this.digest = digest;
   }
@@ -44,7 +39,7 @@ public final class InitialParameters {
    * @param digest of that vector, which proves that both sides compute the same
    */
   public static InitialParameters ofSeed(Supplier<Float32Vector> values, Supplier<String> digest) {
-    return new InitialParameters(OF_SEED, () -> Optional.of(values.get()), digest);
+    return new InitialParameters(true, () -> Optional.of(values.get()), digest);
   }
 
   /**
@@ -55,30 +50,27 @@ public final class InitialParameters {
    */
   public static InitialParameters ofScript(
       Supplier<Optional<Float32Vector>> values, Supplier<String> digest) {
-    return new InitialParameters(OF_SCRIPT, values, digest);
+    return new InitialParameters(false, values, digest);
   }
 
   /** Whether a worker that has trained can still make them. */
   public boolean lasts() {
-    return prefix.equals(OF_SEED);
+    return ofSeed;
   }
 
   public Optional<Float32Vector> values() {
     return values.get();
   }
 
-  public Optional<String> offer() {
-    return Optional.of(digest.get()).filter(known -> !known.isEmpty()).map(prefix::concat);
+  public Optional<Pull.Initial> offer() {
+    return Optional.of(digest.get())
+        .filter(known -> !known.isEmpty())
+        .map(known -> new Pull.Initial(ofSeed, known));
   }
 
-  /** Whether a pull has offered any that follow from a seed. */
-  static boolean offersSeed(Pull pull) {
-    return pull.codecs().stream().anyMatch(codec -> codec.startsWith(OF_SEED));
-  }
-
-  /** Whether a pull has offered just these. Nothing is computed unless it has offered any. */
-  public boolean offeredBy(Pull pull) {
-    return pull.codecs().stream()
-        .anyMatch(c -> c.startsWith(prefix) && offer().equals(Optional.of(c)));
+  /** Whether a worker has just these. Nothing is computed unless it has any of this kind. */
+  public boolean areIn(Pull.Offer offer) {
+    Pull.Initial theirs = offer.initial();
+    return theirs != null && theirs.ofSeed() == ofSeed && offer().equals(Optional.of(theirs));
   }
 }

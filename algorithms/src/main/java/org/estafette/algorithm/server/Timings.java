@@ -1,7 +1,5 @@
 package org.estafette.algorithm.server;
 
-import static org.estafette.algorithm.scheduler.Constants.CHANCE;
-
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.codec.Encoding;
@@ -46,7 +44,7 @@ final class Timings {
     if (!speedKnown() && pull.secondsPerStep() > 0) {
       changeStep(pull.secondsPerStep());
     }
-    warmingUp = !pull.codecs().isEmpty();
+    warmingUp = pull.offer() != null;
     codec.pulled(pull);
     getsWholeModel();
   }
@@ -76,16 +74,10 @@ final class Timings {
 
   /** The time of an overlapped exchange; NaN if it is not known. */
   private double hiddenExchange(RoundReport report) {
-    if (report.headStart() > 0) {
-      // A guest may say anything, so the server's clock limits it.
-      return Math.min(report.headStart(), pushedAt - sentBefore) - held;
-    }
-    if (!codec.isOfEarlierRelease()) {
-      return Double.NaN;
-    }
-    // Such a worker does not say. Its exchange shows only if it outlasts the steps, so the guess
-    // falls until it does.
-    return cycle() > CHANCE * report.seconds() ? cycle() : Math.min(exchange(), cycle()) / CHANCE;
+    // A guest may say anything, so the server's clock limits it.
+    return report.headStart() > 0
+        ? Math.min(report.headStart(), pushedAt - sentBefore) - held
+        : Double.NaN;
   }
 
   /**

@@ -2,10 +2,8 @@ package org.estafette.algorithm.server;
 
 import static org.estafette.algorithm.scheduler.Constants.ROUNDS_BETWEEN_JUMPS;
 
-import java.util.List;
 import java.util.OptionalLong;
 import org.estafette.algorithm.Pull;
-import org.estafette.algorithm.PushFormat;
 import org.estafette.algorithm.codec.AutoProvider;
 import org.estafette.algorithm.codec.Encoding;
 import org.estafette.algorithm.scheduler.Link;
@@ -18,11 +16,6 @@ import org.jspecify.annotations.Nullable;
  * time says nothing about the {@link Link}, and whose turn it is among the fragments.
  */
 public final class WorkerCodec {
-  /** These stand among a pull's codecs, where earlier releases ignore them. */
-  private static final String ADAPTS = "link:any-bits";
-
-  private static final String KEEPS_CODEC = "link:own-codec";
-  private static final String NO_OVERLAP = "link:no-overlap";
 
   /** Those with which a server that encodes sends all that a worker has missed. */
   private static final int BITS_OF_LONG_GAP = 4;
@@ -46,10 +39,7 @@ public final class WorkerCodec {
   /** Whether the worker sends the bits that it is asked for, once it compresses at all. */
   private boolean adapts;
 
-  /** Such a worker chooses its bits itself, and does not time its overlapped exchanges. */
-  private boolean earlierRelease;
-
-  /** Whether its latest push was encoded, and it understands a {@link PushFormat}. */
+  /** Whether its latest push was encoded. */
   private boolean compresses;
 
   /** Of the latest push, and of its answer; NaN after a pull. */
@@ -70,29 +60,16 @@ public final class WorkerCodec {
     this.link = link;
   }
 
-  /** How a worker with a codec says that it reports its exchanges. */
-  public static List<String> offers(boolean adapts, boolean mayOverlap) {
-    String codec = adapts ? ADAPTS : KEEPS_CODEC;
-    return mayOverlap ? List.of(codec) : List.of(codec, NO_OVERLAP);
-  }
-
   void pulled(Pull pull) {
-    List<String> codecs = pull.codecs();
-    adapts = codecs.contains(ADAPTS);
-    earlierRelease = !codecs.isEmpty() && !adapts && !codecs.contains(KEEPS_CODEC);
-    link.allow(
-        codecs.contains(NO_OVERLAP)
-            ? Link.Overlap.NEVER
-            : earlierRelease ? Link.Overlap.IF_ASYNCHRONOUS : Link.Overlap.ALWAYS);
+    Pull.Offer offer = pull.offer();
+    adapts = offer != null && offer.adapts();
+    link.allowOverlap(offer == null || offer.mayOverlap());
     if (!waited) { // A worker that waits asks again after each timeout.
       pushBits = Double.NaN;
     }
-    answerBits = codecs.isEmpty() ? Float.SIZE : Double.NaN;
-    wholeBits = InitialParameters.offersSeed(pull) ? BITS_OF_LONG_GAP : Float.SIZE;
-  }
-
-  boolean isOfEarlierRelease() {
-    return earlierRelease;
+    answerBits = offer == null ? Float.SIZE : Double.NaN;
+    Pull.Initial initial = offer == null ? null : offer.initial();
+    wholeBits = initial != null && initial.ofSeed() ? BITS_OF_LONG_GAP : Float.SIZE;
   }
 
   /** The worker has got no round, so its next one comes with all that it has missed. */
@@ -113,7 +90,7 @@ public final class WorkerCodec {
     link.direct(false);
     // A codec that never changes needs no true size.
     double bits = adapts && encoding != null ? AutoProvider.bitsOf(encoding) : Float.SIZE;
-    compresses = encoding != null && !earlierRelease;
+    compresses = encoding != null;
     if (link.adapts() != bits < Float.SIZE) {
       link.restart(bits < Float.SIZE);
     }

@@ -16,10 +16,9 @@ import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.scheduler.Link;
 import org.estafette.algorithm.scheduler.LinkTimes;
 import org.estafette.algorithm.server.OpenSteps;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What virtual time does not show: messages that are lost or late, and earlier releases. */
+/** What virtual time does not show: messages that are lost or late. */
 final class PeerLedgerTest implements PeerLedger.Workers {
   private static final PeerId A = PeerId.worker(0);
   private static final PeerId B = PeerId.worker(1);
@@ -50,27 +49,22 @@ final class PeerLedgerTest implements PeerLedger.Workers {
     told.add("back to " + to.steps() + " " + joining);
   }
 
-  private static KnownPeer member(PeerId id, boolean coordinated, boolean divides) {
+  private static KnownPeer member(PeerId id, boolean divides) {
     return new KnownPeer(
-        id,
-        new PeerMembership.Abilities(coordinated, false, divides),
-        false,
-        new Link(new LinkTimes()));
+        id, new PeerMembership.Abilities(false, divides), false, new Link(new LinkTimes()));
   }
 
-  private void start(boolean secondHasModel, boolean secondIsCoordinated) {
+  private void start(boolean secondHasModel) {
     ledger.joined(
-        List.of(member(A, true, false), member(B, secondIsCoordinated, false)),
+        List.of(member(A, false), member(B, false)),
         worker -> worker.equals(A) || secondHasModel,
         0);
   }
 
-  private boolean report(PeerId worker, long round, @Nullable DealtRound dealt) {
+  private boolean report(PeerId worker, long round, DealtRound dealt) {
     return ledger.finished(
         new Decision.Mixed(worker, new RoundReport(2, 20, 1, 1, 0), round, 0, 0, 1, 0),
-        dealt == null
-            ? null
-            : new RoundReceipt(dealt.number(), round, Map.of(), new byte[0], null, 1),
+        new RoundReceipt(dealt.number(), round, Map.of(), new byte[0], null, 1),
         round);
   }
 
@@ -85,7 +79,7 @@ final class PeerLedgerTest implements PeerLedger.Workers {
 
   @Test
   void aRepeatedReportShouldCountOnce() {
-    start(true, true);
+    start(true);
     DealtRound first = hands.get(A).getFirst();
     train(A, 1);
 
@@ -95,7 +89,7 @@ final class PeerLedgerTest implements PeerLedger.Workers {
 
   @Test
   void aMeanShouldNotCountRoundsThatEndedAfterTheirWorkerAnswered() {
-    start(true, true);
+    start(true);
     ledger.beginMean();
     train(A, 1);
     train(B, 1);
@@ -108,7 +102,7 @@ final class PeerLedgerTest implements PeerLedger.Workers {
 
   @Test
   void aStuckWorkersStepsShouldGoToAnIdleOneAndBeNamedIfTheyComeAfterAll() {
-    start(true, true);
+    start(true);
     DealtRound stuck = hands.get(B).getFirst();
     train(A, 1);
     train(A, 2);
@@ -124,15 +118,6 @@ final class PeerLedgerTest implements PeerLedger.Workers {
   }
 
   @Test
-  void aWorkerOfAnEarlierReleaseShouldGetNoDealsAndBeNamed() {
-    start(true, false);
-
-    assertThat(report(B, 1, null)).isTrue();
-    assertThat(hands).containsOnlyKeys(A);
-    assertThat(mean(0, 1).irregularSteps()).isEqualTo(2);
-  }
-
-  @Test
   void aWorkerThatCannotDivideABatchShouldGetWholeOnesAmongTheOthersParts() {
     int batch = 8;
     PeerLedger mixed =
@@ -143,9 +128,9 @@ final class PeerLedgerTest implements PeerLedger.Workers {
             20,
             PeerLedger.HandOver.TO_NEIGHBOUR,
             this);
-    KnownPeer dividing = member(A, true, true);
+    KnownPeer dividing = member(A, true);
     dividing.pace = new RoundPace(1, 1, 1, 3.0 / batch);
-    mixed.joined(List.of(dividing, member(B, true, false)), _ -> true, 0);
+    mixed.joined(List.of(dividing, member(B, false)), _ -> true, 0);
     int[] trained = new int[20 * batch];
 
     for (int round = 1; round < 200; round++) {
@@ -169,7 +154,7 @@ final class PeerLedgerTest implements PeerLedger.Workers {
 
   @Test
   void theLastHolderShouldHandInItsModelAtOnceAndAgainAfterItsRound() {
-    start(false, true);
+    start(false);
     train(A, 1);
     ledger.leaving(A, false, 1, 1);
     assertThat(ledger.settle(false, 1)).isTrue();

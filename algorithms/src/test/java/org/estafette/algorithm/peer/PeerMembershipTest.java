@@ -48,7 +48,7 @@ final class PeerMembershipTest implements PeerLedger.Workers, PeerMembership.Wor
   private void join(int firstSlot, int count, boolean hasModel, double secondsPerStep) {
     List<PeerId> ids =
         IntStream.range(firstSlot, firstSlot + count).mapToObj(PeerId::worker).toList();
-    PeerMembership.Abilities abilities = new PeerMembership.Abilities(true, false, false);
+    PeerMembership.Abilities abilities = new PeerMembership.Abilities(false, false);
     ids.forEach(id -> membership.joined(id, abilities, secondsPerStep));
     membership.enter(ids, _ -> hasModel, 0);
   }

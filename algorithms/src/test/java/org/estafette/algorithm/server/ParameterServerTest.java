@@ -430,13 +430,14 @@ class ParameterServerTest {
   @Test
   void theFirstUnencodedAnswerShouldNotLengthenRounds() {
     ServerPlan plan = ServerRig.bySpeed(9000, new LocalSteps.ByCost(4, 0.3), GraceWindow.NONE);
-    for (List<String> codecs : List.of(List.of("top-k/1"), List.<String>of())) {
+    for (boolean encodes : List.of(true, false)) {
+      Pull.Offer offer = encodes ? new Pull.Offer(false, true, false, false, null) : null;
       try (ServerRig rig = new ServerRig(server(plan)).start(0)) {
-        rig.give(new Pull(rig.header(0, 1, 1, 0, 0), Double.NaN, false, codecs));
+        rig.give(new Pull(rig.header(0, 1, 1, 0, 0), Double.NaN, false, offer));
         rig.now = 100;
         rig.give(rig.push(0, 2, 1));
         assertThat(rig.effects.lastTo(0).assignment().order().steps())
-            .isEqualTo(codecs.isEmpty() ? 1024 : 4);
+            .isEqualTo(encodes ? 4 : 1024);
       }
     }
   }

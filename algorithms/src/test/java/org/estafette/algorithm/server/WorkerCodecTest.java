@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.stream.Stream;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Pull;
@@ -46,9 +45,9 @@ final class WorkerCodecTest {
   private final WorkerCodec codec = new WorkerCodec(link);
   private double bits = 1;
 
-  private void pull(List<String> offers) {
-    List<String> codecs = Stream.concat(Stream.of("auto"), offers.stream()).toList();
-    codec.pulled(new Pull(new Header(1, PeerId.worker(0), 1, 1, 1, 0, 0), 1, false, codecs));
+  private void pull(boolean mayOverlap) {
+    Pull.Offer offer = new Pull.Offer(true, mayOverlap, false, false, null);
+    codec.pulled(new Pull(new Header(1, PeerId.worker(0), 1, 1, 1, 0, 0), 1, false, offer));
   }
 
   /** Pushes in the bits that were asked for, over a link on which float32 takes that long. */
@@ -60,7 +59,7 @@ final class WorkerCodecTest {
 
   private void push(double seconds) {
     codec.pushed(Objects.requireNonNull(CODECS.get(bits)).encoding(), seconds);
-    link.replan(RUN, link.mayOverlap(false) ? 0.6 : Double.POSITIVE_INFINITY);
+    link.replan(RUN, link.mayOverlap() ? 0.6 : Double.POSITIVE_INFINITY);
     bits = link.adapts() && link.plan() != null ? plan().bits() : bits;
   }
 
@@ -70,7 +69,7 @@ final class WorkerCodecTest {
 
   @Test
   void aLinkThatChangesShouldBeFollowedInBothDirections() {
-    pull(WorkerCodec.offers(true, true));
+    pull(true);
     exchange(12, 2);
     assertThat(plan()).isEqualTo(new LinkPlan(8, 0.5, false));
 
@@ -83,12 +82,12 @@ final class WorkerCodecTest {
 
   @Test
   void theWholeModelAfterAWaitShouldNotMakeTheLinkLookSlower() {
-    pull(WorkerCodec.offers(true, true));
+    pull(true);
     exchange(8, 2400);
 
     for (int trial = 0; trial < 3; trial++) {
       codec.waits();
-      pull(WorkerCodec.offers(true, true));
+      pull(true);
       push(240 / 2.0 * (1 + bits / Float.SIZE));
     }
 
@@ -97,32 +96,15 @@ final class WorkerCodecTest {
 
   @Test
   void aWorkerWithoutMemoryForOverlapShouldOnlyCompress() {
-    pull(WorkerCodec.offers(true, false));
+    pull(false);
     exchange(8, 240);
 
     assertThat(plan()).isEqualTo(new LinkPlan(0.25, 1.875, false));
   }
 
   @Test
-  void aWorkerOfAnEarlierReleaseShouldNotOverlapSynchronousRounds() {
-    pull(List.of());
-
-    assertThat(link.mayOverlap(false)).isTrue();
-    assertThat(link.mayOverlap(true)).isFalse();
-  }
-
-  @Test
-  void aWorkerOfAnEarlierReleaseShouldChooseItsOwnBits() {
-    pull(List.of());
-    exchange(6, 240);
-
-    assertThat(codec.turn()).isEmpty();
-    assertThat(link.adapts()).isFalse();
-  }
-
-  @Test
   void aWorkerShouldTakeTheTurnOfTheOthersButStillSendEveryFragment() {
-    pull(WorkerCodec.offers(true, true));
+    pull(true);
     exchange(3, 240);
 
     List<Long> turns = new ArrayList<>();

@@ -29,7 +29,6 @@ import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.Encoding;
 import org.estafette.algorithm.codec.PushDecoder;
 import org.estafette.algorithm.codec.PushEncoder;
-import org.estafette.algorithm.codec.Series;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.method.Methods;
 import org.estafette.algorithm.method.OptionValues;
@@ -43,7 +42,6 @@ import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.server.ParameterServer;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerPlan;
-import org.estafette.algorithm.server.WorkerCodec;
 import org.estafette.algorithm.server.encoding.EncodingServer;
 import org.estafette.algorithm.train.LearningRate;
 import org.estafette.algorithm.train.StepScale;
@@ -150,12 +148,11 @@ final class ReplayedCrowd implements AutoCloseable {
     SortedSet<PeerId> live = new TreeSet<>();
     IntStream.range(0, workers).mapToObj(PeerId::worker).forEach(live::add);
     server.on(new Event.Started(new View(PeerId.SERVER, 1, 1, live), now), effects);
-    List<String> codecs = new ArrayList<>(WorkerCodec.offers(false, false));
-    codecs.addAll(List.of(provider.encoding().toString(), Series.ENCODING.toString()));
+    Pull.Offer offer = new Pull.Offer(false, false, true, false, null);
     for (PeerId worker : live) {
       server.on(
           new Event.Received(
-              new Pull(new Header(RUN, worker, 1, sequence, 1, 0, 0), 1, false, codecs), now),
+              new Pull(new Header(RUN, worker, 1, sequence, 1, 0, 0), 1, false, offer), now),
           effects);
     }
   }

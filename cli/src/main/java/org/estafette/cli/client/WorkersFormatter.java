@@ -52,7 +52,9 @@ public final class WorkersFormatter {
     return lines;
   }
 
-  /** A second table, after an empty line; nothing from a release that knows no machines. */
+  /**
+   * A second table, after an empty line; nothing if no worker has a machine, as in a simulation.
+   */
   private static List<String> machines(List<WorkerStatus> workers) {
     List<List<String>> rows = new ArrayList<>(List.of(MachineColumns.HEADS));
     for (WorkerStatus w : workers) {

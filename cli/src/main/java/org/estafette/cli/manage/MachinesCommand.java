@@ -58,7 +58,7 @@ public final class MachinesCommand implements Callable<Integer> {
     for (Issued machine : paired.machines()) {
       rows.add(row(machine.label(), seen.get(machine.id()), machine.line()));
     }
-    // An earlier release, or a node without --stay, keeps no secret of its own.
+    // A node without --stay keeps no secret of its own.
     paired.lines().stream()
         .filter(line -> seen.containsKey(line.id()))
         .forEach(line -> rows.add(row("(not paired)", seen.get(line.id()), line.id())));

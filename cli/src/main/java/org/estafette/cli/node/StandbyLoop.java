@@ -11,6 +11,7 @@ import org.estafette.actor.cluster.Node;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.LocalAddress;
+import org.estafette.actor.protocol.ProtocolVersion;
 import org.estafette.cli.process.ExitStatus;
 import org.estafette.cli.process.InterruptHandler;
 import org.estafette.training.checkpoint.HeartbeatFile;
@@ -19,6 +20,7 @@ import org.estafette.training.config.Request;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.record.RunFolder;
+import org.estafette.training.wire.Protocol;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,7 +75,7 @@ final class StandbyLoop {
     } catch (IOException e) {
       throw new ConfigException("--standby: " + e.getMessage());
     }
-    runId(run, folder); // Fails early if no server has started.
+    runId(run, folder); // Fails early if there is no server to stand by for.
     String join = given != null ? given : ServerGenerations.node(folder.checkpoints()).orElse("");
     HostPort at =
         HostPort.parse(join)
@@ -200,6 +202,16 @@ final class StandbyLoop {
     if (number.isEmpty()) {
       throw new ConfigException(
           "--standby " + run + ": no server has started this run yet (expected an active run)");
+    }
+    long protocol = ServerGenerations.protocol(folder.checkpoints());
+    if (protocol != Protocol.VERSION) {
+      throw JoinException.permanent(
+          "the coordinator of "
+              + run
+              + " has another protocol than this node, which runs "
+              + ProtocolVersion.OWN
+              + "; upgrade Estafette on "
+              + (protocol < Protocol.VERSION ? "the coordinator" : "this node"));
     }
     return number.getAsLong();
   }

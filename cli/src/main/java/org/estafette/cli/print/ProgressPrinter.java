@@ -77,9 +77,6 @@ public final class ProgressPrinter {
   }
 
   private static String describe(WorkerMachine machine) {
-    if (machine.hardware() == null) {
-      return "its release neither describes the machine nor checks its files against the run's";
-    }
     return machine.hardware()
         + "; over "
         + machine.route()

@@ -39,10 +39,6 @@ final class ProgressPrinterTest {
     show(Metric.Kind.JOINED, "incarnation 1", LAPTOP);
     show(Metric.Kind.LOST, "no sign of life for 20 s", LAPTOP);
     show(Metric.Kind.RESTARTED, "incarnation 2", LAPTOP);
-    show(
-        Metric.Kind.JOINED,
-        "incarnation 1",
-        new WorkerMachine("10.0.0.7:2551", null, null, null, false));
     ProgressPrinter.show(
         display,
         new Metric.RunEvent(1, Metric.RunKind.MEMBER, EventTopic.NOT_JOINED.text("pi: no memory")));
@@ -51,8 +47,6 @@ final class ProgressPrinterTest {
             "  worker-2 (laptop) joined: 8 cores, 32 GB; over TLS; its own data",
             "  worker-2 (laptop) lost: no sign of life for 20 s",
             "  worker-2 (laptop) rejoined: 8 cores, 32 GB; over TLS; its own data",
-            "  worker-2 (10.0.0.7:2551) joined: its release neither describes the machine nor"
-                + " checks its files against the run's",
             "  failed to join: pi: no memory");
   }
 

@@ -44,9 +44,7 @@ class DirectTrialTest {
           "tiny",
           "127.0.0.1:" + control.getLocalPort(),
           "",
-          1,
-          0,
-          0,
+          RUN,
           false);
   private final List<String> called = new ArrayList<>();
   private String host = "auto";

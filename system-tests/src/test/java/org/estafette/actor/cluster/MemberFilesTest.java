@@ -72,12 +72,12 @@ final class MemberFilesTest {
   }
 
   @Test
-  void shouldFetchFromWhicheverNodeHasTheServerAndNothingFromAnEarlierRelease() throws IOException {
+  void shouldFetchFromWhicheverNodeHasTheServer() throws IOException {
     byte[] content = new byte[20 * FileMessage.PIECE_BYTES];
     new Random(1).nextBytes(content);
     ActorSystem<Void> node = start(null);
     AtomicReference<String> server = new AtomicReference<>(address(start(new OneFile(content))));
-    FileSource files = MemberFiles.find(node, server::get);
+    FileSource files = new MemberFiles(node, server::get);
     assertThat(files.manifest()).isEqualTo(content);
     assertThat(files.open("file", 5).readAllBytes())
         .isEqualTo(Arrays.copyOfRange(content, 5, content.length));
@@ -87,7 +87,8 @@ final class MemberFilesTest {
     server.set(address(start(new OneFile(new byte[] {1, 2}))));
     assertThat(files.open("file", 0).readAllBytes()).containsExactly(1, 2);
 
-    assertThat(MemberFiles.find(systems.getLast(), () -> address(node))).isNull();
+    server.set(address(start(null)));
+    assertThatThrownBy(files::manifest).hasMessage("the coordinator does not answer");
   }
 
   @Test

@@ -55,6 +55,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(120)
 @Tag("system")
 final class GatewayTest {
+  private static final NodeFacts FACTS = new NodeFacts("", "", "", false);
   private static final long RUN = System.nanoTime();
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final ActorTestKit KIT =
@@ -94,7 +95,7 @@ final class GatewayTest {
   /** Links the guest "laptop", whose worker gets slot 3 in its second incarnation. */
   private void link(Duration tick) throws IOException {
     RunDescription run =
-        new RunDescription(RUN, 1, "", PORT.endpoint(), null, null, null, null, 1, 0);
+        new RunDescription(RUN, 1, "", PORT.endpoint(), null, "", "", "", RUN, false);
     gateway =
         new Gateway(
             KIT.system(),
@@ -108,11 +109,11 @@ final class GatewayTest {
     gateway.accept(caller, control.otherEnd());
     gateway.accept(caller, bulk.otherEnd());
     tell(0, new LinkMessage.Hello(RUN, "laptop", 1));
-    tell(1, new LinkMessage.Enrol("laptop", false, null));
+    tell(1, new LinkMessage.Enrol("laptop", false, FACTS));
     String ticket = next(LinkMessage.Welcome.class).ticket();
     Handshake.send(bulk, ControlCodec.FROM_GUEST, new LinkMessage.Attach(ticket));
     standIn = server.expectMessageClass(ServerMessage.Register.class, PATIENCE).worker();
-    standIn.tell(new WorkerMessage.Registered(3, 2, 1, PORT.endpoint(), null, true));
+    standIn.tell(new WorkerMessage.Registered(3, 2, 1, PORT.endpoint(), List.of()));
     next(WorkerMessage.Registered.class);
   }
 
@@ -124,9 +125,7 @@ final class GatewayTest {
     while (true) {
       ByteBuffer bytes = control.receive();
       Object message =
-          bytes.hasRemaining()
-              ? ControlCodec.FROM_GATEWAY.read(bytes).orElseThrow().message()
-              : null;
+          bytes.hasRemaining() ? ControlCodec.FROM_GATEWAY.read(bytes).message() : null;
       if (type.isInstance(message)) {
         return type.cast(message);
       }
@@ -150,7 +149,7 @@ final class GatewayTest {
     tell(0, new ServerMessage.WorkerPaused(3, 2, 1));
     server.expectMessage(PATIENCE, new ServerMessage.WorkerPaused(3, 2, 1));
 
-    tell(2, new LinkMessage.Enrol("local-0", false, null));
+    tell(2, new LinkMessage.Enrol("local-0", false, FACTS));
     assertGone("not that of its node");
   }
 
@@ -186,8 +185,7 @@ final class GatewayTest {
   }
 
   private static LinkMessage.EnrolHost host(String key) {
-    return new LinkMessage.EnrolHost(
-        key, HostPurpose.STAGE, new NodeFacts("", "", "", false), new HostOffer(1, 1, 1), 0, 0);
+    return new LinkMessage.EnrolHost(key, HostPurpose.STAGE, FACTS, new HostOffer(1, 1, 1), 0, 0);
   }
 
   @Test
@@ -269,9 +267,8 @@ final class GatewayTest {
     TestProbe<WorkerMessage> neighbour = KIT.createTestProbe();
     standIn.tell(
         new WorkerMessage.LiveWorkers(
-            1, List.of(new WorkerMessage.Address(0, 1, neighbour.ref(), PORT.endpoint(), true))));
-    assertThat(next(LinkMessage.Peers.class).live())
-        .containsExactly(new LinkMessage.Peer(0, 1, true));
+            1, List.of(new WorkerMessage.Address(0, 1, neighbour.ref(), PORT.endpoint()))));
+    assertThat(next(LinkMessage.Peers.class).live()).containsExactly(new LinkMessage.Peer(0, 1));
 
     WorkerMessage.NeighbourPull own = new WorkerMessage.NeighbourPull(RUN, 3, 2, 1, 1, 0, 0, 1);
     tell(

@@ -97,7 +97,7 @@ final class HostCluster implements AutoCloseable {
     Cluster cluster = Cluster.get(coordinator.system());
     cluster.manager().tell(Join.create(cluster.selfMember().address()));
     this.description =
-        new RunDescription(run, 1, "", coordinator.port().endpoint(), null, null, null, null, 1, 0);
+        new RunDescription(run, 1, "", coordinator.port().endpoint(), null, "", "", "", run, false);
     nextCoordinator();
     newLinks();
     Services services =

@@ -56,9 +56,8 @@ public final class HeartbeatFile {
   }
 
   /**
-   * Time since the last heartbeat that this object has seen; empty if there has never been one,
-   * because the server runs a release that writes none. A failed read proves nothing about the
-   * server, so it resets the timer.
+   * Time since the last heartbeat that this object has seen; empty if none has been written yet. A
+   * failed read proves nothing about the server, so it resets the timer.
    */
   public synchronized Optional<Duration> silence() {
     long now = nanoTime.getAsLong();

@@ -20,6 +20,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.estafette.platform.Platform;
+import org.estafette.training.wire.Protocol;
 
 /**
  * Decides which server may write to a run's folder. Each server, before it registers any worker,
@@ -38,6 +39,7 @@ public final class ServerGenerations {
   private static final String RELEASED = ".ended";
   private static final String RUN = "run ";
   private static final String PROCESS = "process ";
+  private static final String PROTOCOL = "protocol ";
   private static final Pattern CLAIM = Pattern.compile("epoch-(\\d{8,18})");
 
   private ServerGenerations() {}
@@ -144,7 +146,13 @@ public final class ServerGenerations {
   }
 
   private static String text(String holder, long run) {
-    return holder + "\n" + RUN + run + "\n" + PROCESS + ProcessHandle.current().pid() + "\n";
+    return String.join(
+        "\n",
+        holder,
+        RUN + run,
+        PROCESS + ProcessHandle.current().pid(),
+        PROTOCOL + Protocol.VERSION,
+        "");
   }
 
   /** False if another was faster. */
@@ -228,6 +236,11 @@ public final class ServerGenerations {
    */
   public static OptionalLong process(Path checkpoints) throws IOException {
     return number(checkpoints, newestIn(checkpoints), PROCESS);
+  }
+
+  /** The {@link Protocol#VERSION} of the server with the highest generation; 0 if it names none. */
+  public static long protocol(Path checkpoints) throws IOException {
+    return number(checkpoints, newestIn(checkpoints), PROTOCOL).orElse(0);
   }
 
   private static OptionalLong number(Path checkpoints, long generation, String key)

@@ -67,7 +67,6 @@ public final class DecentralizedExchange extends Exchange {
    *     of them
    * @param stepsBefore the steps that each worker had taken when the rounds were last counted from
    *     0
-   * @param coordinated false if the coordinator is of a release that deals no steps
    * @param longestStep the coordinator's {@link #longestStep}, since this node's rate may be wrong
    */
   public CoordinatedPeer newPeer(
@@ -75,12 +74,11 @@ public final class DecentralizedExchange extends Exchange {
       Float32Vector first,
       boolean joins,
       long stepsBefore,
-      boolean coordinated,
       double longestStep,
       CoordinatedPeer.Reports reports) {
     return new CoordinatedPeer(
         ConfiguredPeers.worker(config, run, setup().model().trained(), first, joins),
-        coordinated && deals()
+        deals()
             ? new CoordinatedPeer.Steps.Dealt(setup().feed().shards())
             : new CoordinatedPeer.Steps.Own(order -> inRun(order, stepsBefore)),
         longestStep,

@@ -18,8 +18,6 @@ public final class FileManifest {
   /** The most files of one part. */
   static final int MAX_FILES = 100_000;
 
-  private static final String WHOLE = ".whole";
-  private static final String TOKENS = "tokens";
   private static final int MAX_PARTS = 128;
   private static final int MAX_MESSAGE = 300;
 
@@ -33,15 +31,19 @@ public final class FileManifest {
           .build();
 
   /**
-   * The JSON. Later releases may add fields and parts.
+   * The JSON.
    *
    * @param unread bytes that the coordinator has yet to read; until that is 0 there are no parts
+   * @param wholes see {@link FileManifest#whole}
+   * @param tokens see {@link FileManifest#tokens}
    */
-  record Content(long unread, RunData data, List<ListedPart> parts) {
+  record Content(
+      long unread, RunData data, List<ListedPart> parts, List<ListedPart> wholes, String tokens) {
     Content {
       parts = List.copyOf(parts);
+      wholes = List.copyOf(wholes);
       if (unread < 0
-          || parts.size() > MAX_PARTS
+          || parts.size() + wholes.size() > MAX_PARTS
           || parts.stream().map(ListedPart::key).distinct().count() < parts.size()) {
         throw new IllegalArgumentException("a negative size, too many parts, or one part twice");
       }
@@ -54,13 +56,14 @@ public final class FileManifest {
     this.content = content;
   }
 
-  static FileManifest of(List<ListedPart> parts, RunData data) {
-    return new FileManifest(new Content(0, data, parts));
+  static FileManifest of(
+      List<ListedPart> parts, List<ListedPart> wholes, RunData data, String tokens) {
+    return new FileManifest(new Content(0, data, parts, wholes, tokens));
   }
 
   /** Stands in while the digests are being computed. */
   static FileManifest pending(long unread, RunData data) {
-    return new FileManifest(new Content(Math.max(1, unread), data, List.of()));
+    return new FileManifest(new Content(Math.max(1, unread), data, List.of(), List.of(), ""));
   }
 
   /**
@@ -112,7 +115,7 @@ public final class FileManifest {
 
   /** Null if the run's workers do not read such a part. */
   @Nullable ListedPart get(Part part) {
-    return get(part.key);
+    return find(part, content.parts());
   }
 
   /**
@@ -120,27 +123,15 @@ public final class FileManifest {
    * parts.
    */
   @Nullable ListedPart whole(Part part) {
-    return get(part.key + WHOLE);
+    return find(part, content.wholes());
   }
 
-  /** What {@link #whole} finds. Earlier releases pass over it. */
-  static ListedPart whole(Part part, long bytes, String sha256) {
-    return new ListedPart(
-        part.key + WHOLE, ListedPart.Offer.WITHHELD, "", "", bytes, sha256, List.of());
-  }
-
-  /** The digest of the run's tokens; empty if the coordinator does not tell it. */
+  /** The digest of the run's tokens; empty if its data has none. */
   String tokens() {
-    ListedPart told = get(TOKENS);
-    return told == null ? "" : told.sha256();
+    return content.tokens();
   }
 
-  /** What {@link #tokens()} finds. Earlier releases pass over it. */
-  static ListedPart tokens(String digest) {
-    return new ListedPart(TOKENS, ListedPart.Offer.WITHHELD, "", "", 0, digest, List.of());
-  }
-
-  private @Nullable ListedPart get(String key) {
-    return content.parts().stream().filter(p -> p.key().equals(key)).findAny().orElse(null);
+  private static @Nullable ListedPart find(Part part, List<ListedPart> listed) {
+    return listed.stream().filter(p -> p.key().equals(part.key)).findAny().orElse(null);
   }
 }

@@ -2,8 +2,6 @@ package org.estafette.training.files;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HexFormat;
@@ -12,14 +10,12 @@ import java.util.function.Consumer;
 import org.estafette.cache.Sizes;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.download.Retries;
-import org.estafette.format.hub.HubName;
 import org.estafette.notice.Notice;
 import org.estafette.platform.Sha256;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.files.FilePlan.Step;
 import org.estafette.training.plan.EngineKind;
-import org.jspecify.annotations.Nullable;
 
 /** Says what a join would use, fetch or miss, and tries the fetching on a little of each part. */
 public final class FileSurvey {
@@ -39,45 +35,14 @@ public final class FileSurvey {
    * It reads local copies as a join does, which saves the join that time.
    *
    * @param config the run's, with the node's own settings
-   * @param source null if the coordinator is of a release that serves no files
    * @param notices is told of what takes long
    */
-  public static List<Finding> of(
-      RunConfig config, @Nullable FileSource source, Consumer<Notice> notices) {
+  public static List<Finding> of(RunConfig config, FileSource source, Consumer<Notice> notices) {
     if (EngineKind.of(config) == EngineKind.CHAIN) {
       return List.of(
           new Finding(true, "a stage needs no data, and fetches its layers when it is given some"));
     }
-    return source == null
-        ? unchecked(config)
-        : of(config, source, FileCache.ofUser(config.network().files().cacheSize()), notices);
-  }
-
-  /** With a coordinator that serves nothing, a node needs the files, and takes any. */
-  private static List<Finding> unchecked(RunConfig config) {
-    ConfiguredFiles configured = new ConfiguredFiles(config);
-    List<Finding> findings = new ArrayList<>();
-    for (Part part : Part.values()) {
-      if (configured.isRead(part, false)) {
-        Path path = configured.location(part);
-        String value = configured.value(part);
-        boolean named = part.isOnHub() && HubName.of(Path.of(value)) != null;
-        boolean there = named || (path != null && Files.exists(path));
-        String what =
-            "the " + part.label + " " + VisibleText.of(path == null ? value : path.toString());
-        findings.add(
-            new Finding(
-                there,
-                there
-                    ? what + " is not checked: the coordinator's release lists no files"
-                    : what
-                        + " is missing, and the coordinator's release serves no files; bring a copy"
-                        + " with "
-                        + part.option
-                        + " PATH"));
-      }
-    }
-    return findings;
+    return of(config, source, FileCache.ofUser(config.network().files().cacheSize()), notices);
   }
 
   static List<Finding> of(

@@ -221,18 +221,6 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, String tokens, 
     return HexFormat.of().formatHex(Sha256.of(manifest));
   }
 
-  /** For a coordinator of a release that serves no files: the node uses what it finds. */
-  public static NodeFiles unchecked(RunConfig config, Consumer<Notice> notices) {
-    ConfiguredFiles configured = new ConfiguredFiles(config);
-    if (Arrays.stream(Part.values()).anyMatch(part -> configured.isRead(part, false))) {
-      notices.accept(
-          Notice.note(
-              "the coordinator's release serves no files, so this node reads its own"
-                  + " copies, which were not checked against the run's"));
-    }
-    return new NodeFiles(config, null, "", () -> {});
-  }
-
   /**
    * Sees whether this node has the coordinator's very files, without reading them.
    *

@@ -294,16 +294,17 @@ public final class ServedFiles implements FileSource, AutoCloseable {
   private void read() {
     try {
       List<ListedPart> listed = new ArrayList<>(unlisted);
+      List<ListedPart> wholes = new ArrayList<>();
       Map<String, Served> byDigest = new HashMap<>();
       DataManifest recorded = recorded();
       parts.forEach((part, files) ->
-          listed.addAll(
+          listed.add(
               describe(
-                  part, recorded == null ? files : files.recordedIn(recorded, part), byDigest)));
-      if (!tokens.isEmpty()) {
-        listed.add(FileManifest.tokens(tokens));
-      }
-      index.complete(new Index(FileManifest.of(listed, data).json(), byDigest));
+                  part,
+                  recorded == null ? files : files.recordedIn(recorded, part),
+                  byDigest,
+                  wholes)));
+      index.complete(new Index(FileManifest.of(listed, wholes, data, tokens).json(), byDigest));
     } catch (RuntimeException e) {
       LOG.error("cannot make the manifest of the run's files", e);
       index.completeExceptionally(e);
@@ -321,13 +322,15 @@ public final class ServedFiles implements FileSource, AutoCloseable {
 
   /**
    * @param byDigest receives the files that are served
+   * @param wholes receives the part if only an excerpt of it is served
    */
-  private List<ListedPart> describe(Part part, LocalFiles files, Map<String, Served> byDigest) {
+  private ListedPart describe(
+      Part part, LocalFiles files, Map<String, Served> byDigest, List<ListedPart> wholes) {
     try (ZipExcerpt zip = new ConfiguredFiles(config).excerpt(part, files.root())) {
       String withheld = whyWithheld(part, files, zip == null ? List.of() : zip.names());
       if (!withheld.isEmpty()) {
         String digest = files.digest(bytes -> unread.addAndGet(-bytes));
-        return List.of(ListedPart.withheld(part, withheld, files.bytes(), digest));
+        return ListedPart.withheld(part, withheld, files.bytes(), digest);
       }
       LocalFiles excerpt =
           zip == null
@@ -335,21 +338,22 @@ public final class ServedFiles implements FileSource, AutoCloseable {
                   part, files, new ConfiguredFiles(config).unread(part, files.root()))
               : zip.isWhole() ? files : excerpts.write(part, zip, files.name());
       if (excerpt.equals(files)) {
-        return List.of(serve(part, files, byDigest));
+        return serve(part, files, byDigest);
       }
       unread.addAndGet(excerpt.bytes());
       String whole = ListedPart.digest(files.read(bytes -> unread.addAndGet(-bytes)));
-      return List.of(
-          serve(part, excerpt, byDigest), FileManifest.whole(part, files.bytes(), whole));
+      ListedPart served = serve(part, excerpt, byDigest);
+      wholes.add(ListedPart.withheld(part, "", files.bytes(), whole));
+      return served;
     } catch (LocalFiles.ChangedException e) {
       LOG.warn("{} of the run's {} has changed since the run began", e.name, part.label);
       boolean secret = part.isData() && !config.network().files().serveData();
-      return List.of(ListedPart.without(part, Offer.CHANGED, changed(secret ? "a file" : e.name)));
+      return ListedPart.without(part, Offer.CHANGED, changed(secret ? "a file" : e.name));
     } catch (IOException e) {
       if (!index.isDone()) {
         cannotRead(part, e);
       }
-      return List.of(ListedPart.without(part, Offer.UNKNOWN, "it cannot read the files"));
+      return ListedPart.without(part, Offer.UNKNOWN, "it cannot read the files");
     }
   }
 

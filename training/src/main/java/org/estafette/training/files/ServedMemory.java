@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * @param least empty if the run does not say
  */
 record ServedMemory(Supplier<Optional<LeastMemory>> least) {
-  /** Named like a file, so that every route carries it, and older releases say they have none. */
+  /** Named like a file, so that every route carries it. */
   static final String NAME = KnownDigests.ofLines(List.of("the least memory of a worker"));
 
   static final ServedMemory NONE = new ServedMemory(Optional::empty);

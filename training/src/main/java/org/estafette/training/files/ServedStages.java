@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * read for their digests only when the first host asks, on a thread of their own.
  */
 final class ServedStages implements AutoCloseable {
-  /** Named like files, so that every route carries them, and older releases say they have none. */
+  /** Named like files, so that every route carries them. */
   static final String FACTS = KnownDigests.ofLines(List.of("the facts for stages"));
 
   static final String TENSORS = KnownDigests.ofLines(List.of("the tensors of the frozen model"));

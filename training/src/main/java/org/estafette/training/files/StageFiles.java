@@ -69,7 +69,7 @@ public final class StageFiles implements StageSource {
    * Asks the coordinator for the facts of its run; the parameters are those of {@link
    * NodeFiles#obtain}.
    *
-   * @return empty if the run cannot have stages, or its release has none
+   * @return empty if the run cannot have stages
    */
   public static Optional<StageFiles> of(
       RunConfig config,

@@ -27,8 +27,7 @@ final class Stamps {
 
   /** Whether a folder differs from the coordinator's in more than a run's output. */
   static boolean differsInData(Part part, LocalFiles files, String lines) throws IOException {
-    // Earlier releases do not tell.
-    return lines.contains(part.key + WITHOUT_OUTPUT) && !lines.contains(withoutOutput(part, files));
+    return !lines.contains(withoutOutput(part, files));
   }
 
   /** The line with the digest of the run's tokens. */

@@ -89,7 +89,7 @@ public final class Invitation {
 
   /**
    * Whether it is for {@linkplain PairedMachines paired machines}, and not for one run. The mark is
-   * a last address, so that earlier releases can read such an invitation too.
+   * a last address.
    */
   public boolean isPairing() {
     return addresses.size() > 1

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * a secret of its own when it first finds a run. So one line serves several machines, and each can
  * be removed alone.
  *
- * <p>A line is an ordinary invitation whose last address marks it, so earlier releases can read it.
+ * <p>A line is an ordinary invitation whose last address marks it.
  *
  * <p>A paired machine's old secret outlives a new pairing. Nothing on a disk tells a clone from its
  * original, so revoking the secret could lock out a machine that is switched off. The secret is
@@ -265,7 +265,7 @@ public final class PairedMachines {
 
   /**
    * A machine's history, and the lines that were used under its name. Only the name tells of a
-   * pairing that it has deleted, of one by an earlier release, or of a join without pairing.
+   * pairing that it has deleted, or of a join without pairing.
    */
   private Set<String> waysIn(Issued machine) {
     Set<String> ids = history(machine);

@@ -33,7 +33,7 @@ record JoinRequest(
   private static final int DIFFERENCES_SHOWN = 5;
   private static final String IF_UNTRAINED =
       ". If these are buffers or frozen parameters, join with the same buffers= and frozen= as the"
-          + " run's first process, and with a client that is newer than 0.7.0";
+          + " run's first process";
 
   /** The offset of a tensor that the run does not have. */
   static final long ABSENT = -1;
@@ -153,7 +153,7 @@ record JoinRequest(
     long[] offsets = new long[tensors.size()];
     for (int i = 0; i < offsets.length; i++) {
       Tensor own = tensors.get(i);
-      TensorSpec spec = wanted.getOrDefault(own.name(), unwrapped.get(withoutWrappers(own.name())));
+      TensorSpec spec = wanted.getOrDefault(own.name(), unwrapped.get(own.name()));
       if (spec == null || !matched.add(spec.name())) {
         offsets[i] = ABSENT;
         if (own.need() == Need.REQUIRED) {
@@ -185,7 +185,7 @@ record JoinRequest(
     return offsets;
   }
 
-  /** Earlier clients kept what DistributedDataParallel and checkpoint_wrapper add to a name. */
+  /** Stored names may have what DistributedDataParallel and checkpoint_wrapper add. */
   private static String withoutWrappers(String name) {
     return name.replaceFirst("^module\\.", "").replace("_checkpoint_wrapped_module.", "");
   }

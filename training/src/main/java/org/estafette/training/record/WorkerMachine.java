@@ -4,8 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The machine of a worker, as the worker describes it. Nodes of older releases do not, and then
- * only the host is known.
+ * The machine of a worker, as the worker describes it. A stored record may have only the host.
  *
  * @param host its name, or else its address
  * @param hardware for example "8 cores, 32 GB"; null if unknown

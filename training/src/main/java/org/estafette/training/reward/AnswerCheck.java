@@ -35,7 +35,6 @@ record AnswerCheck(Problems problems, RewardTask.Size size, int vocabulary) {
 
   String ofTokens(SampledGroup group) {
     Question question = problems.questions().get(group.problem());
-    int usual = problems.answerTokens(question);
     for (int i = 0; i < size.group(); i++) {
       int[] tokens = group.tokens(i);
       for (int token : tokens) {
@@ -43,8 +42,7 @@ record AnswerCheck(Problems problems, RewardTask.Size size, int vocabulary) {
           return range("token", token, 0, vocabulary - 1);
         }
       }
-      // A node of release 0.5.0 cuts off reasoning at the usual limit too.
-      int most = tokens.length > usual ? problems.answerTokens(question, tokens) : usual;
+      int most = problems.answerTokens(question, tokens);
       if (tokens.length != Math.min(most, problems.parser().untilStop(tokens).length + 1)) {
         return "an answer has "
             + tokens.length
@@ -59,8 +57,7 @@ record AnswerCheck(Problems problems, RewardTask.Size size, int vocabulary) {
   /**
    * A missing reward contradicts none, since a pattern may run out of stack on one machine only.
    */
-  String ofClaim(SampledGroup sent, Grades grades) {
-    SampledGroup group = sent.withoutClaimsIfCut(problems.parser().stops());
+  String ofClaim(SampledGroup group, Grades grades) {
     for (int i = 0; i < group.claimed().size(); i++) {
       if (Math.abs(group.claimed().get(i) - grades.total()[i]) > 0) {
         return "it claims the reward "

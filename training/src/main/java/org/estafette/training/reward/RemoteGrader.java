@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -34,13 +33,13 @@ final class RemoteGrader implements Grader {
   }
 
   /** A grader that judges by itself, and sends each group once, for the coordinator to check. */
-  Grader checking(Grader own, Set<Integer> stops) {
+  Grader checking(Grader own) {
     return step -> {
       Grades grades = own.grade(step);
       List<Double> all = Arrays.stream(grades.total()).boxed().toList();
       int each = all.size() / step.size();
       for (int i = 0; i < step.size(); i++) {
-        send(step.get(i).claiming(all.subList(i * each, (i + 1) * each)).withoutClaimsIfCut(stops));
+        send(step.get(i).claiming(all.subList(i * each, (i + 1) * each)));
       }
       return grades;
     };

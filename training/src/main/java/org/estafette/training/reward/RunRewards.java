@@ -244,8 +244,7 @@ public final class RunRewards implements RewardTask {
    */
   public BiConsumer<Long, List<Double>> connect(int worker, Consumer<SampledGroup> coordinator) {
     RemoteGrader remote = new RemoteGrader(coordinator);
-    connected.put(
-        worker, grader == null ? remote : remote.checking(grader, problems.parser().stops()));
+    connected.put(worker, grader == null ? remote : remote.checking(grader));
     return remote::receive;
   }
 

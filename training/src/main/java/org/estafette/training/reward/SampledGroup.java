@@ -1,10 +1,8 @@
 package org.estafette.training.reward;
 
 import java.util.List;
-import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The answers to one problem. They are only numbers, so any machine with the problems can judge
@@ -16,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param first the index of the first of these answers, since a long group travels in pieces
  * @param answers each with its stop token, unless it was cut off
  * @param claimed the rewards that the worker has given the whole group; empty if it waits for them
- * @param entropy of its tokens; null from release 0.5.0
+ * @param entropy of its tokens
  * @param redrawn whether its answers were forced off their way, and so say nothing of the model
  */
 public record SampledGroup(
@@ -26,7 +24,7 @@ public record SampledGroup(
     int first,
     List<List<Integer>> answers,
     List<Double> claimed,
-    @Nullable Double entropy,
+    double entropy,
     boolean redrawn) {
   /** A token takes up to five bytes, and a control message has 256 KiB. */
   static final int PIECE_TOKENS = 45_000;
@@ -34,17 +32,6 @@ public record SampledGroup(
   public SampledGroup {
     answers = answers.stream().map(List::copyOf).toList();
     claimed = List.copyOf(claimed);
-  }
-
-  /** A group as release 0.5.0 sends it. */
-  public SampledGroup(
-      long id,
-      long step,
-      int problem,
-      int first,
-      List<List<Integer>> answers,
-      List<Double> claimed) {
-    this(id, step, problem, first, answers, claimed, null, false);
   }
 
   int[] tokens(int answer) {
@@ -57,16 +44,6 @@ public record SampledGroup(
 
   SampledGroup claiming(List<Double> rewards) {
     return new SampledGroup(id, step, problem, first, answers, rewards, entropy, redrawn);
-  }
-
-  /**
-   * Release 0.5.0 may find a cut answer right, and neither side is to take the other for a liar.
-   */
-  SampledGroup withoutClaimsIfCut(Set<Integer> stops) {
-    return claiming(
-        IntStream.range(0, claimed.size())
-            .mapToObj(i -> stops.contains(answers.get(i).getLast()) ? claimed.get(i) : Double.NaN)
-            .toList());
   }
 
   /** Pieces that each fit into a message. */

@@ -1,13 +1,12 @@
 package org.estafette.training.run;
 
-import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -18,29 +17,21 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.Message;
-import org.estafette.algorithm.ModelState;
 import org.estafette.algorithm.Outcome;
-import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.Encoding;
 import org.estafette.algorithm.scheduler.RoundPlan;
-import org.estafette.algorithm.server.OpenSteps;
-import org.estafette.algorithm.server.ScheduleState;
-import org.estafette.algorithm.server.ServerState;
-import org.estafette.algorithm.server.WorkerRecord;
 import org.estafette.algorithm.train.TrainOrder;
-import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.memory.Coverage;
 import org.estafette.memory.CoverageBytes;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.estafette.simulation.ScheduledEvent;
 import org.estafette.simulation.SimulationState;
-import org.jspecify.annotations.Nullable;
+import org.estafette.training.migration.EarlierSimulations;
 
 /**
  * A simulation's state as JSON plus a list of vectors. Where the state has a vector or a lease, the
@@ -54,76 +45,16 @@ final class SimulationCodec {
   @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, property = "kind")
   private interface Kinds {}
 
-  /** Saved assignments keep the field name that was released. */
+  /** The stored name of this field differs from its own. */
   interface SavedAssignment {
     @JsonProperty("ahead")
     TrainOrder overlapped();
   }
 
-  /** So do saved plans. */
+  /** The same holds for plans. */
   interface SavedPlan {
     @JsonProperty("machines")
     int workers();
-  }
-
-  /** Earlier releases can read the states of runs that they could have made. */
-  interface SavedServer {
-    @JsonInclude(JsonInclude.Include.NON_EMPTY)
-    List<OpenSteps> open();
-
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT)
-    long samples();
-
-    /** They have files of their own. */
-    @JsonInclude(JsonInclude.Include.NON_NULL)
-    @Nullable ModelState model();
-  }
-
-  /** Leaves out the coverage of a round that trained all parameters, for the same reason. */
-  interface SavedRound {
-    @JsonInclude(value = JsonInclude.Include.CUSTOM, valueFilter = WholeCoverage.class)
-    Coverage coverage();
-
-    @JsonInclude(JsonInclude.Include.NON_EMPTY)
-    Map<String, Double> figures();
-  }
-
-  /** The same for a worker. */
-  interface SavedWorker {
-    @JsonInclude(JsonInclude.Include.NON_NULL)
-    @Nullable String coverage();
-  }
-
-  /** The same for steps on whole batches. */
-  interface SavedSamples {
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT)
-    long samples();
-  }
-
-  /** Earlier releases saved these figures of a schedule, which now follow from the others. */
-  @JsonIgnoreProperties({"outstanding", "rate", "othersRate"})
-  interface SavedSchedule {
-    @JsonInclude(JsonInclude.Include.NON_NULL)
-    @Nullable Integer latestSteps();
-  }
-
-  /** The same for a server that needs no schedule. */
-  interface SavedSimulation {
-    @JsonInclude(JsonInclude.Include.NON_NULL)
-    @Nullable ScheduleState schedule();
-  }
-
-  /** Jackson leaves out the values that such a filter equals. */
-  static final class WholeCoverage {
-    @Override
-    public boolean equals(@Nullable Object value) {
-      return value instanceof Coverage coverage && coverage.isAll();
-    }
-
-    @Override
-    public int hashCode() {
-      return Coverage.ALL.hashCode();
-    }
   }
 
   /** JSON and the vectors that it refers to. */
@@ -142,7 +73,11 @@ final class SimulationCodec {
           @Override
           public void serialize(Coverage value, JsonGenerator g, SerializerProvider p)
               throws IOException {
-            g.writeBinary(CoverageBytes.write(value));
+            if (value.isAll()) {
+              g.writeNull();
+            } else {
+              g.writeBinary(CoverageBytes.write(value));
+            }
           }
         });
     return new Encoded(mapper(module).writeValueAsBytes(state), vectors);
@@ -188,7 +123,10 @@ final class SimulationCodec {
             return Coverage.ALL;
           }
         });
-    return mapper(module).readValue(json, SimulationState.class);
+    ObjectMapper mapper = mapper(module);
+    JsonNode state = mapper.readTree(json);
+    EarlierSimulations.upgrade(state);
+    return mapper.treeToValue(state, SimulationState.class);
   }
 
   private static ObjectMapper mapper(SimpleModule module) {
@@ -198,14 +136,6 @@ final class SimulationCodec {
     mapper.registerModule(module);
     mapper.addMixIn(Assignment.class, SavedAssignment.class);
     mapper.addMixIn(RoundPlan.class, SavedPlan.class);
-    mapper.addMixIn(SimulationState.class, SavedSimulation.class);
-    mapper.addMixIn(ServerState.class, SavedServer.class);
-    mapper.addMixIn(RoundReport.class, SavedRound.class);
-    mapper.addMixIn(TrainedRound.class, SavedRound.class);
-    mapper.addMixIn(WorkerRecord.class, SavedWorker.class);
-    mapper.addMixIn(OpenSteps.class, SavedSamples.class);
-    mapper.addMixIn(ScheduleState.Steps.class, SavedSchedule.class);
-    mapper.addMixIn(ScheduleState.Worker.class, SavedSchedule.class);
     kinds(mapper, ScheduledEvent.What.class);
     kinds(mapper, Message.class);
     kinds(mapper, Outcome.class);

@@ -69,10 +69,7 @@ public final class StateCheckpoints {
   private static final String SCRIPTS = "scripts";
   private static final String DIGESTS = "digests";
   private static final String GENERATION = "epoch";
-  private static final ObjectMapper JSON =
-      new ObjectMapper()
-          .addMixIn(WorkerRecord.class, SimulationCodec.SavedWorker.class)
-          .addMixIn(OpenSteps.class, SimulationCodec.SavedSamples.class);
+  private static final ObjectMapper JSON = new ObjectMapper();
 
   private final CheckpointStore store;
   private final Layout layout;

@@ -109,13 +109,12 @@ final class SimulatedPeers
                 first,
                 fetches,
                 stepsBefore,
-                true,
                 parts.peers().longestStep(),
                 new Reports(id));
     peers.put(id, peer);
     monitor.present(id);
     membership.joined(
-        id, new PeerMembership.Abilities(true, false, parts.engine().divides()), secondsPerStep);
+        id, new PeerMembership.Abilities(false, parts.engine().divides()), secondsPerStep);
     if (started) {
       membership.enter(List.of(id), _ -> !fetches, now());
       keepTicking();

@@ -310,7 +310,7 @@ public final class RunJudge {
       add(
           FindingKind.DATA_LEFT_OUT,
           "Up to %,d steps have repeated samples or left others out: they came from a worker that"
-              + " was given up as stuck, or from one of an earlier release, which chooses its own.",
+              + " was given up as stuck.",
           irregular);
     }
   }

@@ -1,7 +1,6 @@
 package org.estafette.training.wire;
 
 import java.lang.foreign.MemorySegment;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -19,7 +18,6 @@ import org.estafette.algorithm.codec.Encoding;
 import org.estafette.algorithm.codec.PushDecoder;
 import org.estafette.algorithm.codec.Series;
 import org.estafette.algorithm.server.direct.DirectWire;
-import org.estafette.kernel.BlockQuantizer;
 import org.estafette.memory.Coverage;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
@@ -43,12 +41,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Payloads {
   private static final Logger LOG = LoggerFactory.getLogger(Payloads.class);
-
-  /**
-   * The encodings that a node of an older release can decode. Those releases send no codec names
-   * and tell the two apart by their length.
-   */
-  public static final List<String> UNNAMED = List.of("8-bit/1", "4-bit/1");
 
   private final Layout layout;
   private final PushDecoder decoder;
@@ -117,22 +109,6 @@ public final class Payloads {
     coverage.gather(tensor.vector(), packed.vector());
     tensor.close();
     return packed;
-  }
-
-  /**
-   * Takes over an update, and returns it in a form that sends the whole vector, padded as a
-   * receiver would pad a prefix. Release 0.1.0 drops anything shorter.
-   */
-  public static Update whole(Update update) {
-    if (update instanceof NeighbourShare share && share.values() instanceof PrefixLease prefix) {
-      pad(share, PrefixLease.bytes(prefix));
-      return new NeighbourShare(share.header(), share.tag(), prefix.lease());
-    }
-    return update;
-  }
-
-  private static void pad(NeighbourShare share, long usedBytes) {
-    ((Float32Vector) share.values().vector()).segment().asSlice(usedBytes).fill((byte) 0);
   }
 
   /**
@@ -237,11 +213,11 @@ public final class Payloads {
       return;
     }
     if (encoding == null && update instanceof NeighbourShare share && bytes < plainBytes()) {
-      pad(share, bytes); // Only a prefix was sent.
+      // Only a prefix was sent.
+      ((Float32Vector) share.values().vector()).segment().asSlice(bytes).fill((byte) 0);
       return;
     }
-    CodecProvider codec = encoding == null ? unnamed(bytes) : named(encoding);
-    if (encoding == null && !(update instanceof PseudoGradient)) {
+    if (encoding == null) {
       throw new UnreadableUpdateException(
           String.format(
               Locale.ROOT,
@@ -250,6 +226,7 @@ public final class Payloads {
               update.getClass().getSimpleName(),
               plainBytes()));
     }
+    CodecProvider codec = named(encoding);
     Float32Vector into = (Float32Vector) UpdateCodec.payload(update).vector();
     try {
       decoder.decode(codec, into, bytes);
@@ -292,24 +269,5 @@ public final class Payloads {
             + " (expected one of "
             + String.join(", ", readable())
             + ")");
-  }
-
-  /** The codec of a push from a release that does not name it. */
-  private CodecProvider unnamed(long bytes) throws UnreadableUpdateException {
-    List<Long> expected = new ArrayList<>();
-    for (int bits : new int[] {8, 4}) {
-      long packed = BlockQuantizer.of(bits).packedBytes(layout.length());
-      if (packed == bytes) {
-        return named(new Encoding(bits + "-bit", 1));
-      }
-      expected.add(packed);
-    }
-    throw new UnreadableUpdateException(
-        String.format(
-            Locale.ROOT,
-            "payload=%d bytes (expected %d, or packed %s)",
-            bytes,
-            plainBytes(),
-            expected));
   }
 }

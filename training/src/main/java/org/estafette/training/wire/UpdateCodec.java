@@ -4,9 +4,8 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Arrays;
+import java.util.function.BiConsumer;
 import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.ExchangeTag;
 import org.estafette.algorithm.GlobalModel;
@@ -30,15 +29,12 @@ import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes and reads the head of an update: version, kind, header, the fields of that kind, and the
- * codec if the tensor is encoded. Little endian, at most {@link #MAX_BYTES} long; texts are
- * truncated to {@link #MAX_TEXT} bytes. Bytes after the known fields are ignored, so later releases
- * may add some.
+ * Writes and reads the head of an update: the {@link Protocol#VERSION}, kind, header, and the
+ * fields of that kind, with the codec if the tensor is encoded. A byte before each optional part
+ * says whether it is there. Little endian, at most {@link #MAX_BYTES} long; texts are truncated to
+ * {@link #MAX_TEXT} bytes.
  */
 public final class UpdateCodec {
-  /** Version of this format; an update with another version is refused. */
-  public static final byte VERSION = 2;
-
   /** Maximum size of a head. */
   public static final int MAX_BYTES = 1024;
 
@@ -50,37 +46,6 @@ public final class UpdateCodec {
   private static final byte WELCOME = 0;
   private static final byte APPLIED = 1;
   private static final byte REFUSED = 2;
-  private static final byte NO_WORK = 0;
-  private static final byte ONE_ROUND = 1;
-
-  /** Precedes the coverage of a push that does not cover all parameters. */
-  private static final byte COVERAGE = 'C';
-
-  /** Precedes the head start of an overlapped round. */
-  private static final byte HEAD_START = 'H';
-
-  /** An assignment that includes the round after the next. */
-  private static final byte TWO_ROUNDS = 2;
-
-  /** A later exchange of a round that takes several. */
-  private static final byte PHASE = 3;
-
-  /** A reason that earlier releases know, and the start of the detail that tells the real one. */
-  private record Disguise(Refusal reason, String prefix) {}
-
-  /** Earlier releases drop an answer whose reason they do not know. */
-  private static final Map<Refusal, Disguise> NEWER_REASONS =
-      Map.of(
-          Refusal.MAILBOX_FAILED,
-          new Disguise(Refusal.BACKLOG, "its policy threw an exception: "),
-          Refusal.ONLY_ZEROS,
-          new Disguise(Refusal.WRONG_SHAPE, "it contains only zeros: "));
-
-  /** The shares of both orders. They precede the reason, where earlier releases only log them. */
-  private static final Pattern SHARES = Pattern.compile("batch shares (\\S+) (\\S+): (.*)");
-
-  /** The same for the format of the push. */
-  private static final Pattern FORMAT = Pattern.compile("bits (\\S+), turn (\\d+): (.*)");
 
   private UpdateCodec() {}
 
@@ -91,51 +56,28 @@ public final class UpdateCodec {
    */
   public static byte[] write(Update update) {
     ByteBuffer b = ByteBuffer.allocate(MAX_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-    b.put(VERSION);
+    b.put(Protocol.VERSION);
     switch (update) {
       case PseudoGradient push -> {
         b.put(PUSH);
         header(b, push.header());
-        RoundReport r = push.report();
-        b.putInt(r.steps())
-            .putLong(r.tokens())
-            .putDouble(r.seconds())
-            .putDouble(r.meanLoss())
-            .putInt(r.shard());
-        boolean encoded = encoding(b, push.delta());
-        if (r.counted() != r.tokens() || !r.coverage().isAll() || r.headStart() > 0) {
-          // It follows the codec's fields, which an empty name marks as unused.
-          if (!encoded) {
-            text(b, "");
-            b.putInt(0).putLong(0);
-          }
-          b.putLong(r.counted());
-        }
-        if (!r.coverage().isAll()) {
-          byte[] coverage = CoverageBytes.write(r.coverage());
-          b.put(COVERAGE).putShort((short) coverage.length).put(coverage);
-        }
-        if (r.headStart() > 0) {
-          b.put(HEAD_START).putDouble(r.headStart());
-        }
+        report(b, push.report());
+        EncodedVector.Payload encoded = EncodedVector.payload(push.delta());
+        optional(b, encoded == null ? null : encoded.encoding(), UpdateCodec::encoding);
       }
       case GlobalModel model -> {
         b.put(MODEL);
         header(b, model.header());
         b.putLong(model.answers());
         outcome(b, model.outcome());
-        Assignment a = model.assignment();
-        b.put(kind(a));
-        if (a != null) {
-          assignment(b, a);
-        }
-        boolean encoded = encoding(b, model.parameters());
-        if (model.outcome() instanceof Outcome.Welcome w && w.applied() != 0) {
-          if (!encoded) {
-            text(b, "");
-          }
-          b.putInt(w.incarnation()).putLong(w.applied());
-        }
+        optional(b, model.assignment(), UpdateCodec::assignment);
+        optional(
+            b,
+            EncodedVector.payload(model.parameters()),
+            (to, encoded) -> {
+              encoding(to, encoded.encoding());
+              to.putLong(encoded.base());
+            });
       }
       case NeighbourModel model -> {
         b.put(NEIGHBOUR_MODEL);
@@ -151,7 +93,7 @@ public final class UpdateCodec {
           throw new IllegalArgumentException(
               "a merged push of " + merged.members().size() + " cannot be sent");
     }
-    return java.util.Arrays.copyOf(b.array(), b.position());
+    return Arrays.copyOf(b.array(), b.position());
   }
 
   /** The tensor of {@code update}. */
@@ -184,28 +126,23 @@ public final class UpdateCodec {
     ByteBuffer b = head.slice().order(ByteOrder.LITTLE_ENDIAN);
     try {
       byte version = b.get();
-      if (version != VERSION) {
+      if (version != Protocol.VERSION) {
         throw new UnreadableUpdateException(
-            "update head version=" + version + " (expected " + VERSION + ")");
+            "update head version=" + version + " (expected " + Protocol.VERSION + ")");
       }
       byte kind = b.get();
       Header header = header(b);
       return switch (kind) {
-        case PUSH -> push(b, header, payload);
+        case PUSH -> {
+          PseudoGradient push = new PseudoGradient(header, payload, report(b));
+          yield new Read(push, follows(b) ? encoding(b) : null);
+        }
         case MODEL -> {
           long answers = b.getLong();
           Outcome outcome = outcome(b);
-          Assignment assignment = assignment(b);
-          Encoding encoding = encoding(b);
+          Assignment assignment = follows(b) ? assignment(b) : null;
+          Encoding encoding = follows(b) ? encoding(b) : null;
           long base = encoding == null ? 0 : b.getLong();
-          if (encoding != null && encoding.codec().isEmpty()) {
-            // Unencoded answer to a pull: these fields name the worker's last applied push.
-            outcome = new Outcome.Welcome(encoding.version(), base);
-            encoding = null;
-            base = 0;
-          } else if (outcome instanceof Outcome.Welcome && b.hasRemaining()) {
-            outcome = new Outcome.Welcome(b.getInt(), b.getLong());
-          }
           yield new Read(
               new GlobalModel(header, payload, answers, outcome, assignment, base), encoding);
         }
@@ -220,68 +157,71 @@ public final class UpdateCodec {
     }
   }
 
-  private static Read push(ByteBuffer b, Header header, Lease payload)
-      throws UnreadableUpdateException {
-    RoundReport r =
-        new RoundReport(b.getInt(), b.getLong(), b.getDouble(), b.getDouble(), b.getInt());
-    Encoding encoding = encoding(b);
-    if (b.remaining() >= 2 * Long.BYTES) {
-      long counted = b.getLong(b.position() + Long.BYTES); // After the codec's base.
-      // It may exceed the tokens of the data: with rewards, those of the answers count.
-      if (counted < 0) {
-        throw new UnreadableUpdateException("counted=" + counted + " (expected >= 0)");
-      }
-      b.position(b.position() + 2 * Long.BYTES);
-      r =
-          new RoundReport(
-              r.steps(),
-              r.tokens(),
-              r.seconds(),
-              r.meanLoss(),
-              r.shard(),
-              counted,
-              coverage(b),
-              headStart(b));
+  private static <T> void optional(
+      ByteBuffer b, @Nullable T part, BiConsumer<ByteBuffer, T> writer) {
+    b.put((byte) (part == null ? 0 : 1));
+    if (part != null) {
+      writer.accept(b, part);
     }
-    boolean encoded = encoding != null && !encoding.codec().isEmpty();
-    return new Read(new PseudoGradient(header, payload, r), encoded ? encoding : null);
   }
 
-  /** Reads the mark of an optional field, if that comes next. */
-  private static boolean follows(ByteBuffer b, byte mark) {
-    return b.hasRemaining() && b.get(b.position()) == mark && b.get() == mark;
+  /** Reads whether an optional part comes next. */
+  private static boolean follows(ByteBuffer b) throws UnreadableUpdateException {
+    byte mark = b.get();
+    if (mark != 0 && mark != 1) {
+      throw new UnreadableUpdateException("mark of a part=" + mark + " (expected 0 or 1)");
+    }
+    return mark == 1;
   }
 
-  private static double headStart(ByteBuffer b) {
-    return follows(b, HEAD_START) ? b.getDouble() : 0;
+  private static void report(ByteBuffer b, RoundReport r) {
+    b.putInt(r.steps()).putLong(r.tokens()).putDouble(r.seconds()).putDouble(r.meanLoss());
+    b.putInt(r.shard()).putLong(r.counted());
+    optional(b, r.coverage().isAll() ? null : r.coverage(), UpdateCodec::coverage);
+    b.putDouble(r.headStart());
+  }
+
+  private static RoundReport report(ByteBuffer b) throws UnreadableUpdateException {
+    RoundReport r =
+        new RoundReport(
+            b.getInt(),
+            b.getLong(),
+            b.getDouble(),
+            b.getDouble(),
+            b.getInt(),
+            b.getLong(),
+            follows(b) ? coverage(b) : Coverage.ALL,
+            b.getDouble());
+    // It may exceed the tokens of the data: with rewards, those of the answers count.
+    if (r.counted() < 0) {
+      throw new UnreadableUpdateException("counted=" + r.counted() + " (expected >= 0)");
+    }
+    return r;
+  }
+
+  private static void coverage(ByteBuffer b, Coverage coverage) {
+    byte[] bytes = CoverageBytes.write(coverage);
+    b.putShort((short) bytes.length).put(bytes);
   }
 
   private static Coverage coverage(ByteBuffer b) {
-    if (!follows(b, COVERAGE)) {
-      return Coverage.ALL;
-    }
     byte[] bytes = new byte[Short.toUnsignedInt(b.getShort())];
     b.get(bytes);
     return CoverageBytes.read(bytes);
   }
 
-  /** Writes nothing and returns false if the tensor is not encoded. */
-  private static boolean encoding(ByteBuffer b, Lease tensor) {
-    EncodedVector.Payload encoded = EncodedVector.payload(tensor);
-    if (encoded != null) {
-      text(b, encoded.encoding().codec());
-      b.putInt(encoded.encoding().version()).putLong(encoded.base());
-    }
-    return encoded != null;
+  private static void encoding(ByteBuffer b, Encoding encoding) {
+    text(b, encoding.codec());
+    b.putInt(encoding.version());
+  }
+
+  private static Encoding encoding(ByteBuffer b) throws UnreadableUpdateException {
+    return new Encoding(text(b), b.getInt());
   }
 
   private static void header(ByteBuffer b, Header h) {
     b.putLong(h.run()).putInt(h.sender().slot()).putInt(h.incarnation()).putLong(h.sequence());
     b.putLong(h.generation()).putLong(h.version()).putLong(h.round());
-  }
-
-  private static @Nullable Encoding encoding(ByteBuffer b) throws UnreadableUpdateException {
-    return b.hasRemaining() ? new Encoding(text(b), b.getInt()) : null;
   }
 
   private static Header header(ByteBuffer b) throws UnreadableUpdateException {
@@ -304,14 +244,13 @@ public final class UpdateCodec {
 
   private static void outcome(ByteBuffer b, Outcome outcome) {
     switch (outcome) {
-      case Outcome.Welcome w -> b.put(WELCOME);
+      case Outcome.Welcome w -> b.put(WELCOME).putInt(w.incarnation()).putLong(w.applied());
       case Outcome.Applied a ->
           b.put(APPLIED).putLong(a.version()).putLong(a.staleness()).putDouble(a.weight());
       case Outcome.Refused r -> {
         b.put(REFUSED);
-        Disguise older = NEWER_REASONS.get(r.reason());
-        text(b, (older == null ? r.reason() : older.reason()).name());
-        text(b, older == null ? r.detail() : older.prefix() + r.detail());
+        text(b, r.reason().name());
+        text(b, r.detail());
       }
     }
   }
@@ -319,86 +258,46 @@ public final class UpdateCodec {
   private static Outcome outcome(ByteBuffer b) throws UnreadableUpdateException {
     byte kind = b.get();
     return switch (kind) {
-      case WELCOME -> new Outcome.Welcome();
+      case WELCOME -> new Outcome.Welcome(b.getInt(), b.getLong());
       case APPLIED -> new Outcome.Applied(b.getLong(), b.getLong(), b.getDouble());
-      case REFUSED -> refused(Refusal.valueOf(text(b)), text(b));
+      case REFUSED -> new Outcome.Refused(Refusal.valueOf(text(b)), text(b));
       default ->
           throw new UnreadableUpdateException("outcome kind=" + kind + " (expected 0, 1 or 2)");
     };
   }
 
-  private static Outcome refused(Refusal reason, String detail) {
-    for (Map.Entry<Refusal, Disguise> newer : NEWER_REASONS.entrySet()) {
-      Disguise older = newer.getValue();
-      if (reason == older.reason() && detail.startsWith(older.prefix())) {
-        return new Outcome.Refused(newer.getKey(), detail.substring(older.prefix().length()));
-      }
-    }
-    return new Outcome.Refused(reason, detail);
-  }
-
-  private static byte kind(@Nullable Assignment a) {
-    return a == null
-        ? NO_WORK
-        : a.order().phase() > 0 ? PHASE : a.overlapped() == null ? ONE_ROUND : TWO_ROUNDS;
-  }
-
   private static void assignment(ByteBuffer b, Assignment a) {
     b.putLong(a.round());
     order(b, a.order());
-    double share = a.order().share();
-    double next = a.overlapped() == null ? 1 : a.overlapped().share();
-    PushFormat format = a.format();
-    String reason =
-        format == null
-            ? a.reason()
-            : "bits " + format.bits() + ", turn " + format.turn() + ": " + a.reason();
-    text(
-        b, share == 1 && next == 1 ? reason : "batch shares " + share + " " + next + ": " + reason);
-    if (a.order().phase() > 0) {
-      b.putInt(a.order().phase());
-    } else if (a.overlapped() != null) {
-      order(b, a.overlapped());
-    }
+    text(b, a.reason());
+    optional(b, a.overlapped(), UpdateCodec::order);
+    optional(b, a.format(), (to, format) -> to.putDouble(format.bits()).putLong(format.turn()));
+  }
+
+  private static Assignment assignment(ByteBuffer b) throws UnreadableUpdateException {
+    return new Assignment(
+        b.getLong(),
+        order(b),
+        text(b),
+        follows(b) ? order(b) : null,
+        follows(b) ? new PushFormat(b.getDouble(), b.getLong()) : null);
   }
 
   private static void order(ByteBuffer b, TrainOrder o) {
     b.putInt(o.steps()).putInt(o.shard()).putLong(o.shardStep());
     b.putDouble(o.scheduleStep()).putDouble(o.scheduleStride());
-  }
-
-  private static @Nullable Assignment assignment(ByteBuffer b) throws UnreadableUpdateException {
-    byte rounds = b.get();
-    if (rounds == NO_WORK) {
-      return null;
-    }
-    if (rounds != ONE_ROUND && rounds != TWO_ROUNDS && rounds != PHASE) {
-      throw new UnreadableUpdateException("rounds=" + rounds + " (expected 0 … 3)");
-    }
-    Assignment round =
-        new Assignment(b.getLong(), order(b), text(b), rounds == TWO_ROUNDS ? order(b) : null);
-    Matcher shares = SHARES.matcher(round.reason());
-    if (shares.matches()) {
-      TrainOrder next = round.overlapped();
-      round =
-          new Assignment(
-              round.round(),
-              round.order().withShare(Double.parseDouble(shares.group(1))),
-              shares.group(3),
-              next == null ? null : next.withShare(Double.parseDouble(shares.group(2))));
-    }
-    Matcher named = FORMAT.matcher(round.reason());
-    if (named.matches()) {
-      PushFormat format =
-          new PushFormat(Double.parseDouble(named.group(1)), Long.parseLong(named.group(2)));
-      round =
-          new Assignment(round.round(), round.order(), named.group(3), round.overlapped(), format);
-    }
-    return rounds == PHASE ? round.atStage(b.getInt()) : round;
+    b.putInt(o.phase()).putDouble(o.share());
   }
 
   private static TrainOrder order(ByteBuffer b) {
-    return new TrainOrder(b.getInt(), b.getInt(), b.getLong(), b.getDouble(), b.getDouble());
+    return new TrainOrder(
+        b.getInt(),
+        b.getInt(),
+        b.getLong(),
+        b.getDouble(),
+        b.getDouble(),
+        b.getInt(),
+        b.getDouble());
   }
 
   private static void text(ByteBuffer b, String text) {

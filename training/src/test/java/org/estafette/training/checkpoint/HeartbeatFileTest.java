@@ -16,7 +16,7 @@ final class HeartbeatFileTest {
   @Test
   void silenceShouldLastUntilTheNextHeartbeat(@TempDir Path checkpoints) throws Exception {
     HeartbeatFile sign = new HeartbeatFile(checkpoints, () -> now);
-    assertThat(sign.silence()).as("a server of a release without heartbeats").isEmpty();
+    assertThat(sign.silence()).as("before the first heartbeat").isEmpty();
     ServerGenerations.Claim claim =
         ServerGenerations.claim(checkpoints, 1, "10.0.0.7:25520, process 3", 9);
     assertThat(sign.silence()).isEmpty();

@@ -37,7 +37,17 @@ final class FileManifestTest {
             files);
     return new ObjectMapper()
         .writeValueAsString(
-            Map.of("unread", 0, "data", new RunData(false, 9), "parts", List.of(part)));
+            Map.of(
+                "unread",
+                0,
+                "data",
+                new RunData(false, 9),
+                "parts",
+                List.of(part),
+                "wholes",
+                List.of(),
+                "tokens",
+                ""));
   }
 
   private static void assertRefused(String json, String reason) {
@@ -48,9 +58,8 @@ final class FileManifestTest {
   }
 
   @Test
-  void shouldReadWhatALaterReleaseHasAddedTo() throws Exception {
-    String json =
-        json("books", "a.txt", "more/ü.txt").replace("\"unread\"", "\"new\":[1],\"unread\"");
+  void shouldReadWhatItWrote() throws Exception {
+    String json = json("books", "a.txt", "more/ü.txt");
     FileManifest manifest = FileManifest.parse(json.getBytes(UTF_8));
     assertThat(FileManifest.parse(manifest.json()).get(Part.DATA).files())
         .extracting(ListedFile::name)
@@ -92,7 +101,8 @@ final class FileManifestTest {
         "null",
         "[]",
         "{}",
-        "{\"unread\":0,\"data\":{\"preferences\":true,\"steps\":1},\"parts\":[null]}"
+        "{\"unread\":0,\"data\":{\"preferences\":true,\"steps\":1},\"parts\":[null],"
+            + "\"wholes\":[],\"tokens\":\"\"}"
       })
   void shouldRefuseOtherJson(String json) {
     assertRefused(json, "");

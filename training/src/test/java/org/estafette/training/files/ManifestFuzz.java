@@ -66,7 +66,8 @@ public final class ManifestFuzz {
             ListedPart.digest(files),
             files);
     var withheld = ListedPart.withheld(Part.DATA, "it is private", 5, "b".repeat(64));
-    return FileManifest.of(List.of(served, withheld), new RunData(false, 9)).json();
+    return FileManifest.of(List.of(served, withheld), List.of(withheld), new RunData(false, 9), "")
+        .json();
   }
 
   /** Valid manifests, and names. */

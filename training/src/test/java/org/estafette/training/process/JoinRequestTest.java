@@ -15,15 +15,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class JoinRequestTest {
-  /** Either the run or the process may come from a release that kept the wrappers' names. */
   @ParameterizedTest
-  @CsvSource({
-    "a., module.a.",
-    "module.a., a.",
-    "a., a._checkpoint_wrapped_module.",
-    "module.a._checkpoint_wrapped_module., a."
-  })
-  void shouldMatchTensorsWhateverWrapsThem(String ofRun, String ofProcess) {
+  @CsvSource({"module.a., a.", "module.a._checkpoint_wrapped_module., a."})
+  void shouldMatchStoredNamesWhateverWrappedThem(String ofRun, String ofProcess) {
     var layout = request(ofRun + "weight", ofRun + "bias").layout();
 
     assertThat(
@@ -57,7 +51,7 @@ final class JoinRequestTest {
     Layout layout = offer(List.of("weight", "bias"), List.of("mean"), List.of()).layout();
 
     assertThatThrownBy(() -> request("weight", "bias").offsets(layout, UnaryOperator.identity()))
-        .hasMessageContainingAll("mean [3] of the run's model is missing", "newer than 0.7.0");
+        .hasMessageContainingAll("mean [3] of the run's model is missing", "the same buffers=");
   }
 
   @Test

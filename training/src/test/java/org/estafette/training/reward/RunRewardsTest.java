@@ -148,7 +148,7 @@ final class RunRewardsTest {
 
     SampledGroup group(long id, String text) {
       List<Integer> tokens = IntStream.of(written(text, STOP).tokens()).boxed().toList();
-      return new SampledGroup(id, 0, 0, 0, Collections.nCopies(4, tokens), List.of());
+      return new SampledGroup(id, 0, 0, 0, Collections.nCopies(4, tokens), List.of(), 0, false);
     }
 
     Sampler sampler(String... texts) {
@@ -377,14 +377,6 @@ final class RunRewardsTest {
   }
 
   @Test
-  void anOlderNodeShouldNotBeRejectedForRewardingACutAnswer() throws Exception {
-    Run run = new Run(SUM, "number", "evaluation.answer-tokens", "3");
-    Desk desk = new Desk(run, false);
-    desk.queue.offer(run.group(0, "7,").claiming(Collections.nCopies(4, 1.0)));
-    assertThat(desk.ask(run.group(1, "7"))).startsWith("1 [1.0");
-  }
-
-  @Test
   void jsonShouldExpectAListAsAnArrayUnlessItsTextsAreJson() throws IOException {
     String list = SUM.replace("7", "[4, 5, 5]");
     assertThat(new Run(list, "json").marks("[4,5,5]", "4")).containsExactly(1, 0, 1, 0);
@@ -540,7 +532,7 @@ final class RunRewardsTest {
                 good.with(1, good.answers()),
                 good.with(-1, good.answers()),
                 good.claiming(List.of(1.0)),
-                new SampledGroup(0, 0, 20, 0, good.answers(), List.of())));
+                new SampledGroup(0, 0, 20, 0, good.answers(), List.of(), 0, false)));
     Stream.of(
             List.of(512, STOP),
             List.of(-1, STOP),

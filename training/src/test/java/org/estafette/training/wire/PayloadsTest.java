@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.List;
 import org.estafette.algorithm.ExchangeTag;
 import org.estafette.algorithm.GlobalModel;
@@ -177,18 +176,6 @@ class PayloadsTest {
   }
 
   @Test
-  void aReleaseWithoutNamedCodecsShouldReadTheHeadAndBeRead() throws Exception {
-    PseudoGradient sent = encoded("8-bit");
-    byte[] head = UpdateCodec.write(sent);
-    byte[] old = UpdateCodec.write(push(Lease.unpooled(Float32Vector.allocate(LENGTH))));
-    assertThat(Arrays.copyOf(head, old.length)).as("it ignores what follows").isEqualTo(old);
-    UpdateCodec.Read read = UpdateCodec.read(ByteBuffer.wrap(old), arrived(sent));
-    assertThat(read.encoding()).isNull();
-    payloads.unpack(read, bytes(sent));
-    assertThat(((PseudoGradient) read.update()).delta().vector().get(7)).isEqualTo(-0.75);
-  }
-
-  @Test
   void anUnknownCodecOrVersionShouldBeNamed() {
     PseudoGradient sent = encoded("8-bit");
     PseudoGradient arrived = push(arrived(sent));
@@ -216,12 +203,12 @@ class PayloadsTest {
   }
 
   @Test
-  void anUnnamedPayloadOfNoKnownLengthShouldBeRefused() throws Exception {
+  void aPlainPayloadOfAnotherLengthShouldBeRefused() throws Exception {
     PseudoGradient plain = push(Lease.unpooled(Float32Vector.allocate(LENGTH)));
     payloads.unpack(new UpdateCodec.Read(plain, null), payloads.plainBytes());
     assertThatThrownBy(() -> payloads.unpack(new UpdateCodec.Read(plain, null), 7))
         .isInstanceOf(UnreadableUpdateException.class)
-        .hasMessage("payload=7 bytes (expected 1216, or packed [306, 154])");
+        .hasMessage("payload=7 bytes in a PseudoGradient (expected 1216)");
   }
 
   @Test
@@ -242,16 +229,5 @@ class PayloadsTest {
     payloads.unpack(new UpdateCodec.Read(share, null), PrefixLease.bytes(share.values()));
     assertThat(arrived.get(9)).isEqualTo(5);
     assertThat(arrived.squaredNorm()).isEqualTo(10 * 25);
-  }
-
-  @Test
-  void aPartialShareShouldTravelWholeToAnOlderRelease() {
-    Float32Vector values = Float32Vector.allocate(LENGTH);
-    values.fill(5);
-    NeighbourShare share =
-        new NeighbourShare(HEADER, ExchangeTag.MODEL, new PrefixLease(Lease.unpooled(values), 10));
-    assertThat(Payloads.packedBytes(share)).isEqualTo(40);
-    assertThat(Payloads.packedBytes(Payloads.whole(share))).isEqualTo(payloads.plainBytes());
-    assertThat(values.squaredNorm()).isEqualTo(10 * 25);
   }
 }

@@ -1,6 +1,5 @@
 package org.estafette.training.wire;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -70,6 +69,12 @@ final class UpdateCodecTest {
             model,
             PAYLOAD,
             11,
+            new Outcome.Refused(Refusal.ONLY_ZEROS, ""),
+            new Assignment(10, work.order(), "bits 2, turn 3: only words")),
+        new GlobalModel(
+            model,
+            PAYLOAD,
+            11,
             new Outcome.Refused(Refusal.TOO_STALE, "staleness=9 – zu alt"),
             null));
   }
@@ -94,27 +99,6 @@ final class UpdateCodecTest {
         .isEqualTo(push);
   }
 
-  @Test
-  void aFailedMailboxShouldTravelUnderANameThatOlderReleasesKnow() throws Exception {
-    Header header = new Header(1, PeerId.SERVER, 0, 2, 3, 4, 5);
-    Outcome failed = new Outcome.Refused(Refusal.MAILBOX_FAILED, "refused by the mailbox");
-    Update answer = new GlobalModel(header, PAYLOAD, 11, failed, null);
-    byte[] head = UpdateCodec.write(answer);
-    assertThat(head).asString(ISO_8859_1).contains("BACKLOG").doesNotContain("MAILBOX_FAILED");
-    assertThat(UpdateCodec.read(ByteBuffer.wrap(head), PAYLOAD).update()).isEqualTo(answer);
-  }
-
-  @Test
-  void aPushOfZerosShouldBeRefusedUnderANameThatOlderReleasesKnow() throws Exception {
-    Outcome zeros = new Outcome.Refused(Refusal.ONLY_ZEROS, "round 5 has changed no parameter");
-    Header header = new Header(1, PeerId.SERVER, 0, 2, 3, 4, 5);
-    Update answer = new GlobalModel(header, PAYLOAD, 11, zeros, null);
-    byte[] head = UpdateCodec.write(answer);
-    assertThat(head).asString(ISO_8859_1).contains("WRONG_SHAPE").doesNotContain("ONLY_ZEROS");
-    assertThat(UpdateCodec.read(ByteBuffer.wrap(head), PAYLOAD).update()).isEqualTo(answer);
-  }
-
-  /** The last field, which older releases ignore. */
   @Test
   void aWelcomeShouldNameTheWorkersLastAppliedPush() throws Exception {
     Header header = new Header(1, PeerId.SERVER, 0, 2, 3, 4, 5);
@@ -181,10 +165,10 @@ final class UpdateCodecTest {
   @Test
   void shouldNameTheVersionThatItCannotRead() {
     byte[] head = UpdateCodec.write(kinds().findFirst().orElseThrow());
-    head[0] = 9;
+    head[0] = 99;
     assertThatThrownBy(() -> UpdateCodec.read(ByteBuffer.wrap(head), PAYLOAD).update())
         .isInstanceOf(UnreadableUpdateException.class)
-        .hasMessageContaining("version=9 (expected 2)");
+        .hasMessageContaining("version=99 (expected " + Protocol.VERSION + ")");
   }
 
   @Test

@@ -136,7 +136,7 @@ public final class DirectRounds {
 
   /** Takes in a pull, and says whether its worker can take part. */
   public boolean pulled(Pull pull) {
-    boolean offers = pull.codecs().contains(DirectWire.ENCODING.toString());
+    boolean offers = pull.offer() != null && pull.offer().direct();
     if (offers) {
       group.heard(pull.header(), false, exchanges);
     }

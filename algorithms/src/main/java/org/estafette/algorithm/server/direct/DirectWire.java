@@ -59,7 +59,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DirectWire {
 
-  /** Of heads and changes. A worker that can take part says so among the codecs of its pull. */
+  /** Of heads and changes. */
   public static final Encoding ENCODING = new Encoding("direct", 1);
 
   /** No method of peers has so many exchanges in a round. */

@@ -2,7 +2,6 @@ package org.estafette.algorithm.server.direct;
 
 import static org.estafette.algorithm.scheduler.Constants.DIRECT_BELOW_BITS;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -252,9 +251,7 @@ public final class DirectWorker extends ForwardingWorker {
   }
 
   private static Pull offering(Pull pull) {
-    List<String> codecs = new ArrayList<>(pull.codecs());
-    codecs.add(DirectWire.ENCODING.toString());
-    return new Pull(pull.header(), pull.secondsPerStep(), pull.diverged(), codecs);
+    return pull.offer() == null ? pull : pull.with(pull.offer().withDirect(true));
   }
 
   private void push(PseudoGradient push, Effects effects) {

@@ -207,11 +207,11 @@ public final class EncodingServer extends ForwardingServer {
       case Event.Started e when group != null -> group.rounds.started(e.view().generation());
       case Event.Received(Pull pull, double at) -> {
         receivers.forget(pull.header().sender());
-        if (!pull.codecs().isEmpty()) {
+        Pull.Offer offer = pull.offer();
+        if (offer != null) {
           Receiver receiver = new Receiver();
-          receiver.hasInitial = initial != null && initial.offeredBy(pull);
-
-          receiver.shares = pull.codecs().contains(Series.ENCODING.toString());
+          receiver.hasInitial = initial != null && initial.areIn(offer);
+          receiver.shares = offer.readsSeries();
           receiver.direct = group != null && group.rounds.pulled(pull);
           receivers.byWorker.put(pull.header().sender(), receiver);
         }

@@ -1,6 +1,5 @@
 package org.estafette.algorithm.server.encoding;
 
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,11 +24,9 @@ import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.codec.PushReturn;
 import org.estafette.algorithm.codec.SentPush;
-import org.estafette.algorithm.codec.Series;
 import org.estafette.algorithm.server.ForwardingWorker;
 import org.estafette.algorithm.server.InitialParameters;
 import org.estafette.algorithm.server.ServerWorker;
-import org.estafette.algorithm.server.WorkerCodec;
 import org.estafette.algorithm.server.WorkerState;
 import org.estafette.algorithm.train.Difference;
 import org.estafette.algorithm.train.RoundStart;
@@ -233,7 +230,7 @@ public final class EncodingWorker extends ForwardingWorker {
       if (model.base() == InitialParameters.BASE && isFast(pull)) {
         // Exact parameters cost little on this link.
         model.discard();
-        effects.send(PeerId.SERVER, withCodecs(pull));
+        effects.send(PeerId.SERVER, withOffer(pull, null));
         return null;
       }
     }
@@ -284,23 +281,14 @@ public final class EncodingWorker extends ForwardingWorker {
 
   /** A link that has not been measured counts as slow until the answer has measured it. */
   private Pull offering(Pull pull) {
-    measuring = null;
-    String offer = initial == null || isFast(pull) ? null : initial.offer().orElse(null);
-    if (offer == null) {
-      return withCodecs(pull);
-    }
-    measuring = Double.isNaN(encoder.bytesPerSecond()) ? pull : null;
-    return withCodecs(pull, offer);
+    Pull.Initial own = initial == null || isFast(pull) ? null : initial.offer().orElse(null);
+    measuring = own != null && Double.isNaN(encoder.bytesPerSecond()) ? pull : null;
+    return withOffer(pull, own);
   }
 
-  private Pull withCodecs(Pull pull, String... more) {
-    List<String> codecs = new ArrayList<>(List.of(encoder.encoding().toString()));
-    codecs.addAll(WorkerCodec.offers(encoder.adapts(), mayOverlap));
-    if (encoder.readsSeries()) {
-      codecs.add(Series.ENCODING.toString());
-    }
-    codecs.addAll(List.of(more));
-    return new Pull(pull.header(), pull.secondsPerStep(), pull.diverged(), codecs);
+  private Pull withOffer(Pull pull, Pull.@Nullable Initial own) {
+    return pull.with(
+        new Pull.Offer(encoder.adapts(), mayOverlap, encoder.readsSeries(), false, own));
   }
 
   /**

@@ -46,7 +46,7 @@ final class DirectRoundsTest {
     DirectRounds rounds = new DirectRounds(1, Layout.of("w", 1 << 12), 0);
     rounds.started(generation);
     for (PeerId worker : WORKERS) {
-      rounds.pulled(new Pull(from(worker), 1, false, List.of(DirectWire.ENCODING.toString())));
+      rounds.pulled(new Pull(from(worker), 1, false, new Pull.Offer(true, true, true, true, null)));
     }
 
     rounds.regroup(WORKERS, 0, effects);

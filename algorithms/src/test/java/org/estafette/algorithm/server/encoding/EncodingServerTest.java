@@ -424,10 +424,11 @@ class EncodingServerTest {
   }
 
   @Test
-  void aWorkerThatDoesNotReadTheCodecShouldGetWholeParameters() {
+  void aWorkerThatOffersNoInitialParametersShouldGetWholeParameters() {
     for (long sequence = 1; sequence <= 3; sequence++) {
       Header h = new Header(7, WORKER, 1, sequence, 1, 0, 0);
-      server.on(new Event.Received(new Pull(h, 1, false, List.of("other/1")), 0), fromServer);
+      Pull.Offer offer = new Pull.Offer(false, true, false, false, null);
+      server.on(new Event.Received(new Pull(h, 1, false, offer), 0), fromServer);
       assertThat(EncodedVector.payload(fromServer.sent.getLast().model().parameters())).isNull();
     }
   }

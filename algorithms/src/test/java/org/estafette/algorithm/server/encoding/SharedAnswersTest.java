@@ -104,9 +104,9 @@ final class SharedAnswersTest {
 
   private void join(boolean readSeries) {
     x.vector().fill(0);
-    List<String> codecs = List.of((readSeries ? Series.ENCODING : CODEC.encoding()).toString());
+    Pull.Offer offer = new Pull.Offer(false, true, readSeries, false, null);
     for (int slot = 0; slot < WORKERS; slot++) {
-      server.on(new Event.Received(new Pull(from(slot), 1, false, codecs), 0), effects);
+      server.on(new Event.Received(new Pull(from(slot), 1, false, offer), 0), effects);
     }
     answer();
   }
@@ -183,7 +183,7 @@ final class SharedAnswersTest {
   }
 
   @Test
-  void workersOfAnEarlierReleaseShouldNeverGetASeries() {
+  void workersThatCannotReadASeriesShouldNeverGetOne() {
     join(false);
     round(WORKERS);
     round(WORKERS - 1);

@@ -19,7 +19,7 @@ import org.estafette.algorithm.data.TokenArray;
  * eight bytes each. All is little-endian. Thread-safe.
  *
  * <p>Any {@link BlockNotes} follow the held-out tokens, as JSON with its length and a mark. The
- * trailer counts them as held-out tokens, which nodes of 0.7.0 accept and never read.
+ * trailer counts them as held-out tokens.
  */
 final class BlockFile implements AutoCloseable {
   static final int TRAILER = 2 * Long.BYTES;

@@ -107,9 +107,6 @@ record CorpusIndex(
       if (!(JSON.readTree(json) instanceof ObjectNode tree)) {
         throw new IOException("the index of the corpus has not arrived");
       }
-      for (String added : List.of("chains", "estimates", "identities")) {
-        tree.putIfAbsent(added, JSON.createArrayNode()); // Coordinators of 0.7.0 have none.
-      }
       CorpusIndex index =
           JSON.readerFor(CorpusIndex.class)
               .with(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)

@@ -139,7 +139,7 @@ final class FaultReports {
       var _ = answer.read();
       return true;
     } catch (FileNotFoundException e) {
-      return true; // Coordinators of 0.7.0 take no reports.
+      return true; // The coordinator has refused it, and would do so again.
     } catch (IOException e) {
       return false;
     }

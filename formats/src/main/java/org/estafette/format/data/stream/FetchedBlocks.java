@@ -29,9 +29,6 @@ final class FetchedBlocks {
   private final int width;
   private final LineShare line = new LineShare(System::nanoTime);
 
-  /** A coordinator of release 0.7.0 serves only whole blocks. */
-  private volatile boolean servesParts = true;
-
   /**
    * @param width the bytes of a token
    */
@@ -89,7 +86,7 @@ final class FetchedBlocks {
       long before = length;
       BlockPart part = BlockPart.at(name, length);
       boolean turn = line.await(urgent);
-      try (InputStream in = open(turn && servesParts ? part.name() : name)) {
+      try (InputStream in = open(turn ? part.name() : name)) {
         for (byte[] chunk = next(in); chunk.length > 0; chunk = next(in)) {
           length += chunk.length;
           if (length > most) {
@@ -125,12 +122,9 @@ final class FetchedBlocks {
     }
 
     private RangeFile.Outage unavailable(IOException cause) {
-      if (cause instanceof FileNotFoundException) {
-        servesParts = false;
-        if (++refusals == REFUSALS) {
-          return new RangeFile.Outage(
-              "from the coordinator", VisibleText.messageOf(cause), true, cause);
-        }
+      if (cause instanceof FileNotFoundException && ++refusals == REFUSALS) {
+        return new RangeFile.Outage(
+            "from the coordinator", VisibleText.messageOf(cause), true, cause);
       }
       return new RangeFile.Outage("the coordinator does not send it: " + cause.getMessage(), cause);
     }

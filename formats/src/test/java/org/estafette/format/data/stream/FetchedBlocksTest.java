@@ -33,10 +33,10 @@ final class FetchedBlocksTest {
     block = out.toByteArray();
   }
 
-  private void fetch(boolean servesParts, boolean urgent) throws IOException {
+  private void fetch(boolean urgent) throws IOException {
     StreamedCorpus.Coordinator coordinator =
         (name, from) -> {
-          BlockPart part = servesParts ? BlockPart.named(name) : null;
+          BlockPart part = BlockPart.named(name);
           if (!CorpusIndex.nameOf(ID).equals(part == null ? name : part.block())) {
             throw new FileNotFoundException("the run serves no such file");
           }
@@ -51,20 +51,14 @@ final class FetchedBlocksTest {
 
   @Test
   void aBlockThatNobodyWaitsForShouldComeInParts() throws IOException {
-    fetch(true, false);
+    fetch(false);
     assertThat(answers)
         .containsExactly(BlockPart.BYTES, BlockPart.BYTES, block.length - 2 * BlockPart.BYTES);
   }
 
   @Test
   void anUrgentBlockShouldComeAtOnce() throws IOException {
-    fetch(true, true);
-    assertThat(answers).containsExactly(block.length);
-  }
-
-  @Test
-  void aCoordinatorWithoutPartsShouldBeAskedForAllOfIt() throws IOException {
-    fetch(false, false);
+    fetch(true);
     assertThat(answers).containsExactly(block.length);
   }
 

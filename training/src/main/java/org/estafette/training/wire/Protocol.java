@@ -1,0 +1,13 @@
+package org.estafette.training.wire;
+
+/** What the nodes of a run must have in common. */
+public final class Protocol {
+  /**
+   * Nodes train together only if they have the same version. Raise it with the first change after a
+   * release to anything that they exchange: control messages, updates, served files, or the keys
+   * and meaning of a run's settings.
+   */
+  public static final byte VERSION = 7;
+
+  private Protocol() {}
+}

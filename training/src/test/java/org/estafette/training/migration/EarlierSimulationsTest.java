@@ -1,0 +1,50 @@
+package org.estafette.training.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import org.estafette.algorithm.Pull;
+import org.junit.jupiter.api.Test;
+
+final class EarlierSimulationsTest {
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  @Test
+  void pullsOnTheirWayShouldKeepWhatTheyOffered() throws IOException {
+    JsonNode state =
+        JSON.readTree(
+            """
+            {"events": [
+              {"message": {"codecs": []}},
+              {"message": {"codecs": ["8-bit/1", "link:own-codec", "link:no-overlap"]}},
+              {"message": {"codecs": ["auto/1", "link:any-bits", "series/1", "initial:0a", "direct/1"]}}
+            ]}
+            """);
+
+    EarlierSimulations.upgrade(state);
+
+    assertThat(state.findValues("message"))
+        .map(pull -> JSON.treeToValue(pull, Pull.class).offer())
+        .containsExactly(
+            null,
+            new Pull.Offer(false, false, false, false, null),
+            new Pull.Offer(true, true, true, true, new Pull.Initial(true, "0a")));
+  }
+
+  @Test
+  void aScheduleShouldLoseOnlyItsDerivedFigures() throws IOException {
+    JsonNode state =
+        JSON.readTree(
+            """
+            {"schedule": {"steps": {"fresh": 1, "outstanding": 2},
+                          "workers": [{"slot": 0, "rate": 0.1, "othersRate": 0.2}]}}
+            """);
+
+    EarlierSimulations.upgrade(state);
+
+    assertThat(state)
+        .hasToString("{\"schedule\":{\"steps\":{\"fresh\":1},\"workers\":[{\"slot\":0}]}}");
+  }
+}
