@@ -77,9 +77,7 @@ def test_a_reward_function_gets_what_python_shows(form: str) -> None:
         got.extend({name: columns[name][i] for name in rows[0]} for i in range(len(prompts)))
         return [1] * len(prompts)
 
-    run = estafette.train(**TINY, data=data, reward=record, epochs=1, group=2)
-    if form == "json":  # Earlier nodes would not decode the column.
-        assert "chat-rules=4" in (run.folder / "config.conf").read_text()
+    estafette.train(**TINY, data=data, reward=record, epochs=1, group=2)
     assert {row["prompt"]: row for row in got} == shown
 
 

@@ -119,6 +119,7 @@ final class Rules {
           "plan",
           "feed",
           "migration.folder",
+          "migration.reading",
           "python",
           "model",
           "score",

@@ -25,7 +25,7 @@ import org.estafette.cli.process.ChildJvm;
 import org.estafette.cli.process.ExitStatus;
 import org.estafette.device.DeviceProvider;
 import org.estafette.device.Devices;
-import org.estafette.format.data.corpus.CorpusReader;
+import org.estafette.format.data.corpus.DataPaths;
 import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.format.hub.HubName;
 import org.estafette.format.hub.Snapshot;
@@ -435,7 +435,7 @@ final class DoctorCommand implements Callable<Integer> {
 
   private void data() {
     try {
-      report(true, "JDK sources", CorpusReader.jdkSources().toString());
+      report(true, "JDK sources", DataPaths.jdkSources().toString());
     } catch (UnreadableDataException e) {
       print("note", "JDK sources", e.getMessage());
     }

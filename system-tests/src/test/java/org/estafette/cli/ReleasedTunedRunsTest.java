@@ -55,7 +55,7 @@ final class ReleasedTunedRunsTest {
     assertThat(after.get("validation_loss").asDouble())
         .isLessThan(before.get("validation_loss").asDouble() + 0.1);
     RunConfig now = ConfigReader.recorded(run.resolve("config.conf"));
-    for (String key : List.of("inner", "outer", "local-steps", "exchange", "data.rules")) {
+    for (String key : List.of("inner", "outer", "local-steps", "exchange", "data.reading")) {
       assertThat(now.source().getAnyRef("estafette." + key))
           .isEqualTo(began.source().getAnyRef("estafette." + key));
     }
@@ -218,7 +218,7 @@ final class ReleasedTunedRunsTest {
     assertThat(after.get("validation_loss").asDouble())
         .isLessThan(before.get("validation_loss").asDouble() + 0.1);
     RunConfig now = ConfigReader.recorded(run.resolve("config.conf"));
-    List<String> keys = new ArrayList<>(List.of("outer", "topology", "relay", "data.rules"));
+    List<String> keys = new ArrayList<>(List.of("outer", "topology", "relay", "data.reading"));
     keys.addAll(List.of(keptKeys));
     for (String key : keys) {
       assertThat(now.source().getAnyRef("estafette." + key))

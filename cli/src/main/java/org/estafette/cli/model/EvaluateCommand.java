@@ -502,8 +502,8 @@ public final class EvaluateCommand implements Callable<Integer> {
   }
 
   /**
-   * With the newest rules for chats, and with a context that holds them, unless the user has chosen
-   * one or the model was trained from scratch with its own.
+   * With a context that holds the chats, unless the user has chosen one or the model was trained
+   * from scratch with its own.
    */
   private RunConfig withChats(RunConfig config) throws IOException {
     Settings found = ChatSettings.of(config, true);
@@ -514,12 +514,12 @@ public final class EvaluateCommand implements Callable<Integer> {
     return score.isGiven() ? read.with(ChatSettings.forLongest(read)) : read;
   }
 
-  /** Reads data as for any other model: by today's rules, and without the limit of a run. */
+  /** Reads data as for any other model: in the usual way, and without the limit of a run. */
   private RunConfig forOtherData(RunConfig config, @Nullable StoredCheckpoint trained)
       throws IOException {
     RunConfig whole =
         StreamSection.of(config).enabled() ? config.with(StreamSection.off(OTHER_DATA)) : config;
-    Settings settings = DataSettings.rulesForMeasuring(whole);
+    Settings settings = DataSettings.forOtherData(whole, OTHER_DATA);
     if (!given.has("data.max-bytes") && !config.hasDefault("data.max-bytes")) {
       settings = settings.withDerived("data.max-bytes", "all", OTHER_DATA);
     }

@@ -58,15 +58,6 @@ final class OrdinaryInputTest {
   }
 
   @Test
-  void onlyCsvWithLayoutShouldTakeTheRulesThatEarlierNodesLack() throws IOException {
-    String key = "estafette.data.rules";
-    assertThat(begin(STORIES, csv("prompt,completion", "N,b")).source().getInt(key)).isEqualTo(3);
-    assertThat(begin(STORIES, csv("prompt, completion", "N, b")).source().getInt(key)).isEqualTo(5);
-    assertThat(begin(STORIES, csv("Title\nprompt,completion", "N,b")).source().getInt(key))
-        .isEqualTo(5);
-  }
-
-  @Test
   void aTokenWithoutARowShouldBeRefusedOnlyIfTheDataUsesIt() throws IOException {
     Path model = TinyFolders.model(dir.resolve("model"), "");
     Files.writeString(model.resolve("added_tokens.json"), "{\"<extra>\": 512}");

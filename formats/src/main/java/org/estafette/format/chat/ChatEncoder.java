@@ -40,17 +40,17 @@ final class ChatEncoder {
   }
 
   private final ChatTokenizer tokenizer;
-  private final boolean formerRules;
+  private final boolean verbatim;
   private final ChatRenderer renderer;
   private final AssistantTurns turns;
   private final ServedAnswers served;
   private final UnusedParts unused;
   private final String end;
 
-  ChatEncoder(ChatTokenizer tokenizer, boolean formerRules) {
+  ChatEncoder(ChatTokenizer tokenizer, boolean verbatim) {
     this.tokenizer = tokenizer;
-    this.formerRules = formerRules;
-    this.renderer = new ChatRenderer(tokenizer, formerRules);
+    this.verbatim = verbatim;
+    this.renderer = new ChatRenderer(tokenizer, verbatim);
     this.turns = new AssistantTurns(renderer, tokenizer);
     this.served = new ServedAnswers(renderer, turns);
     this.unused = new UnusedParts(renderer);
@@ -111,7 +111,7 @@ final class ChatEncoder {
   /** None if the finished chat is learned as it is. */
   private List<Passage> passages(Chat chat, Rendering whole, int context) {
     try {
-      return formerRules ? List.of() : served.of(chat, whole.text(), characters(context));
+      return verbatim ? List.of() : served.of(chat, whole.text(), characters(context));
     } catch (IllegalArgumentException notFound) {
       if (whole.generated().isEmpty()
           || chat.turns().stream().anyMatch(turn -> !turn.pieces().isEmpty())) {
@@ -123,7 +123,7 @@ final class ChatEncoder {
 
   private List<Span> marked(Chat chat, Rendering whole, int limit) {
     List<Span> spans = turns.learned(chat, whole, limit);
-    return formerRules
+    return verbatim
         ? spans
         : spans.stream().map(span -> turns.throughEnd(span, whole.text())).toList();
   }
@@ -192,7 +192,7 @@ final class ChatEncoder {
             (wholes.isEmpty() ? "\"chosen\"" : "\"rejected\"")
                 + " has no message of the assistant after the prompt (expected an answer)");
       }
-      if (!formerRules && answer.stream().anyMatch(ChatEncoder::isMarkedAsBad)) {
+      if (!verbatim && answer.stream().anyMatch(ChatEncoder::isMarkedAsBad)) {
         throw new IllegalArgumentException(
             "an answer of a preference is marked as not to be learned (expected no mark: all of"
                 + " both answers counts)");
@@ -201,7 +201,7 @@ final class ChatEncoder {
       Chat chat = renderer.adapted(pair.prompt().with(turnsOfPrompt).followedBy(answer));
       String whole = renderer.render(chat, false).text();
       List<Passage> one =
-          formerRules || answer.size() > 1 ? List.of() : List.of(served.served(chat, first, whole));
+          verbatim || answer.size() > 1 ? List.of() : List.of(served.served(chat, first, whole));
       compare(chat, whole, one, result);
       String text = one.isEmpty() ? whole : one.getFirst().text();
       if (wholes.isEmpty()) {

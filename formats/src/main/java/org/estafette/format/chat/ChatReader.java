@@ -74,7 +74,7 @@ public final class ChatReader {
    */
   public ChatReader(ChatTokenizer tokenizer, FieldNames names, int context, boolean skipsBad) {
     this.tokenizer = tokenizer;
-    this.encoder = new ChatEncoder(tokenizer, names.formerRules());
+    this.encoder = new ChatEncoder(tokenizer, names.verbatim());
     this.names = names;
     this.usualNames = names.usual();
     this.context = context;
@@ -155,24 +155,14 @@ public final class ChatReader {
     return !(outcome instanceof Failed || outcome instanceof Empty);
   }
 
-  RecordFields fields(RawRecord record) {
+  private RecordFields fields(RawRecord record) {
     // Validation data may have another shape than the data whose fields the user has named.
     boolean usual = names.isGiven() && !record.isChat(names) && record.isChat(usualNames);
     return new RecordFields(record, usual ? usualNames : names);
   }
 
-  /** Reads a record without encoding it; empty for a bad one. */
-  Optional<RecordKeys> keys(RecordFields fields) {
-    try {
-      return ChatShape.of(fields)
-          .map(shape -> keys(shape.read(fields, templatesTexts(shape, fields)), fields));
-    } catch (IllegalArgumentException e) {
-      return Optional.empty(); // Encoding it will report it.
-    }
-  }
-
-  private RecordKeys keys(ChatRecord content, RecordFields fields) {
-    return RecordKeys.of(
+  private long promptKey(ChatRecord content, RecordFields fields) {
+    return PromptKey.of(
         names.problems() && content instanceof ChatRecord.Single(Chat chat)
             ? new ChatRecord.Single(ChatShape.answered(chat, fields))
             : content);
@@ -205,7 +195,7 @@ public final class ChatReader {
         return new Read(shape, fields, content, Question.problem(record, content, fields, encoder));
       }
       if (skipsBad && fields.listsAnswers()) {
-        // Earlier releases left these out, and their runs must keep their examples.
+        // Learning only the first of several answers is a guess, which this option declines.
         return new Failed("the answer is a list (expected one answer with --skip-bad-records)");
       }
       return new Read(shape, fields, content, encoder.encode(content, context));
@@ -231,12 +221,12 @@ public final class ChatReader {
   private List<EncodedRecord> examples(RawRecord record, Read read) {
     String place = record.file() + ", " + record.position();
     List<Example> all = read.encoding().examples();
-    long prompt = keys(read.content(), read.fields()).prompt();
+    long prompt = promptKey(read.content(), read.fields());
     records++;
     if (read.shape() == ChatShape.PREFERENCE) {
       int[] chosen = all.getFirst().tokens(0, all.getFirst().length());
       int differs = Arrays.mismatch(chosen, all.getLast().tokens(0, all.getLast().length()));
-      int alike = names.formerRules() ? 0 : differs < 0 ? chosen.length : differs;
+      int alike = names.verbatim() ? 0 : differs < 0 ? chosen.length : differs;
       return List.of(new EncodedRecord(place, all, true, records, alike, prompt));
     }
     Chat chat = chat(read.content());
@@ -266,7 +256,7 @@ public final class ChatReader {
     boolean formatted =
         fields.peek("prompt") instanceof String prompt
             && tokenizer.firstAddedToken(prompt).isPresent();
-    return !names.formerRules()
+    return !names.verbatim()
         && !formatted
         && (origin != ChatTokenizer.Origin.DEFAULT || fields.mentions("system"));
   }
@@ -306,7 +296,7 @@ public final class ChatReader {
           + " (expected \"chosen\" and \"rejected\" in all records or in none)";
     }
     boolean plain = read.content() instanceof ChatRecord.Untemplated;
-    if (!names.formerRules() && (plain ? templated : untemplated)) {
+    if (!names.verbatim() && (plain ? templated : untemplated)) {
       return (plain ? "this record is plain text" : "this record needs the chat template")
           + ", unlike those before (expected one format for all); give each record a prompt, and"
           + " add --fields prompt";
@@ -407,9 +397,6 @@ public final class ChatReader {
               read
                   + " as plain text"
                   + (chosen ? "" : "; --fields prompt makes chats of such records")));
-    }
-    if (names.formerRules()) {
-      lines.add(Notice.note("the chats are read as by earlier releases (data.chat-rules = 1)"));
     }
     if (untemplated && tokenizer.origin() == ChatTokenizer.Origin.MODEL) {
       lines.add(

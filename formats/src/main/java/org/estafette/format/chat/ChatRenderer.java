@@ -20,7 +20,7 @@ final class ChatRenderer {
       Set.of("system", "developer", "user", Chat.ASSISTANT, "tool", "ipython", "function");
 
   private final ChatTokenizer tokenizer;
-  private final boolean formerRules;
+  private final boolean verbatim;
   private final boolean readsParts;
   private final boolean readsThinking;
 
@@ -30,9 +30,9 @@ final class ChatRenderer {
   /** Whether it cannot write other arguments as JSON. */
   private final boolean needsText;
 
-  ChatRenderer(ChatTokenizer tokenizer, boolean formerRules) {
+  ChatRenderer(ChatTokenizer tokenizer, boolean verbatim) {
     this.tokenizer = tokenizer;
-    this.formerRules = formerRules;
+    this.verbatim = verbatim;
     List<Turn> plain = List.of(Turn.of("user", "a"), Turn.of(Chat.ASSISTANT, PLACEHOLDER));
     List<Turn> typed =
         plain.stream()
@@ -93,7 +93,7 @@ final class ChatRenderer {
       }
       boolean joined = !readsParts && turn.fields().get("content") instanceof List;
       Turn readable = joined ? turn.with("content", turn.text()) : turn;
-      turns.add(formerRules ? readable : withCalls(withThinking(readable), this::forTemplate));
+      turns.add(verbatim ? readable : withCalls(withThinking(readable), this::forTemplate));
     }
     boolean calls = turns.stream().anyMatch(turn -> turn.fields().containsKey("tool_calls"));
     return calls && attempt(chat.with(turns), false).isEmpty()
@@ -122,7 +122,7 @@ final class ChatRenderer {
         turn.fields().get("content") instanceof Map<?, ?> result
             ? turn.with("content", JsonValues.written(result))
             : turn;
-    return formerRules
+    return verbatim
         ? withCalls(filled, any -> Objects.requireNonNull(JsonValues.unpacked(any)))
         : filled;
   }

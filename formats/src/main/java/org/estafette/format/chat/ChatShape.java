@@ -25,7 +25,7 @@ enum ChatShape {
   /** Where the prompt of a preference may be, in this order. */
   private static final List<String> PROMPTS = List.of("prompt", "instruction", "conversations");
 
-  /** The same since {@code data.chat-rules = 2}. */
+  /** Less usual ones. */
   private static final List<String> FURTHER_PROMPTS =
       List.of("messages", "question", "query", "problem", "input");
 
@@ -170,7 +170,7 @@ enum ChatShape {
     String field =
         Stream.concat(
                 PROMPTS.stream(),
-                record.names().formerRules() ? Stream.empty() : FURTHER_PROMPTS.stream())
+                record.names().verbatim() ? Stream.empty() : FURTHER_PROMPTS.stream())
             .filter(record::isFilled)
             .findFirst()
             .orElse("");
@@ -258,7 +258,7 @@ enum ChatShape {
 
   /** OpenAI's preferences have the messages and the tools in "input". */
   private static Map<?, ?> request(RecordFields record) {
-    return !record.names().formerRules() && record.peek("input") instanceof Map<?, ?> request
+    return !record.names().verbatim() && record.peek("input") instanceof Map<?, ?> request
         ? request
         : Map.of();
   }
@@ -306,7 +306,7 @@ enum ChatShape {
     if (tools instanceof List<?> list && !list.isEmpty()) {
       variables.put(
           "tools",
-          record.names().formerRules()
+          record.names().verbatim()
               ? list.stream().map(JsonValues::unpacked).toList()
               : ApiForms.tools(list, "functions".equals(record.name("tools"))));
     }

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.estafette.format.Reading;
 import org.jspecify.annotations.Nullable;
 
 /** What the data calls the fields of a chat: {@code data.fields}. */
@@ -80,25 +81,17 @@ public final class FieldNames {
 
   private final Map<String, String> given = new LinkedHashMap<>();
   private final Map<String, List<String>> candidates = new HashMap<>();
-  private final int rules;
+  private final Set<Reading> reading;
   private final boolean problems;
 
   /**
    * @param option such as "prompt=question,completion=answer"; empty for the usual names
-   * @param formerRules whether the run began with {@code data.chat-rules = 1}
-   * @throws IllegalArgumentException if it has another form
-   */
-  public FieldNames(String option, boolean formerRules) {
-    this(option, formerRules ? 1 : 2, false);
-  }
-
-  /**
-   * @param rules the value of {@code data.chat-rules}
    * @param problems whether each record is one problem, which needs no answer
+   * @throws IllegalArgumentException if the option has another form
    */
-  public FieldNames(String option, int rules, boolean problems) {
+  public FieldNames(String option, Set<Reading> reading, boolean problems) {
     this.problems = problems;
-    this.rules = rules;
+    this.reading = reading;
     for (String pair : option.isBlank() ? new String[0] : option.split(",", -1)) {
       String[] sides = pair.split("=", 2);
       String usual = sides[0].strip();
@@ -125,24 +118,24 @@ public final class FieldNames {
     return !given.isEmpty();
   }
 
-  /** Whether records are read as in runs that began with {@code data.chat-rules = 1}. */
-  public boolean formerRules() {
-    return rules < 2;
+  /** See {@link Reading#VERBATIM_CHATS}. */
+  public boolean verbatim() {
+    return reading.contains(Reading.VERBATIM_CHATS);
   }
 
   /** Whether a name with dots leads into an object. */
   boolean followsPaths() {
-    return rules >= 3;
+    return !reading.contains(Reading.FLAT_RECORDS);
   }
 
   /** Whether the columns of a table that have the type JSON are decoded. */
   public boolean decodesJson() {
-    return rules >= 4;
+    return !reading.contains(Reading.UNDECODED_JSON);
   }
 
-  /** The same rules without the user's names. */
+  /** The same without the user's names. */
   FieldNames usual() {
-    return new FieldNames("", rules, problems);
+    return new FieldNames("", reading, problems);
   }
 
   /** The option with one more pair. */
@@ -197,7 +190,7 @@ public final class FieldNames {
 
   /** Spreadsheets have their headings in capitals. */
   private List<String> spellings(String usual) {
-    if (formerRules()) {
+    if (verbatim()) {
       return OF_RECORD.contains(usual) && !usual.equals("label") ? List.of(usual) : List.of();
     }
     List<String> all = new ArrayList<>(List.of(usual));

@@ -88,21 +88,6 @@ public final class HeldOutExamples {
     return heldOut;
   }
 
-  /**
-   * Whether {@link #byRecords} might put copies of a record on both sides, although there are
-   * others.
-   *
-   * @param copies of each record
-   */
-  static boolean mayDivideCopies(int[] copies, double share) {
-    if (copies.length < 2) {
-      return false;
-    }
-    int records = IntStream.of(copies).sum();
-    int wanted = wanted(records, share);
-    return IntStream.of(copies).anyMatch(count -> count > Math.min(wanted + 1, records - wanted));
-  }
-
   private static int wanted(int records, double share) {
     return Math.clamp(Math.round(share * records), 1, records - 1);
   }

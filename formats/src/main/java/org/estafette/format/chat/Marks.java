@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What data says about whether a message, or a part of one, is to be learned. */
 final class Marks {
-  private static final List<String> FIRST_NAMES = List.of("weight", "train");
+  private static final List<String> BASIC_NAMES = List.of("weight", "train");
 
   /** With those of Axolotl, ms-swift, slime and some data sets in ShareGPT's shape. */
   static final List<String> NAMES =
@@ -34,15 +34,16 @@ final class Marks {
   /**
    * Removes the marks, and returns whether the text is learned.
    *
+   * @param basic whether only "weight" and "train" are marks
    * @throws IllegalArgumentException if a mark cannot be honoured
    */
-  static boolean take(Map<String, Object> fields, boolean formerRules) {
+  static boolean take(Map<String, Object> fields, boolean basic) {
     boolean learned = true;
-    for (String name : formerRules ? FIRST_NAMES : NAMES) {
+    for (String name : basic ? BASIC_NAMES : NAMES) {
       Object value = fields.remove(name);
       learned &= value == null || isOn(name, value);
     }
-    if (formerRules) {
+    if (basic) {
       return learned;
     }
     if (fields.get("train_detail") instanceof List<?> ranges && !ranges.isEmpty()) {

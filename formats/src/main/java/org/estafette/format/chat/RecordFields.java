@@ -16,7 +16,6 @@ final class RecordFields {
   private final Set<String> read = new HashSet<>();
   private List<String> listed = List.of();
   private String array = "";
-  private boolean followedPath;
 
   RecordFields(RawRecord record, FieldNames names) {
     this.record = record;
@@ -39,11 +38,6 @@ final class RecordFields {
 
   private @Nullable Object value(String name) {
     return names.followsPaths() ? record.at(name) : record.values().get(name);
-  }
-
-  /** Whether a value was read from within another field. */
-  boolean hasFollowedPath() {
-    return followedPath;
   }
 
   /** Whether a field only shares its name with a list of Gemini or OpenAI. */
@@ -82,7 +76,7 @@ final class RecordFields {
     String name = name(usual);
     read.addAll(name == null ? names.candidates(usual) : List.of(name));
     if (name != null && !record.values().containsKey(name)) {
-      followedPath = true;
+
       read.add(FieldNames.outermost(name));
     }
     return peek(usual);
@@ -95,7 +89,7 @@ final class RecordFields {
   }
 
   private @Nullable Object unpacked(@Nullable Object value) {
-    return names.formerRules() ? JsonValues.unpacked(value) : JsonValues.unpackedCell(value);
+    return names.verbatim() ? JsonValues.unpacked(value) : JsonValues.unpackedCell(value);
   }
 
   /** A field that holds either a text or messages. */
@@ -108,7 +102,7 @@ final class RecordFields {
         && (first.containsKey(names.of("role")) || first.containsKey("from"))) {
       return unpacked;
     }
-    if (!names.formerRules()
+    if (!names.verbatim()
         && unpacked instanceof Map<?, ?> one
         && one.keySet().containsAll(List.of("role", "content"))) {
       return unpacked;

@@ -46,7 +46,7 @@ final class TurnParser {
       number++;
       try {
         Object given = JsonValues.unpacked(message);
-        if (record.names().formerRules()) {
+        if (record.names().verbatim()) {
           turns.add(turn(given, record.names()));
         } else {
           ApiForms.messages(given).forEach(each -> turns.add(turn(each, record.names())));
@@ -95,13 +95,13 @@ final class TurnParser {
       throw new IllegalArgumentException("has no content (expected a text, or tool_calls)");
     }
     boolean answer = role.equals(Chat.ASSISTANT);
-    boolean learned = Marks.take(fields, names.formerRules() || !answer) && answer;
-    if (!names.formerRules()) {
+    boolean learned = Marks.take(fields, names.verbatim() || !answer) && answer;
+    if (!names.verbatim()) {
       // Only answers are learned, so the marks of other messages may say anything.
       fields.keySet().removeAll(Marks.NAMES);
       fields.remove(Marks.MASKED);
     }
-    if (!learned || names.formerRules() || !(content instanceof List<?> parts)) {
+    if (!learned || names.verbatim() || !(content instanceof List<?> parts)) {
       return new Turn(fields, learned, List.of());
     }
     List<Piece> pieces =

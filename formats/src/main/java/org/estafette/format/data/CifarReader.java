@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.estafette.algorithm.data.Cifar10;
 import org.estafette.algorithm.data.ImageTable;
 import org.estafette.algorithm.data.ReadProgress;
-import org.estafette.format.data.corpus.CorpusReader;
+import org.estafette.format.data.corpus.DataPaths;
 import org.estafette.format.data.file.StreamReader;
 import org.estafette.format.data.file.UnreadableDataException;
 
@@ -67,8 +67,7 @@ public final class CifarReader {
 
   /** The names of the files that are read. */
   static List<String> names(Path folder) throws UnreadableDataException {
-    return Stream.concat(
-            trainingFiles(folder).stream().map(CorpusReader::fileName), Stream.of(TEST))
+    return Stream.concat(trainingFiles(folder).stream().map(DataPaths::fileName), Stream.of(TEST))
         .toList();
   }
 

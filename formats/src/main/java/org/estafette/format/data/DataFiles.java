@@ -28,18 +28,6 @@ public final class DataFiles {
   /** What a run without {@code data.path} reads of the JDK's sources, unless it says otherwise. */
   public static final long JDK_DEFAULT_BYTES = TextRequest.JDK_DEFAULT_BYTES;
 
-  /**
-   * The first {@code data.rules} of streamed text. They read as 6 do, but earlier releases refuse
-   * them.
-   */
-  public static final int FIRST_STREAMED_RULES = 7;
-
-  /**
-   * Those of new runs. They cut compressed files and tables into pieces, leave out broken lines one
-   * by one, and estimate sizes for each kind of file.
-   */
-  public static final int STREAMED_RULES = TextRequest.STREAMED_RULES;
-
   private DataFiles() {}
 
   /** Several paths or names as the option "path" of a request. */
@@ -95,24 +83,9 @@ public final class DataFiles {
     return TextRequest.SHARE.read(validation) != null;
   }
 
-  /**
-   * The {@code data.rules} of a new run: those of the request, or for chats the oldest that read
-   * them alike.
-   *
-   * @param builtIn whether the model's family is built in, whose tokenizers all rules know
-   */
-  public static int rulesFor(DatasetRequest request, boolean builtIn) throws IOException {
-    return TextProvider.rulesFor(request, builtIn);
-  }
-
   /** Whether a value of {@code data.stream} has a run read its text in blocks. */
   public static boolean isStreamed(String stream) {
     return TextRequest.isStreamed(stream);
-  }
-
-  /** Whether text that is read by these rules is trained on in passes, also by tokens. */
-  public static boolean goesInPasses(int rules) {
-    return rules >= TextRequest.CORPUS_RULES;
   }
 
   /** Whether each path of text has validation or test files, which a run does not train on. */

@@ -2,23 +2,18 @@ package org.estafette.format.data;
 
 import static org.estafette.format.data.corpus.TextRequest.CACHE;
 import static org.estafette.format.data.corpus.TextRequest.CHAT_TEMPLATE;
-import static org.estafette.format.data.corpus.TextRequest.CSV_RULES;
 import static org.estafette.format.data.corpus.TextRequest.ENCODING;
 import static org.estafette.format.data.corpus.TextRequest.FIELD;
 import static org.estafette.format.data.corpus.TextRequest.MAX_BYTES;
 import static org.estafette.format.data.corpus.TextRequest.POSITION;
-import static org.estafette.format.data.corpus.TextRequest.RULES;
 import static org.estafette.format.data.corpus.TextRequest.STREAM;
 import static org.estafette.format.data.corpus.TextRequest.TOKENIZER;
 import static org.estafette.format.data.corpus.TextRequest.VALIDATION;
 import static org.estafette.format.data.corpus.TextRequest.WEIGHTS;
 import static org.estafette.format.data.corpus.TextRequest.absolute;
-import static org.estafette.format.data.corpus.TextRequest.byNames;
 import static org.estafette.format.data.corpus.TextRequest.byteLimit;
-import static org.estafette.format.data.corpus.TextRequest.dataset;
 import static org.estafette.format.data.corpus.TextRequest.fileOptions;
 import static org.estafette.format.data.corpus.TextRequest.folderOptions;
-import static org.estafette.format.data.corpus.TextRequest.hasCorpusRules;
 import static org.estafette.format.data.corpus.TextRequest.isStreamed;
 import static org.estafette.format.data.corpus.TextRequest.notices;
 import static org.estafette.format.data.corpus.TextRequest.share;
@@ -41,13 +36,12 @@ import java.util.function.Consumer;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.DatasetProvider;
 import org.estafette.algorithm.data.DatasetRequest;
-import org.estafette.algorithm.data.TokenCorpus;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.tokenizer.Tokenizer;
-import org.estafette.format.chat.FieldNames;
+import org.estafette.format.Reading;
 import org.estafette.format.data.chat.ChatData;
-import org.estafette.format.data.corpus.CorpusReader;
 import org.estafette.format.data.corpus.CorpusStream;
+import org.estafette.format.data.corpus.DataPaths;
 import org.estafette.format.data.corpus.SkippedData;
 import org.estafette.format.data.corpus.TextFiles;
 import org.estafette.format.data.corpus.TextRequest;
@@ -60,7 +54,6 @@ import org.estafette.format.data.folder.SplitUse;
 import org.estafette.format.data.folder.ZipScanner;
 import org.estafette.format.data.hub.HubData;
 import org.estafette.format.data.stream.StreamedCorpus;
-import org.estafette.format.data.text.PlainText;
 import org.estafette.format.data.token.StoredTokens;
 import org.estafette.format.data.token.TokenLayout;
 import org.estafette.format.data.token.TokenSplits;
@@ -68,21 +61,11 @@ import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code data.kind = "text"}: text in files, which is {@link PlainText}, {@link StoredTokens} or
- * {@link ChatData chats}.
- *
- * <p>New runs on plain text take {@code data.rules} 6. Those on chats take the oldest rules that
- * read them alike, so that earlier releases can join: usually 3, but 4 to follow Transformers where
- * it takes another tokenizer class than the files name, and 5 for CSV with a title or padding.
+ * {@code data.kind = "text"}: text in files, which is {@link
+ * org.estafette.format.data.text.PlainText}, {@link StoredTokens} or {@link ChatData chats}.
  */
 @AutoService(DatasetProvider.class)
 public final class TextProvider implements DatasetProvider {
-  /** The oldest rules that a new run on chats can take. */
-  private static final int CHAT_RULES = 3;
-
-  /** These add the tokenizer classes of the families that are not built in. */
-  private static final int FAMILY_RULES = 4;
-
   @Override
   public MethodInfo methodInfo() {
     return MethodInfo.of(
@@ -99,11 +82,11 @@ public final class TextProvider implements DatasetProvider {
         STREAM,
         WEIGHTS,
         POSITION,
-        RULES,
+        Reading.KEY,
+        ChatData.FOUND,
         ChatData.FIELDS,
         CHAT_TEMPLATE,
         ChatData.DATE,
-        ChatData.RULES,
         ChatData.SKIP_BAD,
         ChatData.PROBLEMS);
   }
@@ -121,40 +104,22 @@ public final class TextProvider implements DatasetProvider {
         }
       }
       List<Path> paths = locations(request, notices(request));
-      Tokenizer tokenizer = tokenizer(request);
       Path heldOut = fetchValidation(request, paths, notices(request));
-      if (request.get(RULES) == 1) {
-        return PlainText.readAsFirstRelease(request, paths.getFirst());
-      }
+      // Data that is only measured has no split to keep.
+      CorpusLoader loader = request.measuring() ? new SamplingLoader() : CorpusLoader.of(request);
       for (Path one : paths) {
-        TokenSplits tokens = StoredTokens.find(request, one, heldOut, use(request, heldOut));
-        if (StoredTokens.areRead(tokens, request, one)) {
+        TokenSplits tokens = loader.tokens(request, one, heldOut, use(request, heldOut));
+        if (!tokens.all().isEmpty()) {
           if (paths.size() > 1) {
             throw new UnreadableDataException(
                 one.toString(),
                 "token files cannot be one of several --data, because they are read in place"
                     + " (expected them alone); put them into one folder");
           }
-          return dataset(
-              request, tokenizer, StoredTokens.map(request, one, tokens, heldOut, tokenizer));
-        }
-        if (!tokens.all().isEmpty()) {
-          notices(request)
-              .accept(
-                  Notice.plain(
-                      "skipped "
-                          + tokens.all()
-                          + ": set data.tokenizer to the tokenizer that produced them"));
+          return loader.readTokens(request, one, tokens, heldOut);
         }
       }
-      checkSkipped(request, paths, heldOut, notices(request));
-      Optional<TokenCorpus> column = StoredTokens.readColumn(request, paths, heldOut, tokenizer);
-      if (column.isPresent()) {
-        return dataset(request, tokenizer, column.get());
-      }
-      try (TextSources texts = texts(request, paths, heldOut)) {
-        return PlainText.read(request, texts, heldOut, tokenizer);
-      }
+      return loader.readText(request, paths, heldOut);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -169,21 +134,22 @@ public final class TextProvider implements DatasetProvider {
     if (isStreamed(request)) {
       return Optional.empty();
     }
-    if (!request.text("path", "").isEmpty() && byNames(request)) {
+    if (!request.text("path", "").isEmpty() && !Reading.UNSORTED_FILES.isIn(request)) {
       List<Notice> fetched = new ArrayList<>();
       List<Path> paths = locations(request, fetched::add);
       Path heldOut = fetchValidation(request, paths, fetched::add);
       boolean tokens = false;
       for (Path path : paths) {
-        tokens |=
-            StoredTokens.areRead(
-                StoredTokens.find(request, path, heldOut, use(request, heldOut)), request, path);
+        tokens |= !tokens(request, path, heldOut, use(request, heldOut)).isEmpty();
       }
       if (!tokens) {
         TextSources texts = texts(request, paths, heldOut);
         try {
-          if (!StoredTokens.isNamedColumn(request, texts) && holdChats(texts, request)) {
-            checkSkipped(request, paths, heldOut, _ -> {});
+          boolean usual = !Reading.WHOLE_DOCUMENTS.isIn(request);
+          if (!(usual && StoredTokens.isNamedColumn(request, texts)) && holdChats(texts, request)) {
+            if (usual) {
+              checkSkipped(request, paths, heldOut, _ -> {});
+            }
             fetched.forEach(notices(request));
             Tokenizer tokenizer = tokenizer(request);
             return Optional.of(
@@ -206,12 +172,15 @@ public final class TextProvider implements DatasetProvider {
     return Optional.empty();
   }
 
-  private static void checkSkipped(
+  private static List<Path> tokens(
+      DatasetRequest request, Path path, @Nullable Path excluded, SplitUse use) throws IOException {
+    return CorpusLoader.of(request).tokens(request, path, excluded, use).all();
+  }
+
+  /** See {@link SkippedData}. */
+  static void checkSkipped(
       DatasetRequest request, List<Path> paths, @Nullable Path heldOut, Consumer<Notice> notices)
       throws UnreadableDataException {
-    if (!hasCorpusRules(request)) {
-      return;
-    }
     for (Path path : paths) {
       SkippedData.check(path, folderOptions(request, false), notices);
     }
@@ -240,20 +209,11 @@ public final class TextProvider implements DatasetProvider {
   /** Where the data is. Data sets on the Hub are fetched. */
   private static List<Path> locations(DatasetRequest request, Consumer<Notice> notices)
       throws IOException {
-    List<String> given = TextRequest.paths(request.text("path", ""));
-    if (!byNames(request) && (given.size() > 1 || DataSetName.of(given.getFirst()) != null)) {
-      throw new IllegalArgumentException(
-          "data.path = "
-              + String.join(", ", given)
-              + " (expected one file or folder that exists, because data.rules = "
-              + request.get(RULES)
-              + ")");
-    }
     List<Path> paths = new ArrayList<>();
-    for (String one : given) {
+    for (String one : TextRequest.paths(request.text("path", ""))) {
       paths.add(
           one.isEmpty()
-              ? CorpusReader.jdkSources()
+              ? DataPaths.jdkSources()
               : HubData.folder(one, use(request, validationLocation(request)), notices));
     }
     return paths;
@@ -266,19 +226,15 @@ public final class TextProvider implements DatasetProvider {
    */
   static List<String> files(DatasetRequest request, Path folder, boolean validation)
       throws IOException {
-    if (request.get(RULES) == 1) {
+    if (Reading.RAW_BYTES.isIn(request)) {
       return DocumentCandidate.names(FolderScanner.of(folder, false, Set.of()).candidates());
     }
     Path heldOut = validationLocation(request);
     SplitUse use = validation ? SplitUse.MEASURING : use(request, heldOut);
-    TokenSplits tokens = StoredTokens.find(request, folder, validation ? null : heldOut, use);
-    if (hasCorpusRules(request) && !tokens.all().isEmpty()) {
-      return TokenLayout.names(folder, tokens.all());
-    }
-    if (!tokens.all().isEmpty() && !request.get(TOKENIZER).isEmpty()) {
-      return tokens.all().stream().map(CorpusReader::fileName).toList();
-    }
-    return DataFiles.used(folder, folderOptions(request, validation), use);
+    List<Path> tokens = tokens(request, folder, validation ? null : heldOut, use);
+    return tokens.isEmpty()
+        ? DataFiles.used(folder, folderOptions(request, validation), use)
+        : TokenLayout.names(folder, tokens);
   }
 
   /** See {@link DataFiles#unread}. */
@@ -286,53 +242,14 @@ public final class TextProvider implements DatasetProvider {
       throws IOException {
     Path heldOut = validationLocation(request);
     SplitUse use = validation ? SplitUse.MEASURING : use(request, heldOut);
-    return StoredTokens.areRead(
-            StoredTokens.find(request, folder, validation ? null : heldOut, use), request, folder)
-        ? List.of()
-        : DataFiles.unread(folder, folderOptions(request, validation), use);
-  }
-
-  /** See {@link DataFiles#rulesFor}. */
-  static int rulesFor(DatasetRequest request, boolean builtIn) throws IOException {
-    int rules = request.get(RULES);
-    if (!byNames(request)
-        || isStreamed(request)
-        || (hasCorpusRules(request) && request.get(MAX_BYTES).isPresent())) {
-      return rules;
-    }
-    List<Path> paths = locations(request, _ -> {});
-    Path heldOut = fetchValidation(request, paths, _ -> {});
-    for (Path path : paths) {
-      if (StoredTokens.areRead(
-          StoredTokens.find(request, path, heldOut, use(request, heldOut)), request, path)) {
-        return rules;
-      }
-    }
-    Set<String> wanted =
-        new FieldNames(
-                request.get(ChatData.FIELDS), ChatData.NEWEST_RULES, request.get(ChatData.PROBLEMS))
-            .wanted();
-    wanted.add(request.get(FIELD));
-    try (TextSources texts =
-        TextSources.open(paths, heldOut, fileOptions(request, CSV_RULES), use(request, heldOut))) {
-      if (hasCorpusRules(request)
-          && (StoredTokens.isNamedColumn(request, texts) || !holdChats(texts, request))) {
-        return rules;
-      }
-      // Earlier rules would not refuse such data.
-      checkSkipped(request, paths, heldOut, _ -> {});
-      for (TextSources.Part part : texts.parts(0)) {
-        if (part.corpus().hasCsvLayout(wanted)) {
-          return CSV_RULES;
-        }
-      }
-    }
-    return !hasCorpusRules(request) ? rules : builtIn ? CHAT_RULES : FAMILY_RULES;
+    return tokens(request, folder, validation ? null : heldOut, use).isEmpty()
+        ? DataFiles.unread(folder, folderOptions(request, validation), use)
+        : List.of();
   }
 
   /** See {@link DataFiles#hasHeldOutFiles}. */
   static boolean hasHeldOutFiles(DatasetRequest request) throws IOException {
-    boolean all = byNames(request);
+    boolean all = !Reading.UNSORTED_FILES.isIn(request);
     for (String given : TextRequest.paths(request.text("path", ""))) {
       all =
           all
@@ -347,11 +264,9 @@ public final class TextProvider implements DatasetProvider {
   private static List<String> mainFiles(DatasetRequest request, String given, SplitUse use)
       throws IOException {
     Path path = HubData.folder(given, use, _ -> {});
-    if (hasCorpusRules(request)) {
-      List<Path> tokens = StoredTokens.find(request, path, null, use).all();
-      if (!tokens.isEmpty()) {
-        return tokens.stream().map(Path::toString).toList();
-      }
+    List<Path> tokens = tokens(request, path, null, use);
+    if (!tokens.isEmpty()) {
+      return tokens.stream().map(Path::toString).toList();
     }
     try (TextFiles files = TextFiles.open(path, fileOptions(request), use)) {
       // The same split of the Hub is in another folder for each use.
@@ -366,7 +281,8 @@ public final class TextProvider implements DatasetProvider {
   static List<DocumentCandidate> entries(
       DatasetRequest request, ZipScanner zip, boolean validation) {
     SplitUse use = validation ? SplitUse.MEASURING : use(request, validationLocation(request));
-    return DataFiles.used(zip.candidates(request.get(RULES) == 1), fileOptions(request), use, true);
+    return DataFiles.used(
+        zip.candidates(Reading.RAW_BYTES.isIn(request)), fileOptions(request), use, true);
   }
 
   /** The path in data.validation, fetched if it is a name, and checked against the data's. */
@@ -381,7 +297,7 @@ public final class TextProvider implements DatasetProvider {
             ? "a share such as 0.1, or a file or folder that exists"
             : data.stream().map(TextRequest::absolute).anyMatch(absolute(path)::equals)
                 ? "other data than data.path"
-                : request.get(RULES) == 1 ? "a share, because data.rules = 1" : null;
+                : null;
     if (expected != null) {
       throw new IllegalArgumentException(
           "data.validation = " + request.get(VALIDATION) + " (expected " + expected + ")");

@@ -12,7 +12,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.estafette.algorithm.data.DatasetProvider;
 import org.estafette.algorithm.data.DatasetRequest;
-import org.estafette.format.data.corpus.CorpusReader;
+import org.estafette.format.data.corpus.DataPaths;
 import org.estafette.format.data.folder.DocumentCandidate;
 import org.estafette.format.data.folder.ZipScanner;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +41,7 @@ public final class ZipExcerpt implements AutoCloseable {
       throws IOException {
     if (!(provider instanceof TextProvider)
         || !Files.isRegularFile(file)
-        || !CorpusReader.isZip(file)) {
+        || !DataPaths.isZip(file)) {
       return null;
     }
     ZipScanner zip = ZipScanner.open(file);

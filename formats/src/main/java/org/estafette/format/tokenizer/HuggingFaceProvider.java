@@ -48,14 +48,14 @@ public final class HuggingFaceProvider implements TokenizerProvider {
     return HuggingFaceTokenizer.of(all);
   }
 
-  /** See {@link TokenizerFolder#openAsFormerly}. */
-  Tokenizer openAsFormerly(Map<String, byte[]> files) {
+  /** See {@link HuggingFaceTokenizer#literal}. */
+  Tokenizer openLiterally(Map<String, byte[]> files) {
     if (isOfByteModel(files)) {
       return new ByteTokenizer();
     }
     Map<String, byte[]> all = new TreeMap<>(files);
     all.computeIfAbsent(TokenizerJson.NAME, name -> converted(files));
-    return HuggingFaceTokenizer.former(all);
+    return HuggingFaceTokenizer.literal(all);
   }
 
   /** Whether these are the byte tokenizer's files, and nobody has added a chat template. */

@@ -48,9 +48,9 @@ final class HuggingFaceTokenizer implements Tokenizer {
   private final TokenizerSettings settings;
   private final Map<String, String> special;
 
-  private HuggingFaceTokenizer(Map<String, byte[]> files, boolean former) {
+  private HuggingFaceTokenizer(Map<String, byte[]> files, boolean literal) {
     byte[] content =
-        former
+        literal
             ? Objects.requireNonNull(files.get(TokenizerJson.NAME))
             : TokenizerPipeline.of(files);
     this.files = Map.copyOf(files);
@@ -62,15 +62,15 @@ final class HuggingFaceTokenizer implements Tokenizer {
         Boolean.TRUE.equals(settings.flag("clean_up_tokenization_spaces"))
             && (!json.isBpe() || Boolean.TRUE.equals(settings.flag(CLEAN_UP_BPE)));
     this.line = tokenizer.encode(LINE, false);
-    this.beginning = former ? formerBeginning() : prepended();
+    this.beginning = literal ? literalBeginning() : prepended();
     String named = settings.token("eos_token");
-    OptionalInt last = end(former ? named : special.getOrDefault("eos_token", named));
+    OptionalInt last = end(literal ? named : special.getOrDefault("eos_token", named));
     this.stops = new TreeSet<>(settings.stops());
     last.ifPresent(stops::add);
     boolean omitsEos =
-        former && Boolean.FALSE.equals(settings.flag("add_eos_token")) && beginning.length > 0;
+        literal && Boolean.FALSE.equals(settings.flag("add_eos_token")) && beginning.length > 0;
     this.end = omitsEos ? OptionalInt.empty() : last;
-    this.words = json.splitsAtSpaces() ? verifiedWordCache(former) : null;
+    this.words = json.splitsAtSpaces() ? verifiedWordCache(literal) : null;
   }
 
   /**
@@ -82,8 +82,11 @@ final class HuggingFaceTokenizer implements Tokenizer {
     return new HuggingFaceTokenizer(files, false);
   }
 
-  /** See {@link TokenizerFolder#openAsFormerly}. */
-  static HuggingFaceTokenizer former(Map<String, byte[]> files) {
+  /**
+   * The tokenizer that follows {@code tokenizer.json} and {@code add_bos_token} as they are
+   * written. It has no EOS token if there is a BOS token and {@code add_eos_token} is false.
+   */
+  static HuggingFaceTokenizer literal(Map<String, byte[]> files) {
     return new HuggingFaceTokenizer(files, true);
   }
 
@@ -106,13 +109,13 @@ final class HuggingFaceTokenizer implements Tokenizer {
     return json.special();
   }
 
-  private @Nullable WordCache verifiedWordCache(boolean former) {
+  private @Nullable WordCache verifiedWordCache(boolean literal) {
     WordCache cache =
-        new WordCache(tokenizer, json.special().keySet(), json.splitsAtPunctuation(), former);
+        new WordCache(tokenizer, json.special().keySet(), json.splitsAtPunctuation(), literal);
     return Arrays.equals(cache.encode(PROBE), tokenizer.encode(PROBE, false)) ? cache : null;
   }
 
-  private int[] formerBeginning() {
+  private int[] literalBeginning() {
     Boolean wanted = settings.flag("add_bos_token");
     OptionalInt first = id(settings.token("bos_token"));
     if (wanted != null && (!wanted || first.isPresent())) {

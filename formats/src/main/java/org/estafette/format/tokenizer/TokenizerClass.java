@@ -29,7 +29,7 @@ enum TokenizerClass {
   /** Model types for which transformers disregards the class that the files name. */
   private static final Set<String> FOLLOW_THE_FILE = Set.of("mistral", "phi3", "granite", "olmo2");
 
-  /** The others, which data.rules 3 does not know. */
+  /** The same among the families that are not built in. */
   private static final Set<String> ALSO_FOLLOW_THE_FILE =
       Set.of(
           """
@@ -71,7 +71,7 @@ enum TokenizerClass {
    * this model. They then give the same tokens in the folder of any other model or adapter.
    *
    * @param model the config.json beside the files; missing if there is none
-   * @param allFamilies false to know only the built-in ones, as data.rules 3 does
+   * @param allFamilies false to know only the built-in ones
    */
   static Map<String, byte[]> pinned(
       Map<String, byte[]> files, JsonNode model, boolean allFamilies) {

@@ -7,11 +7,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.algorithm.tokenizer.TokenizerProvider;
 import org.estafette.algorithm.tokenizer.Tokenizers;
+import org.estafette.format.Reading;
 
 /** Reads the tokenizer of a model's folder. */
 public final class TokenizerFolder {
@@ -48,27 +50,12 @@ public final class TokenizerFolder {
    * @throws IllegalArgumentException if the files hold no supported tokenizer
    */
   public static Tokenizer open(Path path) throws IOException {
-    return open(HubTokenizer.folder(path), false, true);
+    return open(path, Set.of());
   }
 
-  /**
-   * As {@link #open}, for runs that must agree with releases that know the tokenizer classes of the
-   * built-in families only.
-   */
-  public static Tokenizer openAsBuiltIn(Path path) throws IOException {
-    return open(HubTokenizer.folder(path), false, false);
-  }
-
-  /**
-   * As {@link #open}, for runs that must keep the tokens they began with: it follows {@code
-   * tokenizer.json} and {@code add_bos_token} as they are written, and has no EOS token if there is
-   * a BOS token and {@code add_eos_token} is false.
-   */
-  public static Tokenizer openAsFormerly(Path path) throws IOException {
-    return open(HubTokenizer.folder(path), true, false);
-  }
-
-  private static Tokenizer open(Path path, boolean former, boolean allFamilies) throws IOException {
+  /** The same for a run that has its own way of reading. */
+  public static Tokenizer open(Path given, Set<Reading> reading) throws IOException {
+    Path path = HubTokenizer.folder(given);
     if (!Files.exists(path)) {
       throw new FileNotFoundException(
           path + ": there is no such file or folder (expected a tokenizer.json, or its folder)");
@@ -79,8 +66,9 @@ public final class TokenizerFolder {
       if (!(format instanceof HuggingFaceProvider huggingFace)) {
         return format.open(files);
       }
-      return former
-          ? huggingFace.openAsFormerly(files)
+      boolean allFamilies = !reading.contains(Reading.NAMED_TOKENIZER);
+      return reading.contains(Reading.LITERAL_TOKENIZER)
+          ? huggingFace.openLiterally(files)
           : huggingFace.open(TokenizerClass.pinned(files, modelConfig(path), allFamilies));
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(path + ": " + e.getMessage(), e);

@@ -32,7 +32,7 @@ final class WordCache {
   private final String ends;
 
   private final int prefixTokens;
-  private final boolean former;
+  private final boolean endsAnywhere;
 
   /** Characters that start a word when they follow a letter. */
   private final boolean[] punctuation = new boolean[0x7F];
@@ -42,15 +42,15 @@ final class WordCache {
   /**
    * @param special the special tokens; text after one is encoded like the start of a text
    * @param atPunctuation whether punctuation after a letter also starts a word
-   * @param former whether a word may end with a character that the tokenizer rewrites, which gives
-   *     the tokens that runs of earlier rules began with
+   * @param endsAnywhere whether a word may end with a character that the tokenizer rewrites, which
+   *     can give other tokens than the library's
    */
   WordCache(
       NativeTokenizer tokenizer,
       Collection<String> special,
       boolean atPunctuation,
-      boolean former) {
-    this.former = former;
+      boolean endsAnywhere) {
+    this.endsAnywhere = endsAnywhere;
     this.tokenizer = tokenizer;
     this.special = List.copyOf(special);
     this.ends = special.stream().map(t -> t.substring(t.length() - 1)).collect(joining());
@@ -90,7 +90,7 @@ final class WordCache {
       char c = text.charAt(at);
       if (c < punctuation.length
           && (punctuation[c] ? Character.isLetter(text.charAt(at - 1)) : begins(text, at))
-          && (former || !mayBeRewritten(text.charAt(at - 1)))) {
+          && (endsAnywhere || !mayBeRewritten(text.charAt(at - 1)))) {
         return at;
       }
     }

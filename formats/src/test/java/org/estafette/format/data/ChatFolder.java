@@ -22,11 +22,15 @@ public abstract class ChatFolder {
       "{'messages':[{'role':'user','content':'Q'},{'role':'assistant','content':'A'}]}\n";
   public static final String PLAIN = "User:\nQ\n\nAssistant:\n[A</s>]";
 
+  public static final String VERBATIM = "verbatim-chats flat-records undecoded-json";
+
   public DataFolder data;
   public ChatTokenizer tokenizer;
 
-  /** The value of data.chat-rules, unless a test gives another. */
-  public abstract int rules();
+  /** The value of data.reading, unless a test gives another. */
+  public String reading() {
+    return "";
+  }
 
   @BeforeEach
   void open(@TempDir Path scratch) throws IOException {
@@ -45,7 +49,7 @@ public abstract class ChatFolder {
 
   public Dataset open(Path path, boolean measuring, int context, String... options) {
     Stream<String> own =
-        Stream.of("tokenizer", CHATS.resolve("tokenizer").toString(), "chat-rules", "" + rules());
+        Stream.of("tokenizer", CHATS.resolve("tokenizer").toString(), "reading", reading());
     return data.open(
         path, measuring, 1, context, Stream.concat(own, Stream.of(options)).toArray(String[]::new));
   }

@@ -12,11 +12,6 @@ import org.junit.jupiter.api.Test;
 class ChatFormsTest extends ChatFolder {
   private static final String LIST = ONE.substring("{'messages':".length(), ONE.length() - 2);
 
-  @Override
-  public int rules() {
-    return 2;
-  }
-
   @Test
   void everyFormOfAChatShouldGiveTheSameExample() throws IOException {
     for (Path file :
@@ -112,7 +107,7 @@ class ChatFormsTest extends ChatFolder {
                 {'prompt':'Q','completion':'A','contents':'a text','functions':'none'}
                 {'instruction':'Q','output':'A','context':[1,2]}
                 """);
-    assertThat(marked(file)).hasSize(3).isEqualTo(marked(file, "chat-rules", "1"));
+    assertThat(marked(file)).hasSize(3).isEqualTo(marked(file, "reading", VERBATIM));
     String call = "'','tool_calls':[{'function':{'name':'python','arguments':'print(1)'}}]";
     Path code = json("b.jsonl", ONE.replace("'A'", call));
     assertThat(marked(code, "chat-template", template("qwen3.jinja")).getFirst())

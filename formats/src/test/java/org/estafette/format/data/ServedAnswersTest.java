@@ -36,11 +36,6 @@ class ServedAnswersTest extends ChatFolder {
       "{% for m in messages %}{{ m.role + ':' + m.content.split('</think>')[-1] + eos_token }}"
           + "{% endfor %}{% if add_generation_prompt %}assistant:PROMPT{% endif %}";
 
-  @Override
-  public int rules() {
-    return 2;
-  }
-
   @Test
   void argumentsShouldGiveTheSameTokensAsATextAndAsAnObject() throws IOException {
     Path text = json("a.jsonl", CALL.replace("ARGUMENTS", "'{\\'x\\':1}'"));
@@ -234,7 +229,7 @@ class ServedAnswersTest extends ChatFolder {
         data.write("model/chat_template.jinja", template("qwen2_5.jinja")).getParent().toString();
     Path file = json("a.jsonl", PAIR);
     assertThat(marked(file, "tokenizer", model).getFirst()).endsWith("assistant\n[A<|im_end|>\n]");
-    assertThat(marked(file, "tokenizer", model, "chat-rules", "1")).contains("Q[A</s>]");
+    assertThat(marked(file, "tokenizer", model, "reading", VERBATIM)).contains("Q[A</s>]");
     Path formatted = json("b.jsonl", PAIR.replace("'Q'", "'<|im_start|>Q'"));
     assertThat(marked(formatted, "tokenizer", model)).contains("<|im_start|>Q[A</s>]");
   }
@@ -246,7 +241,7 @@ class ServedAnswersTest extends ChatFolder {
         json("a.jsonl", PAIR + PAIR.replace("'A", "'" + start + "A").replace("'B", "'" + start));
     assertThat(((ExampleDataset) open(file, true, 30)).examples().validation()).hasSize(2);
     assertThat(data.notices).anyMatch(line -> line.contains("1 of 2 examples whose two answers"));
-    assertThat(((ExampleDataset) open(file, true, 30, "chat-rules", "1")).examples().validation())
+    assertThat(((ExampleDataset) open(file, true, 30, "reading", VERBATIM)).examples().validation())
         .hasSize(4);
   }
 
@@ -258,6 +253,6 @@ class ServedAnswersTest extends ChatFolder {
   }
 
   private List<String> formerly(Path file, String template) {
-    return marked(file, TEMPLATE, template, "chat-rules", "1");
+    return marked(file, TEMPLATE, template, "reading", VERBATIM);
   }
 }

@@ -68,7 +68,6 @@ class SplitsTest {
     assertThat(tokens(data.open(data.path))).isEqualTo(900);
     assertThat(tokens(data.measure(data.path))).isEqualTo(50);
     assertThat(tokens(data.open(data.path.resolve("test.jsonl")))).isEqualTo(50);
-    assertThat(tokens(data.open(data.path, "rules", "2"))).isEqualTo(900 + 50 + 15);
   }
 
   @Test
@@ -153,11 +152,8 @@ class SplitsTest {
     assertThat(targets(data.measure(wide, "tokenizer", LLAMA)))
         .hasSize(899)
         .isEqualTo(targets(data.measure(narrow, "tokenizer", LLAMA)));
-    assertThat(tokens(data.open(wide, "tokenizer", LLAMA, "rules", "2"))).isEqualTo(1800);
     Path widest = data.write("c.bin", tokenFile(8, 900));
     assertThat(tokens(data.open(widest, "tokenizer", LLAMA))).isEqualTo(900);
-    assertThatThrownBy(() -> data.open(widest, "tokenizer", LLAMA, "rules", "5"))
-        .hasMessageContaining("8 bytes per token (expected 2 or 4)");
   }
 
   /** One document with that many byte tokens, its end included. */

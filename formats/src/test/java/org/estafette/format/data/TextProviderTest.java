@@ -13,8 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
-import java.text.Normalizer;
-import java.text.Normalizer.Form;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -80,28 +78,6 @@ class TextProviderTest {
       Dataset dataset = open(other, "tokenizer", LLAMA);
       assertThat(dataset).as(other.toString()).hasToString(first.toString());
       assertThat(all(dataset)).as(other.toString()).isEqualTo(all(first));
-    }
-  }
-
-  /** macOS and some editors write an accent after its letter, which makes the text longer. */
-  @Test
-  void rulesTwoShouldTrainOnTheSameTokensHoweverAccentsAreWritten() throws IOException {
-    StringBuilder lines = new StringBuilder();
-    for (int i = 0; i < 1000; i++) {
-      lines.append(i < 300 ? "Zurück über die Brücke, " : "back over the bridge, ").append(i);
-      lines.append('\n');
-    }
-    String whole = lines.toString().replace('\n', ' ').repeat(60);
-    for (String text : List.of(lines.toString(), whole)) {
-      Path one = write("one.txt", text.getBytes(UTF_8));
-      Path other = write("other.txt", Normalizer.normalize(text, Form.NFD).getBytes(UTF_8));
-      assertThat(Files.size(other)).isGreaterThan(Files.size(one));
-      assertThat(all(open(other, "rules", "2")))
-          .isEqualTo(all(open(one, "rules", "3")))
-          .contains("bridge");
-      assertThat(all(open(other, "tokenizer", GPT2, "rules", "2")))
-          .isEqualTo(all(open(one, "tokenizer", GPT2, "rules", "3")))
-          .contains("bridge");
     }
   }
 
@@ -174,8 +150,6 @@ class TextProviderTest {
                       IntStream.of(tokenizer.encode(text.toString()))),
                   tokenizer.end().stream())
               .toArray();
-      TokenDataset former = (TokenDataset) open(file, "tokenizer", name, "rules", "3");
-      assertThat(stored(former)).isEqualTo(expected);
       String heldOut = write("other.txt", "Another text.".getBytes(UTF_8)).toString();
       TokenDataset whole = (TokenDataset) open(file, "tokenizer", name, "validation", heldOut);
       assertThat(whole.shardTokens(0)).isEqualTo(expected.length);
@@ -241,17 +215,6 @@ class TextProviderTest {
   }
 
   @Test
-  void formerRulesShouldReadTheBeginningUpToTheByteLimit() throws IOException {
-    Path file = write("a.txt", "A line of text.\n".repeat(1000).getBytes(UTF_8));
-    TokenDataset some =
-        (TokenDataset) open(file, "tokenizer", GPT2, "max-bytes", "3200", "rules", "3");
-    assertThat(notices)
-        .containsExactly("read only 3,200 of 16,000 bytes, limited by data.max-bytes");
-    int line = TokenizerFolder.open(Path.of(GPT2)).encode("A line of text.\n").length;
-    assertThat(some.shardTokens(0)).isEqualTo(180 * line);
-  }
-
-  @Test
   void shouldReadTokenFilesOfNanoGptAndLlmC() throws IOException {
     int[] tokens = IntStream.range(0, 3000).map(i -> 40 + i % 50).toArray();
     Files.createDirectories(folder.resolve("nano"));
@@ -287,13 +250,8 @@ class TextProviderTest {
     assertThatThrownBy(() -> open(file))
         .hasMessageContaining("the token 256 at index 256 (expected 0 to 255")
         .hasMessageContaining("with --tokenizer");
-    assertThatThrownBy(() -> open(file, "rules", "5"))
-        .hasMessageContaining("the token 999 (expected below 256")
-        .hasMessageContaining("set data.tokenizer to");
     write("story.txt", "A line of text.\n".repeat(100).getBytes(UTF_8));
     assertThatThrownBy(() -> open(folder)).hasMessageContaining("tokens, in train.bin");
-    open(folder, "rules", "5");
-    assertThat(notices).anyMatch(n -> n.contains("train.bin") && n.contains("data.tokenizer"));
   }
 
   private static byte[] tokenFile(int width, int... tokens) {
@@ -344,7 +302,8 @@ class TextProviderTest {
   }
 
   @Test
-  void onlyRules4ShouldKnowTheTokenizersOfOtherFamilies(@TempDir Path model) throws IOException {
+  void otherFamiliesShouldChooseTheTokenizerClassUnlessTheRunKeepsTheNamedOne(@TempDir Path model)
+      throws IOException {
     Path text = Files.writeString(folder.resolve("a.txt"), "xyxyxyxyxyxy\n".repeat(200));
     Files.writeString(
         model.resolve("tokenizer.json"),
@@ -355,10 +314,11 @@ class TextProviderTest {
     Files.writeString(
         model.resolve("tokenizer_config.json"), "{\"tokenizer_class\": \"Qwen2Tokenizer\"}");
     Files.writeString(model.resolve("config.json"), "{\"model_type\": \"qwen3_5\"}");
-    for (String rules : List.of("3", "4")) {
-      Tokenizer tokenizer = open(text, "tokenizer", model.toString(), "rules", rules).tokenizer();
+    for (String reading : List.of("named-tokenizer", "")) {
+      Tokenizer tokenizer =
+          open(text, "tokenizer", model.toString(), "reading", reading).tokenizer();
       assertThat(new String(tokenizer.files().get("tokenizer_config.json"), StandardCharsets.UTF_8))
-          .contains(rules.equals("3") ? "Qwen2Tokenizer" : "Qwen3_5Tokenizer");
+          .contains(!reading.isEmpty() ? "Qwen2Tokenizer" : "Qwen3_5Tokenizer");
     }
   }
 }

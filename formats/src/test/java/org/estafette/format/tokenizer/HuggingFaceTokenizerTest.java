@@ -10,11 +10,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.tokenizer.TokenStream;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.algorithm.tokenizer.Tokenizers;
+import org.estafette.format.Reading;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +31,7 @@ class HuggingFaceTokenizerTest {
   @ValueSource(strings = {"gpt2", "mistral", "stories260K"})
   void shouldAgreeWithPublishedEncodings(String name) throws IOException {
     // They are SentencePiece's, which transformers' own class for Llama departs from.
-    Tokenizer tokenizer = TokenizerFolder.openAsFormerly(resources(name));
+    Tokenizer tokenizer = TokenizerFolder.open(resources(name), Set.of(Reading.LITERAL_TOKENIZER));
     for (JsonNode example : vectors(name)) {
       String text = example.get("text").asText();
       int[] tokens = JSON.convertValue(example.get("ids"), int[].class);

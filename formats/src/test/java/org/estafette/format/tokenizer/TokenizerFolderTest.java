@@ -13,12 +13,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.algorithm.tokenizer.TokenStream;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.algorithm.tokenizer.Tokenizers;
+import org.estafette.format.Reading;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -89,7 +91,8 @@ class TokenizerFolderTest {
     Tokenizer opened = TokenizerFolder.open(folder);
     assertThat(opened.encode("x\u0301")).containsExactly(3, 2);
     assertThat(Tokenizers.of(opened.files()).encode("x\u0301")).containsExactly(3, 2);
-    assertThat(TokenizerFolder.openAsBuiltIn(folder).encode("x\u0301")).containsExactly(0, 1, 2);
+    assertThat(TokenizerFolder.open(folder, Set.of(Reading.NAMED_TOKENIZER)).encode("x\u0301"))
+        .containsExactly(0, 1, 2);
   }
 
   @Test
@@ -105,7 +108,8 @@ class TokenizerFolderTest {
       Files.write(folder.resolve(file.getKey()), file.getValue());
     }
     assertThat(TokenizerFolder.open(folder)).isInstanceOf(ByteTokenizer.class);
-    assertThat(TokenizerFolder.openAsFormerly(folder)).isInstanceOf(ByteTokenizer.class);
+    assertThat(TokenizerFolder.open(folder, Set.of(Reading.LITERAL_TOKENIZER)))
+        .isInstanceOf(ByteTokenizer.class);
     Tokenizer library = HuggingFaceTokenizer.of(bytes.files());
     String text = new String(IntStream.range(0, 0x900).toArray(), 0, 0x900) + " 😀 <0x00>\0";
     assertThat(library.encode(text)).isEqualTo(bytes.encode(text));

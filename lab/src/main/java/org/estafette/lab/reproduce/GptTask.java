@@ -3,7 +3,12 @@ package org.estafette.lab.reproduce;
 import com.typesafe.config.ConfigUtil;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
+import org.estafette.format.Reading;
 import org.estafette.format.data.file.UnreadableDataException;
+import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.section.DataSection;
+import org.estafette.training.config.setting.Settings;
 
 /**
  * A byte-level GPT on a text, for comparisons in virtual time.
@@ -16,6 +21,12 @@ record GptTask(int layers, int heads, int width, int context, int steps, String 
   static final int BATCH = 4;
 
   private static final int VALIDATION_SEQUENCES = 256;
+
+  private static final Settings READING =
+      Settings.NONE.withDerived(
+          DataSection.READING,
+          Reading.value(Set.of(Reading.WHOLE_DOCUMENTS)),
+          "the recorded results hold out whole documents, and draw windows at random");
 
   /** A run of four workers takes seconds. */
   static GptTask small(int steps, String text) {
@@ -36,8 +47,6 @@ record GptTask(int layers, int heads, int width, int context, int steps, String 
       throws UnreadableDataException {
     Map<String, String> all = new LinkedHashMap<>();
     all.put("data.path", ConfigUtil.quoteString(text));
-    // The recorded results have the held-out text and the windows of these rules.
-    all.put("data.rules", "3");
     all.put("seed", Long.toString(seed));
     all.put("device", "cpu");
     all.put("tuning", "on");
@@ -54,7 +63,7 @@ record GptTask(int layers, int heads, int width, int context, int steps, String 
     // Validate on the same sequences for every batch size.
     all.put("evaluation.batches", Long.toString(VALIDATION_SEQUENCES / batch));
     all.put("tokens", Long.toString(Math.round(work * steps) * batch * context));
-    return VirtualRun.of(name, all);
+    return VirtualRun.of(name, ConfigReader.read(null, all).with(READING));
   }
 
   @Override

@@ -37,7 +37,11 @@ record VirtualRun(
    * @param settings overrides of the default configuration
    */
   static VirtualRun of(String name, Map<String, String> settings) throws UnreadableDataException {
-    RunConfig config = ConfigReader.read(null, settings);
+    return of(name, ConfigReader.read(null, settings));
+  }
+
+  /** The same for a whole configuration. */
+  static VirtualRun of(String name, RunConfig config) throws UnreadableDataException {
     List<Double> seconds = new ArrayList<>();
     List<Double> losses = new ArrayList<>();
     List<Double> trainingLosses = new ArrayList<>();

@@ -233,7 +233,7 @@ final class ScoreCommandsTest {
 
   @Test
   @Tag("nightly")
-  void aRunFromScratchShouldReadOtherChatsByTheNewestRules() throws Exception {
+  void aRunFromScratchShouldReadOtherChatsInTheUsualWay() throws Exception {
     Path text = Files.writeString(dir.resolve("text.txt"), "Tom has a ball.\n".repeat(400));
     Path chats =
         Files.writeString(

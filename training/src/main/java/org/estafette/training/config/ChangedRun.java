@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.config.reference.Reference;
 import org.estafette.training.config.rule.Tuning;
+import org.estafette.training.config.section.DataSection;
 import org.estafette.training.config.setting.Setting;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.config.setting.Source;
@@ -92,7 +93,7 @@ final class ChangedRun {
         Tuning.recognise(withReference(begun))
             .all()
             .filter(s -> !s.isTuned() && !has(defaults, s) && !s.key().matches("recipe|tuning"))
-            .filter(s -> !s.key().equals("data.rules"))
+            .filter(s -> !s.key().equals(DataSection.READING))
             .map(Setting::key)
             .filter(key -> now.has(key) && now.get(key).source() == Source.BEGUN_RUN)
             .collect(Collectors.joining(", "));

@@ -13,6 +13,7 @@ import org.estafette.format.chat.VisibleText;
 import org.estafette.training.config.reference.ChosenMethods;
 import org.estafette.training.config.reference.Reference;
 import org.estafette.training.config.reference.UnknownKeyCheck;
+import org.estafette.training.config.section.DataSection;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.HoconFile;
 import org.estafette.training.config.setting.Settings;
@@ -47,6 +48,12 @@ public final class ConfigReader {
               ? e.getKey()
               : ROOT + "." + e.getKey().replaceFirst("^estafette\\.", "");
       all = Settings.of(value(key, e.getValue()), Source.USER).over(all);
+    }
+    if (all.has(DataSection.READING)) {
+      throw new ConfigException(
+          DataSection.READING
+              + " is set (expected no value): a run keeps the held-out data that it began with;"
+              + " leave the key out");
     }
     return all;
   }
@@ -95,7 +102,9 @@ public final class ConfigReader {
                 + "); a run's keys belong in the section 'estafette { … }'");
       }
     }
-    return Settings.of(own, ofRun ? Source.BEGUN_RUN : Source.USER);
+    Settings all = Settings.of(own, ofRun ? Source.BEGUN_RUN : Source.USER);
+    // The file may be a copy of a run's, whose way of reading must not pass to another run.
+    return all.has(DataSection.READING) ? all.without(DataSection.READING) : all;
   }
 
   /** A key's name without {@code estafette.}. */

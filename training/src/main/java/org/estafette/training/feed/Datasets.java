@@ -12,7 +12,7 @@ import org.estafette.algorithm.data.DatasetProvider;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.data.ReadProgress;
-import org.estafette.format.data.DataFiles;
+import org.estafette.format.Reading;
 import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.format.data.stream.StreamedCorpus;
 import org.estafette.notice.Notice;
@@ -65,7 +65,7 @@ public record Datasets(Facts facts, ReadProgress progress, Consumer<Notice> noti
    */
   public static boolean sharesText(RunConfig config) {
     return config.data().isText()
-        && DataFiles.goesInPasses(config.source().getInt("estafette.data.rules"))
+        && !config.data().reading().contains(Reading.WHOLE_DOCUMENTS)
         && config.shards().choice().name().equals("least-visited")
         && config.hasDefault("shards.count")
         && config.hasDefault("data.partition")

@@ -13,7 +13,7 @@ import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.data.DataFiles;
 import org.estafette.format.data.ZipExcerpt;
-import org.estafette.format.data.corpus.CorpusReader;
+import org.estafette.format.data.corpus.DataPaths;
 import org.estafette.format.data.folder.SplitUse;
 import org.estafette.format.data.hub.HubData;
 import org.estafette.format.hub.Hub;
@@ -106,7 +106,7 @@ final class ConfiguredFiles {
   @Nullable Path location(Part part) {
     try {
       if (part == Part.DATA && value(part).isEmpty()) {
-        return CorpusReader.jdkSources();
+        return DataPaths.jdkSources();
       }
       if (part.isData() && isText()) {
         return HubData.cachedFolder(value(part), use(part));

@@ -50,7 +50,7 @@ final class EarlierSettings {
     all = withCodec(all);
     all = withoutUsualMailboxes(all);
     all = withMovedClasses(all);
-    return withRecipe(all.withFallback(MISSING));
+    return withRecipe(EarlierReading.upgrade(all.withFallback(MISSING)));
   }
 
   /** Tuning alone decided which defaults a run got. */

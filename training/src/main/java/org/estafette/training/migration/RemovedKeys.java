@@ -40,6 +40,16 @@ public final class RemovedKeys {
         problems.add(problem(former, value, "write " + now + " in its place"));
       }
     });
+    for (String key : List.of(EarlierReading.RULES, EarlierReading.CHAT_RULES)) {
+      ConfigValue value = Settings.find(own, key);
+      if (value != null) {
+        problems.add(
+            problem(
+                key,
+                value,
+                "remove it: a new run reads its data in one way, and a resumed run as it began"));
+      }
+    }
     ConfigValue bits = Settings.find(own, BITS);
     if (bits != null) {
       problems.add(

@@ -5,7 +5,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.answer.AnswerParser;
-import org.estafette.format.chat.ChatSurvey;
 import org.estafette.format.data.TextProvider;
 import org.estafette.format.data.chat.ChatData;
 import org.estafette.format.data.file.UnreadableDataException;
@@ -25,7 +24,7 @@ public final class ChatSettings {
   /** The key that follows the data unless the user has set it. */
   public static final String CONTEXT = "model.context";
 
-  private static final String RULES = "data.chat-rules";
+  static final String FOUND = "data.chats";
   private static final String FIELDS = "data.fields";
 
   /** Longer contexts take so much memory that users should ask for them. */
@@ -39,28 +38,28 @@ public final class ChatSettings {
   private ChatSettings() {}
 
   /**
-   * The rules for reading, the date for the chat template, and a context that is long enough; none
+   * That the data is chats, the date for the chat template, and a context that is long enough; none
    * for other data.
    *
    * @param measuring whether the data is only evaluated, so that all examples should fit
    */
   public static Settings of(RunConfig config, boolean measuring) throws IOException {
     Settings settings = Settings.NONE;
-    Settings rules = rules(config, measuring);
-    try (ChatData chats =
-        open(config.with(rules), measuring, ReadProgress.NONE, line -> {}).orElse(null)) {
+    checkFields(config, measuring);
+    try (ChatData chats = open(config, measuring, ReadProgress.NONE, line -> {}).orElse(null)) {
       if (chats == null) {
         return settings;
       }
+      Settings found = Settings.NONE.withDerived(FOUND, true, "the records are chats");
       settings =
           chats
               .date()
               .map(date ->
-                  rules.withDerived(
+                  found.withDerived(
                       "data.chat-date",
                       date.toString(),
                       "the chat template writes a date, which must not change during the run"))
-              .orElse(rules);
+              .orElse(found);
       long asked = config.rewards().enabled() ? config.output().evaluation().answerTokens() : 0;
       int most = (int) Math.min(MAX_CONTEXT + asked, positions(config));
       if (!config.isSet(CONTEXT) && most > config.model().context()) {
@@ -82,59 +81,24 @@ public final class ChatSettings {
     return settings;
   }
 
-  /** Nodes refuse rules that they do not know, so a run takes the newest only if it needs them. */
-  private static Settings rules(RunConfig config, boolean measuring) throws IOException {
-    if (!hasText(config) || config.isSet(RULES)) {
-      checkFields(config, measuring);
-      return Settings.NONE;
-    }
-    Settings newest =
-        Settings.NONE.withDerived(RULES, ChatData.NEWEST_RULES, "the rules that these chats need");
-    if (measuring) {
-      checkFields(config.with(newest), true);
-      return newest;
-    }
-    boolean json = config.rewards().scores().contains("json");
-    int needed =
-        survey(config.with(newest), false)
-            .map(found -> neededRules(found, json))
-            .orElse(ChatData.USUAL_RULES);
-    return Settings.NONE.withDerived(RULES, needed, "the rules that these chats need");
-  }
-
-  private static int neededRules(ChatSurvey found, boolean scoresJson) {
-    if (found.hasDecoded()) {
-      return ChatData.NEWEST_RULES;
-    }
-    return found.needsPromptRules() || (scoresJson && found.hasArrays())
-        ? ChatData.PROMPT_RULES
-        : ChatData.USUAL_RULES;
-  }
-
   /**
    * A run's recorded names are not checked, since it may be measured on data with the usual ones.
    *
    * @throws ConfigException if the user names a field that no record has
    */
   public static void checkFields(RunConfig config, boolean measuring) throws IOException {
-    if (config.isSet(FIELDS)) {
-      survey(config, measuring);
+    if (!config.isSet(FIELDS)) {
+      return;
     }
-  }
-
-  private static Optional<ChatSurvey> survey(RunConfig config, boolean measuring)
-      throws IOException {
-    Optional<ChatSurvey> found;
+    Optional<String> unknown;
     try (ChatData chats = open(config, measuring, ReadProgress.NONE, _ -> {}).orElse(null)) {
-      found = chats == null ? Optional.empty() : Optional.of(chats.survey());
+      unknown = chats == null ? Optional.empty() : chats.unknownFields();
     } catch (UnreadableDataException | IllegalArgumentException e) {
-      return Optional.empty(); // Reading the data for good will report it.
+      return; // Reading the data for good will report it.
     }
-    Optional<String> unknown = found.flatMap(ChatSurvey::unknownFields);
     if (unknown.isPresent()) {
       throw new ConfigException(unknown.get());
     }
-    return found;
   }
 
   /** The tokens of a long problem with the longest answer that it may get. */
@@ -156,9 +120,7 @@ public final class ChatSettings {
 
   /** Has data that is scored read as problems if it holds no chats with answers. */
   public static Settings forScore(RunConfig config) throws IOException {
-    RunConfig newest =
-        config.with(Settings.NONE.withDerived(RULES, ChatData.NEWEST_RULES, "as for any new data"));
-    try (ChatData chats = open(newest, true, ReadProgress.NONE, _ -> {}).orElse(null)) {
+    try (ChatData chats = open(config, true, ReadProgress.NONE, _ -> {}).orElse(null)) {
       return !hasText(config) || (chats != null && chats.hasAnswers())
           ? Settings.NONE
           : Settings.NONE.withDerived("data.problems", true, "the data has no chats with answers");

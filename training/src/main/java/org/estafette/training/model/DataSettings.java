@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.format.Reading;
 import org.estafette.format.data.DataFiles;
-import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.format.data.folder.DataSetName;
 import org.estafette.format.data.folder.SplitUse;
 import org.estafette.format.data.hub.HubData;
@@ -31,12 +31,11 @@ import org.estafette.training.plan.Facts;
 import org.estafette.training.plan.Planner;
 
 /**
- * The settings that tie a run to its data: the commits of data sets on the Hub, and the rules for
- * reading.
+ * The settings that tie a run to its data: the commits of data sets on the Hub, and whether it is
+ * streamed.
  */
 public final class DataSettings {
   private static final String VALIDATION = "data.validation";
-  private static final String RULES = "data.rules";
 
   /** The sizes of text above which a run streams it unasked. */
   private static final long STREAMED = 1L << 30;
@@ -83,37 +82,26 @@ public final class DataSettings {
   public static Settings streaming(Request request) throws IOException {
     RunConfig config = request.resolve();
     StreamSection keys = StreamSection.of(config);
-    if (keys.mode().equals("off") || !namesText(config)) {
+    if (keys.mode().equals("off") || keys.enabled() || !namesText(config)) {
       return Settings.NONE;
     }
     String why =
         keys.weights().isEmpty()
             ? "the text is too large to be read before the first step"
             : "only streamed text is mixed by weights";
-    // Whoever asks for earlier rules has nodes of an earlier release, or repeats one of its runs.
-    int rules =
-        config.isSet(RULES)
-            ? Math.max(config.source().getInt("estafette." + RULES), DataFiles.FIRST_STREAMED_RULES)
-            : DataFiles.STREAMED_RULES;
-    Settings streamed = Settings.NONE.withDerived(RULES, rules, "the rules of streamed text");
-    if (!keys.enabled()) {
-      streamed = streamed.withDerived(StreamSection.MODE, "on", why);
-    }
-    return keys.enabled()
-            || !keys.weights().isEmpty()
-            || gainsFromStreaming(config, config.with(streamed))
+    Settings streamed = Settings.NONE.withDerived(StreamSection.MODE, "on", why);
+    return !keys.weights().isEmpty() || gainsFromStreaming(config, config.with(streamed))
         ? streamed
         : Settings.NONE;
   }
 
-  /** Runs of earlier releases keep their order of samples, unless their text is very large. */
+  /** Only very large text is worth it, unless a model is pre-trained from a shape. */
   private static boolean gainsFromStreaming(RunConfig config, RunConfig streamed)
       throws IOException {
     boolean fromScratch =
         !BaseSettings.architecture(config).isEmpty() && config.model().init().isEmpty();
     long bytes = fromScratch ? STREAMED_FROM_SCRATCH : STREAMED;
     return config.tuned()
-        && config.hasDefault(RULES)
         && Planner.refusals(streamed, Facts.of(Circumstance.OPEN_LENGTH)).isEmpty()
         && StreamedCorpus.suits(
             request(streamed, false, ReadProgress.NONE, DataSettings::showWait), bytes);
@@ -126,24 +114,13 @@ public final class DataSettings {
     }
   }
 
-  /** The rules that the data of a measurement needs. */
-  public static Settings rulesForMeasuring(RunConfig config) throws IOException {
-    return rules(config, true, false);
-  }
-
-  /** See {@link DataFiles#rulesFor}. */
-  static Settings rules(RunConfig config, boolean measuring, boolean builtIn) throws IOException {
-    if (!namesText(config) || config.isSet(RULES)) {
-      return Settings.NONE;
-    }
-    try {
-      int rules = DataFiles.rulesFor(request(config, measuring), builtIn);
-      return rules == config.source().getInt("estafette." + RULES)
-          ? Settings.NONE
-          : Settings.NONE.withDerived(RULES, rules, "the rules that this data needs");
-    } catch (UnreadableDataException | IllegalArgumentException e) {
-      return Settings.NONE; // Reading the data will report it.
-    }
+  /** Has a run's model measured on data that is read as usual, but with its own tokens. */
+  public static Settings forOtherData(RunConfig config, String why) {
+    List<Reading> kept =
+        Stream.of(Reading.LITERAL_TOKENIZER, Reading.NAMED_TOKENIZER)
+            .filter(config.data().reading()::contains)
+            .toList();
+    return Settings.NONE.withDerived(DataSection.READING, Reading.value(kept), why);
   }
 
   /** Whether the run's data has validation or test files, on which any model can be measured. */

@@ -3,7 +3,6 @@ package org.estafette.training.model;
 import java.io.IOException;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.rule.Known;
 import org.estafette.training.config.setting.Settings;
 
 /** Looks at a run's model and data, and adds what it finds to the request. */
@@ -27,12 +26,9 @@ public final class FoundSettings {
     return request.withFound(DataSettings.streaming(request));
   }
 
-  /** Only the rules for reading a new run's data, and what follows from its chats. */
+  /** Only what follows from a new run's chats. */
   public static Request ofData(Request request) throws IOException {
-    Known.Model model = request.known().model();
-    boolean builtIn = model == null || model.builtIn();
-    Request read = request.withFound(DataSettings.rules(request.resolve(), false, builtIn));
-    read = read.withFound(TrainedTemplate.forNewRun(read.resolve()));
+    Request read = request.withFound(TrainedTemplate.forNewRun(request.resolve()));
     return read.withFound(ChatSettings.of(read.resolve(), false));
   }
 

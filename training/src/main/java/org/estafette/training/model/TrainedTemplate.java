@@ -72,7 +72,7 @@ public final class TrainedTemplate {
   }
 
   private static boolean hasChats(RunConfig run) {
-    return !run.hasDefault("data.chat-rules");
+    return !run.hasDefault(ChatSettings.FOUND);
   }
 
   private static Optional<RunConfig> runOf(Path checkpoint) {
@@ -97,9 +97,6 @@ public final class TrainedTemplate {
   }
 
   private static @Nullable ChatData open(RunConfig config, boolean measuring) throws IOException {
-    Settings newest =
-        Settings.NONE.withDerived("data.chat-rules", ChatData.NEWEST_RULES, "as for any new data");
-    return ChatSettings.open(config.with(newest), measuring, ReadProgress.NONE, _ -> {})
-        .orElse(null);
+    return ChatSettings.open(config, measuring, ReadProgress.NONE, _ -> {}).orElse(null);
   }
 }

@@ -28,7 +28,7 @@ public record PreviousRun(String name, List<Metric.ProgressPoint> progress) {
   private static final int MAX_CANDIDATES = 20;
 
   /** Data keys that may differ without making validation losses incomparable. */
-  private static final List<String> IGNORED_KEYS = List.of("partition", "alpha", "rules", "cache");
+  private static final List<String> IGNORED_KEYS = List.of("partition", "alpha", "cache");
 
   private record Candidate(RunFolder folder, FileTime ended) {}
 

@@ -14,7 +14,6 @@ import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.training.config.reference.Resumed;
 import org.estafette.training.config.section.ExchangeSection;
 import org.estafette.training.config.setting.ConfigException;
-import org.estafette.training.config.setting.Settings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -303,36 +302,6 @@ final class ConfigReaderTest {
     assertThat(config.output().checkpoint().every()).isEqualTo(Duration.ofMinutes(1));
     assertThat(config.workers().timeout()).isEqualTo(Duration.ofMillis(1500));
     assertThat(ConfigWriter.renderForNodes(config)).contains("timeout=\"1.5s\"");
-  }
-
-  /** Release 0.1.0 did not record the rules by which it split the data. */
-  @Test
-  void aRunOfTheFirstReleaseShouldKeepItsData(@TempDir Path dir) throws Exception {
-    Path recorded = Files.writeString(dir.resolve("c"), "estafette.seed = 2");
-    assertThat(rules(ConfigReader.read(recorded, Map.of()))).isEqualTo(6);
-    RunConfig resumed = ConfigReader.recorded(recorded);
-    assertThat(rules(resumed)).isEqualTo(1);
-    Files.writeString(recorded, ConfigWriter.render(resumed));
-    assertThat(rules(ConfigReader.recorded(recorded))).isEqualTo(1);
-    Files.writeString(recorded, ConfigWriter.render(with()));
-    assertThat(rules(ConfigReader.recorded(recorded))).isEqualTo(6);
-    assertThat(rules(ConfigReader.joined(ConfigWriter.renderForNodes(with()), Settings.NONE)))
-        .isEqualTo(6);
-  }
-
-  @Test
-  void aRunShouldKeepItsRulesWhenResumedAndOnNodesThatJoin(@TempDir Path dir) throws Exception {
-    Path recorded = Files.writeString(dir.resolve("c"), "estafette.data.rules = 2");
-    RunConfig resumed = ConfigReader.recorded(recorded);
-    assertThat(rules(resumed)).isEqualTo(2);
-    Path file = Files.writeString(dir.resolve("file"), "estafette.seed = 2");
-    assertThat(rules(Request.of(file, Settings.NONE).resuming(recorded).resolve())).isEqualTo(2);
-    assertThat(rules(ConfigReader.joined(ConfigWriter.renderForNodes(resumed), Settings.NONE)))
-        .isEqualTo(2);
-  }
-
-  private static int rules(RunConfig config) {
-    return config.source().getInt("estafette.data.rules");
   }
 
   @ParameterizedTest

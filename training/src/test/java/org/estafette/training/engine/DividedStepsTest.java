@@ -261,7 +261,7 @@ final class DividedStepsTest {
       boolean text = data == Data.TEXT_BY_TOKENS || data == Data.TEXT_BY_EPOCHS;
       keys.put("data.path", write(data, text ? "train.txt" : "train.jsonl", 0));
       keys.put("data.validation", write(data, text ? "held-out.txt" : "held-out.jsonl", RECORDS));
-      set(keys, text ? "model.context=8" : "model.context=64 data.pack-tokens=1 data.chat-rules=2");
+      set(keys, text ? "model.context=8" : "model.context=64 data.pack-tokens=1");
       set(keys, data == Data.TEXT_BY_TOKENS ? "epochs=off tokens=1000" : "epochs=3");
     }
     if (data == Data.PROBLEMS) {

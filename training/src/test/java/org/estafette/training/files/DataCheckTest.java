@@ -23,6 +23,7 @@ import org.estafette.platform.FileVersion;
 import org.estafette.platform.Sha256;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.ConfigWriter;
+import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
@@ -61,7 +62,10 @@ class DataCheckTest {
     }
     try (RunParts parts =
         RunBuilder.open(
-            ConfigReader.read(null, settings), DataUse.NEW, ReadProgress.NONE, _ -> {})) {
+            Request.of(TinyRuns.asStored(settings)).resolve(),
+            DataUse.NEW,
+            ReadProgress.NONE,
+            _ -> {})) {
       DataCheck.ofNewRun(parts, _ -> {}).write(folder);
       folder.writeConfig(ConfigWriter.render(parts.config()));
     }
@@ -134,10 +138,10 @@ class DataCheckTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3", "6"})
-  void aTakeoverShouldRefuseOtherTextOfTheSameSizeUntilItIsPutBack(String rules)
+  @ValueSource(strings = {"whole-documents", ""})
+  void aTakeoverShouldRefuseOtherTextOfTheSameSizeUntilItIsPutBack(String reading)
       throws IOException {
-    begin(books, "data.rules", rules);
+    begin(books, "data.reading", reading);
     replace(text, "fox", "dog");
     assertThatThrownBy(() -> goOn(Occasion.TAKEOVER))
         .isInstanceOf(ConfigException.class)

@@ -38,6 +38,7 @@ final class ReadingInputs {
     inputs.streams();
     inputs.chats();
     inputs.tokenizers();
+    inputs.crowdedZip();
   }
 
   private void texts() throws IOException {
@@ -143,6 +144,16 @@ final class ReadingInputs {
     write("mixtral/tokenizer_config.json", "{\"tokenizer_class\": \"Qwen2Tokenizer\"}");
     write("mixtral/config.json", "{\"model_type\": \"mixtral\"}");
     copy("chats/qwen3.jinja", "qwen/chat_template.jinja");
+  }
+
+  /** Files that are not text give their part of a limit back only now and then. */
+  private void crowdedZip() throws IOException {
+    try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(dir.resolve("b.zip")))) {
+      for (int i = 0; i < 1500; i++) {
+        zip.putNextEntry(new ZipEntry(i + ".txt"));
+        zip.write((words(9) + (i % 5 == 0 ? "\0" : "\n")).getBytes(UTF_8));
+      }
+    }
   }
 
   private String words(int count) {

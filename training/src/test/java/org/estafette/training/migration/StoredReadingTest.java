@@ -1,6 +1,7 @@
 package org.estafette.training.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigUtil;
 import java.io.IOException;
@@ -22,11 +23,13 @@ import org.estafette.format.data.ZipExcerpt;
 import org.estafette.format.data.stream.StreamedCorpus;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.ConfigWriter;
+import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.feed.Datasets;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
@@ -57,7 +60,40 @@ class StoredReadingTest {
     assertThat(digests(node.with(copyOfData(run)))).as("on a node").isEqualTo(digests);
   }
 
-  RunConfig stored(String keys) throws IOException {
+  @Test
+  void aResumeShouldKeepTheReadingWhateverItsFileSays() throws IOException {
+    RunConfig run = stored("path=@book.txt rules=3");
+    Path conf = Files.writeString(dir.resolve("config.conf"), ConfigWriter.render(run));
+    Path file = Files.writeString(dir.resolve("a.conf"), "estafette.data.reading = \"\"");
+    assertThat(digests(Request.of(file, Settings.NONE).resuming(conf).resolve()))
+        .isEqualTo(digests(run));
+  }
+
+  @Test
+  void aNewRunFromTheSettingsOfAStoredOneShouldReadAsUsual() throws IOException {
+    RunConfig run = stored("path=@book.txt rules=3");
+    Path copy = Files.writeString(dir.resolve("copy.conf"), ConfigWriter.render(run));
+    assertThat(run.data().reading()).isNotEmpty();
+    assertThat(ConfigReader.read(copy, Map.of()).data().reading()).isEmpty();
+  }
+
+  @Test
+  void aUserShouldNotChooseAnotherSplit() {
+    for (String key : List.of("data.rules", "data.chat-rules")) {
+      assertThatThrownBy(() -> ConfigReader.read(null, Map.of(key, "3")))
+          .hasMessageContainingAll(key, "remove it");
+    }
+    assertThatThrownBy(() -> ConfigReader.set(Map.of("data", "{reading = whole-documents}")))
+        .hasMessageContainingAll("data.reading", "leave the key out");
+  }
+
+  @Test
+  void aRunOfTheFirstReleaseShouldRefuseDataThatItCannotRead() throws IOException {
+    RunConfig run = stored("path=[@book.txt,@other.txt]");
+    assertThatThrownBy(() -> digests(run)).hasMessageContaining("has several paths of data");
+  }
+
+  private RunConfig stored(String keys) throws IOException {
     String data =
         keys.replace(' ', '\n')
             .replaceAll("@([\\w.]+)", ConfigUtil.quoteString(inputs + "/$1").replace("\\", "/"));
@@ -82,7 +118,7 @@ class StoredReadingTest {
   }
 
   /** A node has only the files that the coordinator serves, and a cache of its own. */
-  Settings copyOfData(RunConfig run) throws IOException {
+  private Settings copyOfData(RunConfig run) throws IOException {
     Settings own = Settings.NONE.withDerived("data.cache", dir.resolve("node").toString(), "test");
     if (run.data().paths().size() > 1) {
       return own;
@@ -122,7 +158,7 @@ class StoredReadingTest {
   }
 
   /** Those of the shards with the order of their steps, and of the held-out data. */
-  static String digests(RunConfig config) throws IOException {
+  private static String digests(RunConfig config) throws IOException {
     Dataset data = Datasets.open(config, ReadProgress.NONE, _ -> {});
     try {
       Batch.Tokens batch = (Batch.Tokens) data.newBatch(1);

@@ -12,7 +12,6 @@ import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.data.StreamedText;
 import org.estafette.algorithm.method.OptionValues;
-import org.estafette.format.data.DataFiles;
 import org.estafette.format.data.TextProvider;
 import org.estafette.format.data.stream.StreamedCorpus;
 import org.estafette.training.record.RunFolder;
@@ -25,14 +24,8 @@ final class LastingFindingsTest {
 
   private Dataset open(Path file) {
     TextProvider provider = new TextProvider();
-    Map<String, Object> options =
-        Map.of(
-            "stream",
-            "on",
-            "rules",
-            DataFiles.STREAMED_RULES,
-            "cache",
-            dir.resolve("c").toString());
+    Map<String, Object> options = Map.of("stream", "on", "cache", dir.resolve("c").toString());
+
     return provider.open(
         new DatasetRequest(
             Map.of("path", file.toString()),

@@ -112,8 +112,6 @@ final class RunRewardsTest {
                   data.toString(),
                   "data.validation",
                   heldOut.toString(),
-                  "data.chat-rules",
-                  "2",
                   "model.context",
                   "512",
                   "model.batch",

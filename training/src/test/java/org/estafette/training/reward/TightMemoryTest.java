@@ -48,8 +48,6 @@ final class TightMemoryTest {
             data.toString(),
             "rewards.scores",
             "[exact]",
-            "data.chat-rules",
-            "2",
             "model.batch",
             "1",
             "model.accumulate",

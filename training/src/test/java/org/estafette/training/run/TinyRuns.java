@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.data.file.UnreadableDataException;
@@ -13,6 +14,7 @@ import org.estafette.memory.Footprint;
 import org.estafette.notice.Notices;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.section.DataSection;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.engine.CoordinatorEngine;
 import org.estafette.training.feed.DataUse;
@@ -105,5 +107,12 @@ public final class TinyRuns {
   /** What a worker of these parts holds, its exchange included. */
   public static Footprint workerFootprint(RunParts parts, boolean slowLink) {
     return MemoryPlan.Holders.of(parts.engine(), parts.exchange(), slowLink).worker();
+  }
+
+  /** As {@link ConfigReader#set}, but it takes {@code data.reading} too, as a stored run has it. */
+  public static Settings asStored(Map<String, String> pairs) {
+    Map<String, String> rest = new LinkedHashMap<>(pairs);
+    String reading = Objects.requireNonNullElse(rest.remove(DataSection.READING), "");
+    return ConfigReader.set(rest).withDerived(DataSection.READING, reading, "as a stored run");
   }
 }

@@ -22,13 +22,13 @@ import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.data.Examples;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.model.PretrainedModelsTest;
-import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.feed.Datasets;
 import org.estafette.training.model.FoundSettings;
 import org.estafette.training.record.summary.ScoreWarnings;
 import org.estafette.training.record.summary.TaskScore;
+import org.estafette.training.run.TinyRuns;
 import org.estafette.training.text.Json;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -74,12 +74,8 @@ final class ScoringTest {
       for (int i = 0; i < more.length; i += 2) {
         keys.put(more[i], more[i + 1]);
       }
-      config = FoundSettings.ofData(Request.of(ConfigReader.set(keys))).resolve();
+      config = FoundSettings.ofData(Request.of(TinyRuns.asStored(keys))).resolve();
       data = (ExampleDataset) Datasets.open(config, ReadProgress.NONE, told::append);
-    }
-
-    int rules() {
-      return config.source().getInt("estafette.data.chat-rules");
     }
 
     Scoring scoring(int most) {
@@ -145,20 +141,10 @@ final class ScoringTest {
           .hasSize(5)
           .doesNotContainAnyElementsOf(prompts(split.training()));
       assertThat(told).doesNotContain("also in the training data");
-      assertThat(new Run(file, reward, "data.chat-rules", "2").rules()).isEqualTo(2);
+      var _ = new Run(file, reward, "data.reading", "flat-records");
       assertThat(told).contains("held-out prompts are also in the training data");
       told.setLength(0);
     }
-  }
-
-  @Test
-  void onlyDataThatNeedsTheNewestRulesShouldTurnOlderNodesAway() throws IOException {
-    assertThat(new Run(records(8, SUM, SUM), "exact").rules()).isEqualTo(2);
-    assertThat(new Run(records(4, SUM, SUM, SUM), "exact", "data.validation", "0.1").rules())
-        .isEqualTo(3);
-    Path lists = records(8, SUM.replace("7", "[1, 2]"));
-    assertThat(new Run(lists, "exact").rules()).isEqualTo(2);
-    assertThat(new Run(lists, "json").rules()).isEqualTo(3);
   }
 
   @Test
@@ -228,7 +214,7 @@ final class ScoringTest {
             + "    return [1] * len(a)");
     Path table = write("a.csv", "prompt,a,b,c\nx,07,TRUE,\ny,07,TRUE,\n");
     new Run(table, "my.py:f").score("7");
-    new Run(table, "my.py:f", "data.chat-rules", "2").score("7");
+    new Run(table, "my.py:f", "data.reading", "flat-records").score("7");
     new Run(records(2, "{'prompt': '%d', 'a': '7', 'b': null, 'c': [1, 0.5]}"), "my.py:f")
         .score("7");
     assertThat(told).contains("7 True None int", "07 TRUE str", "7 None [1.0, 0.5] str");

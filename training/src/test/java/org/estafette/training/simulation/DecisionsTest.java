@@ -86,10 +86,10 @@ final class DecisionsTest {
     cases.put(
         "async-alone", "workers.count=1 workers.speeds=[1] simulation.latency=300ms" + OVERLAP);
     cases.put("async-epochs", "tokens= epochs=1.5 simulation.deaths=[{at:9,slot:0}]");
-    cases.put("async-streamed", "data.stream=on data.rules=8" + COME_AND_GO);
+    cases.put("async-streamed", "data.stream=on" + COME_AND_GO);
     cases.put(
         "relay-epochs", "strategy=relay tokens= epochs=1.5 simulation.deaths=[{at:9,slot:0}]");
-    cases.put("gossip-streamed", "strategy=gossip data.stream=on data.rules=8" + COME_AND_GO);
+    cases.put("gossip-streamed", "strategy=gossip data.stream=on" + COME_AND_GO);
     cases.put("former-async", FORMER + COME_AND_GO);
     cases.put("former-sync", FORMER + "strategy=sync" + COME_AND_GO);
     cases.put(

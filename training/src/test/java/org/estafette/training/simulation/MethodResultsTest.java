@@ -14,11 +14,12 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.estafette.algorithm.data.ReadProgress;
-import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.Releases;
+import org.estafette.training.config.Request;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.run.RunBuilder;
 import org.estafette.training.run.RunParts;
+import org.estafette.training.run.TinyRuns;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -51,7 +52,8 @@ final class MethodResultsTest {
   private static Map<String, String> settings(String line) throws IOException {
     Map<String, String> settings = new LinkedHashMap<>();
     settings.put("data.path", TEXT.toString());
-    settings.put("data.rules", "1");
+    // The recorded results have the held-out text and the windows of this reading.
+    settings.put("data.reading", "whole-documents unsorted-files raw-bytes");
     settings.put("tuning", "off");
     for (String pair : (lines().getFirst() + " " + line).split(" ")) {
       int at = pair.indexOf('=');
@@ -78,7 +80,9 @@ final class MethodResultsTest {
     RunMonitor.Snapshot end;
     try (RunParts parts =
         RunBuilder.open(
-            ConfigReader.read(null, settings(expected[0])), ReadProgress.NONE, notice -> {})) {
+            Request.of(TinyRuns.asStored(settings(expected[0]))).resolve(),
+            ReadProgress.NONE,
+            notice -> {})) {
       end = simulate(parts);
     }
     assertThat(end.version()).as("pushes").isEqualTo(Long.parseLong(expected[1]));

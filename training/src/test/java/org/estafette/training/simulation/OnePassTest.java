@@ -17,12 +17,13 @@ import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.history.HistoryListener;
 import org.estafette.memory.FlatVector;
-import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.Request;
 import org.estafette.training.feed.DataUse;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.run.RunBuilder;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.run.StateCheckpoints;
+import org.estafette.training.run.TinyRuns;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -135,8 +136,8 @@ final class OnePassTest {
   }
 
   @Test
-  void aRunOfEarlierRulesShouldStillDrawItsWindows() throws Exception {
-    List<String> windows = windows(1, "workers.count=1 data.rules=3", _ -> {});
+  void aRunOfWholeDocumentsShouldDrawItsWindows() throws Exception {
+    List<String> windows = windows(1, "workers.count=1 data.reading=whole-documents", _ -> {});
     assertThat(new HashSet<>(windows)).hasSizeLessThan(WINDOWS);
   }
 
@@ -152,7 +153,7 @@ final class OnePassTest {
       settings.put(setting.split("=", 2)[0], setting.split("=", 2)[1]);
     }
     return RunBuilder.open(
-        ConfigReader.read(null, settings), DataUse.NEW, ReadProgress.NONE, _ -> {});
+        Request.of(TinyRuns.asStored(settings)).resolve(), DataUse.NEW, ReadProgress.NONE, _ -> {});
   }
 
   /** The windows that are in the model at the end of a run. */

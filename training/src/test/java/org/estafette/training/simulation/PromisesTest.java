@@ -205,7 +205,7 @@ final class PromisesTest {
       keys.put(
           "loss.kind",
           objective == Objective.OTHER ? Json.line(OtherLoss.class.getName()) : "auto");
-      set(keys, "model.lora.rank=1 model.context=64 data.pack-tokens=1 data.chat-rules=2");
+      set(keys, "model.lora.rank=1 model.context=64 data.pack-tokens=1");
       keys.put("rewards.scores", objective == Objective.REWARDS ? "[exact]" : "[]");
       keys.put("model.kind", PretrainedProvider.KIND);
       keys.put(

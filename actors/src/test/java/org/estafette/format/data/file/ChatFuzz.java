@@ -9,6 +9,7 @@ import java.time.LocalDate;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.format.chat.BadRecordException;
@@ -20,7 +21,7 @@ import org.estafette.format.tokenizer.ChatTokenizer;
 
 /** A file of chats is either encoded, or refused with the place of the fault. */
 public final class ChatFuzz {
-  private static final FieldNames NAMES = new FieldNames("", false);
+  private static final FieldNames NAMES = new FieldNames("", Set.of(), false);
   private static final ChatTokenizer TOKENIZER =
       new ChatTokenizer(new ByteTokenizer(), "", LocalDate.EPOCH);
 

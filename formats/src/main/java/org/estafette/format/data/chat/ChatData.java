@@ -21,15 +21,15 @@ import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.data.Examples;
 import org.estafette.algorithm.method.Option;
-import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.format.Reading;
 import org.estafette.format.chat.BadRecordException;
 import org.estafette.format.chat.ChatReader;
-import org.estafette.format.chat.ChatSurvey;
 import org.estafette.format.chat.ChatTally;
 import org.estafette.format.chat.EncodedRecord;
 import org.estafette.format.chat.FieldNames;
+import org.estafette.format.chat.FieldSearch;
 import org.estafette.format.chat.HeldOutExamples;
 import org.estafette.format.chat.HeldOutExamples.Row;
 import org.estafette.format.chat.Question;
@@ -47,15 +47,7 @@ import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
 import org.estafette.notice.Topic;
 
-/**
- * The data of a run if it consists of chats, completions or preferences; held in memory.
- *
- * <p>Version 1 of {@code data.chat-rules} takes each chat as the template writes it, and knows
- * neither the APIs' forms nor most marks. Version 3 holds out whole prompts, follows dots in names,
- * and gives columns their types. Nodes of 0.5.0 refuse it, so a run takes it only if its data needs
- * it, or is larger than 128 MiB. Version 4 decodes the columns of Parquet and Arrow files that have
- * the type JSON. Nodes of 0.6.0 refuse it, so a run takes it only for such data.
- */
+/** The data of a run if it consists of chats, completions or preferences; held in memory. */
 public final class ChatData implements AutoCloseable {
   public static final Option<String> FIELDS =
       Option.text(
@@ -83,25 +75,8 @@ public final class ChatData implements AutoCloseable {
           "Read each record as one problem with its columns, which needs no answer; --reward sets"
               + " it.");
 
-  /** The rules that a new run on chats records, so that nodes of earlier releases can join it. */
-  public static final int USUAL_RULES = 2;
-
-  /**
-   * Those for data that needs them. They hold out whole prompts, read fields within fields, and
-   * infer the types of a problem's columns.
-   */
-  public static final int PROMPT_RULES = 3;
-
-  /** Those for data that needs them. They also decode the columns that have the type JSON. */
-  public static final int NEWEST_RULES = 4;
-
-  public static final Option<Integer> RULES =
-      Option.integer(
-          "chat-rules",
-          1,
-          Range.within(1, NEWEST_RULES),
-          "Version of the rules by which chats become examples; a new run takes 2, or 3 or 4 if its"
-              + " data needs that, and keeps it.");
+  public static final Option<Boolean> FOUND =
+      Option.flag("chats", false, "Whether the data has turned out to be chats; the run sets it.");
 
   /** Records that are encoded at once, on all cores. */
   private static final int BATCH = 256;
@@ -163,7 +138,7 @@ public final class ChatData implements AutoCloseable {
   }
 
   private static FieldNames names(DatasetRequest request) {
-    return new FieldNames(request.get(FIELDS), request.get(RULES), request.get(PROBLEMS));
+    return new FieldNames(request.get(FIELDS), Reading.of(request), request.get(PROBLEMS));
   }
 
   private static LocalDate parsedDate(String given) {
@@ -224,14 +199,9 @@ public final class ChatData implements AutoCloseable {
     return new ExampleDataset(split(read), reader.tokenizer(), request);
   }
 
-  private boolean hasPromptRules() {
-    return request.get(RULES) > USUAL_RULES;
-  }
-
   /** The columns of all files, if they are wanted. */
   private Columns columns(boolean wanted) throws UnreadableDataException {
-    // The function of a run that has begun may rely on getting texts.
-    Columns columns = new Columns(hasPromptRules() || !names.problems());
+    Columns columns = new Columns(!Reading.FLAT_RECORDS.isIn(request) || !names.problems());
     for (TextSources.Part part : wanted ? parts : List.<TextSources.Part>of()) {
       new ChatFiles(part.corpus(), names)
           .read(
@@ -294,9 +264,9 @@ public final class ChatData implements AutoCloseable {
     if (toSplit.size() > 1) {
       double share = TextRequest.share(request);
       BitSet heldOut =
-          hasPromptRules()
-              ? HeldOutExamples.byPrompts(toSplit, share, request.seed(), names.problems())
-              : HeldOutExamples.byRecords(toSplit, share, request.seed());
+          Reading.FLAT_RECORDS.isIn(request)
+              ? HeldOutExamples.byRecords(toSplit, share, request.seed())
+              : HeldOutExamples.byPrompts(toSplit, share, request.seed(), names.problems());
       for (int i = 0; i < toSplit.size(); i++) {
         (heldOut.get(i) ? validation : training).add(toSplit.get(i));
       }
@@ -431,7 +401,7 @@ public final class ChatData implements AutoCloseable {
   }
 
   private boolean spreadsLimit() {
-    return byteLimit < Long.MAX_VALUE && TextRequest.hasCorpusRules(request);
+    return byteLimit < Long.MAX_VALUE && !Reading.WHOLE_DOCUMENTS.isIn(request);
   }
 
   private List<EncodedRecord> encode(List<RawRecord> records) throws UnreadableDataException {
@@ -511,33 +481,19 @@ public final class ChatData implements AutoCloseable {
     return sample().stream().allMatch(reader::isReadable);
   }
 
-  /** Looks through the records. Of very large data, it assumes that the rest needs version 3. */
-  public ChatSurvey survey() throws UnreadableDataException {
-    ChatSurvey survey = new ChatSurvey(reader, names, TextRequest.share(request));
-    Columns columns = new Columns(true);
+  /** The message for fields that the user has named, and that no record has. */
+  public Optional<String> unknownFields() throws UnreadableDataException {
+    FieldSearch search = new FieldSearch(names);
     for (TextSources.Part part : parts) {
-      CorpusStream corpus = part.corpus();
-      boolean split = part.validation() > 0 && part.validation() < 1;
-      ChatFiles files = new ChatFiles(corpus, names);
-      files.read(
-          names.problems(),
-          record -> {
-            survey.add(record, split);
-            columns.add(record);
-            boolean enough = corpus.read() > MAX_SAMPLED_BYTES && survey.hasAllFields();
-            if (enough && (split || names.problems())) {
-              survey.requirePromptRules();
-            }
-            return !enough;
-          });
-      if (files.hasDecoded()) {
-        survey.addDecoded();
-      }
+      new ChatFiles(part.corpus(), names)
+          .read(
+              names.problems(),
+              record -> {
+                search.add(record);
+                return !search.hasAllFields();
+              });
     }
-    if (!columns.converted().isEmpty()) {
-      survey.requirePromptRules();
-    }
-    return survey;
+    return search.unknownFields();
   }
 
   private List<RawRecord> sample() throws UnreadableDataException {

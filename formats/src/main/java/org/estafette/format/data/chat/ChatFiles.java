@@ -48,7 +48,6 @@ final class ChatFiles {
 
   private final CorpusStream corpus;
   private final FieldNames names;
-  private boolean decoded;
 
   ChatFiles(CorpusStream corpus, FieldNames names) {
     this.corpus = corpus;
@@ -56,7 +55,7 @@ final class ChatFiles {
   }
 
   /**
-   * Whether the files hold chats. Records with the text field stay text, as they have always been.
+   * Whether the files hold chats. Records with the text field stay text.
    *
    * @param notices is told if they could be read as chats, too
    */
@@ -81,11 +80,6 @@ final class ChatFiles {
       }
     }
     return emptyChats; // Reading them as chats will say what is missing.
-  }
-
-  /** Whether any value so far was decoded in a way that earlier releases do not know. */
-  boolean hasDecoded() {
-    return decoded;
   }
 
   private Beginning beginning(DocumentCandidate file, String textField) {
@@ -171,13 +165,15 @@ final class ChatFiles {
         wanted,
         true,
         records -> {
-          if (records instanceof JsonRecords json && !names.formerRules()) {
+          if (records instanceof JsonRecords json && !names.verbatim()) {
             json.expectChats();
           }
           if (records instanceof JsonRecords json && columns) {
             json.keepAllFields();
           }
-          decoded |= names.decodesJson() && records.decodeJson();
+          if (names.decodesJson()) {
+            records.decodeJson();
+          }
           String previous = "";
           for (long number = 1; records.next(); number++) {
             Map<String, Object> values = new HashMap<>();
@@ -201,7 +197,6 @@ final class ChatFiles {
             record = columns && fault.isEmpty() ? withColumns(record, records) : record;
             if (PythonRows.areIn(file.name())) {
               record = PythonRows.read(record);
-              decoded |= !record.values().equals(values);
             }
             if (!sink.accept(record)) {
               return false;

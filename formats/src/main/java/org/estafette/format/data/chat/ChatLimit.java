@@ -18,7 +18,7 @@ sealed interface ChatLimit {
   /** A line for the user, if records were left out. */
   Optional<String> line();
 
-  /** The first records, as before {@code data.rules} 6. */
+  /** The first records. */
   static ChatLimit first(long limit) {
     return new First(limit);
   }

@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
  * The columns of all records, as Hugging Face's {@code datasets} gives them to a reward function.
  *
  * <p>In CSV, a column of numbers or booleans has that type. Empty cells and marks such as {@code
- * NA} are {@code None}, and turn the whole numbers of their column into floats. A run with rewards
- * that began with 0.5.0 keeps getting the cells as texts.
+ * NA} are {@code None}, and turn the whole numbers of their column into floats.
  *
  * <p>In JSON, whole numbers among floats become floats, and a column of ISO dates becomes {@code
  * datetime}. In Parquet and Arrow, values keep their stored types, and those of the type JSON are

@@ -19,7 +19,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.estafette.algorithm.data.ReadProgress;
-import org.estafette.algorithm.data.TextSplit;
 import org.estafette.algorithm.data.UnicodeText;
 import org.estafette.format.data.file.CsvRecords;
 import org.estafette.format.data.file.DataFile;
@@ -48,7 +47,7 @@ public final class CorpusStream implements AutoCloseable {
   /** Texts up to this size are read once; longer ones need a first pass for size and checksum. */
   private static final int SINGLE_PASS_BYTES = 1 << 26;
 
-  /** The same from data.rules 6 on, which need no first pass. */
+  /** The same after {@link #sample}, when longer ones need no first pass. */
   private static final int STREAMED_BYTES = 1 << 21;
 
   /** A sample of files is drawn only if no file is more than this part of it. */
@@ -86,7 +85,7 @@ public final class CorpusStream implements AutoCloseable {
 
   private final FileOptions options;
 
-  /** The format of each file; null for what data.rules 2 makes of its name. */
+  /** The format of each file; null if the files are not sorted by their names. */
   private final @Nullable Function<DocumentCandidate, DataFile> formats;
 
   /** Of the files that have no byte-order mark. */
@@ -94,7 +93,6 @@ public final class CorpusStream implements AutoCloseable {
 
   private final Map<String, List<Notice>> csvNotices = new TreeMap<>();
 
-  private long maxBytes = Long.MAX_VALUE;
   private boolean rewritten;
   private long read;
   private long reported;
@@ -132,7 +130,7 @@ public final class CorpusStream implements AutoCloseable {
     this.size = files.stream().mapToLong(DocumentCandidate::size).sum();
     this.sources =
         SourceNames.of(
-            CorpusReader.fileName(path), files.stream().map(DocumentCandidate::composed).toList());
+            DataPaths.fileName(path), files.stream().map(DocumentCandidate::composed).toList());
     this.notices = new ArrayList<>(notices);
   }
 
@@ -143,15 +141,15 @@ public final class CorpusStream implements AutoCloseable {
       return new CorpusStream(
           path, false, options, null, folder.candidates(), folder.notices(), null);
     }
-    if (Files.isRegularFile(path) && CorpusReader.isZip(path)) {
+    if (Files.isRegularFile(path) && DataPaths.isZip(path)) {
       ZipScanner zip = ZipScanner.open(path);
       return new CorpusStream(path, false, options, zip, zip.candidates(false), List.of(), null);
     }
-    long size = CorpusReader.size(path);
+    long size = DataPaths.size(path);
     StreamReader.Opener stream = () -> Files.newInputStream(path);
     DocumentCandidate file =
         new DocumentCandidate(
-            CorpusReader.fileName(path),
+            DataPaths.fileName(path),
             size,
             path.toFile().lastModified(),
             () -> StreamReader.read(path.toString(), (int) size, stream),
@@ -202,14 +200,6 @@ public final class CorpusStream implements AutoCloseable {
     return zip != null;
   }
 
-  /** Limits the bytes of text to read; files are chosen by a hash of their names. */
-  void limit(long bytes) {
-    if (size() > bytes) {
-      files.sort(Comparator.comparing(DocumentCandidate::composed, DocumentSelector.ORDER));
-      maxBytes = bytes;
-    }
-  }
-
   /**
    * Prepares for {@code SampledText}, which applies the limit itself and takes neither the key nor
    * the size of a long text from here. Of very many small texts, enough are chosen by a hash of
@@ -229,7 +219,7 @@ public final class CorpusStream implements AutoCloseable {
       return;
     }
     List<DocumentCandidate> byHash = new ArrayList<>(texts);
-    byHash.sort(Comparator.comparing(DocumentCandidate::composed, DocumentSelector.ORDER));
+    byHash.sort(Comparator.comparing(DocumentCandidate::composed, DocumentCandidate.BY_HASH));
     Set<String> chosen = new HashSet<>();
     long sum = 0;
     for (DocumentCandidate file : byHash) {
@@ -276,17 +266,17 @@ public final class CorpusStream implements AutoCloseable {
     }
   }
 
-  /** Reads as before rules 3: all text in NFC, and the text of records with line feeds. */
+  /** From now on, all text is read in NFC, and that of records with line feeds. */
   public void rewrite() {
     rewritten = true;
   }
 
-  /** Whether all files are plain text that {@link CorpusReader} can read. */
+  /** Whether all files are plain text, and none but a single one is compressed. */
   boolean isPlain() {
     return files.stream().allMatch(file -> format(file) == DataFile.TEXT && !needsUnpacking(file));
   }
 
-  /** {@link CorpusReader} unpacks only gzip, and only a single file. */
+  /** The size of a text is known only if it is not compressed, or is a single gzip file. */
   private boolean needsUnpacking(DocumentCandidate file) {
     boolean gzip = file.name().toLowerCase(Locale.ROOT).endsWith(".gz");
     return gzip ? !single : formats != null && DataFile.isPacked(file.name());
@@ -315,7 +305,7 @@ public final class CorpusStream implements AutoCloseable {
   /** A fingerprint of the data: names, sizes and modification times of all files. */
   String identity() {
     StringBuilder all = new StringBuilder(path.toAbsolutePath().normalize().toString());
-    all.append('\n').append(maxBytes);
+
     for (DocumentCandidate file : files) {
       all.append('\n').append(file.name()).append('\t').append(file.size());
       all.append('\t').append(file.changed());
@@ -332,33 +322,22 @@ public final class CorpusStream implements AutoCloseable {
     return all.toString();
   }
 
-  /** Whether there are enough documents to hold out whole ones for validation. */
-  public boolean hasManyDocuments() throws UnreadableDataException {
-    if (single && format(files.getFirst()) == DataFile.TEXT) {
-      return false;
-    }
-    int[] count = {0};
-    read(document -> ++count[0] < TextSplit.MANY_DOCUMENTS);
-    return count[0] >= TextSplit.MANY_DOCUMENTS;
-  }
-
   /** Reads all documents, from the beginning. */
   public void read(StreamedDocument.Sink sink) throws UnreadableDataException {
+    read(toRead(), sink);
+  }
+
+  /** Reads the documents of these {@link #files}, in their order. */
+  public void read(List<DocumentCandidate> some, StreamedDocument.Sink sink)
+      throws UnreadableDataException {
     read = 0;
     binaryFiles = 0;
     readAsText = 0;
     recordsWithoutText = 0;
-    long[] left = {maxBytes};
-    StreamedDocument.Sink limited =
-        document -> {
-          StreamedDocument part = document.size() > left[0] ? document.first(left[0]) : document;
-          left[0] -= part.size();
-          return sink.accept(part) && left[0] > 0;
-        };
-    for (DocumentCandidate file : toRead()) {
+    for (DocumentCandidate file : some) {
       current = file;
       long before = read;
-      if (file.size() > 0 && !read(file, limited)) {
+      if (file.size() > 0 && !read(file, sink)) {
         return;
       }
       read = before + file.size();
@@ -407,15 +386,6 @@ public final class CorpusStream implements AutoCloseable {
                       + " (data.field)",
                   readAsText,
                   field)));
-    }
-    if (maxBytes < Long.MAX_VALUE) {
-      all.add(
-          Notice.plain(
-              String.format(
-                  Locale.ROOT,
-                  "read only %,d of %,d bytes, limited by data.max-bytes",
-                  maxBytes,
-                  size())));
     }
     if (recordsWithoutText > 0) {
       all.add(
@@ -511,17 +481,6 @@ public final class CorpusStream implements AutoCloseable {
     }
   }
 
-  /** Whether a CSV file with one of these columns has a title, or spaces around its cells. */
-  public boolean hasCsvLayout(Set<String> wanted) throws UnreadableDataException {
-    for (DocumentCandidate file : files) {
-      if (format(file) == DataFile.CSV
-          && records(file, wanted, false, rows -> ((CsvRecords) rows).hasLayout())) {
-        return true;
-      }
-    }
-    return false;
-  }
-
   public boolean hasRecords(DocumentCandidate file) {
     return format(file) != DataFile.TEXT;
   }
@@ -557,7 +516,7 @@ public final class CorpusStream implements AutoCloseable {
       int binaryAt = TextDecoder.binaryAt(content, encoding);
       if (binaryAt >= 0) {
         if (single && piece == null) {
-          throw CorpusReader.notText(path, binaryAt);
+          throw DataPaths.notText(path, binaryAt);
         }
         binaryFiles++;
         return null;

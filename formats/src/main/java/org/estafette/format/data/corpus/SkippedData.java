@@ -26,9 +26,8 @@ import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 
 /**
- * Keeps a run from training on the small files beside data that it cannot read, from data.rules 6
- * on. Pictures, sound and compiled programs are no such data, since notes and source trees have
- * them.
+ * Keeps a run from training on the small files beside data that it cannot read. Pictures, sound and
+ * compiled programs are no such data, since notes and source trees have them.
  */
 public final class SkippedData {
   private static final Set<String> MEDIA_AND_PROGRAMS =

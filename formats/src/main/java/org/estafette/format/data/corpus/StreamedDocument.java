@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import org.estafette.algorithm.data.DecodedStream;
 import org.estafette.algorithm.data.UnicodeText;
 import org.estafette.format.data.file.TextKey;
@@ -65,26 +64,6 @@ public record StreamedDocument(String source, long key, long size, Pieces pieces
     String whole =
         DecodedStream.lenient(UnicodeText.lineFeeds(text.array()), StandardCharsets.UTF_8);
     return of(source, UnicodeText.composed(whole.getBytes(StandardCharsets.UTF_8)));
-  }
-
-  /** The first {@code bytes} bytes of this document, cut at the end of a line. */
-  StreamedDocument first(long bytes) {
-    return new StreamedDocument(
-        source,
-        key,
-        bytes,
-        reader -> {
-          long[] left = {bytes};
-          pieces.read(piece -> {
-            int end = (int) Math.min(left[0], piece.length);
-            while (end > 0 && end < piece.length && piece[end - 1] != '\n') {
-              end--;
-            }
-            left[0] -= piece.length;
-            return reader.accept(end == piece.length ? piece : Arrays.copyOf(piece, end))
-                && left[0] > 0;
-          });
-        });
   }
 
   /** Splits long texts too, so that the pieces can be processed in parallel. */

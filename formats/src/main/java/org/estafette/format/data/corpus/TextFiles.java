@@ -90,9 +90,7 @@ public final class TextFiles implements AutoCloseable {
     return validation;
   }
 
-  /**
-   * Whether everything at the path is plain text of one split, as {@link CorpusReader} reads it.
-   */
+  /** Whether everything at the path is plain text of one split. */
   boolean isPlain() {
     return training.files().size() == all.files().size() && training.isPlain();
   }

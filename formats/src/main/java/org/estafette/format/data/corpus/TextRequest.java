@@ -20,6 +20,7 @@ import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.method.Scope;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.format.Reading;
 import org.estafette.format.data.file.CsvForm;
 import org.estafette.format.data.file.TextDecoder;
 import org.estafette.format.data.file.TokenFileNames;
@@ -35,24 +36,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The keys of {@code data.kind = "text"}, and what their values mean for all readers. */
 public final class TextRequest {
-  /**
-   * The rules of new runs. Increase the number when the same data yields different tokens: a run
-   * keeps the rules that it began with, and they are part of the key of its cached tokens.
-   */
-  private static final int NEWEST_RULES = 6;
-
-  /**
-   * From these rules on, the held-out share and the limit come from all parts of the data, tokens
-   * are read in all their forms, and a pass takes each token once.
-   */
-  public static final int CORPUS_RULES = 6;
-
-  /** These add the {@link CsvForm layout of CSV files}. */
-  public static final int CSV_RULES = 5;
-
-  /** The rules of new runs on streamed text, and the highest that this release knows. */
-  public static final int STREAMED_RULES = 8;
-
   /** The limit on the JDK's sources, so that a run without data starts at once. */
   public static final long JDK_DEFAULT_BYTES = 1 << 25;
 
@@ -114,14 +97,6 @@ public final class TextRequest {
           "",
           "What a streamed run had used of each source when its mixture last changed; the run sets"
               + " it.");
-  public static final Option<Integer> RULES =
-      Option.integer(
-          "rules",
-          NEWEST_RULES,
-          Range.within(1, STREAMED_RULES),
-          "Version of the rules for reading, splitting, tokenizing and ordering; a run keeps its"
-              + " own. Chats take the oldest that read them alike, from 3 on, and streamed text"
-              + " takes 8.");
   public static final Option<String> CHAT_TEMPLATE =
       Option.text(
           "chat-template",
@@ -164,32 +139,15 @@ public final class TextRequest {
   }
 
   public static Tokenizer tokenizer(DatasetRequest request) {
-    return tokenizer(request.get(TOKENIZER), request.get(RULES));
-  }
-
-  private static Tokenizer tokenizer(String path, int rules) {
+    String path = request.get(TOKENIZER);
     if (path.isEmpty()) {
       return new ByteTokenizer();
     }
     try {
-      return rules < 3
-          ? TokenizerFolder.openAsFormerly(Path.of(path))
-          : rules == 3
-              ? TokenizerFolder.openAsBuiltIn(Path.of(path))
-              : TokenizerFolder.open(Path.of(path));
+      return TokenizerFolder.open(Path.of(path), Reading.of(request));
     } catch (IOException e) {
       throw new IllegalArgumentException("data.tokenizer: " + e.getMessage(), e);
     }
-  }
-
-  /** Whether files are recognised as {@code datasets} does it; earlier runs keep their data. */
-  public static boolean byNames(DatasetRequest request) {
-    return request.get(RULES) >= 3;
-  }
-
-  /** See {@link #CORPUS_RULES}. */
-  public static boolean hasCorpusRules(DatasetRequest request) {
-    return request.get(RULES) >= CORPUS_RULES;
   }
 
   /** The path in data.validation; null if it is a share, or if all data is for validation. */
@@ -220,19 +178,15 @@ public final class TextRequest {
   }
 
   public static FileOptions fileOptions(DatasetRequest request) {
-    return fileOptions(request, request.get(RULES));
-  }
-
-  public static FileOptions fileOptions(DatasetRequest request, int rules) {
     boolean joined = request.get(CHAT_TEMPLATE).equals(ChatTokenizer.NO_TEMPLATE);
-    CsvForm.Rules newest = joined ? CsvForm.Rules.BY_HEADER : CsvForm.Rules.BY_ROWS;
+    CsvForm.Rules layout = joined ? CsvForm.Rules.BY_HEADER : CsvForm.Rules.BY_ROWS;
     return new FileOptions(
         request.get(FIELD),
         request.get(ENCODING),
         outputFolders(request),
-        byNames(request),
-        rules < CSV_RULES ? CsvForm.Rules.LITERAL : newest,
-        hasCorpusRules(request));
+        !Reading.UNSORTED_FILES.isIn(request),
+        Reading.LITERAL_CSV.isIn(request) ? CsvForm.Rules.LITERAL : layout,
+        !Reading.WHOLE_DOCUMENTS.isIn(request));
   }
 
   public static Path absolute(Path path) {
@@ -274,11 +228,7 @@ public final class TextRequest {
   public static Dataset dataset(DatasetRequest request, Tokenizer tokenizer, TokenCorpus corpus) {
     return request.measuring()
         ? TokenDataset.forValidation(corpus, tokenizer, request.sequenceLength())
-        : hasCorpusRules(request)
-            ? TokenDataset.inPasses(corpus, tokenizer, options(request))
-            : byNames(request)
-                ? TokenDataset.balanced(corpus, tokenizer, options(request))
-                : TokenDataset.of(corpus, tokenizer, options(request));
+        : TokenDataset.inPasses(corpus, tokenizer, options(request));
   }
 
   public static TextOptions options(DatasetRequest request) {

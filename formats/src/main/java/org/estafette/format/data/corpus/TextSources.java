@@ -91,14 +91,9 @@ public final class TextSources implements AutoCloseable {
     return training;
   }
 
-  /** Whether {@link CorpusReader} would read the same from the path of the data. */
+  /** Whether the data is plain text of one split, at one path. */
   public boolean isPlain() {
     return heldOut == null && data.size() == 1 && data.getFirst().isPlain();
-  }
-
-  /** Limits the bytes of text to read at each path for training, and those for validation. */
-  public void limit(long bytes) {
-    parts(0).forEach(part -> part.corpus().limit(bytes));
   }
 
   /** See {@link CorpusStream#sample}. */

@@ -33,7 +33,7 @@ import java.util.stream.IntStream;
 public record CsvForm(int above, String title, char separator, boolean padded, boolean found) {
   /** How much of a file may be taken for layout. */
   public enum Rules {
-    /** Nothing, as before data.rules 5. */
+    /** Nothing. */
     LITERAL,
     /** Titles, and spaces if the header has them too. Texts that are joined need their spaces. */
     BY_HEADER,

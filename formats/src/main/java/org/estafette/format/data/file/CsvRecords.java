@@ -31,7 +31,7 @@ public final class CsvRecords implements Records {
   private final List<Integer> wantedColumns;
   private final CsvForm form;
 
-  /** The layout that the run's rules take for data; empty if there is none. */
+  /** The layout that the run takes for data; empty if there is none. */
   private final String unrecognised;
 
   /** The first line in which a wanted cell has a space at one end; 0 if there is none. */
@@ -94,7 +94,7 @@ public final class CsvRecords implements Records {
 
   /** How to get rid of layout that is read as data; empty if there is none. */
   public String remedy() {
-    return unrecognised.isEmpty() ? "" : "a new run with data.rules = 5 leaves out " + unrecognised;
+    return unrecognised.isEmpty() ? "" : "a new run leaves out " + unrecognised;
   }
 
   /** What the user should know about the rows so far. */

@@ -32,7 +32,7 @@ public enum DataFile {
   /** Allows the windows of {@code zstd --long=31}, with which large corpora are packed. */
   private static final int ZSTD_WINDOW_BITS = 31;
 
-  /** The format that a name stands for, from data.rules 3 on. */
+  /** The format that a name stands for. */
   public static DataFile named(String name) {
     return switch (extension(name)) {
       case "json", "jsonl", "ndjson", "jsonlines" -> JSON_RECORDS;
@@ -85,7 +85,7 @@ public enum DataFile {
     };
   }
 
-  /** The format of a file within a folder, by data.rules 2: .json files are plain text. */
+  /** The format of a file among unsorted files, where .json files are plain text. */
   public static DataFile within(String name) {
     String plain = plain(name);
     return plain.endsWith(".parquet")
@@ -93,7 +93,7 @@ public enum DataFile {
         : plain.matches(".*\\.(jsonl|ndjson|jsonlines)") ? JSON_RECORDS : TEXT;
   }
 
-  /** The format of a file that is itself the data path, by data.rules 2. */
+  /** The format of a file that is itself the data path of a run with unsorted files. */
   public static DataFile of(Path file) {
     String name = file.toString();
     return plain(name).endsWith(".json") ? JSON_RECORDS : within(name);
@@ -107,7 +107,7 @@ public enum DataFile {
   /**
    * A stream that unpacks gzip, whatever the file is called.
    *
-   * @param zstd whether it also unpacks zstd, which runs of data.rules 2 skipped as binary
+   * @param zstd whether it also unpacks zstd
    */
   public static InputStream unpacked(StreamReader.Opener file, boolean zstd) throws IOException {
     BufferedInputStream in = new BufferedInputStream(file.open(), 1 << 16);

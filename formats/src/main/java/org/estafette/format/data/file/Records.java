@@ -22,7 +22,7 @@ public interface Records extends Closeable {
 
   /**
    * From now on, the columns of a table that have the type JSON give the values that they spell, as
-   * in {@code datasets}. Runs of earlier releases read them as texts.
+   * in {@code datasets}.
    *
    * @return whether any wanted column is or holds such a one
    */

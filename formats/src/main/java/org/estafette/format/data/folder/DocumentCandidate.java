@@ -1,7 +1,9 @@
 package org.estafette.format.data.folder;
 
 import java.text.Normalizer;
+import java.util.Comparator;
 import java.util.List;
+import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.format.data.file.StreamReader;
 import org.estafette.format.data.file.UnreadableDataException;
 
@@ -16,6 +18,16 @@ import org.estafette.format.data.file.UnreadableDataException;
  */
 public record DocumentCandidate(
     String name, long size, long changed, Content content, StreamReader.Opener stream) {
+  private static final long KEY = CounterRandom.key("choice of documents");
+
+  /**
+   * The order in which files are chosen if not all are wanted: the same in every run, and mixed.
+   */
+  public static final Comparator<DocumentCandidate> BY_HASH =
+      Comparator.<DocumentCandidate>comparingLong(
+              file -> CounterRandom.key(KEY, CounterRandom.key(file.name())))
+          .thenComparing(DocumentCandidate::name);
+
   @FunctionalInterface
   public interface Content {
     byte[] read() throws UnreadableDataException;

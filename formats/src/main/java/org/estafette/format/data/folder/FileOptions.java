@@ -13,8 +13,8 @@ import org.estafette.format.data.file.TextDecoder;
  * @param field the record field that holds the text; empty to read JSON and CSV as plain text
  * @param encoding of texts without a byte-order mark, as for {@link TextDecoder}
  * @param excluded absolute paths of files and folders that are left out
- * @param byNames whether splits, tables, Arrow and zstd are recognised, as from data.rules 3 on
- * @param skipsRuns whether the folders of runs are left out, as from data.rules 6 on
+ * @param byNames whether splits, tables, Arrow and zstd are recognised
+ * @param skipsRuns whether the folders of runs are left out
  */
 public record FileOptions(
     String field,

@@ -93,7 +93,8 @@ final class RecordCopier {
   }
 
   private static Records json(String name, InputStream in) throws IOException {
-    JsonRecords records = new JsonRecords(name, in, UTF_8, new FieldNames("", false).wanted());
+    JsonRecords records =
+        new JsonRecords(name, in, UTF_8, new FieldNames("", Set.of(), false).wanted());
     records.expectChats();
     records.keepAllFields();
     return records;

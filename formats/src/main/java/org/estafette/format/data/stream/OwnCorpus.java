@@ -28,8 +28,9 @@ import org.estafette.algorithm.data.TokenArray;
 import org.estafette.algorithm.data.TokenType;
 import org.estafette.algorithm.data.TracedData;
 import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.format.Reading;
 import org.estafette.format.chat.VisibleText;
-import org.estafette.format.data.corpus.CorpusReader;
+import org.estafette.format.data.corpus.DataPaths;
 import org.estafette.format.data.corpus.TextRequest;
 import org.estafette.format.data.file.RangeFile;
 import org.estafette.format.data.folder.DataSetName;
@@ -50,8 +51,8 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
   /** Begins the key of every block. Change it when the same files give other blocks. */
   private static final String FORM = "blocks 2";
 
-  /** The same before data.rules 8. */
-  private static final String FORMER_FORM = "blocks 1";
+  /** The same with {@link Reading#PLAIN_PIECES}. */
+  private static final String PLAIN_FORM = "blocks 1";
 
   private static final String NOTED = "with notes";
 
@@ -88,7 +89,7 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
             : CorpusListing.of(
                 request, tokenizer, request.get(TextRequest.VALIDATION), SplitUse.MEASURING, hub);
     String settings = settings(request, tokenizer) + (heldOut == null ? "" : heldOut.version());
-    String form = TextPieces.hasLineRules(request) ? FORM : FORMER_FORM;
+    String form = Reading.PLAIN_PIECES.isIn(request) ? PLAIN_FORM : FORM;
     for (String given : TextRequest.paths(request.text("path", ""))) {
       CorpusListing listing = CorpusListing.of(request, tokenizer, given, use(request), hub);
       // Validation data that the user has named goes with the first source.
@@ -119,7 +120,7 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
         validation,
         share,
         tokenizer.vocabulary(),
-        TextPieces.hasLineRules(request));
+        !Reading.PLAIN_PIECES.isIn(request));
   }
 
   private static String settings(DatasetRequest request, Tokenizer tokenizer) {
@@ -279,7 +280,7 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
   private long[] estimated(int source, BlockFile first) {
     BlockPlan plan = plan(source);
     Map<String, Double> byKind = first.notes().tokensPerByte();
-    // Before data.rules 8, the first block's mean stands for all kinds of files.
+    // Without a note on each kind, the first block's mean stands for all kinds of files.
     double perByte =
         (double) (first.training() + (sources.get(source).holdsOut() ? first.heldOut() : 0))
             / plan.bytes(0);
@@ -300,7 +301,7 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
             .map(CorpusListing::location)
             .map(place ->
                 DataSetName.of(place) == null
-                    ? CorpusReader.fileName(Path.of(place))
+                    ? DataPaths.fileName(Path.of(place))
                     : place.replaceFirst("@[0-9a-f]{40}", ""))
             .toList();
     return all.get(source)

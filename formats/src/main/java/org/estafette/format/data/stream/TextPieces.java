@@ -31,6 +31,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.format.Reading;
 import org.estafette.format.data.chat.ChatData;
 import org.estafette.format.data.corpus.CorpusStream;
 import org.estafette.format.data.corpus.DocumentChunk;
@@ -52,11 +53,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Pieces of text and of records: the lines that begin in a range of a file, some row groups of
- * Parquet, or from data.rules 8 on what an {@link Unpacker} cuts. A file in any other form is one
- * piece. The largest file of a kind decides for all, since the others may be far away.
+ * Parquet, or what an {@link Unpacker} cuts. A file in any other form is one piece. The largest
+ * file of a kind decides for all, since the others may be far away.
  */
 final class TextPieces implements Pieces {
-  private static final int LINE_RULES = 8;
 
   /** The first guess of how far the last line goes beyond its piece. */
   private static final int FIRST_TAIL = 1 << 10;
@@ -64,7 +64,7 @@ final class TextPieces implements Pieces {
   /** A file with fewer pieces than this mixes better whole than in a chain. */
   private static final int FEWEST_CHAINED = 3;
 
-  /** The bytes of a file that show its form, from data.rules 8 on. */
+  /** The bytes of a file that show its form. */
   private static final int HEAD = 1 << 18;
 
   /** So many files of a kind may be too damaged to decide for it. */
@@ -82,7 +82,10 @@ final class TextPieces implements Pieces {
 
   private final List<RangeFile> files;
   private final DatasetRequest request;
-  private final boolean lineRules;
+
+  /** See {@link Reading#PLAIN_PIECES}. */
+  private final boolean plain;
+
   private final DocumentEncoder encoder;
   private final ParquetRanges parquet = new ParquetRanges();
   private final PackedFiles packed;
@@ -97,7 +100,7 @@ final class TextPieces implements Pieces {
       throws IOException {
     this.files = files;
     this.request = request;
-    this.lineRules = hasLineRules(request);
+    this.plain = Reading.PLAIN_PIECES.isIn(request);
     this.encoder = new DocumentEncoder(tokenizer, false);
     this.packed = new PackedFiles(files, TextRequest.notices(request));
     this.cuts = new Cut[files.size()];
@@ -110,11 +113,6 @@ final class TextPieces implements Pieces {
       Cut cut = cut(alike);
       alike.forEach(file -> cuts[file] = cut);
     }
-  }
-
-  /** See {@code DataFiles.STREAMED_RULES}. */
-  static boolean hasLineRules(DatasetRequest request) {
-    return request.get(TextRequest.RULES) >= LINE_RULES;
   }
 
   /**
@@ -161,7 +159,7 @@ final class TextPieces implements Pieces {
       return Cut.NONE;
     }
     boolean ranges = !isPacked && file.format() != DataFile.CSV;
-    if (!lineRules) {
+    if (plain) {
       return ranges && hasLines(file, file.read(0, 1 << 16)) ? new Cut(usual, false) : Cut.NONE;
     }
     byte[] head = file.read(0, HEAD);
@@ -202,7 +200,7 @@ final class TextPieces implements Pieces {
     }
   }
 
-  /** Whether a file that begins like this can be cut after any line feed, before data.rules 8. */
+  /** Whether a file that begins like this can be cut after any line feed into plain pieces. */
   private static boolean hasLines(RangeFile file, byte[] head) {
     String text = new String(head, StandardCharsets.ISO_8859_1);
     int end = text.indexOf('\n');
@@ -291,14 +289,14 @@ final class TextPieces implements Pieces {
             into.add(tokens);
           });
       if (stream.skippedBinary()) {
-        // Stored runs of earlier rules must keep their first block.
+        // A loss could make the first block take in others, which one of plain pieces must not.
         damage.add(
             Damage.Kind.UNREADABLE,
             Damage.Unit.PIECE,
             from,
             1,
             bytes,
-            lineRules ? 1 : 0,
+            plain ? 0 : 1,
             "it is not text");
       }
       if (stream.recordsWithoutText() > 0) {
@@ -324,7 +322,7 @@ final class TextPieces implements Pieces {
 
   /** The lines of a piece without the broken ones; null if its file is read as a stream. */
   private byte @Nullable [] soundLines(int file, int piece, PieceDamage damage) throws IOException {
-    if (!lineRules) {
+    if (plain) {
       return count(file) == 1 ? null : text(file, piece);
     }
     Lines lines = lines(file, piece);
@@ -374,8 +372,8 @@ final class TextPieces implements Pieces {
       try {
         DocumentSplitter.read(stream, sink);
       } catch (UnreadableDataException e) {
-        // Earlier rules also drop the documents that still wait to be tokenized.
-        if (!lineRules) {
+        // Plain pieces also lose the documents that still wait to be tokenized.
+        if (plain) {
           throw e;
         }
         failure = e;
@@ -469,7 +467,7 @@ final class TextPieces implements Pieces {
       return Lines.from(from, new byte[0]);
     }
     long begins = first + start;
-    if (!lineRules
+    if (plain
         && file.format() == DataFile.TEXT
         && new String(bytes, StandardCharsets.ISO_8859_1).indexOf('\0') >= 0) {
       throw new UnreadableDataException(

@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.estafette.format.data.corpus.CorpusReader;
+import org.estafette.format.data.corpus.DataPaths;
 import org.estafette.format.data.file.DataFile;
 import org.estafette.format.data.file.RangeFile;
 import org.estafette.format.data.file.UnreadableDataException;
@@ -40,7 +40,7 @@ final class TokenPieces implements Pieces {
     for (Path path : paths) {
       String name =
           path.equals(root)
-              ? CorpusReader.fileName(path)
+              ? DataPaths.fileName(path)
               : Platform.current().fileNames().withSlashes(root.relativize(path));
       files.add(
           RangeFile.onDisk(

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Reads the pieces of a file that has no other way in than from the front: a compressed one, a
  * table or a JSON array. A piece has the records that begin in what its range of the file unpacks
  * to, so the file's size alone tells how many pieces there are. Stored runs rely on these cuts: a
- * change needs new data.rules.
+ * change needs a new {@link org.estafette.format.Reading}.
  */
 final class Unpacker implements AutoCloseable {
   /** The decompressor gets so much at a time, and pieces end at multiples of it. */

@@ -23,8 +23,7 @@ public final class DocumentEncoder {
   private final DocumentMarks marks;
 
   /**
-   * @param addsAlways whether BOS and EOS are added even where the text has them, as they were
-   *     before rules 3
+   * @param addsAlways whether BOS and EOS are added even where the text has them
    */
   public DocumentEncoder(Tokenizer tokenizer, boolean addsAlways) {
     this.tokenizer = tokenizer;

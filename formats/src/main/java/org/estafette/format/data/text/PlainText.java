@@ -2,18 +2,12 @@ package org.estafette.format.data.text;
 
 import static org.estafette.format.data.corpus.TextRequest.ENCODING;
 import static org.estafette.format.data.corpus.TextRequest.FIELD;
-import static org.estafette.format.data.corpus.TextRequest.MAX_BYTES;
-import static org.estafette.format.data.corpus.TextRequest.RULES;
 import static org.estafette.format.data.corpus.TextRequest.TOKENIZER;
 import static org.estafette.format.data.corpus.TextRequest.absolute;
-import static org.estafette.format.data.corpus.TextRequest.byNames;
 import static org.estafette.format.data.corpus.TextRequest.byteLimit;
 import static org.estafette.format.data.corpus.TextRequest.dataset;
-import static org.estafette.format.data.corpus.TextRequest.hasCorpusRules;
 import static org.estafette.format.data.corpus.TextRequest.isDemonstration;
 import static org.estafette.format.data.corpus.TextRequest.notices;
-import static org.estafette.format.data.corpus.TextRequest.options;
-import static org.estafette.format.data.corpus.TextRequest.outputFolders;
 import static org.estafette.format.data.corpus.TextRequest.texts;
 import static org.estafette.format.data.corpus.TextRequest.validation;
 
@@ -27,13 +21,11 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.DatasetRequest;
-import org.estafette.algorithm.data.TextDataset;
 import org.estafette.algorithm.data.TokenCorpus;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.algorithm.tokenizer.Tokenizer;
-import org.estafette.format.data.corpus.CorpusReader;
+import org.estafette.format.Reading;
 import org.estafette.format.data.corpus.CorpusStream;
-import org.estafette.format.data.corpus.LoadedCorpus;
 import org.estafette.format.data.corpus.TextSources;
 import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.format.data.token.TokenBlocks;
@@ -48,8 +40,17 @@ import org.jspecify.annotations.Nullable;
  * everything else goes through {@link TokenCache}.
  */
 public final class PlainText {
+  /** Begins the key of cached tokens. Change it when the same files give other tokens. */
+  private static final String FORM = "tokens 1 ";
+
   /** A text with byte tokens stays in memory up to this size. */
   private static final long IN_MEMORY = 1 << 26;
+
+  /** Divides and tokenizes a text. */
+  @FunctionalInterface
+  public interface Source {
+    TokenTrace tokenize(TokenSink into) throws IOException;
+  }
 
   private PlainText() {}
 
@@ -59,44 +60,28 @@ public final class PlainText {
   public static Dataset read(
       DatasetRequest request, TextSources texts, @Nullable Path heldOut, Tokenizer tokenizer)
       throws IOException {
-    boolean plainBytes = request.get(TOKENIZER).isEmpty() && texts.isPlain();
-    long byteLimit = byteLimit(request);
-    if (!hasCorpusRules(request)
-        && plainBytes
-        && Math.min(byteLimit, texts.main().textSize()) <= IN_MEMORY) {
-      return inMemory(request, texts.main().path(), Math.min(byteLimit, IN_MEMORY));
-    }
     texts.notices().forEach(notices(request));
-    limit(request, texts);
+    texts.sample(byteLimit(request));
     // A sample of a large text is cached too, since drawing it takes reading all of the text.
-    boolean small = plainBytes && texts.main().textSize() <= IN_MEMORY;
+    boolean small =
+        request.get(TOKENIZER).isEmpty() && texts.isPlain() && texts.main().textSize() <= IN_MEMORY;
     return dataset(
         request,
         tokenizer,
-        small ? bytes(request, texts) : tokenized(request, texts, heldOut, tokenizer));
-  }
-
-  /** Reads by {@code data.rules} 1. */
-  public static Dataset readAsFirstRelease(DatasetRequest request, Path path) throws IOException {
-    return inMemory(request, path, request.get(MAX_BYTES).orElse(IN_MEMORY));
-  }
-
-  private static void limit(DatasetRequest request, TextSources texts) {
-    if (hasCorpusRules(request)) {
-      texts.sample(byteLimit(request));
-    } else {
-      texts.limit(byteLimit(request));
-    }
-    if (request.get(RULES) < 3) {
-      texts.parts(1).forEach(part -> part.corpus().rewrite());
-    }
+        small
+            ? bytes(request, texts)
+            : cached(
+                request,
+                texts,
+                heldOut,
+                tokenizer,
+                TokenBlocks.growing(),
+                into -> sample(request, texts, tokenizer, into)));
   }
 
   /** A fingerprint of the files, by which their cached tokens are found. */
   private static String identity(DatasetRequest request, TextSources texts) throws IOException {
-    return hasCorpusRules(request)
-        ? texts.identity() + "\n" + byteLimit(request) + "\n" + texts.versions()
-        : texts.identity();
+    return texts.identity() + "\n" + byteLimit(request) + "\n" + texts.versions();
   }
 
   private static TokenCorpus bytes(DatasetRequest request, TextSources texts) throws IOException {
@@ -117,15 +102,21 @@ public final class PlainText {
         into);
   }
 
-  private static TokenCorpus tokenized(
-      DatasetRequest request, TextSources texts, @Nullable Path heldOut, Tokenizer tokenizer)
+  /** The tokens of a text from the cache, which gets them from the source if it lacks them. */
+  public static TokenCorpus cached(
+      DatasetRequest request,
+      TextSources texts,
+      @Nullable Path heldOut,
+      Tokenizer tokenizer,
+      TokenBlocks blocks,
+      Source source)
       throws IOException {
     List<byte[]> content = new ArrayList<>();
     String identity = identity(request, texts);
     String settings =
         String.join(
             "\n",
-            String.valueOf(request.get(RULES)),
+            FORM + request.get(Reading.KEY),
             request.get(FIELD),
             request.get(ENCODING),
             String.valueOf(validation(request)),
@@ -141,19 +132,8 @@ public final class PlainText {
             TokenCache.key(content),
             data.isEmpty() ? "the JDK's sources" : absolute(texts.main().path()).toString(),
             into -> {
-              TokenBlocks blocks =
-                  hasCorpusRules(request) ? TokenBlocks.growing() : TokenBlocks.former();
               try (TokenFolder tokens = new TokenFolder(into, tokenizer.vocabulary(), blocks)) {
-                TokenTrace trace =
-                    hasCorpusRules(request)
-                        ? sample(request, texts, tokenizer, tokens)
-                        : FormerTextSplit.tokenize(
-                            texts,
-                            validation(request),
-                            new DocumentEncoder(tokenizer, request.get(RULES) < 3),
-                            request.progress(),
-                            notices(request),
-                            tokens);
+                TokenTrace trace = source.tokenize(tokens);
                 checkUnchanged(request, texts, heldOut, identity);
                 tokens.finish(trace);
               }
@@ -166,33 +146,12 @@ public final class PlainText {
       throws IOException {
     List<Path> paths = read.mains().stream().map(CorpusStream::path).toList();
     try (TextSources now = texts(request, paths, heldOut)) {
-      limit(request, now);
+
       if (!identity(request, now).equals(identity)) {
         throw new UnreadableDataException(
             paths.stream().map(Path::toString).collect(Collectors.joining(" or ")),
             "it changed while being read; try again when it is complete");
       }
     }
-  }
-
-  private static Dataset inMemory(DatasetRequest request, Path path, long maxBytes)
-      throws UnreadableDataException {
-    CorpusReader reader =
-        request.get(RULES) == 1
-            ? CorpusReader.ofFirstRelease(maxBytes, request.progress())
-            : request.get(RULES) == 2
-                ? CorpusReader.composing(
-                    maxBytes, request.get(ENCODING), request.progress(), outputFolders(request))
-                : new CorpusReader(
-                    maxBytes, request.get(ENCODING), request.progress(), outputFolders(request));
-    LoadedCorpus corpus = reader.read(path);
-    if (!isDemonstration(request)) {
-      corpus.notices().forEach(notices(request));
-    }
-    return request.measuring()
-        ? TextDataset.forValidation(corpus.corpus(), request.sequenceLength())
-        : byNames(request)
-            ? TextDataset.balanced(corpus.corpus(), options(request))
-            : TextDataset.of(corpus.corpus(), options(request));
   }
 }

@@ -19,7 +19,7 @@ import org.estafette.format.data.token.TokenTrace;
 import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
-/** Reads, divides and tokenizes the plain text of a run, from {@code data.rules} 6 on. */
+/** Reads, divides and tokenizes the plain text of a run. */
 final class SampledText {
   /** A zip is slow to read, so up to this much of its text is kept for the second reading. */
   private static final long KEPT_BYTES = 1 << 25;

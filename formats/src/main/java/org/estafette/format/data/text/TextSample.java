@@ -12,8 +12,8 @@ import org.estafette.format.data.corpus.TextPart;
 import org.estafette.format.data.file.UnreadableDataException;
 
 /**
- * Divides a text into training and validation, within a limit, from {@code data.rules} 6 on. It
- * sees the documents twice: first to count them, and then to say what becomes of each.
+ * Divides a text into training and validation, within a limit. It sees the documents twice: first
+ * to count them, and then to say what becomes of each.
  *
  * <p>Documents are chosen whole, by a hash of their text. One that is large beside the held-out
  * text would spoil the share, so it is cut into passages, which are chosen evenly along it. Nothing

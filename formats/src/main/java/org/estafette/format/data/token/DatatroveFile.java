@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.estafette.algorithm.data.TokenType;
-import org.estafette.format.data.corpus.CorpusReader;
+import org.estafette.format.data.corpus.DataPaths;
 import org.estafette.format.data.file.UnreadableDataException;
 
 /** Reads a {@code .ds} file of datatrove, with the optional files that describe it. */
@@ -67,7 +67,7 @@ final class DatatroveFile {
       Path path, MemorySegment memory, int width, long count, Path witness)
       throws UnreadableDataException {
     return new TokenFile(path, memory, 0, TokenType.unsigned(width))
-        .expecting(count, CorpusReader.fileName(witness));
+        .expecting(count, DataPaths.fileName(witness));
   }
 
   private static long lastEnd(Path index) throws IOException {

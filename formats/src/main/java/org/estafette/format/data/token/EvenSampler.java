@@ -9,7 +9,8 @@ import org.estafette.format.data.token.Stretches.Stretch;
 /**
  * Chooses a number of tokens evenly from all parts of a sequence, in stretches that are whole
  * documents where possible. The choice depends only on the tokens, so it is the same for every
- * seed, context and form of the files. Stored runs rely on it: a change needs new data.rules.
+ * seed, context and form of the files. Stored runs rely on it: a change needs a new {@link
+ * org.estafette.format.Reading}.
  */
 final class EvenSampler {
   private static final int USUAL_STRETCHES = 32;

@@ -7,7 +7,7 @@ import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import org.estafette.algorithm.data.TokenType;
-import org.estafette.format.data.corpus.CorpusReader;
+import org.estafette.format.data.corpus.DataPaths;
 import org.estafette.format.data.file.TokenFileNames;
 import org.estafette.format.data.file.UnreadableDataException;
 
@@ -35,7 +35,7 @@ final class MegatronFile {
         long offset = bytes(file, index, HEADER + 12 * sequences - 8, 8).getLong(0);
         count = offset / type.width() + length;
       }
-      return new TokenFile(path, memory, 0, type).expecting(count, CorpusReader.fileName(index));
+      return new TokenFile(path, memory, 0, type).expecting(count, DataPaths.fileName(index));
     }
   }
 

@@ -2,10 +2,8 @@ package org.estafette.format.data.token;
 
 import static org.estafette.format.data.corpus.TextRequest.FIELD;
 import static org.estafette.format.data.corpus.TextRequest.TOKENIZER;
-import static org.estafette.format.data.corpus.TextRequest.byNames;
 import static org.estafette.format.data.corpus.TextRequest.byteLimit;
 import static org.estafette.format.data.corpus.TextRequest.folderOptions;
-import static org.estafette.format.data.corpus.TextRequest.hasCorpusRules;
 import static org.estafette.format.data.corpus.TextRequest.notices;
 import static org.estafette.format.data.corpus.TextRequest.texts;
 import static org.estafette.format.data.corpus.TextRequest.validation;
@@ -29,20 +27,9 @@ public final class StoredTokens {
 
   public static TokenSplits find(
       DatasetRequest request, Path path, @Nullable Path excluded, SplitUse use) throws IOException {
-    if (hasCorpusRules(request)) {
-      boolean validation = excluded == null && use == SplitUse.MEASURING;
-      Set<Path> others = folderOptions(request, validation).excluded();
-      return TokenLayout.at(path, others, use, !request.get(TOKENIZER).isEmpty());
-    }
-    return byNames(request) ? TokenSplits.at(path, excluded, use) : TokenSplits.byFormerRules(path);
-  }
-
-  /** Whether the token files at a path are the data. Those of a folder need their tokenizer. */
-  public static boolean areRead(TokenSplits tokens, DatasetRequest request, Path path) {
-    return !tokens.all().isEmpty()
-        && (hasCorpusRules(request)
-            || !request.get(TOKENIZER).isEmpty()
-            || tokens.all().equals(List.of(path)));
+    boolean validation = excluded == null && use == SplitUse.MEASURING;
+    Set<Path> others = folderOptions(request, validation).excluded();
+    return TokenLayout.at(path, others, use, !request.get(TOKENIZER).isEmpty());
   }
 
   public static TokenCorpus map(
@@ -52,28 +39,19 @@ public final class StoredTokens {
       @Nullable Path heldOut,
       Tokenizer tokenizer)
       throws IOException {
-    TokenSplits all = files;
-    if (heldOut != null) {
-      TokenSplits others = find(request, heldOut, null, SplitUse.MEASURING);
-      if (others.all().isEmpty()) {
-        throw new UnreadableDataException(
-            heldOut.toString(), "it is no token file (expected one, as for training)");
-      }
-      all = files.validatedOn(heldOut, others);
-    }
+    TokenSplits all =
+        heldOut == null
+            ? files
+            : files.validatedOn(heldOut, find(request, heldOut, null, SplitUse.MEASURING));
     all.notices().forEach(notices(request));
-    if (hasCorpusRules(request)) {
-      List<Path> given = heldOut == null ? List.of(path) : List.of(path, heldOut);
-      return TokenShards.read(all, given, selection(request, tokenizer));
-    }
-    return TokenFiles.read(all, tokenizer, validation(request), byNames(request));
+    List<Path> given = heldOut == null ? List.of(path) : List.of(path, heldOut);
+    return TokenShards.read(all, given, selection(request, tokenizer));
   }
 
   /** Whether data.field names a column of tokens, which is then read even beside chats. */
   public static boolean isNamedColumn(DatasetRequest request, TextSources texts)
       throws UnreadableDataException {
-    return hasCorpusRules(request)
-        && !request.get(FIELD).equals(FIELD.defaultValue())
+    return !request.get(FIELD).equals(FIELD.defaultValue())
         && TokenColumn.field(texts, request.get(FIELD), false).isPresent();
   }
 
@@ -81,9 +59,6 @@ public final class StoredTokens {
   public static Optional<TokenCorpus> readColumn(
       DatasetRequest request, List<Path> paths, @Nullable Path heldOut, Tokenizer tokenizer)
       throws IOException {
-    if (!hasCorpusRules(request)) {
-      return Optional.empty();
-    }
     try (TextSources texts = texts(request, paths, heldOut)) {
       String given = request.get(FIELD);
       Optional<String> field = TokenColumn.field(texts, given, given.equals(FIELD.defaultValue()));

@@ -9,7 +9,6 @@ import org.estafette.algorithm.random.CounterRandom;
 
 /** Cuts the training tokens into blocks, the smallest units that are assigned to a shard. */
 public final class TokenBlocks {
-  private static final int FORMER_SIZE = 4096;
   private static final int SMALLEST = 256;
 
   /** So many blocks have the smallest size, and as many more follow for each factor of e. */
@@ -34,9 +33,9 @@ public final class TokenBlocks {
     return new TokenBlocks(start -> Math.max(SMALLEST, start / GROWTH));
   }
 
-  /** The blocks of {@code data.rules} 2 to 5. */
-  public static TokenBlocks former() {
-    return new TokenBlocks(_ -> FORMER_SIZE);
+  /** Blocks of one size. */
+  public static TokenBlocks of(int size) {
+    return new TokenBlocks(_ -> size);
   }
 
   /**

@@ -29,8 +29,8 @@ import org.estafette.format.data.token.TokenSelection.Origin;
 import org.estafette.notice.Notice;
 
 /**
- * Reads a column of tokens, such as {@code input_ids}, from data.rules 6 on. Its rows are copied
- * into the cache, and then split and limited like a token file.
+ * Reads a column of tokens, such as {@code input_ids}. Its rows are copied into the cache, and then
+ * split and limited like a token file.
  *
  * <p>Rows lose the padding that {@code attention_mask} marks, and get the BOS and EOS tokens that
  * they lack. Rows of one length count as packed, and are joined as they are. Reading Parquet takes

@@ -18,7 +18,7 @@ import org.estafette.format.data.corpus.TextPart;
 /**
  * A folder with tokenized text: {@code training.bin} and {@code validation.bin} with the tokens,
  * {@code blocks.bin} with three numbers for each block of the training text, and {@code info.json}.
- * From {@code data.rules} 6 on, {@code trace.json} says which files the tokens have come from.
+ * If it is known, {@code trace.json} says which files the tokens have come from.
  */
 public final class TokenFolder implements TokenSink, AutoCloseable {
   private static final String TRAINING = "training.bin";
@@ -169,7 +169,7 @@ public final class TokenFolder implements TokenSink, AutoCloseable {
   }
 
   /** Maps a file for as long as the segment is reachable. */
-  static MemorySegment map(Path file) throws IOException {
+  public static MemorySegment map(Path file) throws IOException {
     return map(file, Arena.ofAuto());
   }
 

@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.estafette.format.data.corpus.CorpusReader;
+import org.estafette.format.data.corpus.DataPaths;
 import org.estafette.format.data.corpus.SkippedData;
 import org.estafette.format.data.file.DataFile;
 import org.estafette.format.data.file.TokenFileNames;
@@ -32,12 +32,11 @@ import org.estafette.format.data.folder.SplitUse;
 import org.estafette.notice.Notice;
 
 /**
- * Decides whether a path holds token files, and what each is for, from data.rules 6 on. A folder
- * does if they outweigh its text, or if it has a {@code train.bin}, which nanoGPT writes beside the
- * text that it was made from.
+ * Decides whether a path holds token files, and what each is for. A folder does if they outweigh
+ * its text, or if it has a {@code train.bin}, which nanoGPT writes beside the text that it was made
+ * from.
  */
 public final class TokenLayout {
-  private static final TokenSplits NONE = new TokenSplits(List.of(), List.of(), List.of());
 
   /** What Transformers saves under the same extension. */
   private static final Pattern MODEL =
@@ -73,7 +72,7 @@ public final class TokenLayout {
         all.stream()
             .filter(file ->
                 TokenFileNames.isNamed(file.name()) && !MODEL.matcher(file.name()).matches())
-            .filter(file -> !CorpusReader.isZip(folder.resolve(file.name())))
+            .filter(file -> !DataPaths.isZip(folder.resolve(file.name())))
             .toList();
     List<DocumentCandidate> plain =
         named.stream().filter(file -> !DESCRIPTIVE.matcher(lower(file)).matches()).toList();
@@ -90,14 +89,16 @@ public final class TokenLayout {
       throws IOException {
     if (!Files.isDirectory(path)) {
       return path.toString().endsWith(".bin") || !TokenFileNames.isNamed(path.toString())
-          ? TokenSplits.at(path, null, use)
+          ? TokenSplits.ofFile(path)
           : new TokenSplits(List.of(path), List.of(), List.of());
     }
     Set<Path> unlisted = new HashSet<>(excluded);
     excluded.forEach(file -> unlisted.addAll(TokenFile.companions(file)));
     FolderScanner scanner = FolderScanner.withoutRuns(path, unlisted);
     TokenLayout layout = new TokenLayout(path, scanner.candidates());
-    return layout.holdsTokens(hasTokenizer) ? layout.splits(use, scanner.notices()) : NONE;
+    return layout.holdsTokens(hasTokenizer)
+        ? layout.splits(use, scanner.notices())
+        : TokenSplits.NONE;
   }
 
   /** The names below a folder of its token files, and of those that are read with them. */

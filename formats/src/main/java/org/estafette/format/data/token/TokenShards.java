@@ -12,7 +12,7 @@ import org.estafette.algorithm.data.TokenCorpus;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.algorithm.tokenizer.Tokenizer;
-import org.estafette.format.data.corpus.CorpusReader;
+import org.estafette.format.data.corpus.DataPaths;
 import org.estafette.format.data.file.TokenFileNames;
 import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.format.data.folder.SplitFiles;
@@ -20,7 +20,7 @@ import org.estafette.format.data.token.TokenSelection.Origin;
 import org.estafette.notice.Notice;
 
 /**
- * Reads token files in place as one corpus, from data.rules 6 on.
+ * Reads token files in place as one corpus.
  *
  * <p>Without validation files, the held-out share comes in stretches from all parts of the tokens,
  * as whole documents where these are short. {@code data.max-bytes} chooses in the same way, and
@@ -87,7 +87,7 @@ final class TokenShards {
     return selection.corpus(origins);
   }
 
-  /** Since the first release, one file of nanoGPT may hold bytes or characters as its tokens. */
+  /** One file of nanoGPT may hold bytes or characters as its tokens. */
   private static boolean mayHoldBytes(Path data) {
     return Files.isRegularFile(data)
         && data.toString().endsWith(".bin")
@@ -160,6 +160,6 @@ final class TokenShards {
   }
 
   private static String names(List<Path> files) {
-    return SplitFiles.listed(files.stream().map(CorpusReader::fileName).toList());
+    return SplitFiles.listed(files.stream().map(DataPaths::fileName).toList());
   }
 }

@@ -28,26 +28,25 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Chats become examples. The expected tokens are those of transformers: see chats/make.py. */
-@ParameterizedClass(name = "data.chat-rules = {0}")
-@ValueSource(ints = {1, 2})
+@ParameterizedClass(name = "data.reading = {0}")
+@ValueSource(strings = {ChatFolder.VERBATIM, ""})
 class ChatDataTest extends ChatFolder {
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  @Parameter int rules;
+  @Parameter String reading = "";
 
   @Override
-  public int rules() {
-    return rules;
+  public String reading() {
+    return reading;
   }
 
   @Test
-  void aLimitShouldKeepRecordsFromAllPartsUnlessTheRunBeganWithEarlierRules() throws IOException {
+  void aLimitShouldKeepRecordsFromAllParts() throws IOException {
     Path file = json("a.jsonl", ONE.repeat(150) + ONE.replace("'Q'", "'Z'").repeat(50));
     List<String> kept = marked(file, "max-bytes", "3000");
     assertThat(data.notices).anyMatch(line -> line.contains("of 200 records, from all parts"));
     assertThat(kept).hasSizeBetween(30, 50);
     assertThat(kept.stream().filter(chat -> chat.contains("Z"))).hasSizeBetween(7, 13);
-    assertThat(marked(file, "max-bytes", "3000", "rules", "3")).containsOnly(PLAIN);
     assertThatThrownBy(() -> marked(file, "max-bytes", "50"))
         .hasMessageContaining("max-bytes = 50");
   }
@@ -64,7 +63,7 @@ class ChatDataTest extends ChatFolder {
       throws IOException {
     for (JsonNode expected : JSON.readTree(CHATS.resolve("expected.json").toFile())) {
       String name = expected.get("template").asText();
-      if (rules == 2 && name.equals("qwen3.jinja")) {
+      if (reading.isEmpty() && name.equals("qwen3.jinja")) {
         continue; // It rewrites earlier answers, which ServedAnswersTest covers.
       }
       List<Example> examples =
@@ -232,7 +231,7 @@ class ChatDataTest extends ChatFolder {
             {'prompt':'Q','chosen':[{'role':'user','content':'Q'},{'role':'assistant','content':'A'}],
              'rejected':[{'role':'user','content':'Q'},{'role':'assistant','content':'B'}]}
             """);
-    if (rules == 2) {
+    if (reading.isEmpty()) {
       assertThatThrownBy(() -> marked(file))
           .hasMessageContaining("line 3: this record needs the chat template, unlike those before");
       return;

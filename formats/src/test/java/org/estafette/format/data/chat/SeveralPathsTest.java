@@ -17,10 +17,6 @@ import org.junit.jupiter.api.Test;
 
 /** Several values of {@code --data}. */
 final class SeveralPathsTest extends ChatFolder {
-  @Override
-  public int rules() {
-    return ChatData.NEWEST_RULES;
-  }
 
   private static String joined(List<Path> paths) {
     return DataFiles.joined(paths.stream().map(Path::toString).toList());
@@ -60,10 +56,8 @@ final class SeveralPathsTest extends ChatFolder {
     Path b = json("b.jsonl", "{'text':'" + "b ".repeat(1000) + "'}");
     Dataset both = open(List.of(a, b));
     assertThat(DataFolder.tokens(both)).isBetween(3000L, 3010L);
-    // Whole passages meet a share within a twentieth, and the former rules cut at the exact place.
+    // Whole passages meet a share within a twentieth.
     assertThat(DataFolder.validationTokens(both)).isBetween(285L, 315L);
-    Dataset former = open(List.of(a, b), "rules", "3");
-    assertThat(DataFolder.validationTokens(former)).isBetween(290L, 310L);
     Dataset validated = open(List.of(a), "validation", b.toString());
     assertThat(DataFolder.validationTokens(validated)).isBetween(2000L, 2010L);
   }
@@ -77,8 +71,6 @@ final class SeveralPathsTest extends ChatFolder {
         .hasMessageContaining("a.txt: it holds no chats, unlike " + chats);
     assertThatThrownBy(() -> open(List.of(text, tokens)))
         .hasMessageContaining("c.bin: token files cannot be one of several --data");
-    assertThatThrownBy(() -> open(List.of(text, text), "rules", "1"))
-        .hasMessageContaining("because data.rules = 1");
     assertThatThrownBy(() -> open(List.of(chats, text), "validation", text.toString()))
         .hasMessageContaining("other data than data.path");
   }

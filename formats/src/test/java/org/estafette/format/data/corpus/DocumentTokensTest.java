@@ -17,7 +17,6 @@ import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.TokenArray;
 import org.estafette.algorithm.method.OptionValues;
-import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.format.data.TextProvider;
 import org.estafette.format.data.token.TokenFolder;
 import org.estafette.format.tokenizer.TokenizerFolder;
@@ -26,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The tokens that a document is trained with, under each version of the rules. */
+/** The tokens that a document is trained with. */
 class DocumentTokensTest {
   private static final Path LLAMA =
       Path.of(
@@ -44,12 +43,12 @@ class DocumentTokensTest {
   @ParameterizedTest
   @ValueSource(strings = {"Once upon", "<s>Once upon", "Once upon</s>", "<s>Once upon</s>"})
   void eachDocumentShouldHaveOneBosAndOneEos(String text) throws IOException {
-    assertThat(tokens(text, LLAMA, 3)).isEqualTo(repeated(BOS, ONCE, UPON, EOS));
+    assertThat(tokens(text, LLAMA)).isEqualTo(repeated(BOS, ONCE, UPON, EOS));
   }
 
   @Test
   void whiteSpaceShouldNotHideTheTokensThatATextHas() throws IOException {
-    int[] tokens = tokens("\n<s>Once upon</s>\n", LLAMA, 3);
+    int[] tokens = tokens("\n<s>Once upon</s>\n", LLAMA);
     assertThat(IntStream.of(tokens).filter(t -> t == BOS || t == EOS).toArray())
         .isEqualTo(repeated(BOS, EOS));
   }
@@ -60,7 +59,7 @@ class DocumentTokensTest {
     Path same = Files.createDirectory(folder.resolve("same"));
     Files.copy(LLAMA.resolve("tokenizer.json"), same.resolve("tokenizer.json"));
     Files.writeString(same.resolve("tokenizer_config.json"), "{\"eos_token\": \"<s>\"}");
-    assertThat(tokens(text, same, 3))
+    assertThat(tokens(text, same))
         .isEqualTo(
             IntStream.concat(IntStream.of(BOS), IntStream.of(repeated(ONCE, UPON, BOS))).toArray());
   }
@@ -68,7 +67,7 @@ class DocumentTokensTest {
   @Test
   void aRecordShouldReachTheTokenizerUnchanged() throws IOException {
     String text = "\ufeff" + NOT_NFC + "\r\nand\r";
-    assertThat(TokenizerFolder.open(LLAMA).decode(tokens(text, LLAMA, 3))).startsWith(text);
+    assertThat(TokenizerFolder.open(LLAMA).decode(tokens(text, LLAMA))).startsWith(text);
   }
 
   @Test
@@ -84,17 +83,8 @@ class DocumentTokensTest {
   @Test
   void aTextFileShouldNotBeNormalized() throws IOException {
     Path file = Files.writeString(folder.resolve("a.txt"), (NOT_NFC + "\r\n").repeat(60));
-    assertThat(TokenizerFolder.open(LLAMA).decode(tokens(file, LLAMA, 3)))
+    assertThat(TokenizerFolder.open(LLAMA).decode(tokens(file, LLAMA)))
         .isEqualTo((NOT_NFC + "\n").repeat(60));
-  }
-
-  @Test
-  void runsOfRulesTwoShouldKeepTheirTokens() throws IOException {
-    assertThat(tokens("Once upon", LLAMA, 2)).isEqualTo(repeated(BOS, ONCE, UPON));
-    assertThat(tokens("<s>Once upon</s>", LLAMA, 2)).isEqualTo(repeated(BOS, BOS, ONCE, UPON, EOS));
-    assertThat(tokens(" Once", LLAMA, 2)).isEqualTo(repeated(BOS, 410, ONCE));
-    assertThat(new ByteTokenizer().decode(tokens(NOT_NFC + "\r\n", Path.of(""), 2)))
-        .isEqualTo("\u09af\u09bc \u091c\u093c \u00e9\n".repeat(60));
   }
 
   private static int[] repeated(int... tokens) {
@@ -102,17 +92,17 @@ class DocumentTokensTest {
   }
 
   /** The tokens of 60 records with this text. */
-  private int[] tokens(String text, Path tokenizer, int rules) throws IOException {
+  private int[] tokens(String text, Path tokenizer) throws IOException {
     String line = new ObjectMapper().writeValueAsString(Map.of("text", text)) + "\n";
-    return tokens(Files.writeString(folder.resolve("a.jsonl"), line.repeat(60)), tokenizer, rules);
+    return tokens(Files.writeString(folder.resolve("a.jsonl"), line.repeat(60)), tokenizer);
   }
 
   /** Opens the data for measuring, so that its tokens are not split, and reads their cache. */
-  private int[] tokens(Path data, Path tokenizer, int rules) throws IOException {
+  private int[] tokens(Path data, Path tokenizer) throws IOException {
     Path cache = Files.createTempDirectory(folder, "cache");
     TextProvider provider = new TextProvider();
     Map<String, String> options =
-        Map.of("tokenizer", tokenizer.toString(), "rules", "" + rules, "cache", cache.toString());
+        Map.of("tokenizer", tokenizer.toString(), "cache", cache.toString());
     provider.open(
         new DatasetRequest(
             Map.of("path", data.toString()),

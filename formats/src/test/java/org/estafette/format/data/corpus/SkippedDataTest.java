@@ -44,7 +44,6 @@ class SkippedDataTest {
     data.write("notes.txt", TEXT);
     assertThatThrownBy(() -> data.open(data.path))
         .hasMessageContaining("would be skipped: " + name + ", with 10,000 bytes beside 3,200");
-    assertThat(tokens(data.open(data.path, "rules", "5"))).isEqualTo(TEXT.length() + 1);
   }
 
   @Test
@@ -76,7 +75,6 @@ class SkippedDataTest {
     data.write("first/checkpoints/version-1/state.safetensors", binary(10_000));
     assertThat(tokens(data.open(data.path))).isEqualTo(TEXT.length() + 1);
     assertThat(data.notices).contains("skipped first, the folder of a run");
-    assertThat(tokens(data.open(data.path, "rules", "5"))).isEqualTo(2 * (TEXT.length() + 1));
   }
 
   @Test

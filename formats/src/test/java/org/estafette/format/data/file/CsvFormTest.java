@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.estafette.format.data.ChatFolder;
-import org.estafette.format.data.chat.ChatData;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -17,13 +16,8 @@ final class CsvFormTest extends ChatFolder {
   private static final String CLEAN = "prompt,completion\nQ,A\nR,\"B, C\"\n";
   private static final List<String> EXAMPLES = List.of(PLAIN, "User:\nR\n\nAssistant:\n[B, C</s>]");
 
-  @Override
-  public int rules() {
-    return ChatData.NEWEST_RULES;
-  }
-
   private List<String> read(String csv) throws IOException {
-    return marked(data.write("a.csv", csv), "rules", "5");
+    return marked(data.write("a.csv", csv));
   }
 
   @ParameterizedTest
@@ -40,7 +34,7 @@ final class CsvFormTest extends ChatFolder {
   void whatStandsAboveTheHeaderShouldBeLeftOutAndSaid(String above) throws IOException {
     assertThat(read(above + CLEAN)).isEqualTo(EXAMPLES);
     assertThat(data.notices).anyMatch(line -> line.contains("above the header"));
-    assertThat(marked(data.path, "rules", "5")).isEqualTo(EXAMPLES);
+    assertThat(marked(data.path)).isEqualTo(EXAMPLES);
   }
 
   @ParameterizedTest
@@ -63,7 +57,7 @@ final class CsvFormTest extends ChatFolder {
     assertThat(read("prompt,completion\nQ,    return\n").getFirst()).contains("[    return");
     assertThat(data.notices).anyMatch(line -> line.contains("with a space, the first in line 2"));
     Path joined = data.write("b.csv", "prompt,completion\nQ, A\n");
-    assertThat(marked(joined, "rules", "5", "chat-template", "none").getFirst()).contains("Q[ A");
+    assertThat(marked(joined, "chat-template", "none").getFirst()).contains("Q[ A");
   }
 
   @ParameterizedTest
@@ -100,12 +94,14 @@ final class CsvFormTest extends ChatFolder {
   }
 
   @Test
-  void aRunWithEarlierRulesShouldKeepItsTokensAndSayWhatIsWrong() throws IOException {
-    assertThat(marked(data.write("a.csv", "prompt, completion\nQ, A\n"), "rules", "3").getFirst())
+  void aRunThatReadsCsvLiterallyShouldKeepItsTokensAndSayWhatIsWrong() throws IOException {
+    assertThat(
+            marked(data.write("a.csv", "prompt, completion\nQ, A\n"), "reading", "literal-csv")
+                .getFirst())
         .contains("[ A");
-    assertThat(data.notices)
-        .anyMatch(line -> line.contains("data.rules = 5 leaves out the spaces"));
-    assertThatThrownBy(() -> marked(data.write("a.csv", "Orders\n" + CLEAN), "rules", "3"))
+    assertThat(data.notices).anyMatch(line -> line.contains("a new run leaves out the spaces"));
+    assertThatThrownBy(
+            () -> marked(data.write("a.csv", "Orders\n" + CLEAN), "reading", "literal-csv"))
         .hasMessageContaining("1 line above the header");
   }
 }

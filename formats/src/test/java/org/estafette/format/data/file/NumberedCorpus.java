@@ -30,7 +30,6 @@ import org.estafette.algorithm.method.OptionValues;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.cache.UserCache;
 import org.estafette.format.data.ColumnFiles;
-import org.estafette.format.data.DataFiles;
 import org.estafette.format.data.TextProvider;
 import org.estafette.format.data.stream.CorpusFaults;
 import org.estafette.format.data.stream.StreamedCorpus;
@@ -124,14 +123,8 @@ public final class NumberedCorpus implements AutoCloseable {
 
   public DatasetRequest request(String machine, Object path, Object... options) {
     Map<String, Object> given =
-        new TreeMap<>(
-            Map.of(
-                "stream",
-                "on",
-                "rules",
-                DataFiles.STREAMED_RULES,
-                "cache",
-                dir.resolve(machine).toString()));
+        new TreeMap<>(Map.of("stream", "on", "cache", dir.resolve(machine).toString()));
+
     for (int i = 0; i < options.length; i += 2) {
       given.put((String) options[i], options[i + 1]);
     }

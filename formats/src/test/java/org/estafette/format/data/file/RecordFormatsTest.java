@@ -178,12 +178,10 @@ class RecordFormatsTest {
   }
 
   @Test
-  void aRunOfRules2ShouldKeepReadingTheSyntax() throws IOException {
+  void aFolderMayMixFormatsAndCompressions() throws IOException {
     data.write("a.json.gz", gzip(JSON));
     data.write("b.csv", CSV);
     data.write("c.jsonl.zst", Zstd.compress(JSON.getBytes(UTF_8)));
-    assertThat(tokens(data.open(data.path, "rules", "2")))
-        .isEqualTo(JSON.length() + CSV.length() + 2);
     assertThat(tokens(data.open(data.path))).isEqualTo(3 * TOKENS);
   }
 

@@ -167,7 +167,7 @@ final class PackedCorpusTest {
     data.write("train-5.csv", 3_000, 900);
     Path broken = data.set.resolve("train-1.jsonl");
     Files.writeString(broken, Files.readString(broken).replace("<450>", "\"<450>"));
-    StreamedText text = data.open(data.set, "rules", 7);
+    StreamedText text = data.open(data.set, "reading", "plain-pieces");
     String found =
         Arrays.toString(text.corpus().sources().getFirst().tokens())
             + IntStream.range(0, blocks(text)).map(b -> Arrays.hashCode(tokens(text, b))).sum()

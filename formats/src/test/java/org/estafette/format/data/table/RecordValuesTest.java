@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import org.estafette.format.chat.Question;
 import org.estafette.format.data.ChatFolder;
-import org.estafette.format.data.chat.ChatData;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,13 +17,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Records have the values that Python shows for them, and a missing value is named. */
 class RecordValuesTest extends ChatFolder {
-  @Override
-  public int rules() {
-    return ChatData.NEWEST_RULES;
-  }
 
-  private List<Map<String, @Nullable Object>> columns(Path file, String rules) {
-    return measured(file, "problems", "true", "chat-rules", rules).stream()
+  private List<Map<String, @Nullable Object>> columns(Path file, String reading) {
+    return measured(file, "problems", "true", "reading", reading).stream()
         .map(problem -> Question.behind(problem).columns())
         .toList();
   }
@@ -33,15 +28,15 @@ class RecordValuesTest extends ChatFolder {
   @ValueSource(strings = {"json.parquet", "json.arrow"})
   void jsonColumnsShouldBeDecodedExceptInEarlierRuns(String name) {
     Path file = CHATS.resolve(name);
-    List<Map<String, @Nullable Object>> rows = columns(file, "4");
+    List<Map<String, @Nullable Object>> rows = columns(file, "");
     assertThat(rows.stream().map(row -> row.get("completion")))
         .containsExactly("Paris", 7, Map.of("b", List.of(1.5)));
     assertThat(rows.getFirst())
         .containsEntry("tags", List.of("Paris", Collections.singletonMap("a", null)))
         .containsEntry("about", Map.of("value", "Paris", "plain", "\"x\""));
     assertThat(marked(file, "skip-bad-records", "true").getFirst()).contains("[Paris</s>]");
-    assertThat(marked(file, "chat-rules", "3").getFirst()).contains("[\"Paris\"</s>]");
-    assertThat(columns(file, "3").getFirst()).containsEntry("completion", "\"Paris\"");
+    assertThat(marked(file, "reading", "undecoded-json").getFirst()).contains("[\"Paris\"</s>]");
+    assertThat(columns(file, "undecoded-json").getFirst()).containsEntry("completion", "\"Paris\"");
   }
 
   @Test
@@ -49,7 +44,7 @@ class RecordValuesTest extends ChatFolder {
     String row =
         "{'prompt':'Q','completion':{'estafette:date':'2020-01-03'},'day':'2020-01-02','n':%s}\n";
     Path file = json("data.python.jsonl", row.formatted("1") + row.formatted("2.5"));
-    assertThat(columns(file, "3").getFirst())
+    assertThat(columns(file, "undecoded-json").getFirst())
         .containsEntry("day", "2020-01-02")
         .containsEntry("n", 1)
         .containsEntry("completion", Map.of("estafette:date", "2020-01-03"));

@@ -119,7 +119,7 @@ class TokenCacheTest {
 
   private void make(Path into) throws IOException {
     made.incrementAndGet();
-    try (TokenFolder tokens = new TokenFolder(into, 70_000, TokenBlocks.former())) {
+    try (TokenFolder tokens = new TokenFolder(into, 70_000, TokenBlocks.of(4096))) {
       tokens.add(IntStream.range(0, 6000).toArray(), part("one", true));
       tokens.add(IntStream.range(6000, 10_000).toArray(), part("two", true));
       tokens.add(new int[] {1, 2, 69_999}, part("two", false));

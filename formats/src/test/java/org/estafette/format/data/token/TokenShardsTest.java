@@ -288,16 +288,6 @@ class TokenShardsTest {
     assertThat(data.notices).anyMatch(line -> line.endsWith("limited by data.max-bytes"));
   }
 
-  @Test
-  void earlierRulesShouldReadWhatTheyReadBefore() throws IOException {
-    shard("train_000.bin", 3000);
-    shard("train_001.bin", 12);
-    shard("more/train_002.bin", 900);
-    Dataset dataset = open(data.path, "rules", "5", "max-bytes", "100");
-    assertThat(dataset.shardTokens(0)).isEqualTo(3000);
-    assertThat(targets(dataset)).containsExactlyInAnyOrder(Arrays.copyOfRange(ALL, 1, 12));
-  }
-
   private List<String> served() throws IOException {
     TextProvider provider = new TextProvider();
     DatasetRequest request =

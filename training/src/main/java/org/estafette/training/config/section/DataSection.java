@@ -2,11 +2,13 @@ package org.estafette.training.config.section;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.estafette.algorithm.data.Partitions;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.method.Scope;
 import org.estafette.algorithm.method.StrategyKind;
+import org.estafette.format.Reading;
 import org.estafette.format.data.DataFiles;
 import org.estafette.format.data.TextProvider;
 import org.estafette.training.config.key.Keys;
@@ -28,9 +30,13 @@ public record DataSection(
     MethodChoice order,
     MethodChoice transform,
     int packTokens,
-    long size) {
+    long size,
+    Set<Reading> reading) {
   /** The most paths that {@code data.path} can list. */
   public static final int MAX_PATHS = 32;
+
+  /** The key of {@link #reading}. Only a run's folder and its coordinator can give it a value. */
+  public static final String READING = "data." + Reading.KEY.name();
 
   private static final Option<String> PATH =
       Option.text(
@@ -91,7 +97,8 @@ public record DataSection(
         MethodKind.ORDER.choose(v, strategy),
         MethodKind.TRANSFORM.choose(v, strategy),
         v.get(PACK_TOKENS).orElse(0),
-        v.get(SIZE));
+        v.get(SIZE),
+        Reading.parse(v.get(Reading.KEY.under("data"))));
   }
 
   /** The paths and names of the data; for the default data, one empty path. */

@@ -1,27 +1,39 @@
-package org.estafette.format.data.token;
+package org.estafette.training.migration.reading;
+
+import static org.estafette.format.data.corpus.TextRequest.absolute;
 
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.estafette.algorithm.data.TokenArray;
 import org.estafette.algorithm.data.TokenCorpus;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.format.data.corpus.DataPaths;
 import org.estafette.format.data.file.UnreadableDataException;
+import org.estafette.format.data.folder.Split;
+import org.estafette.format.data.folder.SplitFiles;
+import org.estafette.format.data.folder.SplitUse;
+import org.estafette.format.data.token.TokenFolder;
+import org.estafette.format.data.token.TokenSplits;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Token files as data.rules 2 to 5 read them, which {@link TokenShards} has replaced: files from
- * nanoGPT (two or four bytes per token, no header) and llm.c (a 1024-byte header that gives the
- * token width). If there are no validation files, the end of the training files is used.
+ * Token files as data.rules 2 to 5 read them: files from nanoGPT (two or four bytes per token, no
+ * header) and llm.c (a 1024-byte header that gives the token width). If there are no validation
+ * files, the end of the training files is used.
  */
-final class TokenFiles {
+final class FormerTokenFiles {
   private static final int HEADER = 1024;
   private static final int GPT2 = 20240520;
   private static final int LLAMA3 = 20240801;
@@ -46,12 +58,66 @@ final class TokenFiles {
 
   private record Tokens(Path file, MemorySegment memory, int width) {}
 
-  private TokenFiles() {}
+  private FormerTokenFiles() {}
+
+  /**
+   * As rules 3 to 5 find them: the path itself, or the files of a folder that are named after a
+   * split.
+   *
+   * @param excluded a file that is not to be listed
+   */
+  static TokenSplits bySplits(Path path, @Nullable Path excluded, SplitUse use) throws IOException {
+    if (!Files.isDirectory(path)) {
+      return TokenSplits.ofFile(path);
+    }
+    List<String> names =
+        list(path).stream()
+            .filter(file -> excluded == null || !absolute(file).equals(absolute(excluded)))
+            .map(DataPaths::fileName)
+            .toList();
+    Map<String, Split> found = new HashMap<>();
+    for (String name : names) {
+      // Trainer saves its settings under this name; before PyTorch 1.6 they were no zip.
+      if (name.endsWith(".bin")
+          && !name.equals("training_args.bin")
+          && !DataPaths.isZip(path.resolve(name))) {
+        TokenSplits.split(name).ifPresent(split -> found.put(name, split));
+      }
+    }
+    if (!found.containsValue(Split.TRAINING) && !found.containsValue(Split.VALIDATION)) {
+      return TokenSplits.NONE;
+    }
+    SplitFiles splits = SplitFiles.of(names, found).usedFor(use);
+    return new TokenSplits(
+        splits.training().stream().map(path::resolve).toList(),
+        splits.validation().stream().map(path::resolve).toList(),
+        splits.notices());
+  }
+
+  /** As rules 2 find them: every name that contains "val" is for validation. */
+  static TokenSplits byVal(Path path) throws IOException {
+    List<Path> files =
+        Files.isDirectory(path)
+            ? list(path).stream()
+                .filter(f -> DataPaths.fileName(f).matches(".*(train|val).*\\.bin"))
+                .toList()
+            : TokenSplits.ofFile(path).all();
+    return new TokenSplits(
+        files.stream().filter(f -> !DataPaths.fileName(f).contains("val")).toList(),
+        files.stream().filter(f -> DataPaths.fileName(f).contains("val")).toList(),
+        List.of());
+  }
+
+  private static List<Path> list(Path folder) throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files.filter(Files::isRegularFile).sorted().toList();
+    }
+  }
 
   /**
    * Maps token files.
    *
-   * @param validation share for validation if there is no validation file; 1 for all
+   * @param validation share for validation if there is no validation file
    * @param anyWidth whether a file without a header may have four bytes per token
    * @throws UnreadableDataException if one is damaged, or their token widths differ
    */
@@ -80,10 +146,7 @@ final class TokenFiles {
     }
     List<MemorySegment> train = memory(training);
     List<MemorySegment> validate = memory(heldOut);
-    if (validation == 1) {
-      validate.addAll(0, train);
-      train.clear();
-    } else if (validate.isEmpty()) {
+    if (validate.isEmpty()) {
       MemorySegment last = train.removeLast();
       long all = new TokenArray(train, width).length() + last.byteSize() / width;
       long share = Math.min(last.byteSize() / width, (long) (all * validation));
@@ -188,15 +251,10 @@ final class TokenFiles {
   private static long textBytes(TokenArray tokens, Tokenizer tokenizer) {
     int[] sample = new int[(int) Math.min(SAMPLE, tokens.length())];
     tokens.copy(0, sample.length, sample, 0);
-    int largest = Arrays.stream(sample).max().orElse(0);
-    if (largest >= tokenizer.vocabulary()) {
+    if (Arrays.stream(sample).anyMatch(token -> token >= tokenizer.vocabulary())) {
       throw new IllegalArgumentException(
-          "the data has the token "
-              + largest
-              + " (expected below "
-              + tokenizer.vocabulary()
-              + ", the size of the vocabulary): set data.tokenizer to the tokenizer that produced"
-              + " the data, such as GPT-2's");
+          "the data has tokens that the tokenizer lacks (expected the run's own data and"
+              + " tokenizer)");
     }
     double bytes = tokenizer.decode(sample).getBytes(StandardCharsets.UTF_8).length;
     return Math.round(bytes / Math.max(1, sample.length) * tokens.length());

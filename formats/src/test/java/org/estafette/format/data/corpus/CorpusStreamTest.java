@@ -1,17 +1,16 @@
 package org.estafette.format.data.corpus;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -20,41 +19,28 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
-import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.Document;
-import org.estafette.algorithm.data.ReadProgress;
-import org.estafette.algorithm.data.TextDataset;
-import org.estafette.algorithm.data.TextOptions;
+import org.estafette.format.data.file.CsvForm;
 import org.estafette.format.data.file.TextDetector;
 import org.estafette.format.data.file.UnreadableDataException;
+import org.estafette.format.data.folder.FileOptions;
 import org.estafette.notice.Notice;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class CorpusReaderTest {
-  private static final long ALL = Long.MAX_VALUE;
+class CorpusStreamTest {
 
   @TempDir Path folder;
 
   @Test
   void shouldReadAFileAsOneDocument() throws IOException {
     Path file = write("shakes.txt", "To be,\nor not\n");
-    LoadedCorpus loaded = read(file, ALL);
-    assertThat(loaded.corpus().documents()).hasSize(1);
-    Document document = loaded.corpus().documents().getFirst();
+    Loaded loaded = read(file);
+    assertThat(loaded.documents()).hasSize(1);
+    Document document = loaded.documents().getFirst();
     assertThat(document.name()).isEqualTo("shakes.txt");
     assertThat(text(document)).isEqualTo("To be,\nor not\n");
     assertThat(loaded.notices()).isEmpty();
-  }
-
-  @Test
-  void shouldCutALongFileAtALineEndAndSaySo() throws IOException {
-    Path file = write("long.txt", "0123456789\n".repeat(100));
-    LoadedCorpus loaded = read(file, 115);
-    assertThat(loaded.corpus().size()).isEqualTo(110);
-    assertThat(loaded.notices())
-        .map(Notice::line)
-        .containsExactly("read only the first 110 of 1,100 bytes: the limit is 115 bytes");
   }
 
   @Test
@@ -68,12 +54,12 @@ class CorpusReaderTest {
     write("node_modules/x/index.js", "others");
     write("a/empty.txt", "");
     Files.write(folder.resolve("a/image.png"), new byte[] {(byte) 0x89, 'P', 'N', 'G', 0, 0, 1});
-    LoadedCorpus loaded = read(folder, ALL);
+    Loaded loaded = read(folder);
     String root = folder.getFileName().toString();
-    assertThat(loaded.corpus().documents().stream().map(d -> d.source() + ":" + d.name()))
+    assertThat(loaded.documents().stream().map(d -> d.source() + ":" + d.name()))
         .containsExactlyInAnyOrder(
             "a:a/one.txt", "b:b/deep/three.txt", "b:b/two.txt", root + ":top.txt");
-    assertThat(names(loaded)).isEqualTo(names(read(folder, ALL)));
+    assertThat(names(loaded)).isEqualTo(names(read(folder)));
     assertThat(loaded.notices())
         .map(Notice::line)
         .containsExactly("skipped 1 files that are not text");
@@ -91,7 +77,7 @@ class CorpusReaderTest {
     Files.createSymbolicLink(data.resolve("broken"), Path.of("nowhere"));
     Path link = Files.createSymbolicLink(folder.resolve("link"), data);
     for (Path path : List.of(data, link)) {
-      LoadedCorpus loaded = read(path, ALL);
+      Loaded loaded = read(path);
       assertThat(names(loaded)).containsExactlyInAnyOrder("a.txt", "file.txt", "folder/deep/b.txt");
       assertThat(loaded.notices())
           .map(Notice::line)
@@ -111,60 +97,9 @@ class CorpusReaderTest {
     forms.put("old Mac", text.replace('\n', '\r').getBytes(StandardCharsets.UTF_8));
     for (Map.Entry<String, byte[]> form : forms.entrySet()) {
       Path file = Files.write(folder.resolve("text.txt"), form.getValue());
-      LoadedCorpus loaded = read(file, ALL);
-      assertThat(loaded.corpus().documents().getFirst().bytes())
-          .as(form.getKey())
-          .isEqualTo(expected);
+      Loaded loaded = read(file);
+      assertThat(loaded.documents().getFirst().bytes()).as(form.getKey()).isEqualTo(expected);
     }
-  }
-
-  /** Otherwise a node would train on what the coordinator validates with. */
-  @Test
-  void shouldSplitTextsIndependentlyOfFileNames() throws IOException {
-    for (int i = 0; i < 200; i++) {
-      write("books/Köln/" + i + ".txt", "text " + i);
-      write("buecher/Ko\u0308ln/band " + (i * 7) % 200 + ".txt", "text " + i);
-    }
-    assertThat(validation(read(folder.resolve("books"), ALL)))
-        .hasSizeBetween(20, 80)
-        .isEqualTo(validation(read(folder.resolve("buecher"), ALL)));
-  }
-
-  /** macOS and some editors write an accent after its letter. */
-  @Test
-  void decomposedAccentsShouldBeKeptWithoutChangingTheSplit() throws IOException {
-    for (int i = 0; i < 200; i++) {
-      String text = "Straßencafé für Köche, Tisch " + i + "\n";
-      write("one/Menü " + i + ".txt", text);
-      write(
-          "other/" + Normalizer.normalize("Menü " + i, Normalizer.Form.NFD) + ".txt",
-          Normalizer.normalize(text, Normalizer.Form.NFD));
-    }
-    LoadedCorpus one = read(folder.resolve("one"), ALL);
-    LoadedCorpus other = read(folder.resolve("other"), ALL);
-    assertThat(other.corpus().documents())
-        .extracting(Document::key)
-        .isEqualTo(one.corpus().documents().stream().map(Document::key).toList());
-    assertThat(other.corpus().documents())
-        .extracting(CorpusReaderTest::text)
-        .isEqualTo(
-            one.corpus().documents().stream()
-                .map(d -> Normalizer.normalize(text(d), Normalizer.Form.NFD))
-                .toList());
-    assertThat(names(read(folder.resolve("one"), 3_600)))
-        .hasSizeGreaterThan(50)
-        .containsAll(names(read(folder.resolve("other"), 3_600)));
-  }
-
-  private static List<String> validation(LoadedCorpus loaded) {
-    TextDataset dataset = TextDataset.of(loaded.corpus(), TextOptions.iid(4, 1, 1));
-    Batch.Tokens batch = (Batch.Tokens) dataset.newBatch(1);
-    List<String> texts = new ArrayList<>();
-    for (long i = 0; i < dataset.validationBatches(1); i++) {
-      dataset.fillValidation(batch, i);
-      texts.add(Arrays.toString(batch.inputs()));
-    }
-    return texts;
   }
 
   @Test
@@ -177,7 +112,7 @@ class CorpusReaderTest {
                 "repo-main/web/C.java", "class C {}",
                 "repo-main/README", "read me"));
     Map<String, String> sources = new TreeMap<>();
-    for (Document document : read(zip, ALL).corpus().documents()) {
+    for (Document document : read(zip).documents()) {
       sources.put(document.name(), document.source());
     }
     assertThat(sources)
@@ -198,67 +133,18 @@ class CorpusReaderTest {
         out.write("text".getBytes(StandardCharsets.US_ASCII));
       }
     }
-    assertThat(names(read(zip, ALL))).containsExactly("Bücher/Märchen.txt");
-  }
-
-  /** As release 0.1.0 did it, for its runs. */
-  @Test
-  void shouldKeepTheDataOfRunsOfTheFirstRelease() throws IOException {
-    write("data/a.txt", "a\r\nb");
-    Files.createSymbolicLink(folder.resolve("data/link.txt"), folder.resolve("data/a.txt"));
-    Document document =
-        CorpusReader.ofFirstRelease(ALL, ReadProgress.NONE)
-            .read(folder.resolve("data"))
-            .corpus()
-            .documents()
-            .getFirst();
-    assertThat(text(document)).isEqualTo("a\r\nb");
-    assertThat(document).isEqualTo(new Document("data", "a.txt", document.bytes()));
-  }
-
-  @Test
-  void shouldTakeTheSameDocumentsEveryTimeIfTheLimitLeavesSomeOut() throws IOException {
-    for (int i = 0; i < 200; i++) {
-      write("s" + i % 5 + "/f" + i + ".txt", "x".repeat(100));
-    }
-    LoadedCorpus once = read(folder, 5_000);
-    LoadedCorpus again = read(folder, 5_000);
-    assertThat(once.corpus().size()).isEqualTo(5_000);
-    assertThat(names(once)).hasSize(50).isEqualTo(names(again));
-    assertThat(once.corpus().sources()).hasSize(5);
-    assertThat(once.notices())
-        .map(Notice::line)
-        .containsExactly(
-            "read 5,000 bytes in 50 files, chosen by hash, and skipped 15,000 bytes in 150 files:"
-                + " the limit is 5,000 bytes");
-    // A smaller limit takes a part of what a larger one takes.
-    assertThat(names(once)).containsAll(names(read(folder, 2_000)));
-  }
-
-  @Test
-  void shouldReportProgress() throws IOException {
-    for (int i = 0; i < 1_100; i++) {
-      write("f" + i, "0123456789");
-    }
-    List<String> told = new ArrayList<>();
-    new CorpusReader(
-            ALL,
-            "auto",
-            (bytes, expected, documents) -> told.add(bytes + "/" + expected + " " + documents),
-            Set.of())
-        .read(folder);
-    assertThat(told).containsExactly("5120/11000 512", "10240/11000 1024", "11000/11000 1100");
+    assertThat(names(read(zip))).containsExactly("Bücher/Märchen.txt");
   }
 
   @Test
   void shouldNameTheFileAndTheReasonIfItCannotBeRead() throws IOException {
     refused(folder.resolve("missing.txt"), "missing.txt: there is no such file or folder");
-    refused(write("empty.txt", ""), "empty.txt: it is empty");
+    refused(write("empty.txt", ""), "empty.txt: there is no text in it");
     Files.delete(folder.resolve("empty.txt"));
     Path binary = folder.resolve("model.bin");
     Files.write(binary, "some text, then\0binary".getBytes(StandardCharsets.US_ASCII));
     refused(binary, "model.bin at byte 15: it is not text");
-    refused(folder, "there is no text in its 1 files (1 not text, 0 empty");
+    refused(folder, "there is no text in model.bin");
     refused(Path.of("/dev/null"), "/dev/null: it is neither a file nor a folder");
   }
 
@@ -279,7 +165,7 @@ class CorpusReaderTest {
       bytes[i] ^= (byte) 0xFF;
     }
     Files.write(zip, bytes);
-    assertThatThrownBy(() -> read(zip, ALL))
+    assertThatThrownBy(() -> read(zip))
         .isInstanceOf(UnreadableDataException.class)
         .hasMessageContaining("cannot read data " + zip + "!");
     Files.write(zip, Arrays.copyOf(bytes, bytes.length - 30));
@@ -290,15 +176,14 @@ class CorpusReaderTest {
   void shouldReadTheJavaSourcesOfTheRunningJdk() throws IOException {
     Path home = Path.of(System.getProperty("java.home"));
     assumeThat(home.resolve("lib/src.zip")).as("this JDK's sources").isRegularFile();
-    LoadedCorpus loaded = read(CorpusReader.jdkSources(), 2_000_000);
-    assertThat(loaded.corpus().sources()).containsKeys("java.base", "java.desktop");
-    assertThat(loaded.corpus().size()).isBetween(1_900_000L, 2_000_000L);
-    assertThat(loaded.corpus().documents()).allSatisfy(d -> assertThat(d.name()).endsWith(".java"));
+    Loaded loaded = read(DataPaths.jdkSources());
+    assertThat(loaded.documents()).extracting(Document::source).containsOnly("java.base");
+    assertThat(loaded.documents()).allSatisfy(d -> assertThat(d.name()).endsWith(".java"));
   }
 
   @Test
   void shouldSayHowToNameAFileIfTheJdkHasNoSources() {
-    assertThatThrownBy(() -> CorpusReader.jdkSources(folder))
+    assertThatThrownBy(() -> DataPaths.jdkSources(folder))
         .isInstanceOf(UnreadableDataException.class)
         .hasMessageContaining(folder.resolve("lib/src.zip").toString())
         .hasMessageContaining("this JDK has none")
@@ -315,26 +200,36 @@ class CorpusReaderTest {
     assertThat(TextDetector.binaryAt(new byte[0])).isNegative();
   }
 
-  @Test
-  void shouldRefuseAZeroLimit() {
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> new CorpusReader(0, "auto", ReadProgress.NONE, Set.of()))
-        .withMessage("maxBytes=0 (expected >= 1)");
-  }
+  private record Loaded(List<Document> documents, List<Notice> notices) {}
 
-  private static LoadedCorpus read(Path path, long maxBytes) throws UnreadableDataException {
-    return new CorpusReader(maxBytes, "auto", ReadProgress.NONE, Set.of()).read(path);
+  /** Reads up to 100 documents. */
+  private static Loaded read(Path path) throws UnreadableDataException {
+    FileOptions options =
+        new FileOptions("text", "auto", Set.of(), true, CsvForm.Rules.BY_ROWS, true);
+    try (CorpusStream corpus = CorpusStream.open(path, options)) {
+      List<Document> documents = new ArrayList<>();
+      corpus.read(document -> {
+        ByteBuffer text = ByteBuffer.allocate((int) document.size());
+        document.pieces().read(piece -> text.put(piece).hasRemaining());
+        documents.add(new Document(document.source(), corpus.currentFile().name(), text.array()));
+        return documents.size() < 100;
+      });
+      if (documents.isEmpty()) {
+        throw corpus.withoutText();
+      }
+      return new Loaded(documents, corpus.notices());
+    }
   }
 
   private static void refused(Path path, String message) {
-    assertThatThrownBy(() -> read(path, ALL))
+    assertThatThrownBy(() -> read(path))
         .isInstanceOf(UnreadableDataException.class)
         .hasMessageStartingWith("cannot read data ")
         .hasMessageContaining(message);
   }
 
-  private static List<String> names(LoadedCorpus loaded) {
-    return loaded.corpus().documents().stream().map(Document::name).toList();
+  private static List<String> names(Loaded loaded) {
+    return loaded.documents().stream().map(Document::name).toList();
   }
 
   private static String text(Document document) {

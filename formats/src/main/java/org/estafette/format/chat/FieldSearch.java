@@ -1,0 +1,51 @@
+package org.estafette.format.chat;
+
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Looks through records for the fields that the user has named. */
+public final class FieldSearch {
+  /** More names than a message shows. */
+  private static final int MAX_NAMES = 32;
+
+  private final Set<String> unseen = new LinkedHashSet<>();
+  private final Set<String> seen = new LinkedHashSet<>();
+
+  public FieldSearch(FieldNames names) {
+    names.named().forEach(usual -> unseen.addAll(names.candidates(usual)));
+  }
+
+  public void add(RawRecord record) {
+    unseen.removeIf(name -> record.fields().contains(name) || record.at(name) != null);
+    if (!unseen.isEmpty() && seen.size() < MAX_NAMES) {
+      seen.addAll(record.fields());
+      record
+          .values()
+          .forEach((name, value) -> {
+            if (value instanceof Map<?, ?> object) {
+              object.keySet().forEach(inner -> seen.add(name + "." + inner));
+            }
+          });
+    }
+  }
+
+  /** The message for fields that the user has named, and that no record has. */
+  public Optional<String> unknownFields() {
+    if (hasAllFields() || seen.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "--fields names "
+            + VisibleText.listed(unseen)
+            + ", which no record has (expected one of "
+            + VisibleText.listed(seen)
+            + "); correct the name, or leave it out");
+  }
+
+  /** Whether each field that the user has named is in some record. */
+  public boolean hasAllFields() {
+    return unseen.isEmpty();
+  }
+}
