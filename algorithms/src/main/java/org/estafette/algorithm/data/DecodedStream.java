@@ -101,24 +101,29 @@ public final class DecodedStream extends InputStream {
     raw.limit(raw.position() + in.readNBytes(raw.array(), raw.position(), raw.remaining()));
     ended = raw.limit() < BUFFER;
     boolean failed = decoder.decode(raw.rewind(), chars.clear(), ended).isError();
-    String text = chars.flip().toString();
-    int zero = text.indexOf('\0');
-    int end = zero < 0 ? text.length() : zero;
-    for (int at = text.indexOf('\n'); at >= 0 && at < end; at = text.indexOf('\n', at + 1)) {
-      line++;
+    countLines(chars.array(), chars.position());
+    if (failed) {
+      throw refusal("is not " + charset());
     }
-    if (failed || zero >= 0) {
-      String fault = zero < 0 ? "is not " + charset() : "has a zero character";
-      throw new CharConversionException(
-          String.format(Locale.ROOT, "line %,d %s: %s", line, fault, remedy));
-    }
+    ready = charset().equals(UTF_8) ? raw.slice(0, raw.position()) : UTF_8.encode(chars.flip());
     if (!settled) {
       refuseUtf8();
     }
-    ready =
-        charset().equals(UTF_8)
-            ? raw.slice(0, raw.position())
-            : ByteBuffer.wrap(text.getBytes(UTF_8));
+  }
+
+  private void countLines(char[] text, int length) throws IOException {
+    for (int i = 0; i < length; i++) {
+      if (text[i] == '\n') {
+        line++;
+      } else if (text[i] == 0) {
+        throw refusal("has a zero character");
+      }
+    }
+  }
+
+  private IOException refusal(String fault) {
+    return new CharConversionException(
+        String.format(Locale.ROOT, "line %,d %s: %s", line, fault, remedy));
   }
 
   /** One encoding is named for many files, and would garble those in UTF-8 without a word. */

@@ -516,7 +516,7 @@ public final class CorpusStream implements AutoCloseable {
       int binaryAt = TextDecoder.binaryAt(content, encoding);
       if (binaryAt >= 0) {
         if (single && piece == null) {
-          throw DataPaths.notText(path, binaryAt);
+          throw UnreadableDataException.notText(path.toString(), binaryAt);
         }
         binaryFiles++;
         return null;

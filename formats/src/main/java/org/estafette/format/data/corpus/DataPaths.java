@@ -31,15 +31,6 @@ public final class DataPaths {
     return zip;
   }
 
-  public static UnreadableDataException notText(Path path, int binaryAt) {
-    return new UnreadableDataException(
-        path.toString(),
-        binaryAt,
-        "it is not text (zero bytes or many control characters); if it is UTF-16, save it as UTF-8,"
-            + " or set data.encoding",
-        null);
-  }
-
   public static long size(Path path) throws UnreadableDataException {
     try {
       if (!Files.isRegularFile(path) && Files.exists(path)) {

@@ -88,7 +88,7 @@ public final class CsvRecords implements Records {
   }
 
   /** Whether wanted columns are read differently than by {@link CsvForm.Rules#LITERAL}. */
-  public boolean hasLayout() {
+  private boolean hasLayout() {
     return !wantedColumns.isEmpty() && !form.layout().isEmpty();
   }
 

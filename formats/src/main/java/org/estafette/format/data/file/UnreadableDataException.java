@@ -61,6 +61,16 @@ public class UnreadableDataException extends IOException {
             + FieldNames.advice(columns));
   }
 
+  /** For a file in which {@link TextDecoder#binaryAt} has found something. */
+  public static UnreadableDataException notText(String file, int binaryAt) {
+    return new UnreadableDataException(
+        file,
+        binaryAt,
+        "it is not text (zero bytes or many control characters); if it is UTF-16, save it as UTF-8,"
+            + " or set data.encoding",
+        null);
+  }
+
   /** For a table without rows, whose columns are then beside the point. */
   public static UnreadableDataException noRows(String file) {
     return new UnreadableDataException(file, "it has no rows (expected at least one)");

@@ -186,10 +186,9 @@ final class TableReader {
     if (DataFile.named(file) == DataFile.JSON_RECORDS) {
       throw refusal("it is neither CSV, TSV nor Parquet: save the table in one of these formats");
     }
-    if (TextDecoder.binaryAt(bytes, encoding) >= 0) {
-      throw refusal(
-          "it is not text (expected CSV, TSV or Parquet); if it is UTF-16, save it as UTF-8, or set"
-              + " data.encoding");
+    int binaryAt = TextDecoder.binaryAt(bytes, encoding);
+    if (binaryAt >= 0) {
+      throw UnreadableDataException.notText(file, binaryAt);
     }
   }
 

@@ -114,7 +114,7 @@ final class FormerDocuments {
             () -> DataFile.unpacked(() -> Files.newInputStream(path), false));
     int binaryAt = binaryAt(content);
     if (binaryAt >= 0) {
-      throw DataPaths.notText(path, binaryAt);
+      throw UnreadableDataException.notText(path.toString(), binaryAt);
     }
     // The limit may fall within a character, which has up to four bytes.
     while (!raw
