@@ -1,11 +1,7 @@
 package org.estafette;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import org.apiguardian.api.API;
-import org.estafette.actor.data.UnreadableDataException;
-import org.estafette.format.ModelFileException;
-import org.estafette.training.checkpoint.CheckpointException;
 
 /**
  * Trains a model on workers in this process.
@@ -35,16 +31,6 @@ public final class Estafette {
    * @throws IOException if the data cannot be read or the run's folder cannot be written
    */
   public static Training train(TrainingConfig config) throws IOException {
-    try {
-      return Training.start(config);
-    } catch (org.estafette.format.data.file.UnreadableDataException e) {
-      throw new UnreadableDataException(e);
-    } catch (ModelFileException e) {
-      throw CheckpointException.of(e);
-    } catch (UncheckedIOException e) {
-      throw e.getCause() instanceof ModelFileException cause
-          ? new UncheckedIOException(CheckpointException.of(cause))
-          : e;
-    }
+    return Training.start(config);
   }
 }

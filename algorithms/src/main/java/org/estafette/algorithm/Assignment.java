@@ -35,14 +35,4 @@ public record Assignment(
   public Assignment atStage(int phase) {
     return new Assignment(round, order.atStage(phase), reason, overlapped, format);
   }
-
-  /**
-   * The released name of {@link #overlapped}.
-   *
-   * @deprecated use {@link #overlapped}
-   */
-  @Deprecated
-  public @Nullable TrainOrder ahead() {
-    return overlapped;
-  }
 }

@@ -66,16 +66,6 @@ public interface Effects {
    *     if the driver is to wait after this round
    */
   default void endOverlap(long round, @Nullable TrainOrder overlapped) {
-    rebase(round, overlapped); // A driver of an earlier release implements only that.
-  }
-
-  /**
-   * The released name of {@link #endOverlap}.
-   *
-   * @deprecated use {@link #endOverlap}
-   */
-  @Deprecated
-  default void rebase(long round, @Nullable TrainOrder overlapped) {
     throw new IllegalStateException(
         "round " + round + " cannot get a new base: this driver does not overlap rounds");
   }

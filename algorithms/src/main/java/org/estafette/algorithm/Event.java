@@ -51,16 +51,6 @@ public sealed interface Event {
     public boolean diverged() {
       return result.diverged() || !delta.values().isFinite();
     }
-
-    /**
-     * The released name of {@link #overlaps}.
-     *
-     * @deprecated use {@link #overlaps}
-     */
-    @Deprecated
-    public boolean goesOn() {
-      return overlaps;
-    }
   }
 
   /**

@@ -49,17 +49,6 @@ public class ForwardingEffects implements Effects {
 
   @Override
   public void endOverlap(long round, @Nullable TrainOrder overlapped) {
-    rebase(round, overlapped); // A subclass of an earlier release overrides only that.
-  }
-
-  /**
-   * The released name of {@link #endOverlap}.
-   *
-   * @deprecated use {@link #endOverlap}
-   */
-  @Deprecated
-  @Override
-  public void rebase(long round, @Nullable TrainOrder overlapped) {
     to.endOverlap(round, overlapped);
   }
 

@@ -15,25 +15,6 @@ import org.estafette.memory.Lease;
 @API(status = API.Status.STABLE)
 public record NeighbourModel(Header header, ExchangeTag tag, Lease parameters)
     implements Update.Conflatable {
-  /**
-   * With the deprecated type of the tag.
-   *
-   * @deprecated use the constructor that takes an {@link ExchangeTag}
-   */
-  @Deprecated
-  public NeighbourModel(Header header, Passage passage, Lease parameters) {
-    this(header, passage.tag(), parameters);
-  }
-
-  /**
-   * The tag as its deprecated type.
-   *
-   * @deprecated use {@link #tag}
-   */
-  @Deprecated
-  public Passage passage() {
-    return Passage.of(tag);
-  }
 
   @Override
   public void discard() {

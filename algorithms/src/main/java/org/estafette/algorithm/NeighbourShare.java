@@ -15,25 +15,6 @@ import org.estafette.memory.Lease;
 @API(status = API.Status.STABLE)
 public record NeighbourShare(Header header, ExchangeTag tag, Lease values)
     implements Update.Contribution {
-  /**
-   * With the deprecated type of the tag.
-   *
-   * @deprecated use the constructor that takes an {@link ExchangeTag}
-   */
-  @Deprecated
-  public NeighbourShare(Header header, Passage passage, Lease values) {
-    this(header, passage.tag(), values);
-  }
-
-  /**
-   * The tag as its deprecated type.
-   *
-   * @deprecated use {@link #tag}
-   */
-  @Deprecated
-  public Passage passage() {
-    return Passage.of(tag);
-  }
 
   @Override
   public void discard() {

@@ -260,13 +260,6 @@ final class SimulatedNode<P extends Participant> implements Effects {
     overlapped = begun;
   }
 
-  /** Users' workers may call it by its released name. */
-  @Override
-  @SuppressWarnings("deprecation")
-  public void rebase(long round, @Nullable TrainOrder next) {
-    endOverlap(round, next);
-  }
-
   @Override
   public void endOverlap(long round, @Nullable TrainOrder next) {
     SimulatedOverlap c = overlapped;

@@ -286,7 +286,9 @@ class SimulatorTest {
             v.windowEnds(),
             vectors,
             v.guard(),
-            v.open());
+            v.open(),
+            null,
+            0);
     List<SimulationState.WorkerSnapshot> workers = new ArrayList<>();
     for (SimulationState.WorkerSnapshot w : s.workers()) {
       workers.add(

@@ -13,6 +13,7 @@ import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.mailbox.Admission;
 import org.estafette.algorithm.mailbox.QueueOptions;
 import org.estafette.algorithm.mailbox.UpdateQueue;
+import org.estafette.algorithm.method.OptionValues;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.outer.OuterProvider;
 import org.estafette.algorithm.outer.OuterRule;
@@ -34,14 +35,12 @@ final class BringYourOwnTest {
   private static final String WRONG =
       """
       package wrong;
-      import org.estafette.actor.run.ModelProvider;
-      import org.estafette.algorithm.data.Dataset;
       import org.estafette.algorithm.model.Model;
-      import org.estafette.device.Device;
+      import org.estafette.algorithm.model.ModelProvider;
       public class NAME implements ModelProvider {
         BODY
         @Override
-        public Model create(Device d, Dataset s, int b, java.util.Map<String, String> o) {
+        public Model create(Request request) {
           RESULT
         }
       }
@@ -224,7 +223,9 @@ final class BringYourOwnTest {
                     .asSubclass(OuterProvider.class)
                     .getConstructor()
                     .newInstance()
-                    .create(new OuterProvider.Request(3, Precision.FLOAT32, 0.5, 0, 0, Map.of())));
+                    .create(
+                        new OuterProvider.Request(
+                            3, Precision.FLOAT32, 0.5, 0, 0, Map.of(), 1, OptionValues.none())));
     Float32Vector x = Float32Vector.allocate(3);
     Float32Vector push = Float32Vector.allocate(3);
     push.set(0, 1e6);

@@ -29,9 +29,9 @@ import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.mailbox.Admission;
-import org.estafette.algorithm.mailbox.DelayedNesterovQueue;
 import org.estafette.algorithm.mailbox.FifoQueue;
 import org.estafette.algorithm.mailbox.GossipQueue;
+import org.estafette.algorithm.mailbox.MergingQueue;
 import org.estafette.algorithm.mailbox.QueueOptions;
 import org.estafette.algorithm.mailbox.UpdateQueue;
 import org.estafette.memory.Precision;
@@ -225,7 +225,7 @@ final class UpdateMailboxTest {
 
   @Test
   void shouldMergeByThePolicysPeriodAndTrackTheCounter() {
-    ActorRef<Command> actor = held(new DelayedNesterovQueue(QueueOptions.of(100, 4)));
+    ActorRef<Command> actor = held(new MergingQueue(QueueOptions.of(100, 4)));
     queue(actor).advancedTo(2);
     for (int i = 1; i <= 3; i++) {
       actor.tell(new Push(push(i, i)));

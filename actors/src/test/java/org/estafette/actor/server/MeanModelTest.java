@@ -35,6 +35,7 @@ import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.NeighbourModel;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.guard.GuardState;
 import org.estafette.algorithm.peer.RoundReceipt;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.FlatVector;
@@ -136,7 +137,11 @@ final class MeanModelTest {
         List.of(),
         List.of(),
         Double.NaN,
-        vectors);
+        vectors,
+        GuardState.NONE,
+        List.of(),
+        null,
+        0);
   }
 
   private final class PlayedWorker {

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 /** An incarnation identifies pushes: no two workers of a slot may share one. */
 class WorkerRegistryTest {
   private static WorkerRecord saved(int slot, int incarnation) {
-    return new WorkerRecord(slot, incarnation, 7, 3, 0.1, 0, true, false, 0, 0, 0);
+    return new WorkerRecord(
+        slot, incarnation, 7, 3, 0.1, 0, true, false, 0, 0, 0, 0, 0, false, null);
   }
 
   private static int register(WorkerRegistry registry, String key) {

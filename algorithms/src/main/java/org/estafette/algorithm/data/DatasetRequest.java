@@ -43,32 +43,6 @@ public record DatasetRequest(
     options = Map.copyOf(options);
   }
 
-  /** With the default batching. */
-  public DatasetRequest(
-      Map<String, String> options,
-      int shards,
-      int sequenceLength,
-      long seed,
-      Partition partition,
-      OptionValues values,
-      ReadProgress progress,
-      Consumer<String> notices,
-      boolean measuring,
-      String folder) {
-    this(
-        options,
-        shards,
-        sequenceLength,
-        seed,
-        partition,
-        values,
-        progress,
-        notices,
-        measuring,
-        folder,
-        Batching.DEFAULT);
-  }
-
   /** For a dataset that declares no options and partitions the data in its own way. */
   public DatasetRequest(Map<String, String> options, int shards, int sequenceLength, long seed) {
     this(
@@ -81,7 +55,8 @@ public record DatasetRequest(
         ReadProgress.NONE,
         notice -> {},
         false,
-        "runs");
+        "runs",
+        Batching.DEFAULT);
   }
 
   /** The value of an option that the dataset declares. */

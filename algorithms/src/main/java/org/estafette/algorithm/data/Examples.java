@@ -17,14 +17,9 @@ public record Examples(
   /** What {@link TracedData} tells. */
   public record Trace(List<CorpusPiece> pieces, String contentDigest, String trainingDigest) {}
 
-  /** Of data that is not from files. */
-  public Examples(List<Example> training, List<Example> validation, boolean paired, long leftOut) {
-    this(training, validation, paired, leftOut, new Trace(List.of(), "", ""));
-  }
-
   /** Of data that is used whole. */
   public Examples(List<Example> training, List<Example> validation, boolean paired) {
-    this(training, validation, paired, 0);
+    this(training, validation, paired, 0, new Trace(List.of(), "", ""));
   }
 
   /** Copies the lists. */

@@ -303,11 +303,6 @@ public final class NormHistory {
     return inARow;
   }
 
-  /** Restores a saved history. */
-  public void restore(GuardState state) {
-    restore(state, before -> Double.NaN);
-  }
-
   /**
    * Restores a saved history, which has no learning rates.
    *
@@ -325,37 +320,5 @@ public final class NormHistory {
       before -= n.steps();
     }
     inARow = state.refusedInARow();
-  }
-
-  /**
-   * A push was accepted.
-   *
-   * @deprecated use {@link #accepted(PushSize)}
-   */
-  @Deprecated
-  public void accepted(double norm, int steps) {
-    granted = 0;
-    accepted(new PushSize(PushSize.NOBODY, norm, steps, Double.NaN));
-  }
-
-  /**
-   * Doubles the limit, whoever was refused.
-   *
-   * @deprecated use {@link #refused(PushSize, boolean, Voters)}
-   */
-  @Deprecated
-  public void refused() {
-    inARow++;
-    granted = Double.POSITIVE_INFINITY;
-  }
-
-  /**
-   * Why a push of this norm is too large; null if it is acceptable.
-   *
-   * @deprecated use {@link #tooLarge(PushSize, FlatVector)}
-   */
-  @Deprecated
-  public @Nullable String tooLarge(double norm, int steps, FlatVector parameters) {
-    return tooLarge(new PushSize(PushSize.NOBODY, norm, steps, Double.NaN), parameters);
   }
 }

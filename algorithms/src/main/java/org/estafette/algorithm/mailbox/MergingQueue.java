@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * one vector for each waiting push.
  */
 @API(status = API.Status.STABLE)
-public sealed class MergingQueue implements UpdateQueue permits DelayedNesterovQueue {
+public final class MergingQueue implements UpdateQueue {
   private static final Admission ACCEPTED = new Admission.Accepted();
 
   private final ArrayDeque<PseudoGradient> waiting = new ArrayDeque<>();

@@ -70,17 +70,6 @@ public interface OuterProvider extends MethodProvider {
       options = Map.copyOf(options);
     }
 
-    /** For a rule that declares no options. */
-    public Request(
-        long length,
-        Precision precision,
-        double rate,
-        double momentum,
-        double weightDecay,
-        Map<String, String> options) {
-      this(length, precision, rate, momentum, weightDecay, options, 1, OptionValues.none());
-    }
-
     /** The value of an option that the rule declares. */
     public <T> T get(Option<T> option) {
       return values.get(option);

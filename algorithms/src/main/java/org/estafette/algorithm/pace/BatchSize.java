@@ -1,7 +1,6 @@
 package org.estafette.algorithm.pace;
 
 import org.apiguardian.api.API;
-import org.estafette.algorithm.RoundReport;
 
 /**
  * The samples of a whole step.
@@ -38,62 +37,5 @@ public record BatchSize(int samples, int sampleTokens, int leastOfFastest) {
       return steps * samples;
     }
     return samples == 1 ? Math.min(steps, tokens / sampleTokens) : tokens / sampleTokens;
-  }
-
-  /**
-   * The share of a batch for a worker that computes so many batches in a round.
-   *
-   * @deprecated the server's scheduler chooses it, and gives it as {@code TrainOrder.share}
-   */
-  @Deprecated
-  public double shareFor(double batches, long round) {
-    if (!(batches < 0.8)) {
-      return 1;
-    }
-    double share = Math.max(1, Math.floor(batches * samples + 0.1)) / samples;
-    return round % 32 == 31 ? Math.min(1, 2 * share) : share;
-  }
-
-  /**
-   * The share of a batch that a round of one step has taken.
-   *
-   * @deprecated a round takes its {@code TrainOrder.share}
-   */
-  @Deprecated
-  public double shareOf(RoundReport report) {
-    return report.steps() > 1 || sampleTokens == 0
-        ? 1
-        : (double) Math.clamp(report.tokens() / sampleTokens, 1, samples) / samples;
-  }
-
-  /**
-   * The samples that a share leaves out.
-   *
-   * @deprecated use {@link #samplesIn}
-   */
-  @Deprecated
-  public long lacking(double share) {
-    return samples - Math.round(share * samples);
-  }
-
-  /**
-   * The samples that so many steps have left out.
-   *
-   * @deprecated use {@link #samplesIn}
-   */
-  @Deprecated
-  public long lacking(long steps, long tokens) {
-    return steps * samples - samplesIn(steps, tokens, 0);
-  }
-
-  /**
-   * The seconds of a whole batch, after that share of one has taken so long.
-   *
-   * @deprecated the server's scheduler estimates them
-   */
-  @Deprecated
-  public static double secondsOfWhole(double before, double seconds, double share) {
-    double most = seconds / share;
-    return before < most ? Math.max(before, Math.max(seconds, most / 2)) : most;
   }
 }

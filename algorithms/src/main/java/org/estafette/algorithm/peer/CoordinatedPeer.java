@@ -387,11 +387,9 @@ public final class CoordinatedPeer implements Peer {
       }
     }
 
-    /** Calls of {@code endOverlap} arrive here too. */
     @Override
-    @SuppressWarnings("deprecation")
-    public void rebase(long round, @Nullable TrainOrder overlapped) {
-      super.rebase(round, inRun(overlapped));
+    public void endOverlap(long round, @Nullable TrainOrder overlapped) {
+      super.endOverlap(round, inRun(overlapped));
     }
 
     @Override

@@ -79,20 +79,4 @@ public record PeerPlan(
   public PeerPlan withAskAgain(double seconds) {
     return new PeerPlan(run, steps, rounds, pace, timeout, seconds, ordered, scheduleStride);
   }
-
-  /**
-   * @deprecated use {@link #withTimeout}
-   */
-  @Deprecated
-  public PeerPlan withPatience(double seconds) {
-    return withTimeout(seconds);
-  }
-
-  /**
-   * @deprecated use {@link #timeout}
-   */
-  @Deprecated
-  public double patience() {
-    return timeout;
-  }
 }

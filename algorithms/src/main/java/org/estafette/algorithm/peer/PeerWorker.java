@@ -80,15 +80,6 @@ public final class PeerWorker implements Peer {
   }
 
   /**
-   * @deprecated pass a {@link GraphView}
-   */
-  @Deprecated
-  public static PeerWorker starting(
-      PeerPlan plan, Surroundings graph, PeerMethod method, FlatVector x) {
-    return starting(plan, (GraphView) graph, method, x);
-  }
-
-  /**
    * A worker that joins an active run and first asks another one for parameters.
    *
    * @param x vector of the model's length and precision; its content is used only if nobody answers
@@ -96,15 +87,6 @@ public final class PeerWorker implements Peer {
   public static PeerWorker joining(
       PeerPlan plan, GraphView graphView, PeerMethod method, FlatVector x) {
     return new PeerWorker(plan, graphView, method, x, true);
-  }
-
-  /**
-   * @deprecated pass a {@link GraphView}
-   */
-  @Deprecated
-  public static PeerWorker joining(
-      PeerPlan plan, Surroundings graph, PeerMethod method, FlatVector x) {
-    return joining(plan, (GraphView) graph, method, x);
   }
 
   @Override

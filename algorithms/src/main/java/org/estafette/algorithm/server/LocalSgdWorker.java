@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * overlapped round ({@link Decision.Wasted}) and starts from the server's parameters.
  */
 @API(status = API.Status.STABLE)
-public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
+public final class LocalSgdWorker implements ServerWorker {
   /** Name of the timer after which an unanswered message is sent again. */
   public static final String TIMEOUT = "answer";
 

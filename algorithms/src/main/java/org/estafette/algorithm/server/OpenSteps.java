@@ -12,10 +12,6 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.STABLE)
 public record OpenSteps(long start, int steps, int slot, long samples) {
-  /** Steps on whole batches. */
-  public OpenSteps(long start, int steps, int slot) {
-    this(start, steps, slot, 0);
-  }
 
   /** The steps wait to be handed out again. */
   public static final int NOBODY = -1;

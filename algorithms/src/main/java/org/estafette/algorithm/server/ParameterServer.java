@@ -14,7 +14,6 @@ import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.outer.PhasedOuter;
-import org.estafette.algorithm.path.PathModel;
 import org.estafette.algorithm.scheduler.Weighting;
 import org.estafette.algorithm.server.Activity.Voided;
 import org.estafette.memory.FlatVector;
@@ -74,16 +73,6 @@ public final class ParameterServer extends AbstractServer {
       throw new IllegalArgumentException(
           "delay compensation (expected none: it needs one vector of all parameters)");
     }
-  }
-
-  /**
-   * The released way to serve modules.
-   *
-   * @deprecated the configuration of paths makes this server
-   */
-  @Deprecated
-  public ParameterServer(ServerPlan plan, FlatVector initial, PathModel paths) {
-    this(plan, new SharedModules(initial, paths));
   }
 
   private ParameterServer(

@@ -77,76 +77,6 @@ public record ServerPlan(
     RUN
   }
 
-  /** With whole batches for all workers. */
-  public ServerPlan(
-      long run,
-      double weight,
-      StalenessPolicy staleness,
-      double compensation,
-      LocalSteps localSteps,
-      GraceWindow grace,
-      ShardChoice shards,
-      long[] shardSizes,
-      long budget,
-      ScheduleScope schedule,
-      long seed,
-      GuardPlan guard,
-      double overlapAbove,
-      LearningRate rate,
-      StepScale stepScale) {
-    this(
-        run,
-        weight,
-        staleness,
-        compensation,
-        localSteps,
-        grace,
-        shards,
-        shardSizes,
-        budget,
-        schedule,
-        seed,
-        guard,
-        overlapAbove,
-        rate,
-        stepScale,
-        BatchSize.INDIVISIBLE);
-  }
-
-  /** For steps whose size need not follow the learning rate. */
-  public ServerPlan(
-      long run,
-      double weight,
-      StalenessPolicy staleness,
-      double compensation,
-      LocalSteps localSteps,
-      GraceWindow grace,
-      ShardChoice shards,
-      long[] shardSizes,
-      long budget,
-      ScheduleScope schedule,
-      long seed,
-      GuardPlan guard,
-      double overlapAbove,
-      LearningRate rate) {
-    this(
-        run,
-        weight,
-        staleness,
-        compensation,
-        localSteps,
-        grace,
-        shards,
-        shardSizes,
-        budget,
-        schedule,
-        seed,
-        guard,
-        overlapAbove,
-        rate,
-        StepScale.UNKNOWN);
-  }
-
   /** With the standard guard, and without overlap. */
   public ServerPlan(
       long run,
@@ -174,44 +104,9 @@ public record ServerPlan(
         seed,
         GuardPlan.STANDARD,
         Double.POSITIVE_INFINITY,
-        LearningRate.constant(Double.NaN));
-  }
-
-  /**
-   * With all rounds overlapped, or none.
-   *
-   * @deprecated use {@link #withOverlap(boolean)}
-   */
-  @Deprecated
-  public ServerPlan(
-      long run,
-      double weight,
-      StalenessPolicy staleness,
-      double compensation,
-      LocalSteps localSteps,
-      GraceWindow grace,
-      ShardChoice shards,
-      long[] shardSizes,
-      long budget,
-      ScheduleScope schedule,
-      long seed,
-      GuardPlan guard,
-      boolean overlap) {
-    this(
-        run,
-        weight,
-        staleness,
-        compensation,
-        localSteps,
-        grace,
-        shards,
-        shardSizes,
-        budget,
-        schedule,
-        seed,
-        guard,
-        overlap ? 0 : Double.POSITIVE_INFINITY,
-        LearningRate.constant(Double.NaN));
+        LearningRate.constant(Double.NaN),
+        StepScale.UNKNOWN,
+        BatchSize.INDIVISIBLE);
   }
 
   /** This plan with another guard. */
@@ -278,46 +173,6 @@ public record ServerPlan(
   /** Whether rounds may be overlapped. */
   public boolean overlaps() {
     return Double.isFinite(overlapAbove);
-  }
-
-  /**
-   * The released name of {@link #overlaps}.
-   *
-   * @deprecated use {@link #overlaps}
-   */
-  @Deprecated
-  public boolean ahead() {
-    return overlaps();
-  }
-
-  /**
-   * The released name of {@link #overlapAbove}.
-   *
-   * @deprecated use {@link #overlapAbove}
-   */
-  @Deprecated
-  public double hiding() {
-    return overlapAbove;
-  }
-
-  /**
-   * The released name of {@link #withOverlap(boolean)}.
-   *
-   * @deprecated use {@link #withOverlap(boolean)}
-   */
-  @Deprecated
-  public ServerPlan withAhead(boolean given) {
-    return withOverlap(given);
-  }
-
-  /**
-   * The released name of {@link #withOverlap(double)}.
-   *
-   * @deprecated use {@link #withOverlap(double)}
-   */
-  @Deprecated
-  public ServerPlan withAhead(double share) {
-    return withOverlap(share);
   }
 
   private ServerPlan with(GuardPlan other, double given, LearningRate followed, StepScale scale) {

@@ -41,69 +41,6 @@ public record WorkerRecord(
     long applied,
     boolean begins,
     @Nullable String coverage) {
-  /** A worker that trains all parameters. */
-  public WorkerRecord(
-      int slot,
-      int incarnation,
-      long lastSequence,
-      long round,
-      double secondsPerStep,
-      double overhead,
-      boolean live,
-      boolean waiting,
-      int busySteps,
-      int busyShard,
-      double assignedAt,
-      int appliedIncarnation,
-      long applied,
-      boolean begins) {
-    this(
-        slot,
-        incarnation,
-        lastSequence,
-        round,
-        secondsPerStep,
-        overhead,
-        live,
-        waiting,
-        busySteps,
-        busyShard,
-        assignedAt,
-        appliedIncarnation,
-        applied,
-        begins,
-        null);
-  }
-
-  /** A worker none of whose pushes has been applied. */
-  public WorkerRecord(
-      int slot,
-      int incarnation,
-      long lastSequence,
-      long round,
-      double secondsPerStep,
-      double overhead,
-      boolean live,
-      boolean waiting,
-      int busySteps,
-      int busyShard,
-      double assignedAt) {
-    this(
-        slot,
-        incarnation,
-        lastSequence,
-        round,
-        secondsPerStep,
-        overhead,
-        live,
-        waiting,
-        busySteps,
-        busyShard,
-        assignedAt,
-        0,
-        0,
-        false);
-  }
 
   /** The worker without its current round, as if it had left. */
   WorkerRecord gone() {

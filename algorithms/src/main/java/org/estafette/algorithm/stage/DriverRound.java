@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.estafette.algorithm.data.Batch;
@@ -11,6 +12,7 @@ import org.estafette.algorithm.data.BatchSource;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.algorithm.train.TrainerOptions;
+import org.estafette.memory.Coverage;
 import org.jspecify.annotations.Nullable;
 
 /** The driver's way through one round of training: it sends the batches, and counts the losses. */
@@ -160,7 +162,9 @@ final class DriverRound {
         rate,
         gradientNorm,
         reported > 0 && counted == 0,
-        counted);
+        counted,
+        Coverage.ALL,
+        Map.of());
   }
 
   /** What each stage said at the end. */

@@ -2,11 +2,13 @@ package org.estafette.algorithm.train;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.estafette.algorithm.model.Core;
 import org.estafette.device.Device;
 import org.estafette.device.PendingCopy;
+import org.estafette.memory.Coverage;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
@@ -21,7 +23,18 @@ public final class AlternatingTrainer implements LocalTrainer {
   private static final int OWN_NUMBERS = 3;
 
   private static final TrainedRound NOTHING =
-      new TrainedRound(0, 0, Double.NaN, Double.NaN, 0, Double.NaN, Double.NaN, false, 0);
+      new TrainedRound(
+          0,
+          0,
+          Double.NaN,
+          Double.NaN,
+          0,
+          Double.NaN,
+          Double.NaN,
+          false,
+          0,
+          Coverage.ALL,
+          Map.of());
 
   private final Core core;
   private final DeviceTrainer ofFull;
@@ -116,7 +129,9 @@ public final class AlternatingTrainer implements LocalTrainer {
         b.learningRate(),
         Double.isNaN(b.gradientNorm()) ? a.gradientNorm() : b.gradientNorm(),
         counted == 0,
-        counted);
+        counted,
+        Coverage.ALL,
+        Map.of());
   }
 
   private static double losses(TrainedRound round) {

@@ -1,5 +1,8 @@
 package org.estafette.algorithm.train;
 
+import java.util.Map;
+import org.estafette.memory.Coverage;
+
 /** The counts of a round that is under way. Mutable, because a step must not allocate. */
 public final class RoundTally {
   private int steps;
@@ -26,6 +29,16 @@ public final class RoundTally {
   public TrainedRound round(double gradientNorm) {
     boolean unknown = Double.isNaN(meanLoss);
     return new TrainedRound(
-        steps, tokens, meanLoss, Double.NaN, 0, learningRate, gradientNorm, unknown, counted);
+        steps,
+        tokens,
+        meanLoss,
+        Double.NaN,
+        0,
+        learningRate,
+        gradientNorm,
+        unknown,
+        counted,
+        Coverage.ALL,
+        Map.of());
   }
 }

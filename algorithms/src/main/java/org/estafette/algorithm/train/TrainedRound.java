@@ -42,84 +42,20 @@ public record TrainedRound(
     figures = Figures.copyOf(figures);
   }
 
-  /** A round without figures. */
-  public TrainedRound(
-      int steps,
-      long tokens,
-      double meanLoss,
-      double lastLoss,
-      double rate,
-      double learningRate,
-      double gradientNorm,
-      boolean lossUnknown,
-      long counted,
-      Coverage coverage) {
-    this(
-        steps,
-        tokens,
-        meanLoss,
-        lastLoss,
-        rate,
-        learningRate,
-        gradientNorm,
-        lossUnknown,
-        counted,
-        coverage,
-        Map.of());
-  }
-
-  /** A round that trained all parameters. */
-  public TrainedRound(
-      int steps,
-      long tokens,
-      double meanLoss,
-      double lastLoss,
-      double rate,
-      double learningRate,
-      double gradientNorm,
-      boolean lossUnknown,
-      long counted) {
-    this(
-        steps,
-        tokens,
-        meanLoss,
-        lastLoss,
-        rate,
-        learningRate,
-        gradientNorm,
-        lossUnknown,
-        counted,
-        Coverage.ALL);
-  }
-
-  /** A round in which every token counts. */
-  public TrainedRound(
-      int steps,
-      long tokens,
-      double meanLoss,
-      double lastLoss,
-      double rate,
-      double learningRate,
-      double gradientNorm,
-      boolean lossUnknown) {
-    this(steps, tokens, meanLoss, lastLoss, rate, learningRate, gradientNorm, lossUnknown, tokens);
-  }
-
-  /** With a known loss. */
-  public TrainedRound(
-      int steps,
-      long tokens,
-      double meanLoss,
-      double lastLoss,
-      double rate,
-      double learningRate,
-      double gradientNorm) {
-    this(steps, tokens, meanLoss, lastLoss, rate, learningRate, gradientNorm, false);
-  }
-
   /** Without the diagnostic values. */
   public TrainedRound(int steps, long tokens, double meanLoss, double lastLoss, double rate) {
-    this(steps, tokens, meanLoss, lastLoss, rate, Double.NaN, Double.NaN);
+    this(
+        steps,
+        tokens,
+        meanLoss,
+        lastLoss,
+        rate,
+        Double.NaN,
+        Double.NaN,
+        false,
+        tokens,
+        Coverage.ALL,
+        Map.of());
   }
 
   /** Whether the loss was NaN or infinite. */

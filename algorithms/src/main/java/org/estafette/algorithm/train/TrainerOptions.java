@@ -33,20 +33,10 @@ public record TrainerOptions(
     }
   }
 
-  /** With a step for each batch. */
-  public TrainerOptions(
-      InnerOptimizer optimizer,
-      LearningRate learningRate,
-      double clipNorm,
-      boolean reset,
-      @Nullable PushPreparation preparation) {
-    this(optimizer, learningRate, clipNorm, reset, 0, preparation);
-  }
-
   /** With a step for each batch, and without a preparation of pseudo-gradients. */
   public TrainerOptions(
       InnerOptimizer optimizer, LearningRate learningRate, double clipNorm, boolean reset) {
-    this(optimizer, learningRate, clipNorm, reset, null);
+    this(optimizer, learningRate, clipNorm, reset, 0, null);
   }
 
   /** The factor on a gradient of norm {@code norm}. */

@@ -461,7 +461,10 @@ class AdmissionGuardTest {
               s.held(),
               s.windowEnds(),
               s.vectors(),
-              null);
+              null,
+              List.of(),
+              null,
+              0);
       try (ParameterServer other = server(GuardPlan.STANDARD)) {
         other.restore(old);
         assertThat(other.state().guard()).isEqualTo(GuardState.NONE);

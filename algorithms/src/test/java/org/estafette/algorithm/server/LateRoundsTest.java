@@ -174,7 +174,7 @@ class LateRoundsTest {
   void aCheckpointShouldHaveTheOpenStepsOnce() {
     try (TwoWorkers run = repeating(true)) {
       ServerState saved = run.rig.server.state();
-      assertThat(saved.open()).containsExactly(new OpenSteps(BUDGET - 1, 1, BAD));
+      assertThat(saved.open()).containsExactly(new OpenSteps(BUDGET - 1, 1, BAD, 0));
       assertThat(saved.shardProgress()).containsExactly(BUDGET);
       assertThat(saved.workers()).extracting(WorkerRecord::busySteps).containsExactly(1, 0);
     }

@@ -249,6 +249,7 @@ class ChainTrainerTest {
             _ -> 0.1,
             0,
             false,
+            0,
             (device, push, _, step) -> device.scale(push, (float) step));
     LocalTrainer chain = run.chain(2, new Flush());
     LocalTrainer machine = run.machine();

@@ -400,7 +400,8 @@ class DeviceTrainerTest {
 
   private DeviceTrainer rounding(int bits, long seed) {
     return trainer(
-        new TrainerOptions(ADAM, LearningRate.constant(1e-2), 0, false, quantization(bits, seed)));
+        new TrainerOptions(
+            ADAM, LearningRate.constant(1e-2), 0, false, 0, quantization(bits, seed)));
   }
 
   private static PushPreparation quantization(int bits, long seed) {
@@ -434,7 +435,7 @@ class DeviceTrainerTest {
   @Test
   void aQuantizedPseudoGradientCopiedAsynchronouslyShouldBeTheSame() {
     TrainerOptions options =
-        new TrainerOptions(ADAM, LearningRate.constant(1e-2), 0, false, quantization(4, 9));
+        new TrainerOptions(ADAM, LearningRate.constant(1e-2), 0, false, 0, quantization(4, 9));
     try (DeviceTrainer waits = trainer(options);
         DeviceTrainer overlapping =
             new DeviceTrainer(device, new Gpt(device, CONFIG, 3), new Cycle(), 3, options, true)) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.estafette.algorithm.data.Batch;
+import org.estafette.algorithm.data.Batching;
 import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.DatasetRequest;
@@ -72,7 +73,8 @@ public final class DataFolder {
             ReadProgress.NONE,
             notices::add,
             measuring,
-            runs.toString()));
+            runs.toString(),
+            Batching.DEFAULT));
   }
 
   public static long validationTokens(Dataset dataset) {

@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.estafette.algorithm.data.Batch;
+import org.estafette.algorithm.data.Batching;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.Partition;
@@ -287,7 +288,8 @@ class TextProviderTest {
             (bytes, expected, documents) -> progress++,
             notices::add,
             false,
-            folder.resolve("runs").toString()));
+            folder.resolve("runs").toString(),
+            Batching.DEFAULT));
   }
 
   /** The whole validation text. */

@@ -1,5 +1,6 @@
 package org.estafette.lab.chaos;
 
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.train.AdamW;
@@ -7,6 +8,7 @@ import org.estafette.algorithm.train.LearningRate;
 import org.estafette.algorithm.train.ReferenceTrainer;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
+import org.estafette.memory.Coverage;
 
 /** Pushes what a server sees of GRPO: Adam's steps on noisy gradients, which many steps lack. */
 final class RewardTrainer extends ForwardingTrainer {
@@ -51,6 +53,8 @@ final class RewardTrainer extends ForwardingTrainer {
         RATE.at(0),
         Double.NaN,
         true,
-        counted);
+        counted,
+        Coverage.ALL,
+        Map.of());
   }
 }

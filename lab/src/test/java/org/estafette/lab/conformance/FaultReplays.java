@@ -13,6 +13,7 @@ import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.View;
+import org.estafette.algorithm.guard.GuardState;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterRule;
 import org.estafette.algorithm.outer.Rules;
@@ -155,7 +156,11 @@ final class FaultReplays {
             List.of(),
             List.of(),
             Double.NaN,
-            vectors);
+            vectors,
+            GuardState.NONE,
+            List.of(),
+            null,
+            0);
     Rig rig = new Rig(rule, 1, Float64Vector.zeros(x.length()), state);
     rig.give(rig.push(push));
     return rig.server.parameters();

@@ -148,7 +148,7 @@ public final class FakeRun implements RunView, RunControl {
         "127.0.0.1:25520",
         true,
         incarnation,
-        new WorkerStatus.Work(6.5, 2, 20, 5120, null),
+        new WorkerStatus.Work(6.5, 2, 20, 5120, null, null),
         new WorkerStatus.Outcomes(1, merged, refused, new Staleness(2.5, 3), 0.5),
         2.75,
         3.0,

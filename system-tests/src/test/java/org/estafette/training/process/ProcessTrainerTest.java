@@ -8,11 +8,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.estafette.algorithm.train.LearningRate;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
+import org.estafette.memory.Coverage;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.platform.Platform;
@@ -365,7 +367,10 @@ final class ProcessTrainerTest {
       trainer.load(w);
       TrainedRound round = trainer.train(new TrainOrder(20, 0, 0, 0, 1), () -> false);
       trainer.pseudoGradient(w);
-      assertThat(round).isEqualTo(new TrainedRound(3, 21, 2, 3, 1.5, 0.25, Double.NaN));
+      assertThat(round)
+          .isEqualTo(
+              new TrainedRound(
+                  3, 21, 2, 3, 1.5, 0.25, Double.NaN, false, 21, Coverage.ALL, Map.of()));
       assertThatThrownBy(() -> trainer.load(w))
           .isInstanceOfSatisfying(
               ProcessFailure.class, failure -> assertThat(failure.orderly()).isTrue());

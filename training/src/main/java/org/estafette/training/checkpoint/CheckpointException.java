@@ -13,11 +13,4 @@ public final class CheckpointException extends ModelFileException {
   public CheckpointException(String message, Throwable cause) {
     super(message, cause);
   }
-
-  /** The same failure, as the type that programs catch. */
-  public static CheckpointException of(ModelFileException e) {
-    return e instanceof CheckpointException own
-        ? own
-        : new CheckpointException(String.valueOf(e.getMessage()), e);
-  }
 }

@@ -158,7 +158,21 @@ public final class DecentralizedExchange extends Exchange {
         incarnations.entrySet().stream()
             .map(e ->
                 new WorkerRecord(
-                    e.getKey(), e.getValue(), 0, 0, Double.NaN, 0, false, false, 0, 0, 0))
+                    e.getKey(),
+                    e.getValue(),
+                    0,
+                    0,
+                    Double.NaN,
+                    0,
+                    false,
+                    false,
+                    0,
+                    0,
+                    0,
+                    0,
+                    0,
+                    false,
+                    null))
             .toList();
     return new ServerState(
         ServerState.SCHEMA,

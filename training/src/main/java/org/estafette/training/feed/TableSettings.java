@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.estafette.algorithm.data.Batching;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.ReadProgress;
@@ -139,7 +140,8 @@ public final class TableSettings {
         ReadProgress.NONE,
         Notices.fromLines(notices),
         false,
-        config.output().runFolder());
+        config.output().runFolder(),
+        Batching.DEFAULT);
   }
 
   /** What a checkpoint holds beside the parameters; nothing for other data. */

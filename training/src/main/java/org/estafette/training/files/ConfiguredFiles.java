@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.estafette.algorithm.data.Batching;
 import org.estafette.algorithm.data.DatasetProvider;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.Partition;
@@ -165,6 +166,7 @@ final class ConfiguredFiles {
         ReadProgress.NONE,
         _ -> {},
         false,
-        config.output().runFolder());
+        config.output().runFolder(),
+        Batching.DEFAULT);
   }
 }

@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import java.util.Map;
+import org.estafette.algorithm.mailbox.MergingQueue;
 import org.estafette.training.config.reference.ShortForms;
 import org.estafette.training.config.setting.Settings;
 
@@ -111,6 +112,9 @@ final class EarlierSettings {
         String moved =
             name.replaceFirst(
                 "^org\\.estafette\\.(algorithm\\.|(?=format\\.))", "org.estafette.methods.");
+        if (name.equals("org.estafette.algorithm.mailbox.DelayedNesterovQueue")) {
+          moved = MergingQueue.class.getName();
+        }
         if (!moved.equals(name) && exists(moved)) {
           all = withText(all, e.getKey(), moved, e.getValue());
         }

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.estafette.algorithm.data.Batching;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.ReadProgress;
@@ -150,7 +151,8 @@ public final class DataSettings {
         progress,
         Notices.fromLines(notices),
         measuring,
-        config.output().runFolder());
+        config.output().runFolder(),
+        Batching.DEFAULT);
   }
 
   /** The commits that a resumed run keeps, where it is given the same names without a revision. */

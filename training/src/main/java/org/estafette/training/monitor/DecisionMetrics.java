@@ -37,8 +37,10 @@ public final class DecisionMetrics {
         1,
         Metric.PushStatus.ACCEPTED,
         null,
-        new Metric.Mix(
-            m.fresh(), m.held(), m.mass(), Double.isNaN(m.spread()) ? null : m.spread()));
+        new Metric.Mix(m.fresh(), m.held(), m.mass(), Double.isNaN(m.spread()) ? null : m.spread()),
+        null,
+        null,
+        null);
   }
 
   static Metric.PushRecord of(double at, Decision.Refused r) {

@@ -33,18 +33,6 @@ public record Validation(
     List<RewardedAnswer> answers,
     @Nullable Trend trend,
     Map<String, Double> bySource) {
-  /** Of data with one source. */
-  public Validation(
-      @Nullable Score score,
-      @Nullable String sample,
-      @Nullable HeldOutQuestion question,
-      @Nullable FineTuneResult fineTune,
-      @Nullable Score core,
-      @Nullable TaskScore heldOut,
-      List<RewardedAnswer> answers,
-      @Nullable Trend trend) {
-    this(score, sample, question, fineTune, core, heldOut, answers, trend, Map.of());
-  }
 
   /** The same with the loss on each source. */
   public Validation withSources(Map<String, Double> losses) {
@@ -57,7 +45,7 @@ public record Validation(
       @Nullable String sample,
       @Nullable HeldOutQuestion question,
       @Nullable FineTuneResult fineTune) {
-    this(score, sample, question, fineTune, null, null, List.of(), null);
+    this(score, sample, question, fineTune, null, null, List.of(), null, Map.of());
   }
 
   /** The same with the core's score. */

@@ -57,15 +57,6 @@ public record WorkerStatus(
       long tokens,
       @Nullable Long answers,
       @Nullable Double batches) {
-    /** For steps on whole batches. */
-    public Work(
-        @Nullable Double stepsPerSecond,
-        long rounds,
-        long localSteps,
-        long tokens,
-        @Nullable Long answers) {
-      this(stepsPerSecond, rounds, localSteps, tokens, answers, null);
-    }
 
     /** Its speed in the newest round, with batches of its mean size; 0 before its first round. */
     public double tokensPerSecond() {

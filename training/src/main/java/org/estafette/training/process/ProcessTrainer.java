@@ -27,6 +27,7 @@ import org.estafette.device.DeviceVector;
 import org.estafette.device.Devices;
 import org.estafette.device.PendingCopy;
 import org.estafette.memory.Blocks;
+import org.estafette.memory.Coverage;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
@@ -250,7 +251,10 @@ final class ProcessTrainer implements ExternalTrainer {
         rates,
         report.path("rate").asDouble(Double.NaN),
         report.path("norm").asDouble(Double.NaN),
-        taken > 0 && counted == 0);
+        taken > 0 && counted == 0,
+        tokens,
+        Coverage.ALL,
+        Map.of());
   }
 
   /** A script that exits is warned only if it does not fail, or the warning would mislead. */

@@ -86,46 +86,6 @@ public sealed interface Metric {
       epsilon = exchanges == null ? epsilon : null;
     }
 
-    /** Without a question. */
-    public ProgressPoint(
-        double seconds,
-        long tokens,
-        long localSteps,
-        double trainLoss,
-        @Nullable Double validationLoss,
-        @Nullable Double validationAccuracy,
-        double tokensPerSecond,
-        long version,
-        int workers,
-        Pushes pushes,
-        Staleness staleness,
-        @Nullable Exchanges exchanges,
-        @Nullable Telemetry telemetry,
-        @Nullable String sample,
-        @Nullable Double epsilon) {
-      this(
-          seconds,
-          tokens,
-          localSteps,
-          trainLoss,
-          validationLoss,
-          validationAccuracy,
-          tokensPerSecond,
-          version,
-          workers,
-          pushes,
-          staleness,
-          exchanges,
-          telemetry,
-          sample,
-          epsilon,
-          null,
-          null,
-          null,
-          null,
-          null);
-    }
-
     /** For a run with a server. */
     public ProgressPoint(
         double seconds,
@@ -151,6 +111,11 @@ public sealed interface Metric {
           workers,
           pushes,
           staleness,
+          null,
+          null,
+          null,
+          null,
+          null,
           null,
           null,
           null,
@@ -244,37 +209,6 @@ public sealed interface Metric {
       @Nullable Long answers,
       @Nullable Sum sum)
       implements Metric {
-    /** For steps on whole batches. */
-    public PushRecord(
-        double seconds,
-        String worker,
-        long round,
-        double roundSeconds,
-        int steps,
-        long tokens,
-        double loss,
-        long staleness,
-        double weight,
-        PushStatus outcome,
-        @Nullable String reason,
-        @Nullable Mix mix) {
-      this(
-          seconds,
-          worker,
-          round,
-          roundSeconds,
-          steps,
-          tokens,
-          loss,
-          staleness,
-          weight,
-          outcome,
-          reason,
-          mix,
-          null,
-          null,
-          null);
-    }
 
     /** For a run with a server. */
     public PushRecord(
@@ -301,6 +235,9 @@ public sealed interface Metric {
           weight,
           outcome,
           reason,
+          null,
+          null,
+          null,
           null);
     }
 

@@ -293,7 +293,8 @@ final class FineTuneValidator implements Validator {
         timed ? time.sum() : null,
         null,
         task.result(),
-        last && samples.isEndless());
+        last && samples.isEndless(),
+        null);
   }
 
   @Override

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -209,8 +210,9 @@ final class ScoreValidator implements Validator {
             spent,
             null,
             task.result(),
-            false);
-    return new Validation(null, null, null, result, null, score, answers, null);
+            false,
+            null);
+    return new Validation(null, null, null, result, null, score, answers, null, Map.of());
   }
 
   @Override

@@ -108,6 +108,15 @@ final class EarlierSettingsTest {
   }
 
   @Test
+  void theQueueForDelayedNesterovShouldBecomeTheMergingOne() {
+    Config run =
+        upgraded("mailboxes.own.policy = org.estafette.algorithm.mailbox.DelayedNesterovQueue");
+
+    assertThat(run.getString("mailboxes.own.policy"))
+        .isEqualTo("org.estafette.algorithm.mailbox.MergingQueue");
+  }
+
+  @Test
   void aClassThatHasMovedShouldGetItsNewName() {
     Config run =
         upgraded(

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.estafette.algorithm.data.Batch;
+import org.estafette.algorithm.data.Batching;
 import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.DatasetRequest;
@@ -135,7 +136,8 @@ class StoredReadingTest {
             ReadProgress.NONE,
             _ -> {},
             false,
-            run.output().runFolder());
+            run.output().runFolder(),
+            Batching.DEFAULT);
     Path data = Path.of(run.data().path());
     Path copy = dir.resolve(data.getFileName());
     if (Files.isDirectory(data)) {

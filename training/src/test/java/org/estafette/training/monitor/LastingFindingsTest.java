@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.estafette.algorithm.data.Batching;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.Partition;
@@ -37,7 +38,8 @@ final class LastingFindingsTest {
             ReadProgress.NONE,
             _ -> {},
             false,
-            dir.resolve("runs").toString()));
+            dir.resolve("runs").toString(),
+            Batching.DEFAULT));
   }
 
   @Test

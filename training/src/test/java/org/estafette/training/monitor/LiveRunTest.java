@@ -464,6 +464,9 @@ final class LiveRunTest {
             0,
             Metric.PushStatus.REFUSED,
             "unknown worker",
+            null,
+            null,
+            null,
             null));
     assertThat(live.workers()).isEmpty();
   }

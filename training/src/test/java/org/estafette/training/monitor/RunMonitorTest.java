@@ -223,10 +223,11 @@ final class RunMonitorTest {
     RunMonitor monitor = new RunMonitor(1000, log::add);
     monitor.reportRewards(
         16, () -> List.of(new RewardedAnswer("q", "", "x".repeat(5000) + "42", 1, false)));
-    TaskScore start = new TaskScore(0.25, 0.1, 0.5, true, 16, 0);
+    TaskScore start = new TaskScore(0.25, 0.1, 0.5, true, 16, 0, 0, 0, 0, 0, Map.of(), 0);
     monitor.awaitUntrained();
     monitor.stepped(PeerId.worker(0), 9, new UnpushedSteps(1, 10, -0.01, 1));
-    monitor.untrained(2, new Validation(null, null, null, null, null, start, List.of(), null));
+    monitor.untrained(
+        2, new Validation(null, null, null, null, null, start, List.of(), null, Map.of()));
     monitor.stepped(PeerId.worker(0), 9, new UnpushedSteps(2, 20, -0.01, 3));
     push(monitor, 9, 3, -0.01);
 

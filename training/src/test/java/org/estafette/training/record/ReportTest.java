@@ -131,6 +131,11 @@ class ReportTest {
             exchanges,
             null,
             null,
+            null,
+            null,
+            null,
+            null,
+            null,
             null);
     Metric.PushRecord round =
         new Metric.PushRecord(
@@ -145,7 +150,10 @@ class ReportTest {
             1,
             Metric.PushStatus.ACCEPTED,
             null,
-            new Metric.Mix(2, 1, 4, 0.1));
+            new Metric.Mix(2, 1, 4, 0.1),
+            null,
+            null,
+            null);
     Path log = folder.resolve("metrics.jsonl");
     try (MetricsLog metrics = MetricsLog.open(log)) {
       metrics.append(point);

@@ -158,6 +158,20 @@ class RunFolderTest {
         null,
         Summary.versions(Map.of("akka", "2.8.5")),
         Summary.runningJdk(),
-        MachineInfo.here());
+        MachineInfo.here(),
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        List.of(),
+        Map.of(),
+        Map.of(),
+        null,
+        Map.of(),
+        Map.of());
   }
 }

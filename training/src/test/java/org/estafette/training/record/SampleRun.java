@@ -179,7 +179,21 @@ final class SampleRun {
             null,
             Summary.versions(Map.of("estafette", "0.1.0", "akka", "2.8.5", "aeron", "1.51.0")),
             "OpenJDK 64-Bit Server VM 25.0.3+9 (Eclipse Adoptium)",
-            new MachineInfo("Linux 6.1", "amd64", 2, 24L << 30));
+            new MachineInfo("Linux 6.1", "amd64", 2, 24L << 30),
+            null,
+            null,
+            null,
+            null,
+            null,
+            null,
+            null,
+            null,
+            List.of(),
+            Map.of(),
+            Map.of(),
+            null,
+            Map.of(),
+            Map.of());
     return new FolderContents(name, config(), summary, metrics);
   }
 

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.estafette.algorithm.path.Modules;
+import org.estafette.algorithm.server.SharedModules;
 import org.estafette.memory.Float32Vector;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.run.RunParts;
@@ -49,7 +50,7 @@ class SimulatedPathsTest {
   private static List<Double> finish(SimulatedRun run) {
     run.run(() -> false, at -> {});
     assertThat(run.finished()).isTrue();
-    Modules modules = run.model().modules();
+    Modules modules = SharedModules.of(run.model());
     Float32Vector path = Float32Vector.allocate(modules.plan().path().length());
     List<Double> all = new ArrayList<>();
     for (int number = 0; number < 4; number++) {
@@ -101,7 +102,7 @@ class SimulatedPathsTest {
                 "10s");
         SimulatedRun run = start(parts)) {
       assertThat(finish(run)).allMatch(Double::isFinite);
-      Modules modules = run.model().modules();
+      Modules modules = SharedModules.of(run.model());
       assertThat(run.model().generation()).isEqualTo(2);
       assertThat(modules.version(0) + modules.version(1)).isEqualTo(run.server().version());
     }

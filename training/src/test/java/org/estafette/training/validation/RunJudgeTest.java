@@ -51,7 +51,7 @@ final class RunJudgeTest {
   }
 
   private void validate(long tokens, double after, boolean complete) {
-    FineTuneResult.Best best = new FineTuneResult.Best(2, 32, "best");
+    FineTuneResult.Best best = new FineTuneResult.Best(2, 32, "best", null);
     Trend trend =
         new Trend(Trend.Start.RANDOM, 5.0, after, best, null, complete, "", Trend.Chance.UNTESTED);
     monitor.validated(2, new Validation(Score.of(after), null).with(trend), tokens);

@@ -2,6 +2,7 @@ package org.estafette.algorithm.server.region;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
@@ -20,6 +21,7 @@ import org.estafette.algorithm.server.ServerWorker;
 import org.estafette.algorithm.server.WorkerState;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
+import org.estafette.memory.Coverage;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
@@ -159,7 +161,9 @@ public final class RegionServer implements ServerWorker {
               Double.NaN,
               Double.NaN,
               counted == 0,
-              counted);
+              counted,
+              Coverage.ALL,
+              Map.of());
       steps = 0;
       counted = 0;
       tokens = 0;

@@ -10,7 +10,7 @@ import org.estafette.format.chat.FieldNames;
 import org.jspecify.annotations.Nullable;
 
 /** Thrown if data cannot be read; the message names the file, the position and the reason. */
-public class UnreadableDataException extends IOException {
+public final class UnreadableDataException extends IOException {
   private static final long serialVersionUID = 1;
 
   /** For a table that holds no texts. */
@@ -26,13 +26,6 @@ public class UnreadableDataException extends IOException {
         cause);
     this.file = file;
     this.offset = offset;
-  }
-
-  /** The same failure, as an instance of a subclass. */
-  protected UnreadableDataException(UnreadableDataException same) {
-    super(same.getMessage(), same.getCause());
-    this.file = same.file;
-    this.offset = same.offset;
   }
 
   public UnreadableDataException(String file, String reason) {

@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.estafette.algorithm.data.Batching;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.TokenArray;
@@ -114,7 +115,8 @@ class DocumentTokensTest {
             (bytes, expected, documents) -> {},
             notice -> {},
             true,
-            folder.resolve("runs").toString()));
+            folder.resolve("runs").toString(),
+            Batching.DEFAULT));
     try (Stream<Path> entries = Files.list(cache)) {
       Path entry = entries.filter(e -> !e.endsWith(".notes")).findFirst().orElseThrow();
       TokenArray stored = TokenFolder.read(entry, Arena.ofAuto()).validation();

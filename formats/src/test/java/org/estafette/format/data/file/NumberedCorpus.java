@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.estafette.algorithm.data.Batch;
+import org.estafette.algorithm.data.Batching;
 import org.estafette.algorithm.data.CorpusBlocks;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.Partition;
@@ -138,7 +139,8 @@ public final class NumberedCorpus implements AutoCloseable {
         (_, _, _) -> progress.incrementAndGet(),
         notices::add,
         false,
-        dir.resolve("runs").toString());
+        dir.resolve("runs").toString(),
+        Batching.DEFAULT);
   }
 
   public StreamedText open(Object path, Object... options) throws IOException {

@@ -28,6 +28,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
+import org.estafette.algorithm.data.Batching;
 import org.estafette.algorithm.data.CorpusBlocks;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.Partition;
@@ -119,7 +120,8 @@ final class HubOutageTest {
         ReadProgress.NONE,
         notices::add,
         false,
-        dir.resolve("runs").toString());
+        dir.resolve("runs").toString(),
+        Batching.DEFAULT);
   }
 
   private CorpusBlocks open(String name) throws IOException {

@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.estafette.algorithm.data.Batch;
+import org.estafette.algorithm.data.Batching;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.ReadProgress;
@@ -90,7 +91,8 @@ final class StreamedCorpusTest {
         ReadProgress.NONE,
         notices::add,
         false,
-        dir.resolve("runs").toString());
+        dir.resolve("runs").toString(),
+        Batching.DEFAULT);
   }
 
   private StreamedText open(Object path, Object... options) throws IOException {

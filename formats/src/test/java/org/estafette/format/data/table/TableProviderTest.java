@@ -18,6 +18,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.data.Batch;
+import org.estafette.algorithm.data.Batching;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.ReadProgress;
@@ -71,7 +72,8 @@ class TableProviderTest {
         ReadProgress.NONE,
         notices::add,
         false,
-        "runs");
+        "runs",
+        Batching.DEFAULT);
   }
 
   private TableDataset open(Path file) {

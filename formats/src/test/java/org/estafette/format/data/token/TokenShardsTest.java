@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.estafette.algorithm.data.Batching;
 import org.estafette.algorithm.data.CorpusPiece;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.DatasetRequest;
@@ -301,7 +302,8 @@ class TokenShardsTest {
             ReadProgress.NONE,
             _ -> {},
             false,
-            scratch.resolve("runs").toString());
+            scratch.resolve("runs").toString(),
+            Batching.DEFAULT);
     return DataFiles.ofTraining(provider, request, data.path);
   }
 }

@@ -33,7 +33,6 @@ import org.estafette.algorithm.peer.Peer;
 import org.estafette.algorithm.peer.PeerPlan;
 import org.estafette.algorithm.peer.PeerPlan.Pace;
 import org.estafette.algorithm.peer.PeerProvider;
-import org.estafette.algorithm.peer.Surroundings;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.memory.FlatVector;
@@ -129,27 +128,10 @@ public final class PairwiseWorker implements Peer {
     return new PairwiseWorker(plan, graphView, x, seed, false);
   }
 
-  /**
-   * @deprecated pass a {@link GraphView}
-   */
-  @Deprecated
-  public static PairwiseWorker starting(
-      PeerPlan plan, Surroundings graph, FlatVector x, long seed) {
-    return starting(plan, (GraphView) graph, x, seed);
-  }
-
   /** A worker that joins an active run: it first asks another one for parameters. */
   public static PairwiseWorker joining(
       PeerPlan plan, GraphView graphView, FlatVector x, long seed) {
     return new PairwiseWorker(plan, graphView, x, seed, true);
-  }
-
-  /**
-   * @deprecated pass a {@link GraphView}
-   */
-  @Deprecated
-  public static PairwiseWorker joining(PeerPlan plan, Surroundings graph, FlatVector x, long seed) {
-    return joining(plan, (GraphView) graph, x, seed);
   }
 
   @Override

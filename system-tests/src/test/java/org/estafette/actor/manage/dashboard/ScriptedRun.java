@@ -243,7 +243,10 @@ public final class ScriptedRun implements RunView {
             applied ? 0.5 : 0,
             outcome,
             why,
-            server ? null : new Metric.Mix(2 - held, held, 1, 0.01)));
+            server ? null : new Metric.Mix(2 - held, held, 1, 0.01),
+            null,
+            null,
+            null));
   }
 
   private void progress(boolean validated) {
@@ -263,6 +266,11 @@ public final class ScriptedRun implements RunView {
             exchanges(),
             telemetry(),
             validated ? sample() : null,
+            null,
+            null,
+            null,
+            null,
+            null,
             null));
   }
 
@@ -404,7 +412,7 @@ public final class ScriptedRun implements RunView {
                 w.live,
                 w.incarnation,
                 new WorkerStatus.Work(
-                    1 / w.secondsPerStep, w.round, w.steps, w.steps * TOKENS_PER_STEP, null),
+                    1 / w.secondsPerStep, w.round, w.steps, w.steps * TOKENS_PER_STEP, null, null),
                 new WorkerStatus.Outcomes(
                     w.accepted,
                     w.merged,

@@ -1,6 +1,7 @@
 package org.estafette.training.engine.torch;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -21,6 +22,7 @@ import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.estafette.device.PendingCopy;
 import org.estafette.memory.Blocks;
+import org.estafette.memory.Coverage;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
@@ -193,7 +195,9 @@ final class TorchTrainer implements LocalTrainer {
             rate,
             steps.gradientNorm(),
             taken > 0 && counted == 0,
-            counted)
+            counted,
+            Coverage.ALL,
+            Map.of())
         .withFigures(figures.means());
   }
 

@@ -58,12 +58,7 @@ public record FineTuneResult(
       double loss,
       long tokens,
       String checkpoint,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TaskScore score) {
-    /** For a run without rewards. */
-    public Best(double loss, long tokens, String checkpoint) {
-      this(loss, tokens, checkpoint, null);
-    }
-  }
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TaskScore score) {}
 
   /**
    * The answers from which a run has learned.
@@ -73,82 +68,6 @@ public record FineTuneResult(
    * @param shares of the machines; null if they are unknown
    */
   public record Rewards(long answers, Map<String, Double> figures, @Nullable AnswerShares shares) {}
-
-  /** For a run without rewards. */
-  public FineTuneResult(
-      @Nullable Double before,
-      @Nullable Double after,
-      @Nullable Double accuracy,
-      @Nullable Best best,
-      String measuredOn,
-      boolean complete,
-      boolean chat,
-      @Nullable HeldOutQuestion question,
-      @Nullable String answer,
-      @Nullable ValidationTime time,
-      @Nullable String doubted,
-      @Nullable TaskScores score,
-      boolean endless) {
-    this(
-        before,
-        after,
-        accuracy,
-        best,
-        measuredOn,
-        complete,
-        chat,
-        question,
-        answer,
-        time,
-        doubted,
-        score,
-        endless,
-        null);
-  }
-
-  /** For a run without a score, whose model ends its answer. */
-  public FineTuneResult(
-      @Nullable Double before,
-      @Nullable Double after,
-      @Nullable Double accuracy,
-      @Nullable Best best,
-      String measuredOn,
-      boolean complete,
-      boolean chat,
-      @Nullable HeldOutQuestion question,
-      @Nullable String answer,
-      @Nullable ValidationTime time,
-      @Nullable String doubted) {
-    this(
-        before,
-        after,
-        accuracy,
-        best,
-        measuredOn,
-        complete,
-        chat,
-        question,
-        answer,
-        time,
-        doubted,
-        null,
-        false);
-  }
-
-  /** For a run that doubts no worker. */
-  public FineTuneResult(
-      @Nullable Double before,
-      @Nullable Double after,
-      @Nullable Double accuracy,
-      @Nullable Best best,
-      String measuredOn,
-      boolean complete,
-      boolean chat,
-      @Nullable HeldOutQuestion question,
-      @Nullable String answer,
-      @Nullable ValidationTime time) {
-    this(before, after, accuracy, best, measuredOn, complete, chat, question, answer, time, null);
-  }
 
   /** The same for a run that doubts that worker. */
   public FineTuneResult doubting(String worker) {

@@ -42,39 +42,6 @@ public record TaskScore(
     metrics = Objects.requireNonNullElse(metrics, Map.of());
   }
 
-  /** For answers without a failure. */
-  public TaskScore(
-      double value,
-      double low,
-      double high,
-      boolean share,
-      int answers,
-      int unended,
-      int empty,
-      int unmarked,
-      int minusInfinity,
-      int leftOut,
-      Map<String, Double> metrics) {
-    this(
-        value,
-        low,
-        high,
-        share,
-        answers,
-        unended,
-        empty,
-        unmarked,
-        minusInfinity,
-        leftOut,
-        metrics,
-        0);
-  }
-
-  /** For answers that all have a text and a mark. */
-  public TaskScore(double value, double low, double high, boolean share, int answers, int unended) {
-    this(value, low, high, share, answers, unended, 0, 0, 0, 0, Map.of());
-  }
-
   /** The value with its interval, such as "37.0 % (28.2 % to 46.8 %)". */
   @Override
   public String toString() {

@@ -8,9 +8,10 @@ import org.junit.jupiter.api.Test;
 
 final class FineTuneResultTest {
   private static FineTuneResult result(double before, double best, double after, boolean complete) {
-    FineTuneResult.Best lowest = new FineTuneResult.Best(best, 1000, "best/version-00000003");
+    FineTuneResult.Best lowest = new FineTuneResult.Best(best, 1000, "best/version-00000003", null);
     return new FineTuneResult(
-        before, after, null, lowest, "data", complete, true, null, null, null);
+        before, after, null, lowest, "data", complete, true, null, null, null, null, null, false,
+        null);
   }
 
   @Test
@@ -30,7 +31,9 @@ final class FineTuneResultTest {
   void shouldWarnOfAnEmptyAnswerHoweverLowTheLoss() {
     HeldOutQuestion asked = new HeldOutQuestion("Peru?", "Lima", null);
     assertThat(
-            new FineTuneResult(9.0, 0.1, null, null, "data", true, true, asked, "", null)
+            new FineTuneResult(
+                    9.0, 0.1, null, null, "data", true, true, asked, "", null, null, null, false,
+                    null)
                 .warnings())
         .singleElement()
         .asString()

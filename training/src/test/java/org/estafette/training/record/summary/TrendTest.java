@@ -3,6 +3,7 @@ package org.estafette.training.record.summary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,7 +45,7 @@ final class TrendTest {
             start,
             before,
             after,
-            new FineTuneResult.Best(best, 10, "best/1"),
+            new FineTuneResult.Best(best, 10, "best/1", null),
             null,
             complete,
             "4 batches",
@@ -55,7 +56,7 @@ final class TrendTest {
   }
 
   private static TaskScore share(double value) {
-    return new TaskScore(value, value - 0.1, value + 0.1, true, 60, 0);
+    return new TaskScore(value, value - 0.1, value + 0.1, true, 60, 0, 0, 0, 0, 0, Map.of(), 0);
   }
 
   @ParameterizedTest
@@ -91,7 +92,7 @@ final class TrendTest {
             Trend.Start.PRETRAINED,
             2.0,
             1.0,
-            new FineTuneResult.Best(1, 10, "best/1"),
+            new FineTuneResult.Best(1, 10, "best/1", null),
             new TaskScores("exact", share(0.7), share(0.2)),
             true,
             "60 examples",

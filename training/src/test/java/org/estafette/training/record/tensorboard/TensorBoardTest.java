@@ -54,6 +54,11 @@ class TensorBoardTest {
         exchanges,
         null,
         null,
+        null,
+        null,
+        null,
+        null,
+        null,
         null);
   }
 
@@ -127,6 +132,11 @@ class TensorBoardTest {
             null,
             new Telemetry(0.003, null, 3L << 29, 1.75, 5L << 29, 0.5, Map.of()),
             "# To be\n<b>or</b> not",
+            null,
+            null,
+            null,
+            null,
+            null,
             null);
     try (TensorBoard board = TensorBoard.open(true, folder, () -> 1_700_000_100, text -> {})) {
       board.after(m -> {}).accept(point);
