@@ -34,8 +34,7 @@ import org.jspecify.annotations.Nullable;
  * percent.
  *
  * <p>In a shared cache, what another host has left unfinished is counted and cleaned only after a
- * day. Outside Linux, the cache knows only which fetched files a process of an earlier release
- * uses, and may remove its other entries.
+ * day. Outside Linux, the cache may remove an entry that a process has mapped without a note.
  */
 public final class Cache {
   /** Says how many bytes can still be written in a folder; 0 if the file system does not know. */
@@ -156,7 +155,7 @@ public final class Cache {
     return fetched().resolve("bound");
   }
 
-  /** The lock that released nodes take too. */
+  /** Every installation that shares the cache takes this lock, so its name is fixed. */
   private Path lockFile() throws IOException {
     return Files.createDirectories(fetched()).resolve("lock");
   }

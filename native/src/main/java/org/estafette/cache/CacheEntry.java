@@ -21,7 +21,7 @@ public record CacheEntry(CacheKind kind, Path path) {
   }
 
   EntryNotes notes() {
-    // Released nodes look for the notes of fetched files inside the entry.
+    // Other installations that share the cache look for the notes of fetched files in the entry.
     return new EntryNotes(
         kind == CacheKind.FETCHED ? path : path.resolveSibling(EntryNotes.FOLDER).resolve(name()));
   }

@@ -74,7 +74,7 @@ public final class CacheFiles {
       // NFS remembers that the entry was missing until its folder is opened again.
       List<Path> some = first(SMALL_FOLDER, entry.resolveSibling(""));
       if (!check.isComplete(entry)) {
-        // A process that dies leaves its lock file too, unless its release had none.
+        // A process that dies leaves its lock file. A small folder is cheap to search without one.
         if (lock.isExclusive() && (lock.fileExisted() || some.size() < SMALL_FOLDER)) {
           for (Path leftByTheDead : parts(entry)) {
             Platform.current().files().deleteTreeUnlessInUse(leftByTheDead);

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What this process knows of the entries of a cache, so that adding one costs the same however many
  * there are. Tokens are measured once. What other processes add or remove shows when the names are
- * read again, which is done the less often the more there are. Nothing is stored, so releases that
- * know nothing of this may share the cache. Its users synchronize on it.
+ * read again, which is done the less often the more there are. Nothing is stored, so other
+ * installations may share the cache. Its users synchronize on it.
  */
 final class Census {
   private static final Map<Path, Census> OF_FOLDER = new ConcurrentHashMap<>();

@@ -57,7 +57,7 @@ record Measured(CacheEntry entry, List<Path> parts, List<Path> content, long byt
 
   /** Whether anything of ours is there, be it only notes. */
   boolean exists() {
-    // Every release writes the notes of fetched files first. Their names alone are too common.
+    // The notes of fetched files are written first. Their names alone are too common.
     return (entry.kind() != CacheKind.FETCHED && !content.isEmpty()) || entry.notes().exist();
   }
 
@@ -68,7 +68,7 @@ record Measured(CacheEntry entry, List<Path> parts, List<Path> content, long byt
 
   /**
    * @param mapped the real paths of the files that processes have mapped, which is all that shows
-   *     the JVM's own use, and that by releases which keep no notes
+   *     the JVM's own use, and that by processes which keep no notes
    */
   boolean isInUse(Supplier<Set<String>> mapped) {
     return entry.notes().hasUsers()
@@ -77,7 +77,7 @@ record Measured(CacheEntry entry, List<Path> parts, List<Path> content, long byt
             && content.stream().anyMatch(file -> isAmong(mapped.get(), file)));
   }
 
-  /** Finding what is mapped is slow, and every release that knows blocks keeps notes. */
+  /** Finding what is mapped is slow, and whoever uses blocks keeps notes. */
   private boolean mayBeUsedWithoutNotes() {
     return entry.kind() != CacheKind.FETCHED && !entry.notes().about().equals(Cache.Claim.BLOCK);
   }

@@ -18,7 +18,7 @@ import org.estafette.actor.protocol.RunEnd;
  * keeps the cluster alive and reports processes that have died.
  */
 abstract class Role {
-  /** The Akka roles by which other nodes know this one. Released nodes rely on their names. */
+  /** The Akka roles by which other nodes know this one. */
   abstract List<String> clusterRoles();
 
   /**

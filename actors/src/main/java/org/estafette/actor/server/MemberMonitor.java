@@ -6,13 +6,8 @@ import akka.cluster.ClusterEvent;
 import akka.cluster.Member;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Subscribe;
-import akka.util.Version;
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.estafette.actor.control.EventLog;
 import org.estafette.actor.control.RegisteredWorker;
@@ -31,7 +26,6 @@ final class MemberMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(MemberMonitor.class);
 
   private final Address self;
-  private final Version release;
   private final EventLog log;
 
   /**
@@ -48,7 +42,6 @@ final class MemberMonitor {
   private final boolean quick;
   private final Predicate<Address> hadHost;
   private final Set<Address> others = new HashSet<>();
-  private final Map<String, String> standbyWarnings = new TreeMap<>();
 
   // These two outlast a node's membership, because its workers' ends are noticed after that.
   private final Newest<Address> leaving = new Newest<>(REMEMBERED, node -> {});
@@ -101,7 +94,6 @@ final class MemberMonitor {
     this.quick = quick;
     Cluster cluster = Cluster.get(context.getSystem());
     this.self = cluster.selfMember().address();
-    this.release = cluster.selfMember().appVersion();
     this.log = log;
     cluster
         .subscriptions()
@@ -147,19 +139,7 @@ final class MemberMonitor {
         unreachable.remove(m.node());
         others.add(m.node());
         log.event(Metric.RunKind.MEMBER, "node " + node + " is a member");
-        if (m.member().hasRole("server") && m.member().appVersion().compareTo(release) < 0) {
-          String warning =
-              "standby "
-                  + node
-                  + " runs Estafette "
-                  + m.member().appVersion()
-                  + " (expected "
-                  + release
-                  + "), and may be unable to take over; upgrade it";
-          LOG.warn(warning);
-          standbyWarnings.put(node, warning);
-        }
-        publishWarnings();
+        publishWarning();
       }
       case LEAVING -> leaving.add(m.node());
       case UNREACHABLE -> {
@@ -174,8 +154,7 @@ final class MemberMonitor {
       }
       case REMOVED -> {
         others.remove(m.node());
-        standbyWarnings.remove(node);
-        publishWarnings();
+        publishWarning();
         log.live().reachable(node, true);
         log.event(
             Metric.RunKind.MEMBER,
@@ -227,13 +206,8 @@ final class MemberMonitor {
     return new WorkerMachine(host, facts.hardware(), facts.route(), facts.ownData(), local);
   }
 
-  private void publishWarnings() {
-    List<String> warnings = new ArrayList<>(standbyWarnings.values());
-    String tooMany = quick ? tooManyForQuick(1 + others.size()) : "";
-    if (!tooMany.isEmpty()) {
-      warnings.add(tooMany);
-    }
-    log.live().cluster(String.join("; ", warnings));
+  private void publishWarning() {
+    log.live().cluster(quick ? tooManyForQuick(1 + others.size()) : "");
   }
 
   /** A warning if the cluster is too large for quick failure detection; otherwise empty. */

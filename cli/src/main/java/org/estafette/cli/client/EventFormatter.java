@@ -38,7 +38,7 @@ public final class EventFormatter implements Consumer<String> {
     try {
       metric = Json.LINES.readValue(data, Metric.class);
     } catch (JsonProcessingException e) {
-      // An event of a later release.
+      // The run may have another release than this command.
       return data;
     }
     String what =

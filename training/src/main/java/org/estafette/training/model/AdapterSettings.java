@@ -34,7 +34,7 @@ import org.estafette.training.config.setting.Settings;
 /**
  * Settles what a new run's adapter trains outside the blocks: the rows of tokens, the token table
  * and the output matrix. Such an adapter is recorded in {@code model.lora.config}, which nodes and
- * resumed runs follow, and which a node of an older release refuses.
+ * resumed runs follow.
  */
 public final class AdapterSettings {
   static final String CONFIG_WITHOUT_ADAPTER =
