@@ -229,8 +229,7 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
         config.withoutServer()
             ? (double) config.workers().count() * config.localSteps().count()
             : 1;
-    // The run has rounded its epochs up to whole steps, or with earlier releases to whole rounds,
-    // and steps of examples vary.
+    // The run has rounded its epochs up to whole steps or rounds, and steps of examples vary.
     double slack = 2 * round * config.model().stepBatch() * config.model().context() + tokens / 50;
     return !allowsEpochs(opener.plan(config)) || Math.abs(config.tokens() - tokens) > slack;
   }

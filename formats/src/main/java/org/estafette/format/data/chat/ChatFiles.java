@@ -181,7 +181,8 @@ final class ChatFiles {
               values.compute(name, (field, none) -> records.value(field));
             }
             if (columns) {
-              // These count towards data.max-bytes, where a resumed run must stop as before.
+              // These count towards data.max-bytes, so their number is part of which records a run
+              // keeps.
               records.fields().stream()
                   .limit(JsonRecords.MAX_NAMES)
                   .forEach(name -> values.compute(name, (field, _) -> records.value(field)));

@@ -71,12 +71,7 @@ final class RecordTexts {
 
   private static String advice(Records records) {
     String chats = FieldNames.advice(records.fields());
-    if (!(records instanceof CsvRecords csv)) {
-      return chats;
-    }
-    return csv.remedy().isEmpty()
-        ? UnreadableDataException.LABEL_ADVICE + chats
-        : "; " + csv.remedy();
+    return records instanceof CsvRecords ? UnreadableDataException.LABEL_ADVICE + chats : chats;
   }
 
   /** Fails if all records so far lack the text field; it is fine if only some do. */

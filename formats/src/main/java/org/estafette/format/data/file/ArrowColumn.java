@@ -121,17 +121,16 @@ final class ArrowColumn {
   }
 
   /** As {@link Records#decodeJson}. */
-  boolean decodeJson() {
+  void decodeJson() {
     for (int i = 0; i < field.customMetadataLength(); i++) {
       KeyValue entry = field.customMetadata(i);
       decodesJson |=
           "ARROW:extension:name".equals(entry.key()) && "arrow.json".equals(entry.value());
     }
-    boolean any = decodesJson;
+
     for (ArrowColumn child : children) {
-      any |= child.decodeJson();
+      child.decodeJson();
     }
-    return any;
   }
 
   void load(Buffers batch) throws IOException {

@@ -106,12 +106,8 @@ public final class ArrowRecords implements Records {
   }
 
   @Override
-  public boolean decodeJson() {
-    boolean any = false;
-    for (ArrowColumn column : columns.values()) {
-      any |= column.decodeJson();
-    }
-    return any;
+  public void decodeJson() {
+    columns.values().forEach(ArrowColumn::decodeJson);
   }
 
   @Override

@@ -31,9 +31,6 @@ public final class CsvRecords implements Records {
   private final List<Integer> wantedColumns;
   private final CsvForm form;
 
-  /** The layout that the run takes for data; empty if there is none. */
-  private final String unrecognised;
-
   /** The first line in which a wanted cell has a space at one end; 0 if there is none. */
   private int firstSpaced;
 
@@ -58,10 +55,6 @@ public final class CsvRecords implements Records {
     in.reset();
     char usual = DataFile.extension(file).equals("tsv") ? '\t' : ',';
     this.form = CsvForm.of(beginning, usual, wanted, rules);
-    this.unrecognised =
-        rules == CsvForm.Rules.LITERAL
-            ? CsvForm.of(beginning, usual, wanted, CsvForm.Rules.BY_HEADER).layout()
-            : "";
     BufferedReader text = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
     for (int i = 0; i < form.above(); i++) {
       text.readLine();
@@ -87,20 +80,10 @@ public final class CsvRecords implements Records {
     return form;
   }
 
-  /** Whether wanted columns are read differently than by {@link CsvForm.Rules#LITERAL}. */
-  private boolean hasLayout() {
-    return !wantedColumns.isEmpty() && !form.layout().isEmpty();
-  }
-
-  /** How to get rid of layout that is read as data; empty if there is none. */
-  public String remedy() {
-    return unrecognised.isEmpty() ? "" : "a new run leaves out " + unrecognised;
-  }
-
   /** What the user should know about the rows so far. */
   public List<Notice> notices() {
     List<Notice> lines = new ArrayList<>();
-    if (hasLayout()) {
+    if (!wantedColumns.isEmpty() && !form.layout().isEmpty()) {
       lines.add(Notice.note(file + " is read without " + form.layout()));
     }
     if (firstSpaced > 0) {
@@ -109,8 +92,7 @@ public final class CsvRecords implements Records {
               file
                   + " has cells that begin or end with a space, the first in line "
                   + firstSpaced
-                  + "; these spaces are part of the text"
-                  + (remedy().isEmpty() ? "" : ", but " + remedy())));
+                  + "; these spaces are part of the text"));
     }
     return lines;
   }

@@ -227,9 +227,8 @@ public final class ParquetRecords implements Records {
   }
 
   @Override
-  public boolean decodeJson() {
+  public void decodeJson() {
     decodesJson = Arrays.stream(types).anyMatch(ParquetRecords::holdsJson);
-    return decodesJson;
   }
 
   @Override

@@ -23,12 +23,8 @@ public interface Records extends Closeable {
   /**
    * From now on, the columns of a table that have the type JSON give the values that they spell, as
    * in {@code datasets}.
-   *
-   * @return whether any wanted column is or holds such a one
    */
-  default boolean decodeJson() {
-    return false;
-  }
+  default void decodeJson() {}
 
   /** The text in a wanted field; null if the record has no such text, empty for an empty cell. */
   @Nullable String text(String field);

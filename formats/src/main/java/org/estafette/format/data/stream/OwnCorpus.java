@@ -54,6 +54,7 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
   /** The same with {@link Reading#PLAIN_PIECES}. */
   private static final String PLAIN_FORM = "blocks 1";
 
+  /** Ends the key of a block. Change it when the file of a block has other notes. */
   private static final String NOTED = "with notes";
 
   /** Counting remembers so much damage. The rest is found when its blocks are read. */
@@ -154,7 +155,7 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
 
   @Override
   public String key(BlockCache.Id id) {
-    // The blocks that 0.7.0 has cached do not say what they have lost.
+
     return keys.get(id.source()) + " " + id.block() + " " + NOTED;
   }
 
@@ -333,14 +334,14 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
               Files.write(into.resolve(file), counts.array());
               JSON.writeValue(into.resolve(notes).toFile(), met);
             },
-            entry -> entry.resolve(file).toFile().length() == (long) count * Long.BYTES,
+            entry ->
+                Files.exists(entry.resolve(notes))
+                    && entry.resolve(file).toFile().length() == (long) count * Long.BYTES,
             (entry, _) -> {
               long[] tokens = new long[count];
               ByteBuffer.wrap(Files.readAllBytes(entry.resolve(file))).asLongBuffer().get(tokens);
-              if (Files.exists(entry.resolve(notes))) { // 0.7.0 has left none.
-                found(
-                    source, List.of(JSON.readValue(entry.resolve(notes).toFile(), Damage[].class)));
-              }
+
+              found(source, List.of(JSON.readValue(entry.resolve(notes).toFile(), Damage[].class)));
               return tokens;
             });
   }

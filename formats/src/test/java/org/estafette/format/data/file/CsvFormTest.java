@@ -94,14 +94,11 @@ final class CsvFormTest extends ChatFolder {
   }
 
   @Test
-  void aRunThatReadsCsvLiterallyShouldKeepItsTokensAndSayWhatIsWrong() throws IOException {
+  void aRunThatReadsCsvLiterallyShouldKeepItsTokens() throws IOException {
     assertThat(
             marked(data.write("a.csv", "prompt, completion\nQ, A\n"), "reading", "literal-csv")
                 .getFirst())
         .contains("[ A");
-    assertThat(data.notices).anyMatch(line -> line.contains("a new run leaves out the spaces"));
-    assertThatThrownBy(
-            () -> marked(data.write("a.csv", "Orders\n" + CLEAN), "reading", "literal-csv"))
-        .hasMessageContaining("1 line above the header");
+    assertThat(data.notices).anyMatch(line -> line.contains("these spaces are part of the text"));
   }
 }
