@@ -1,6 +1,5 @@
 package org.estafette.algorithm;
 
-import org.apiguardian.api.API;
 import org.estafette.algorithm.train.TrainOrder;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  *     answered; null if it must wait for the answer
  * @param format how the server would like the push; null if it has no wish
  */
-@API(status = API.Status.STABLE)
 public record Assignment(
     long round,
     TrainOrder order,

@@ -1,10 +1,8 @@
 package org.estafette.algorithm;
 
 import java.util.List;
-import org.apiguardian.api.API;
 
 /** A decision of a participant, with its reason. */
-@API(status = API.Status.STABLE)
 public sealed interface Decision {
   /**
    * A push was applied.

@@ -1,9 +1,6 @@
 package org.estafette.algorithm;
 
-import org.apiguardian.api.API;
-
 /** What became of a message between workers that was neither refused nor lost. */
-@API(status = API.Status.STABLE)
 public enum Ending {
   /** It was included in an average. */
   AVERAGED,

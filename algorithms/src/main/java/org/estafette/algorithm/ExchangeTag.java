@@ -1,7 +1,6 @@
 package org.estafette.algorithm;
 
 import java.util.Locale;
-import org.apiguardian.api.API;
 
 /**
  * Identifies a message within a round between neighbours, and says how much weight it carries.
@@ -13,7 +12,6 @@ import org.apiguardian.api.API;
  * @param mass weight of the vector: in RelaySum the number of workers whose models are in the sum,
  *     in push-sum the weight w; 1 for a plain model
  */
-@API(status = API.Status.STABLE)
 public record ExchangeTag(int exchange, int part, double mass) {
   /**
    * @throws IllegalArgumentException if a number is negative or the mass is not finite

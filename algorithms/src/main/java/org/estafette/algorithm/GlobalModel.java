@@ -1,6 +1,5 @@
 package org.estafette.algorithm;
 
-import org.apiguardian.api.API;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  *     parameters. Only {@link org.estafette.algorithm.server.encoding.EncodingWorker} sees such
  *     answers
  */
-@API(status = API.Status.STABLE)
 public record GlobalModel(
     Header header,
     Lease parameters,

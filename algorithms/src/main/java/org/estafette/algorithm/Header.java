@@ -1,7 +1,5 @@
 package org.estafette.algorithm;
 
-import org.apiguardian.api.API;
-
 /**
  * Sender and context of a message. (run, sender, incarnation, sequence) is unique: a second message
  * with the same four is a duplicate.
@@ -17,7 +15,6 @@ import org.apiguardian.api.API;
  *     neighbours' messages of the same round
  * @param round counts the worker's rounds
  */
-@API(status = API.Status.STABLE)
 public record Header(
     long run, PeerId sender, int incarnation, long sequence, long epoch, long version, long round) {
 

@@ -4,7 +4,6 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.apiguardian.api.API;
 
 /**
  * A small message of secure aggregation, see {@link org.estafette.algorithm.privacy.MaskingServer}.
@@ -13,7 +12,6 @@ import org.apiguardian.api.API;
  * @param topic what it is about
  * @param values keys or seeds by worker slot, depending on the topic
  */
-@API(status = API.Status.STABLE)
 public record KeyMessage(Header header, Topic topic, SortedMap<Integer, byte[]> values)
     implements Message {
   /** What a message is about. */

@@ -1,9 +1,6 @@
 package org.estafette.algorithm;
 
-import org.apiguardian.api.API;
-
 /** The state of a server's model that is not kept as vectors of a push's length. */
-@API(status = API.Status.STABLE)
 public interface ModelState extends AutoCloseable {
   /**
    * The state as it is now, for reading later or on another thread; the caller closes it.

@@ -1,6 +1,5 @@
 package org.estafette.algorithm;
 
-import org.apiguardian.api.API;
 import org.estafette.memory.Lease;
 
 /**
@@ -12,7 +11,6 @@ import org.estafette.memory.Lease;
  * @param tag exchange and part within the round, and the mass
  * @param values shape (d)
  */
-@API(status = API.Status.STABLE)
 public record NeighbourShare(Header header, ExchangeTag tag, Lease values)
     implements Update.Contribution {
 

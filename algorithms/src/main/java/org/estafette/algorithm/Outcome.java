@@ -1,9 +1,6 @@
 package org.estafette.algorithm;
 
-import org.apiguardian.api.API;
-
 /** What became of a worker's message. */
-@API(status = API.Status.STABLE)
 public sealed interface Outcome {
   /**
    * The worker joined or repeated its request; nothing was pushed.

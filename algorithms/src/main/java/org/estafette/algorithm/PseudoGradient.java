@@ -1,6 +1,5 @@
 package org.estafette.algorithm;
 
-import org.apiguardian.api.API;
 import org.estafette.memory.Lease;
 
 /**
@@ -11,7 +10,6 @@ import org.estafette.memory.Lease;
  * @param delta Δ, shape (d)
  * @param report report on the round
  */
-@API(status = API.Status.STABLE)
 public record PseudoGradient(Header header, Lease delta, RoundReport report)
     implements Update.Contribution {
   @Override

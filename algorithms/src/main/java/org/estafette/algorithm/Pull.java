@@ -1,6 +1,5 @@
 package org.estafette.algorithm;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  *     header.round()} is lost
  * @param offer what the worker's codec can do; null if it accepts answers in plain float32 only
  */
-@API(status = API.Status.STABLE)
 public record Pull(Header header, double secondsPerStep, boolean diverged, @Nullable Offer offer)
     implements Message {
   /**

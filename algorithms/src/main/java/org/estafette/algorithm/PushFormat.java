@@ -1,7 +1,5 @@
 package org.estafette.algorithm;
 
-import org.apiguardian.api.API;
-
 /**
  * What the server's scheduler asks of a worker's codec for one push.
  *
@@ -10,5 +8,4 @@ import org.apiguardian.api.API;
  *     in turn. Workers that share a round get the same one, so that each answer holds all their
  *     updates of the part that they have just sent
  */
-@API(status = API.Status.STABLE)
 public record PushFormat(double bits, long turn) {}

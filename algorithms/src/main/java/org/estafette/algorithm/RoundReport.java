@@ -1,6 +1,5 @@
 package org.estafette.algorithm;
 
-import org.apiguardian.api.API;
 import org.estafette.memory.Coverage;
 
 /**
@@ -16,7 +15,6 @@ import org.estafette.memory.Coverage;
  * @param headStart if the round was overlapped, the seconds from the push before until its answer;
  *     otherwise 0
  */
-@API(status = API.Status.STABLE)
 public record RoundReport(
     int steps,
     long tokens,

@@ -3,7 +3,6 @@ package org.estafette.algorithm;
 import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.apiguardian.api.API;
 
 /**
  * The members of the run, as the driver knows them.
@@ -13,7 +12,6 @@ import org.apiguardian.api.API;
  * @param epoch the server's fencing epoch: higher after each failover
  * @param live workers that can be reached
  */
-@API(status = API.Status.STABLE)
 public record View(PeerId self, int incarnation, long epoch, SortedSet<PeerId> live) {
   /** Copies the set. */
   public View {

@@ -2,8 +2,6 @@ package org.estafette.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +13,7 @@ import org.apiguardian.api.API;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The types marked {@link API} are exactly those that docs/versions.md promises. */
+/** The types marked {@link API} are those that the manual shows. */
 final class ApiMarksTest {
   private static final Pattern IMPORT =
       Pattern.compile("import (?:static )?(org\\.estafette[a-z0-9.]*\\.[A-Z]\\w*)");
@@ -23,11 +21,10 @@ final class ApiMarksTest {
   /** A type in backticks, with or without its package and a member. */
   private static final Pattern TYPE = Pattern.compile("`(?:[a-z.]+\\.)?([A-Z]\\w+)\\b(?!\\.java)");
 
-  private static final PublicApi PRODUCT = new PublicApi(ApiMarksTest.class.getClassLoader());
+  private static final PublicTypes PRODUCT = new PublicTypes(ApiMarksTest.class.getClassLoader());
 
   private static List<Class<?>> topLevel;
   private static Set<String> inManual;
-  private static Map<Class<?>, Class<?>> promised;
 
   @BeforeAll
   static void read() {
@@ -37,16 +34,22 @@ final class ApiMarksTest {
         Sources.read(Sources.ROOT.resolve("docs/bring-your-own.md"))
             .replaceAll("(?m)\\|[^|\\n]*\\|\\r?$", "");
     inManual = TYPE.matcher(page).results().map(r -> r.group(1)).collect(Collectors.toSet());
-    Stream<Class<?>> library =
-        topLevel.stream().filter(type -> type.getPackageName().equals("org.estafette"));
+  }
+
+  /** What the last release has shown, and what today's library, pages and examples add. */
+  private static Set<Class<?>> shown() {
+    Stream<String> released =
+        Sources.read(Sources.ROOT.resolve("bench/src/test/resources/promised/api.list"))
+            .lines()
+            .map(line -> line.replaceFirst("[ $].*", ""));
     // Of two types with one name, the mark says which the page means.
-    Stream<Class<?>> extensions =
-        topLevel.stream().filter(type -> inManual.contains(type.getSimpleName()) && marked(type));
-    promised =
-        PRODUCT.closure(
-            Stream.of(library, extensions, types(importsOfExamples()))
-                .<Class<?>>flatMap(types -> types)
-                .toList());
+    Stream<Class<?>> named =
+        topLevel.stream()
+            .filter(type ->
+                type.getPackageName().equals("org.estafette")
+                    || inManual.contains(type.getSimpleName()) && marked(type));
+    return Stream.concat(named, types(Stream.concat(released, importsOfExamples())))
+        .collect(Collectors.toSet());
   }
 
   /** The toy command is left out: it shows how to add one to the product's own sources. */
@@ -63,15 +66,15 @@ final class ApiMarksTest {
     return names.flatMap(name -> PRODUCT.find(name).stream());
   }
 
-  /** A mark covers the nested types too. */
   private static boolean marked(Class<?> type) {
-    return type != null
-        && (type.isAnnotationPresent(API.class) || marked(type.getEnclosingClass()));
+    return type.isAnnotationPresent(API.class);
   }
 
-  private static Stream<Class<?>> withNested(Class<?> type) {
-    return Stream.concat(
-        Stream.of(type), Stream.of(type.getDeclaredClasses()).flatMap(ApiMarksTest::withNested));
+  @Test
+  void onlyWhatTheManualShowsShouldBeMarked() {
+    assertThat(topLevel.stream().filter(ApiMarksTest::marked))
+        .as("A type has @API(status = API.Status.STABLE) if, and only if, the manual shows it.")
+        .containsExactlyInAnyOrderElementsOf(shown());
   }
 
   @Test
@@ -85,16 +88,5 @@ final class ApiMarksTest {
     assertThat(marks.keySet().stream().filter(name -> !marks.get(name)))
         .as("bring-your-own.md offers these types, so mark them @API(status = API.Status.STABLE).")
         .isEmpty();
-  }
-
-  /** The file that a release adds to the fixtures. */
-  @Test
-  void shouldWriteAListThatHolds() throws IOException {
-    Path list = Files.createDirectories(Sources.ROOT.resolve("bench/target")).resolve("api.list");
-    Files.write(
-        list, promised.keySet().stream().flatMap(t -> PublicApi.describe(t).lines()).toList());
-    List<ApiType> written = ApiType.read(Files.readAllLines(list));
-    assertThat(written).hasSameSizeAs(promised.keySet());
-    assertThat(PRODUCT.broken(written)).isEmpty();
   }
 }

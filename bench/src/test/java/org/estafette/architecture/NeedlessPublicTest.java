@@ -34,13 +34,13 @@ final class NeedlessPublicTest {
   /** A name that is handed to a library, which then loads the class. */
   private static final Pattern CLASS_NAME = Pattern.compile("\\b(\\w+)\\.class\\.getName\\(\\)");
 
-  /** The API, what is kept for a release, services, benchmarks and programs. */
+  /** The API, services, benchmarks and programs. */
   private static final Pattern FOUND_FROM_OUTSIDE =
       Pattern.compile(
-          "@API\\(|(?m:^@Deprecated)|@AutoService\\(|org\\.openjdk\\.jmh\\.annotations"
-              + "|static void main\\(");
+          "@API\\(|@AutoService\\(|org\\.openjdk\\.jmh\\.annotations" + "|static void main\\(");
 
-  private static final PublicApi PRODUCT = new PublicApi(NeedlessPublicTest.class.getClassLoader());
+  private static final PublicTypes PRODUCT =
+      new PublicTypes(NeedlessPublicTest.class.getClassLoader());
 
   @Test
   void noTypeShouldBePublicWithoutNeed() throws IOException {
@@ -70,7 +70,6 @@ final class NeedlessPublicTest {
     assertThat(needless(types, Stream.of("package " + in + ";\n" + imported))).contains(name);
     assertThat(needless(types, Stream.of("package org.example;\n" + imported))).isEmpty();
     assertThat(needless(types, Stream.of("class = \"" + name + "\""))).isEmpty();
-    assertThat(needless(Map.of(name, "@Deprecated\n" + source), Stream.of())).isEmpty();
     // Callers reach a type through a signature without naming it.
     Map<String, String> two = Map.of(name, source, in + ".Libraries", source);
     assertThat(needless(two, Stream.of())).hasSize(2);
@@ -110,7 +109,7 @@ final class NeedlessPublicTest {
   /** Whether a configuration can name the class as a method, as it names a user's own. */
   private static boolean configurable(Class<?> type) {
     return !Modifier.isAbstract(type.getModifiers())
-        && PublicApi.withSupertypes(type)
+        && PublicTypes.withSupertypes(type)
             .anyMatch(above -> above.isInterface() && above.isAnnotationPresent(API.class))
         && Stream.of(type.getConstructors())
             .map(constructor -> List.of(constructor.getParameterTypes()))

@@ -1,7 +1,6 @@
 package org.estafette.device;
 
 import java.util.Locale;
-import org.apiguardian.api.API;
 
 /**
  * Dimensions of a causal attention.
@@ -14,7 +13,6 @@ import org.apiguardian.api.API;
  *     (grouped-query attention)
  * @param window number of latest tokens that a token sees, itself included
  */
-@API(status = API.Status.STABLE)
 public record AttentionShape(
     int sequences, int tokens, int heads, int headWidth, int keyHeads, int window) {
   /**

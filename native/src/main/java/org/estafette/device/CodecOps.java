@@ -1,6 +1,5 @@
 package org.estafette.device;
 
-import org.apiguardian.api.API;
 import org.estafette.kernel.BinQuantizer;
 import org.estafette.kernel.BlockQuantizer;
 import org.estafette.kernel.TopK;
@@ -14,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Vectors and bytes are in host memory, because errors must outlive a worker's process. x must
  * be finite. Threads may call at the same time if they share no vector and no {@link TopK}.
  */
-@API(status = API.Status.STABLE)
 public interface CodecOps {
   /** Elements that {@link #quantize} sends or holds back together. */
   int BLOCK = BinQuantizer.BLOCK;

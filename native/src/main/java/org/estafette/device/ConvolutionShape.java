@@ -1,7 +1,6 @@
 package org.estafette.device;
 
 import java.util.Locale;
-import org.apiguardian.api.API;
 import org.estafette.kernel.Windows;
 
 /**
@@ -11,7 +10,6 @@ import org.estafette.kernel.Windows;
  * @param windows dimensions of the input images and the sliding windows
  * @param filters number of filters: output channels
  */
-@API(status = API.Status.STABLE)
 public record ConvolutionShape(int images, Windows windows, int filters) {
   /**
    * @throws IllegalArgumentException if a size is below 1

@@ -1,12 +1,9 @@
 package org.estafette.device;
 
-import org.apiguardian.api.API;
-
 /**
  * A device's operations for decoders of the Llama family, besides those of {@link Device}, whose
  * conventions apply.
  */
-@API(status = API.Status.STABLE)
 public interface DecoderOps {
   /** out row r = table[tokens[r]]. */
   void lookup(DeviceVector out, DeviceVector tokens, DeviceVector table, int rows, int width);

@@ -1,7 +1,5 @@
 package org.estafette.device;
 
-import org.apiguardian.api.API;
-
 /**
  * A device's memory use and utilisation, across all processes.
  *
@@ -9,5 +7,4 @@ import org.apiguardian.api.API;
  * @param memoryBytes memory in use
  * @param busy recent utilisation, 0 … 1; NaN if unknown
  */
-@API(status = API.Status.STABLE)
 public record DeviceUse(String id, long memoryBytes, double busy) {}

@@ -1,12 +1,9 @@
 package org.estafette.device;
 
-import org.apiguardian.api.API;
-
 /**
  * A matrix W that a device only reads, and may therefore keep in fewer bits than float32. Several
  * threads may use it at once. The conventions of {@link Device} apply.
  */
-@API(status = API.Status.STABLE)
 public interface FrozenMatrix extends AutoCloseable {
   /** The most that a CPU reads of a {@linkplain Device#stream streamed} matrix at a time. */
   long STREAMED_BYTES = 16L << 20;

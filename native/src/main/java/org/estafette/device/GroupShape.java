@@ -1,7 +1,6 @@
 package org.estafette.device;
 
 import java.util.Locale;
-import org.apiguardian.api.API;
 
 /**
  * Dimensions of a group norm.
@@ -12,7 +11,6 @@ import org.apiguardian.api.API;
  * @param groups groups of adjacent channels that are normalised together; must divide {@code
  *     channels}
  */
-@API(status = API.Status.STABLE)
 public record GroupShape(int images, int pixels, int channels, int groups) {
   /**
    * @throws IllegalArgumentException if a size is below 1 or {@code groups} does not divide {@code

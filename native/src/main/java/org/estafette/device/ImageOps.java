@@ -1,6 +1,5 @@
 package org.estafette.device;
 
-import org.apiguardian.api.API;
 import org.estafette.kernel.Windows;
 
 /**
@@ -11,7 +10,6 @@ import org.estafette.kernel.Windows;
  * for the next layer. Weights are filter × row × column × channel; in PyTorch, they are filter ×
  * channel × row × column.
  */
-@API(status = API.Status.STABLE)
 public interface ImageOps {
   /** Elements of working space that the convolution and its two gradients need. */
   long convolutionScratch(ConvolutionShape shape);

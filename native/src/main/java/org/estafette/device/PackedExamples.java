@@ -2,13 +2,11 @@ package org.estafette.device;
 
 import java.util.Arrays;
 import java.util.Objects;
-import org.apiguardian.api.API;
 
 /**
  * Sequences of different lengths that follow each other in the rows of an attention. They have the
  * same heads. An instance is filled again for each call, so that nothing is allocated.
  */
-@API(status = API.Status.STABLE)
 public final class PackedExamples {
   private AttentionShape[] shapes;
   private int[] firstRows;

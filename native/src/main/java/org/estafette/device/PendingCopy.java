@@ -1,9 +1,6 @@
 package org.estafette.device;
 
-import org.apiguardian.api.API;
-
 /** An asynchronous copy from or to a device. */
-@API(status = API.Status.STABLE)
 public interface PendingCopy extends AutoCloseable {
   /** A copy that is already complete. */
   PendingCopy DONE = () -> {};

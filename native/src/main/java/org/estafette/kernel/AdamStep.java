@@ -1,7 +1,5 @@
 package org.estafette.kernel;
 
-import org.apiguardian.api.API;
-
 /**
  * Coefficients of one AdamW step (Loshchilov and Hutter, 2019), as in PyTorch:
  *
@@ -20,7 +18,6 @@ import org.apiguardian.api.API;
  * @param step t, counted from 1
  * @param gradientScale factor applied to the gradient: a push's weight or a clipping factor
  */
-@API(status = API.Status.STABLE)
 public record AdamStep(
     double rate,
     double beta1,

@@ -8,7 +8,6 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
 import java.util.Locale;
-import org.apiguardian.api.API;
 
 /**
  * Compresses a float32 vector about 100-fold: top-k sparsification with error feedback, and two
@@ -32,7 +31,6 @@ import org.apiguardian.api.API;
  * <p>Addresses point to float32 elements owned by the caller. Instances are not thread-safe; {@link
  * #decode} is.
  */
-@API(status = API.Status.STABLE)
 public final class TopK {
   /** Elements per chunk; top-k is applied to each chunk. */
   public static final int CHUNK = 4096;

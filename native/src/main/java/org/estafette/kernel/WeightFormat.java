@@ -1,10 +1,8 @@
 package org.estafette.kernel;
 
 import java.util.Locale;
-import org.apiguardian.api.API;
 
 /** How the weights of a frozen matrix are stored. All formats are little-endian. */
-@API(status = API.Status.STABLE)
 public enum WeightFormat {
   FLOAT32(1, 4),
   BFLOAT16(1, 2),

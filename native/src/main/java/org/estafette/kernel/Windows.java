@@ -1,7 +1,6 @@
 package org.estafette.kernel;
 
 import java.util.Locale;
-import org.apiguardian.api.API;
 
 /**
  * Sliding windows over images, for convolutions and pooling. Images are height × width × channels
@@ -19,7 +18,6 @@ import org.apiguardian.api.API;
  * @param stride distance between windows in pixels
  * @param padding rows and columns of zeros on each side of the image; less than the window's size
  */
-@API(status = API.Status.STABLE)
 public record Windows(
     int height,
     int width,

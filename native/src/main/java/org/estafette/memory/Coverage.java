@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import org.apiguardian.api.API;
 
 /**
  * The elements of a flat vector that a worker trains, as ascending ranges that do not touch each
@@ -16,7 +15,6 @@ import org.apiguardian.api.API;
  * covers, or no live worker of an asynchronous run, stays bit-identical, and so does its outer
  * momentum.
  */
-@API(status = API.Status.STABLE)
 public final class Coverage {
   /** Every element, however long the vector is. */
   public static final Coverage ALL = new Coverage(new long[] {0, Long.MAX_VALUE});

@@ -1,7 +1,6 @@
 package org.estafette.memory;
 
 import java.util.Locale;
-import org.apiguardian.api.API;
 
 /**
  * A tensor with the weights of a hidden layer. Optimizers such as Muon treat it as matrices, and
@@ -12,7 +11,6 @@ import org.apiguardian.api.API;
  * @param parts number of equal matrices that share the tensor along its longer side: 3 for fused
  *     queries, keys and values, usually 1
  */
-@API(status = API.Status.STABLE)
 public record HiddenWeights(TensorSpec tensor, int parts) {
   /**
    * @throws IllegalArgumentException if the tensor cannot be divided like this

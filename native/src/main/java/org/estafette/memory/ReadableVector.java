@@ -1,9 +1,6 @@
 package org.estafette.memory;
 
-import org.apiguardian.api.API;
-
 /** The values of a vector, which may be stored in fewer bits than its precision has. */
-@API(status = API.Status.STABLE)
 public interface ReadableVector {
   /** Number of elements. */
   long length();

@@ -3,7 +3,6 @@ package org.estafette.memory;
 import java.lang.foreign.MemorySegment;
 import java.lang.ref.Reference;
 import java.util.Locale;
-import org.apiguardian.api.API;
 import org.estafette.kernel.WeightFormat;
 import org.estafette.kernel.WeightKernels;
 
@@ -12,7 +11,6 @@ import org.estafette.kernel.WeightKernels;
  *
  * @param bytes off the heap, usually mapped from a file; they need no alignment
  */
-@API(status = API.Status.STABLE)
 public record StoredMatrix(MemorySegment bytes, int rows, int columns, WeightFormat format) {
   /**
    * @throws IllegalArgumentException if the bytes are on the heap, or of another size

@@ -1,14 +1,11 @@
 package org.estafette.topology;
 
-import org.apiguardian.api.API;
-
 /**
  * A directed edge.
  *
  * @param from the sender
  * @param to the receiver
  */
-@API(status = API.Status.STABLE)
 public record DirectedEdge(int from, int to) {
   /**
    * Checks the ends.

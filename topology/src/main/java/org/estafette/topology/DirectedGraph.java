@@ -5,10 +5,8 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
-import org.apiguardian.api.API;
 
 /** An immutable directed graph over the nodes 0 … size − 1, for push-sum. */
-@API(status = API.Status.STABLE)
 public final class DirectedGraph {
   private final int[][] targets;
   private final int[][] sources;

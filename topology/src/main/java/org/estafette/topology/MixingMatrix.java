@@ -1,13 +1,11 @@
 package org.estafette.topology;
 
 import java.util.Arrays;
-import org.apiguardian.api.API;
 
 /**
  * W, the weights of one averaging: x_i ← Σ_j W_ij x_j. Immutable; weights are kept densely, in
  * double precision.
  */
-@API(status = API.Status.STABLE)
 public final class MixingMatrix {
   private final int size;
   private final double[] weights;

@@ -1,9 +1,6 @@
 package org.estafette.topology;
 
-import org.apiguardian.api.API;
-
 /** When a relayed message is used. */
-@API(status = API.Status.STABLE)
 public enum RelayTiming {
   /** In the round in which it was sent: τ_ij = max(dist(i, j) − 1, 0). */
   SYNCHRONOUS,

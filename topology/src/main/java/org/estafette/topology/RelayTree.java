@@ -7,14 +7,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.apiguardian.api.API;
 
 /**
  * The tree along which RelaySum passes sums, at one epoch. Nodes keep their numbers across repairs,
  * so the numbers may have gaps. The root does not affect the sum; it only determines which node
  * adopts a dead node's children. Immutable.
  */
-@API(status = API.Status.STABLE)
 public final class RelayTree {
   /** The parent of the root. */
   public static final int NONE = -1;

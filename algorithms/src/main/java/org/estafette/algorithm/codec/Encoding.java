@@ -1,7 +1,6 @@
 package org.estafette.algorithm.codec;
 
 import java.util.Optional;
-import org.apiguardian.api.API;
 
 /**
  * Identifies the format of encoded bytes. It is sent with them, and nodes announce which ones they
@@ -10,7 +9,6 @@ import org.apiguardian.api.API;
  * @param codec the codec's name in the configuration
  * @param version of its byte format
  */
-@API(status = API.Status.STABLE)
 public record Encoding(String codec, int version) {
   /** The reverse of {@link #toString}; empty if the text is malformed. */
   public static Optional<Encoding> parse(String text) {

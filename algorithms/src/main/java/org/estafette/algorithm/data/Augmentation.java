@@ -1,6 +1,5 @@
 package org.estafette.algorithm.data;
 
-import org.apiguardian.api.API;
 import org.estafette.algorithm.random.CounterRandom;
 
 /**
@@ -11,7 +10,6 @@ import org.estafette.algorithm.random.CounterRandom;
  * @param flip whether images are flipped
  * @param shift maximum shift in pixels; 0 for none
  */
-@API(status = API.Status.STABLE)
 public record Augmentation(boolean flip, int shift) {
   /** No augmentation. */
   public static final Augmentation NONE = new Augmentation(false, 0);

@@ -1,7 +1,5 @@
 package org.estafette.algorithm.data;
 
-import org.apiguardian.api.API;
-
 /**
  * How a dataset makes batches of its samples.
  *
@@ -9,7 +7,6 @@ import org.apiguardian.api.API;
  * @param packTokens the tokens up to which a sequence is filled with examples; 0 for the context. A
  *     longer example gets a sequence of its own
  */
-@API(status = API.Status.STABLE)
 public record Batching(DataOrder order, int packTokens) {
   /** Shuffled, in full sequences. */
   public static final Batching DEFAULT = new Batching(new ShuffledOrder(), 0);

@@ -1,7 +1,6 @@
 package org.estafette.algorithm.data;
 
 import java.util.List;
-import org.apiguardian.api.API;
 
 /**
  * Normalizes pixel bytes: (byte/255 − mean)/deviation, channel by channel.
@@ -9,7 +8,6 @@ import org.apiguardian.api.API;
  * @param means mean of each channel, 0 … 1
  * @param deviations standard deviation of each channel, above 0
  */
-@API(status = API.Status.STABLE)
 public record ChannelScale(List<Double> means, List<Double> deviations) {
   private static final int BYTES = 256;
 

@@ -3,14 +3,12 @@ package org.estafette.algorithm.data;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.apiguardian.api.API;
 
 /**
  * Texts, in a stable order.
  *
  * @param documents the texts; empty ones are allowed and contribute no tokens
  */
-@API(status = API.Status.STABLE)
 public record Corpus(List<Document> documents) {
   /** Copies the list, not the texts. */
   public Corpus {

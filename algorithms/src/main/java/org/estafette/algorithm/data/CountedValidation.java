@@ -1,14 +1,12 @@
 package org.estafette.algorithm.data;
 
 import java.util.Optional;
-import org.apiguardian.api.API;
 
 /**
  * A dataset that knows how many validation samples it has, so that each can be measured exactly
  * once. Its validation batches go through the samples in a fixed order and then begin again, also
  * for a step beyond {@link Dataset#validationBatches}.
  */
-@API(status = API.Status.STABLE)
 public interface CountedValidation extends Dataset {
   /** Samples of full size: rows, or windows of a text. */
   long validationSamples();

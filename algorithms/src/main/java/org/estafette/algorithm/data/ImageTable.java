@@ -1,7 +1,6 @@
 package org.estafette.algorithm.data;
 
 import java.util.Locale;
-import org.apiguardian.api.API;
 
 /**
  * Images as bytes, 0 … 255, each with a class: a quarter of the memory that floats would take. The
@@ -11,7 +10,6 @@ import org.apiguardian.api.API;
  * @param pixels the images in sequence, each laid out as {@link ImageForm} describes
  * @param labels a class for each image, from 0
  */
-@API(status = API.Status.STABLE)
 @SuppressWarnings("ArrayRecordComponent") // shared on purpose: copies would double the memory
 public record ImageTable(ImageForm form, byte[] pixels, int[] labels) {
   /**

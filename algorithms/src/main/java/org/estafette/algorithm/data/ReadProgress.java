@@ -1,9 +1,6 @@
 package org.estafette.algorithm.data;
 
-import org.apiguardian.api.API;
-
 /** Receives progress updates, on the reading thread. */
-@API(status = API.Status.STABLE)
 @FunctionalInterface
 public interface ReadProgress {
   /** Ignores all updates. */

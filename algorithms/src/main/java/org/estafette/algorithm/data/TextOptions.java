@@ -1,7 +1,5 @@
 package org.estafette.algorithm.data;
 
-import org.apiguardian.api.API;
-
 /**
  * Settings for turning a text into a dataset.
  *
@@ -12,7 +10,6 @@ import org.apiguardian.api.API;
  * @param validationFraction part kept for validation, strictly between 0 and 1
  * @param seed decides the batches and partitioning; not the split
  */
-@API(status = API.Status.STABLE)
 public record TextOptions(
     int sequenceLength,
     int shards,

@@ -1,14 +1,12 @@
 package org.estafette.algorithm.data;
 
 import java.util.List;
-import org.apiguardian.api.API;
 import org.estafette.algorithm.random.CounterRandom;
 
 /**
  * Which text is kept for validation. No split depends on the seed, so runs with different seeds are
  * evaluated on the same text, and no training window reaches into validation text.
  */
-@API(status = API.Status.STABLE)
 public enum TextSplit {
   /** {@link #BY_DOCUMENT} for {@value #MANY_DOCUMENTS} documents or more, else {@link #TAIL}. */
   AUTO,

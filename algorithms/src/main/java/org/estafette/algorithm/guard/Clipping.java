@@ -2,7 +2,6 @@ package org.estafette.algorithm.guard;
 
 import java.util.List;
 import java.util.Optional;
-import org.apiguardian.api.API;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.OptionReader;
 import org.estafette.algorithm.method.Range;
@@ -14,7 +13,6 @@ import org.estafette.algorithm.method.Range;
  * @param median the limit as a multiple of the median norm; infinite for none
  * @param norm the limit as an L2 norm; infinite for none
  */
-@API(status = API.Status.STABLE)
 public record Clipping(double median, double norm) {
   private static final Option<Optional<Double>> MEDIAN =
       Option.number(

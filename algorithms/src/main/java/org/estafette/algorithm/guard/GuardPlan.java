@@ -1,7 +1,6 @@
 package org.estafette.algorithm.guard;
 
 import java.util.List;
-import org.apiguardian.api.API;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.OptionReader;
 import org.estafette.algorithm.method.Range;
@@ -22,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * @param rewards null unless the run learns from rewards, where a healthy worker may have no
  *     gradient for many rounds
  */
-@API(status = API.Status.STABLE)
 public record GuardPlan(
     double normFactor,
     int window,

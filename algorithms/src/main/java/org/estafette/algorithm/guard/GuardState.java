@@ -3,7 +3,6 @@ package org.estafette.algorithm.guard;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param suspects workers with recent bad pushes or in quarantine
  * @param outliers workers that are marked
  */
-@API(status = API.Status.STABLE)
 public record GuardState(
     List<Norm> norms, int refusedInARow, List<Suspect> suspects, List<Outlier> outliers) {
   /** The empty state, for new servers. */

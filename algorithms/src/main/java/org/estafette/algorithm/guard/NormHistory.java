@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.LongToDoubleFunction;
 import java.util.function.Supplier;
-import org.apiguardian.api.API;
 import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * all of them have sent. In the same way, pushes of zeros pass once all workers send them. A
  * majority is not enough, because one machine may have most of the workers.
  */
-@API(status = API.Status.STABLE)
 public final class NormHistory {
   /** Pushes below this fraction of the parameters' norm always pass. */
   private static final double HARMLESS = 0.01;

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import org.apiguardian.api.API;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.ReadableVector;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The thresholds come from the measurements in the package documentation.
  */
-@API(status = API.Status.STABLE)
 public final class Outliers {
   /** A worker opposes the others if its cosine is significantly below this. */
   private static final double AGAINST = -0.2;

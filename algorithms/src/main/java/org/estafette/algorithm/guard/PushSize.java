@@ -1,7 +1,5 @@
 package org.estafette.algorithm.guard;
 
-import org.apiguardian.api.API;
-
 /**
  * What the size of a push is judged by.
  *
@@ -10,7 +8,6 @@ import org.apiguardian.api.API;
  * @param steps its local steps, >= 1
  * @param rate their mean learning rate according to the schedule; NaN if that is not known
  */
-@API(status = API.Status.STABLE)
 public record PushSize(int slot, double norm, int steps, double rate) {
   static final int NOBODY = -1;
 

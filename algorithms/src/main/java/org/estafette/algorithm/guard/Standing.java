@@ -1,9 +1,6 @@
 package org.estafette.algorithm.guard;
 
-import org.apiguardian.api.API;
-
 /** A worker's recent refusals and quarantine status. The name is part of the released API. */
-@API(status = API.Status.STABLE)
 public final class Standing {
   private long newest;
   private boolean quarantined;

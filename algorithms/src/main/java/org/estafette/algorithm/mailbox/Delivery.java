@@ -1,9 +1,6 @@
 package org.estafette.algorithm.mailbox;
 
-import org.apiguardian.api.API;
-
 /** How a mailbox delivers updates, which decides what consumers it suits. */
-@API(status = API.Status.STABLE)
 public enum Delivery {
   /** Suits every consumer. */
   EACH("each update by itself", new FifoQueue.Provider()),

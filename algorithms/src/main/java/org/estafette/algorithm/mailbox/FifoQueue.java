@@ -2,14 +2,12 @@ package org.estafette.algorithm.mailbox;
 
 import com.google.auto.service.AutoService;
 import java.util.ArrayDeque;
-import org.apiguardian.api.API;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.method.MethodInfo;
 import org.jspecify.annotations.Nullable;
 
 /** Delivers updates in order of arrival; refuses those beyond its capacity. */
-@API(status = API.Status.STABLE)
 public final class FifoQueue implements UpdateQueue {
   private static final Admission ACCEPTED = new Admission.Accepted();
 

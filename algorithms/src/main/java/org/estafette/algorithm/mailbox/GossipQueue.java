@@ -4,7 +4,6 @@ import com.google.auto.service.AutoService;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.apiguardian.api.API;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.NeighbourModel;
 import org.estafette.algorithm.PeerId;
@@ -25,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Its size is bounded by the number of senders times the parts that each sends.
  */
-@API(status = API.Status.STABLE)
 public final class GossipQueue implements UpdateQueue {
   private static final Admission ACCEPTED = new Admission.Accepted();
 

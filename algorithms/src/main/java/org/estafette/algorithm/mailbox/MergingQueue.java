@@ -4,7 +4,6 @@ import com.google.auto.service.AutoService;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import org.apiguardian.api.API;
 import org.estafette.algorithm.MergedPush;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Refusal;
@@ -25,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  * push's weight before its staleness is known, and could not give a refused push back. The price is
  * one vector for each waiting push.
  */
-@API(status = API.Status.STABLE)
 public final class MergingQueue implements UpdateQueue {
   private static final Admission ACCEPTED = new Admission.Accepted();
 

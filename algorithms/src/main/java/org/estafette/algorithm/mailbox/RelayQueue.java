@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import org.apiguardian.api.API;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.NeighbourModel;
 import org.estafette.algorithm.PeerId;
@@ -29,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  * for asynchronous workers.) Its size is bounded by {@code options.capacity()} messages: neighbours
  * × look-ahead.
  */
-@API(status = API.Status.STABLE)
 public final class RelayQueue implements UpdateQueue {
   private static final Admission ACCEPTED = new Admission.Accepted();
 

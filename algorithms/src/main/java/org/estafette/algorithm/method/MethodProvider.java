@@ -1,7 +1,5 @@
 package org.estafette.algorithm.method;
 
-import org.apiguardian.api.API;
-
 /**
  * Creates methods of one kind. This is the common part of outer optimizers, push codecs, gossip
  * methods, datasets and everything else that a configuration can name; each kind extends it with an
@@ -11,7 +9,6 @@ import org.apiguardian.api.API;
  * {@link Methods} finds. A user's own class is found in the same way, or named in the
  * configuration.
  */
-@API(status = API.Status.STABLE)
 public interface MethodProvider {
   /**
    * Name, options and restrictions. By default a method is known by its class name, can be used

@@ -1,9 +1,6 @@
 package org.estafette.algorithm.method;
 
-import org.apiguardian.api.API;
-
 /** Who decides the value of a key on a node that joins a run. */
-@API(status = API.Status.STABLE)
 public enum Scope {
   /** The coordinator. All keys that decide which samples a step has are of this kind. */
   RUN,

@@ -3,7 +3,6 @@ package org.estafette.algorithm.model;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToIntFunction;
-import org.apiguardian.api.API;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.estafette.kernel.ParallelCopy;
@@ -14,7 +13,6 @@ import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
 
 /** Where the parameters of a core lie among those of the full model, and copies between the two. */
-@API(status = API.Status.STABLE)
 public final class Core {
   private final Layout full;
   private final Layout layout;

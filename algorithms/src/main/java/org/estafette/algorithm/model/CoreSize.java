@@ -1,14 +1,11 @@
 package org.estafette.algorithm.model;
 
-import org.apiguardian.api.API;
-
 /**
  * How much of a model its core keeps: the first units of each hidden layer, and the first blocks.
  *
  * @param width the share of the hidden units; in a transformer, of the feed-forward units
  * @param layers transformer blocks; 0 for all
  */
-@API(status = API.Status.STABLE)
 public record CoreSize(double width, int layers) {
   /**
    * @throws IllegalArgumentException if a number is out of its range

@@ -1,9 +1,6 @@
 package org.estafette.algorithm.model;
 
-import org.apiguardian.api.API;
-
 /** A model that contains smaller models of its own family (Mohtashami et al., arXiv 2106.08895). */
-@API(status = API.Status.STABLE)
 public interface HasCore extends Model {
   /**
    * A new model whose tensors are the first rows and columns of this one's that have the same

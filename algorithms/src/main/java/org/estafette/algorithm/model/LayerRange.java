@@ -1,13 +1,10 @@
 package org.estafette.algorithm.model;
 
-import org.apiguardian.api.API;
-
 /**
  * The blocks of a decoder from {@code first} up to, but not including, {@code end}. A range that
  * begins at 0 also has the embeddings, and one that ends with the last block also has the output
  * layer.
  */
-@API(status = API.Status.STABLE)
 public record LayerRange(int first, int end) {
   /**
    * @throws IllegalArgumentException if it has no block

@@ -1,13 +1,11 @@
 package org.estafette.algorithm.model;
 
-import org.apiguardian.api.API;
 import org.estafette.device.DeviceVector;
 
 /**
  * Device memory that a model needs besides parameters and gradient. The trainer allocates it in one
  * block with its own.
  */
-@API(status = API.Status.STABLE)
 public interface ModelMemory {
   /** For a model that manages its own memory. */
   ModelMemory ITS_OWN =

@@ -1,7 +1,5 @@
 package org.estafette.algorithm.model;
 
-import org.apiguardian.api.API;
-
 /**
  * The result of evaluating a model.
  *
@@ -9,7 +7,6 @@ import org.apiguardian.api.API;
  * @param accuracy share of the samples that are classified correctly; NaN if the model does not
  *     classify
  */
-@API(status = API.Status.STABLE)
 public record Score(double loss, double accuracy) {
   /** The score of a model that does not classify. */
   public static Score of(double loss) {

@@ -1,7 +1,6 @@
 package org.estafette.algorithm.model;
 
 import java.util.Locale;
-import org.apiguardian.api.API;
 
 /**
  * The largest input that a language model must handle.
@@ -13,7 +12,6 @@ import org.apiguardian.api.API;
  *     takes a third more time, and memory for one block only
  * @param gradients whether the model is asked for gradients; if not, it needs no memory for them
  */
-@API(status = API.Status.STABLE)
 public record TextLimits(int batch, int atOnce, int length, boolean recompute, boolean gradients) {
   /**
    * @throws IllegalArgumentException if a number is below 1

@@ -1,7 +1,5 @@
 package org.estafette.algorithm.pace;
 
-import org.apiguardian.api.API;
-
 /**
  * The samples of a whole step.
  *
@@ -9,7 +7,6 @@ import org.apiguardian.api.API;
  * @param leastOfFastest the samples that the fastest worker takes at least, if a crowd shares one
  *     batch; {@code samples} if each worker has its own
  */
-@API(status = API.Status.STABLE)
 public record BatchSize(int samples, int sampleTokens, int leastOfFastest) {
   /** With a batch for each worker. */
   public BatchSize(int samples, int sampleTokens) {

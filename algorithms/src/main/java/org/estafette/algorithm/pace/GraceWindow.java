@@ -1,7 +1,5 @@
 package org.estafette.algorithm.pace;
 
-import org.apiguardian.api.API;
-
 /**
  * The grace period (arXiv 2401.09135, Algorithm 2): the first arrival opens a window; pushes that
  * arrive within it are applied in order, and their senders all continue from the same parameters.
@@ -17,7 +15,6 @@ import org.apiguardian.api.API;
  *     arrived. With 0 the first arrival opens it and it does not close early
  * @param together every n-th group of K waits for all workers; 0 for never
  */
-@API(status = API.Status.STABLE)
 public record GraceWindow(
     double seconds, double share, double slack, boolean predictive, int quorum, int together) {
   /** No window. */

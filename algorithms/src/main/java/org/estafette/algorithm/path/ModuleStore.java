@@ -1,7 +1,6 @@
 package org.estafette.algorithm.path;
 
 import java.util.List;
-import org.apiguardian.api.API;
 import org.estafette.memory.FlatVector;
 
 /**
@@ -12,7 +11,6 @@ import org.estafette.memory.FlatVector;
  * <p>One thread calls these methods, and they take effect in the order of the calls. Each may
  * block, and may throw {@link ModulesLostException}. None keeps the vectors that it is given.
  */
-@API(status = API.Status.STABLE)
 public interface ModuleStore extends AutoCloseable {
   /** The name of a module's parameters among its vectors. */
   String PARAMETERS = "parameters";

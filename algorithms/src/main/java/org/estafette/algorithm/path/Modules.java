@@ -1,7 +1,6 @@
 package org.estafette.algorithm.path;
 
 import java.util.List;
-import org.apiguardian.api.API;
 import org.estafette.algorithm.ModelState;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
@@ -10,7 +9,6 @@ import org.estafette.memory.Lease;
  * All modules of a model at one moment, to be read one by one: those of a running server, of a
  * snapshot or of a checkpoint.
  */
-@API(status = API.Status.STABLE)
 public interface Modules extends ModelState {
 
   /** How they make paths. */

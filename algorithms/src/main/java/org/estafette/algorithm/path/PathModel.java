@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.apiguardian.api.API;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Precision;
 
@@ -14,7 +13,6 @@ import org.estafette.memory.Precision;
  * module's versions. It holds a path's worth of memory, or two in synchronous rounds; the modules
  * are in the store. Used by the server's thread.
  */
-@API(status = API.Status.STABLE)
 public final class PathModel implements Modules {
   private final PathPlan plan;
   private final ModuleStore store;

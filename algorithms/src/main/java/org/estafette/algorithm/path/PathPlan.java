@@ -9,7 +9,6 @@ import java.util.function.ToIntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.apiguardian.api.API;
 import org.estafette.algorithm.model.LayerRange;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
@@ -22,7 +21,6 @@ import org.estafette.memory.VectorPool;
 /**
  * Which of a path's tensors belong to which level. All modules of a level have that level's layout.
  */
-@API(status = API.Status.STABLE)
 public final class PathPlan {
   private static final Pattern BLOCK = Pattern.compile("(?:^|\\.)(?:h|layers)\\.(\\d{1,6})\\.");
   private static final Pattern INPUT = Pattern.compile("(?:^|\\.)(?:wte|wpe|embed_tokens)\\.");

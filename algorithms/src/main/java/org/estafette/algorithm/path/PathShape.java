@@ -3,7 +3,6 @@ package org.estafette.algorithm.path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.apiguardian.api.API;
 
 /**
  * How many modules each level has, such as 2x2. Modules are numbered level by level. Paths are
@@ -11,7 +10,6 @@ import org.apiguardian.api.API;
  *
  * @param choices the number of modules of each level, from the input to the output
  */
-@API(status = API.Status.STABLE)
 public record PathShape(List<Integer> choices) {
   /** The router of more paths would not fit into the message that describes a run. */
   public static final int MOST_PATHS = 64;

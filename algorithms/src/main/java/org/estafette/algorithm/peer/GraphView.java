@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.function.Function;
 import java.util.function.IntFunction;
-import org.apiguardian.api.API;
 import org.estafette.algorithm.PeerId;
 import org.estafette.topology.DirectedGraph;
 import org.estafette.topology.Graph;
@@ -15,7 +14,6 @@ import org.estafette.topology.RelayTree;
  * The graph as each worker sees it. A pure function of its arguments, so workers that know the same
  * live set agree on the graph without communicating.
  */
-@API(status = API.Status.STABLE)
 public interface GraphView {
   /**
    * A worker's neighbourhood for one exchange.

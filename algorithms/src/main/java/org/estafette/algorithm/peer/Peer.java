@@ -1,6 +1,5 @@
 package org.estafette.algorithm.peer;
 
-import org.apiguardian.api.API;
 import org.estafette.algorithm.Participant;
 import org.estafette.algorithm.scheduler.Transfer;
 import org.estafette.memory.FlatVector;
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * org.estafette.algorithm.NeighbourShare} and {@link org.estafette.algorithm.Pull} that its mailbox
  * delivers. All peers in the same generation must see the same live set.
  */
-@API(status = API.Status.STABLE)
 public interface Peer extends Participant {
   /** The parameters after the last finished round, shape (d); read between events only. */
   FlatVector parameters();

@@ -1,7 +1,5 @@
 package org.estafette.algorithm.peer;
 
-import org.apiguardian.api.API;
-
 /**
  * Settings shared by all workers of a run without a server, except graph and method.
  *
@@ -16,7 +14,6 @@ import org.apiguardian.api.API;
  *     shows that the earlier one is lost, and the worker stops waiting for it
  * @param scheduleStride how far one local step advances the learning-rate schedule
  */
-@API(status = API.Status.STABLE)
 public record PeerPlan(
     long run,
     int steps,

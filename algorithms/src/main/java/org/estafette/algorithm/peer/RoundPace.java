@@ -1,7 +1,6 @@
 package org.estafette.algorithm.peer;
 
 import java.util.Locale;
-import org.apiguardian.api.API;
 
 /**
  * What a worker without a server does in a round, so that workers of unequal speed finish together.
@@ -13,7 +12,6 @@ import org.apiguardian.api.API;
  * @param bits of each parameter that a worker sends, if its method compresses; otherwise 0
  * @param overlaps whether such a worker takes the next round's steps during an exchange
  */
-@API(status = API.Status.STABLE)
 public record RoundPace(
     int steps, double length, double stride, double share, double bits, boolean overlaps) {
   /** For a method that does not compress. */

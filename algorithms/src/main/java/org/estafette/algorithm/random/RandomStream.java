@@ -1,13 +1,11 @@
 package org.estafette.algorithm.random;
 
 import java.util.random.RandomGenerator;
-import org.apiguardian.api.API;
 
 /**
  * The numbers of one key in order, for draws whose count is not known beforehand, such as rejection
  * sampling. Used by one thread.
  */
-@API(status = API.Status.STABLE)
 public final class RandomStream implements RandomGenerator {
   private final long key;
   private long counter;

@@ -1,7 +1,6 @@
 package org.estafette.algorithm.scheduler;
 
 import java.util.Map;
-import org.apiguardian.api.API;
 import org.estafette.algorithm.PeerId;
 
 /**
@@ -10,7 +9,6 @@ import org.estafette.algorithm.PeerId;
  * @param fastestStep the seconds of the fastest worker's step; NaN if no speed is known
  * @param ofWorkers also of those that wait. The bits are NaN for a codec that the user has chosen
  */
-@API(status = API.Status.STABLE)
 public record ExchangeTimes(double fastestStep, Map<PeerId, Transfer> ofWorkers) {
   /** For a run that measures none. */
   public static final ExchangeTimes NONE = new ExchangeTimes(Double.NaN, Map.of());

@@ -1,13 +1,10 @@
 package org.estafette.algorithm.scheduler;
 
-import org.apiguardian.api.API;
-
 /**
  * How long an exchange of compressed updates has taken.
  *
  * @param bits of each parameter; 32 if they were not compressed, and below 1 for a fragment
  */
-@API(status = API.Status.STABLE)
 public record Transfer(double bits, double seconds) {
   /** The bits for a link that has not been measured. What they leave out follows later. */
   public static final int FIRST_BITS = 1;

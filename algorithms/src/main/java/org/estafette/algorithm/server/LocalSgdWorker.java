@@ -1,7 +1,6 @@
 package org.estafette.algorithm.server;
 
 import java.util.List;
-import org.apiguardian.api.API;
 import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
@@ -47,7 +46,6 @@ import org.jspecify.annotations.Nullable;
  * If the answer assigns any other round, or the generation changes, the worker discards the
  * overlapped round ({@link Decision.Wasted}) and starts from the server's parameters.
  */
-@API(status = API.Status.STABLE)
 public final class LocalSgdWorker implements ServerWorker {
   /** Name of the timer after which an unanswered message is sent again. */
   public static final String TIMEOUT = "answer";

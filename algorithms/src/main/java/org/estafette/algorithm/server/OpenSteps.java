@@ -1,7 +1,5 @@
 package org.estafette.algorithm.server;
 
-import org.apiguardian.api.API;
-
 /**
  * Consecutive steps of the shared shard that were handed out, and are not in the model.
  *
@@ -10,7 +8,6 @@ import org.apiguardian.api.API;
  * @param slot the worker that has them as its round, or {@link #NOBODY}
  * @param samples that they have together, if those are not whole batches; otherwise 0
  */
-@API(status = API.Status.STABLE)
 public record OpenSteps(long start, int steps, int slot, long samples) {
 
   /** The steps wait to be handed out again. */

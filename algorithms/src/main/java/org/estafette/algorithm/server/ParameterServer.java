@@ -3,7 +3,6 @@ package org.estafette.algorithm.server;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import org.apiguardian.api.API;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Header;
@@ -35,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  *     give it steps that came back, or are late      IdleWorkers
  * </pre>
  */
-@API(status = API.Status.STABLE)
 public final class ParameterServer extends AbstractServer {
   private final Weighting weighting;
   private final AsyncSharing sharing;

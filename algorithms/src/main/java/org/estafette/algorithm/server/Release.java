@@ -1,9 +1,6 @@
 package org.estafette.algorithm.server;
 
-import org.apiguardian.api.API;
-
 /** Result of a request to release a worker from quarantine. */
-@API(status = API.Status.STABLE)
 public enum Release {
   /** Released: its next round counts again. */
   DONE,

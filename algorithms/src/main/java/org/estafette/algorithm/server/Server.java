@@ -1,6 +1,5 @@
 package org.estafette.algorithm.server;
 
-import org.apiguardian.api.API;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Participant;
 import org.estafette.algorithm.PeerId;
@@ -11,7 +10,6 @@ import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /** A participant that owns the global model, asynchronous or synchronous. */
-@API(status = API.Status.STABLE)
 public interface Server extends Participant {
   /**
    * The global parameters x; read between events only. If shards train different parameters, there

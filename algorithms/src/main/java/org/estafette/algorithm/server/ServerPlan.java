@@ -1,6 +1,5 @@
 package org.estafette.algorithm.server;
 
-import org.apiguardian.api.API;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.outer.StalenessPolicy;
 import org.estafette.algorithm.pace.BatchSize;
@@ -35,7 +34,6 @@ import org.estafette.algorithm.train.StepScale;
  * @param stepScale how the size of the workers' steps depends on that rate
  * @param batch the samples of a whole step
  */
-@API(status = API.Status.STABLE)
 public record ServerPlan(
     long run,
     double weight,

@@ -130,7 +130,6 @@ public record ServerState(
    * This state for data whose samples have been numbered anew, and of which that many first ones
    * count as done. Rounds in progress are dropped.
    */
-  @API(status = API.Status.INTERNAL)
   public ServerState renumbered(long done) {
     return new ServerState(
         schema,

@@ -1,6 +1,5 @@
 package org.estafette.algorithm.server;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  * @param coverage the parameters that it trains, as {@link org.estafette.memory.CoverageBytes} in
  *     Base64; null for all
  */
-@API(status = API.Status.STABLE)
 public record WorkerRecord(
     int slot,
     int incarnation,

@@ -5,14 +5,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import org.apiguardian.api.API;
 
 /**
  * Turns text into tokens, the numbers that a language model reads, and back.
  *
  * <p>Immutable and thread-safe: all workers of a node share one.
  */
-@API(status = API.Status.STABLE)
 public interface Tokenizer {
   /** Number of tokens: each is at least 0 and below it. A model may have room for more. */
   int vocabulary();

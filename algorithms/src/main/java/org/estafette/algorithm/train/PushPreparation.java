@@ -1,11 +1,9 @@
 package org.estafette.algorithm.train;
 
-import org.apiguardian.api.API;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 
 /** Processes a pseudo-gradient on the device before it is copied to the host. */
-@API(status = API.Status.STABLE)
 @FunctionalInterface
 public interface PushPreparation {
   /**

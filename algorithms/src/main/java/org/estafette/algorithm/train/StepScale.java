@@ -1,9 +1,6 @@
 package org.estafette.algorithm.train;
 
-import org.apiguardian.api.API;
-
 /** What the learning rate says about the size of a step, so that a server can judge pushes. */
-@API(status = API.Status.STABLE)
 public enum StepScale {
   /** Nothing: the optimizer or the script chooses its own rates. */
   UNKNOWN,

@@ -1,7 +1,5 @@
 package org.estafette.algorithm.train;
 
-import org.apiguardian.api.API;
-
 /**
  * The work of one round.
  *
@@ -16,7 +14,6 @@ import org.apiguardian.api.API;
  * @param share of a batch that each step takes, if the trainer can divide steps; usually 1. A step
  *     begins at the sample after the last one of the step before
  */
-@API(status = API.Status.STABLE)
 public record TrainOrder(
     int steps,
     int shard,

@@ -3,7 +3,6 @@ package org.estafette.training.record.summary;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Map;
-import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * @param relativeRate the run's applied answers per second, divided by those of the first machine
  *     while it computed; null unless there are several machines and some answers
  */
-@API(status = API.Status.EXPERIMENTAL)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record AnswerShares(List<Machine> machines, @Nullable Double relativeRate) {
   /**

@@ -1,7 +1,5 @@
 package org.estafette.training.record.summary;
 
-import org.apiguardian.api.API;
-
 /**
  * Traffic to and from the server: bytes of tensors divided by the tokens that all workers trained
  * on, since the run began or was resumed.
@@ -9,5 +7,4 @@ import org.apiguardian.api.API;
  * @param pushes sent by workers
  * @param answers received by workers
  */
-@API(status = API.Status.STABLE)
 public record BytesPerToken(double pushes, double answers) {}

@@ -1,7 +1,6 @@
 package org.estafette.training.record.summary;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param repairs times that the graph was repaired after a worker was lost
  * @param consensus Ξ = √((1/n) Σ ‖x̄ − x_i‖²), as last measured; null before that
  */
-@API(status = API.Status.STABLE)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Exchanges(
     long fresh, long held, long superseded, long epoch, int repairs, @Nullable Double consensus) {

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * @param endless whether the final model does not end its answer to the question
  * @param rewards null unless the run learns from rewards, in which case it has no losses
  */
-@API(status = API.Status.STABLE)
 public record FineTuneResult(
     @Nullable Double before,
     @Nullable Double after,

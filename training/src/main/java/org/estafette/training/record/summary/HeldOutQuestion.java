@@ -1,6 +1,5 @@
 package org.estafette.training.record.summary;
 
-import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,5 +9,4 @@ import org.jspecify.annotations.Nullable;
  * @param expected the answer in the data
  * @param before the untrained model's answer; null if there is none
  */
-@API(status = API.Status.STABLE)
 public record HeldOutQuestion(String prompt, String expected, @Nullable String before) {}

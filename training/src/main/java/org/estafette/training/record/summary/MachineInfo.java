@@ -1,6 +1,5 @@
 package org.estafette.training.record.summary;
 
-import org.apiguardian.api.API;
 import org.estafette.platform.Machine;
 import org.estafette.platform.Platform;
 
@@ -12,7 +11,6 @@ import org.estafette.platform.Platform;
  * @param processors available to the JVM
  * @param memoryBytes physical memory
  */
-@API(status = API.Status.STABLE)
 public record MachineInfo(String os, String architecture, int processors, long memoryBytes) {
   /** This machine. */
   public static MachineInfo here() {

@@ -1,7 +1,5 @@
 package org.estafette.training.record.summary;
 
-import org.apiguardian.api.API;
-
 /**
  * The (ε, δ) guarantee of a differentially private run.
  *
@@ -10,5 +8,4 @@ import org.apiguardian.api.API;
  * @param budget the largest epsilon allowed
  * @param rounds that were released, including those that a crash made the run repeat
  */
-@API(status = API.Status.STABLE)
 public record PrivacySpent(double epsilon, double delta, double budget, long rounds) {}

@@ -5,7 +5,6 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param refused not applied, by reason
  * @param bytesPerToken traffic of pushes and answers; null if unknown
  */
-@API(status = API.Status.STABLE)
 public record Pushes(
     long accepted,
     long merged,

@@ -1,7 +1,5 @@
 package org.estafette.training.record.summary;
 
-import org.apiguardian.api.API;
-
 /**
  * Staleness of the applied pushes: how many updates the global model received between a push's pull
  * and its application.
@@ -9,7 +7,6 @@ import org.apiguardian.api.API;
  * @param mean over all applied pushes; 0 if there are none
  * @param max largest
  */
-@API(status = API.Status.STABLE)
 public record Staleness(double mean, long max) {
   /** No pushes yet. */
   public static final Staleness NONE = new Staleness(0, 0);

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * @param metrics the means of what a function has given to {@code log_metric}
  * @param failed scored answers for which a reward has failed, and so gave nothing
  */
-@API(status = API.Status.STABLE)
 public record TaskScore(
     double value,
     double low,

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * @param output what a reward function has printed, shortened
  * @param failure why a score is missing, in several lines; null if none has failed
  */
-@API(status = API.Status.STABLE)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record TaskScores(
     String name,

@@ -1,7 +1,5 @@
 package org.estafette.training.record.summary;
 
-import org.apiguardian.api.API;
-
 /**
  * The time that a run has spent on validations and samples. All but the last take place while the
  * workers train.
@@ -12,6 +10,5 @@ import org.apiguardian.api.API;
  * @param processorSeconds that both have used at most: those of the validating thread, times the
  *     threads that it may use
  */
-@API(status = API.Status.STABLE)
 public record ValidationTime(
     double validationSeconds, double sampleSeconds, double finalSeconds, double processorSeconds) {}

@@ -2,7 +2,6 @@ package org.estafette.training.record.summary;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
-import org.apiguardian.api.API;
 
 /**
  * What a user must know before relying on a run's model.
@@ -10,7 +9,6 @@ import org.apiguardian.api.API;
  * @param recommended the checkpoint to use
  * @param findings empty if nothing speaks against the run
  */
-@API(status = API.Status.STABLE)
 public record Verdict(Recommended recommended, List<Finding> findings) {
   /** Copies the list. */
   public Verdict {

@@ -1,7 +1,6 @@
 package org.estafette.training.record.summary;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param checkpoint the last good one, relative to the run folder; null if there is none, or none
  *     is needed
  */
-@API(status = API.Status.STABLE)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record WorkerDoubt(
     String worker,

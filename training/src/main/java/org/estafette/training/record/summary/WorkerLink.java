@@ -1,7 +1,6 @@
 package org.estafette.training.record.summary;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * @param receivedBytes of those that it has received
  * @param codec of the last tensor that it sent, "none" for float32; null before the first
  */
-@API(status = API.Status.STABLE)
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record WorkerLink(
     @Nullable Double roundTripSeconds,

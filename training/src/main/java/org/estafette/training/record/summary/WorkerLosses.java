@@ -4,7 +4,6 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import org.apiguardian.api.API;
 import org.estafette.training.text.NaturalOrder;
 
 /**
@@ -14,7 +13,6 @@ import org.estafette.training.text.NaturalOrder;
  * @param worstLoss its loss
  * @param each moving averages of the training losses, by worker
  */
-@API(status = API.Status.STABLE)
 public record WorkerLosses(String worst, double worstLoss, Map<String, Double> each) {
   /** Copies the losses, in the order of the workers' numbers. */
   public WorkerLosses {
