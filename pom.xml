@@ -31,7 +31,7 @@
   <!-- The one place for versions. -->
   <properties>
     <!-- Estafette's own. The launcher and the Python package read this line too. -->
-    <revision>0.8.0</revision>
+    <revision>0.9.0</revision>
 
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>

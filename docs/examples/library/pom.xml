@@ -7,7 +7,7 @@
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <estafette.version>0.8.0</estafette.version>
+    <estafette.version>0.9.0</estafette.version>
   </properties>
   <dependencies>
     <dependency>

@@ -26,8 +26,8 @@ enum MavenModule {
 
   /**
    * @param packages below {@code org.estafette}, without those that a later module lists; "" is
-   *     that package itself. {@link Rules#ACTORS} tells which released names in {@code actor} are
-   *     those of {@code training/}.
+   *     that package itself. {@link Rules#ACTORS} tells which packages of {@code actor} are those
+   *     of {@code training/}.
    * @param uses it may also use what these use
    */
   MavenModule(List<String> packages, MavenModule... uses) {
