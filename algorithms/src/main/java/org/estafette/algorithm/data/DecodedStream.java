@@ -30,13 +30,14 @@ public final class DecodedStream extends InputStream {
   private final BOMInputStream in;
   private final CharsetDecoder decoder;
   private final String remedy;
-  private final ByteBuffer raw = ByteBuffer.allocate(BUFFER).flip();
+  private final byte[] buffer = new byte[BUFFER];
+  private final ByteBuffer raw = ByteBuffer.wrap(buffer, 0, 0);
   private final CharBuffer chars = CharBuffer.allocate(2 * BUFFER);
   private ByteBuffer ready = ByteBuffer.allocate(0);
   private long line = 1;
   private boolean ended;
 
-  /** Whether UTF-8 is ruled out or asked for. In most other encodings it reads without an error. */
+  /** False while a text for which another encoding is named may still be UTF-8. */
   private boolean settled;
 
   private boolean beyondAscii;
@@ -98,7 +99,7 @@ public final class DecodedStream extends InputStream {
 
   private void decode() throws IOException {
     raw.compact();
-    raw.limit(raw.position() + in.readNBytes(raw.array(), raw.position(), raw.remaining()));
+    raw.limit(raw.position() + in.readNBytes(buffer, raw.position(), raw.remaining()));
     ended = raw.limit() < BUFFER;
     boolean failed = decoder.decode(raw.rewind(), chars.clear(), ended).isError();
     countLines(chars.array(), chars.position());
@@ -143,7 +144,7 @@ public final class DecodedStream extends InputStream {
       throw new CharConversionException(
           "it is UTF-8 (expected "
               + charset()
-              + "): save all files as UTF-8, and name no encoding");
+              + "): set data.encoding=auto, and save any other files as UTF-8");
     }
   }
 

@@ -3,6 +3,7 @@ package org.estafette.format.data.file;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayInputStream;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.LocalDate;
@@ -45,7 +46,7 @@ public final class ChatFuzz {
       }
       reader.checkRecords();
       reader.notices();
-    } catch (UnreadableDataException | BadRecordException e) {
+    } catch (UnreadableDataException | CharConversionException | BadRecordException e) {
       if (!String.valueOf(e.getMessage()).contains("line ")) {
         throw new IllegalStateException("the message does not name the line: " + e, e);
       }
