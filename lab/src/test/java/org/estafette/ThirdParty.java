@@ -78,6 +78,7 @@ final class ThirdParty {
           entry("org/nd4j/shade/wstx/.*", "Woodstox: Apache-2.0"),
           entry("akka/http/shaded/com/twitter/.*", "Twitter's HPACK: Apache-2.0"),
           entry("org/yaml/snakeyaml/external/com/google/.*", "Google's GData escapers: Apache-2.0"),
+          entry("okhttp3/.*/PublicSuffixDatabase\\.list", "the Public Suffix List: MPL-2.0"),
           entry("META-INF/FastDoubleParser-LICENSE", "FastDoubleParser: MIT"),
           entry("META-INF/Schubfach-LICENSE", "Schubfach: MIT"));
 
@@ -102,7 +103,8 @@ final class ThirdParty {
 
   /** Entries that may be of another project. */
   private static final Pattern FOREIGN =
-      Pattern.compile("\\.so(\\.\\d+)*$|/shaded?/|/external/|^akka/protobufv3/|-LICENSE$");
+      Pattern.compile(
+          "\\.so(\\.\\d+)*$|/shaded?/|/external/|^akka/protobufv3/|-LICENSE$|/publicsuffix/");
 
   private static final Pattern LINUX =
       Pattern.compile("(?i).*linux.(x86.64|amd64).*\\.so(\\.\\d+)*");

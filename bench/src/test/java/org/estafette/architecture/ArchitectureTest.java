@@ -1,16 +1,13 @@
 package org.estafette.architecture;
 
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
 import java.io.IOException;
-import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -38,18 +35,6 @@ final class ArchitectureTest {
   Stream<DynamicTest> projectShouldFollowRule() {
     return Rules.all().entrySet().stream()
         .map(r -> DynamicTest.dynamicTest(r.getKey(), () -> r.getValue().check(product)));
-  }
-
-  /** The tests run on JDK 25, where such a timeout does no harm. */
-  @Test
-  void downloadsShouldSetNoTimeoutOnTheirRequests() {
-    noClasses()
-        .that()
-        .resideInAnyPackage("..format..", "..actor.https..")
-        .should()
-        .callMethod(HttpRequest.Builder.class, "timeout", Duration.class)
-        .because("from JDK 26 on it also cuts the body; use NetworkSettings.begin")
-        .check(product);
   }
 
   @Test

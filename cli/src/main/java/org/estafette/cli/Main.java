@@ -37,7 +37,6 @@ import org.estafette.cli.topology.TopologyCommand;
 import org.estafette.cli.train.SimulateCommand;
 import org.estafette.cli.train.SweepCommand;
 import org.estafette.cli.train.TrainCommand;
-import org.estafette.format.hub.Hub;
 import org.estafette.kernel.VectorModule;
 import org.estafette.training.config.setting.WholeNumber;
 import picocli.CommandLine;
@@ -129,7 +128,6 @@ public final class Main {
       }
     }
     VectorModule.load();
-    Hub.allowProxyPassword();
     int status = execute(args);
     System.out.flush();
     System.err.flush();

@@ -12,7 +12,6 @@ import org.estafette.cli.process.ChildJvm;
 import org.estafette.cli.process.ExitStatus;
 import org.estafette.cli.process.Failures;
 import org.estafette.cli.process.OutOfMemoryExit;
-import org.estafette.format.hub.Hub;
 import org.estafette.format.hub.HubName;
 import org.estafette.format.model.HubModel;
 import org.estafette.kernel.KernelCheck.Finding;
@@ -43,7 +42,6 @@ record ModelProcess(Path model, List<String> options) {
   public static void main(String[] args) {
     OutOfMemoryExit.install();
     VectorModule.load();
-    Hub.allowProxyPassword();
     ExitStatus status = ExitStatus.OK;
     try (var _ = KernelWarmUp.ofTraining()) {
       new ModelTrial(KernelProcess::print).run(List.of(args));

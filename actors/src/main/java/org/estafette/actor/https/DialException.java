@@ -2,16 +2,18 @@ package org.estafette.actor.https;
 
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.SocketTimeoutException;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.net.http.HttpConnectTimeoutException;
-import java.net.http.HttpHeaders;
 import java.net.http.HttpTimeoutException;
-import java.nio.channels.UnresolvedAddressException;
 import java.security.cert.CertificateException;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import okhttp3.Response;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.hub.NetworkSettings;
 import org.estafette.platform.Platform;
@@ -43,16 +45,14 @@ final class DialException extends IOException {
   }
 
   /** Explains an answer that does not come from the gateway's services. */
-  static DialException of(GatewayAddress address, int status, HttpHeaders headers) {
-    if (status == 401 && headers.allValues("WWW-Authenticate").contains("Bearer")) {
+  static DialException of(GatewayAddress address, Response response) {
+    int status = response.code();
+    if (status == 401 && response.headers("WWW-Authenticate").contains("Bearer")) {
       return new DialException(
           Kind.NOT_INVITED,
           "the invitation is unknown there, has expired or was revoked; ask for a new one"
               + " (estafette invite)"
               + (address.proxy() ? ", or check that the proxy forwards Authorization" : ""));
-    }
-    if (status == 407) {
-      return other(proxyPassword());
     }
     String advice =
         switch (status) {
@@ -72,8 +72,8 @@ final class DialException extends IOException {
    * @param proxy the one that the environment names for this address
    */
   static DialException of(Throwable e, @Nullable URI proxy) {
-    String socks = proxy == null ? null : NetworkSettings.socksProblem(proxy, said(e));
-    DialException direct = socks == null ? of(e) : other(socks);
+    String problem = NetworkSettings.proxyProblem(proxy, e);
+    DialException direct = problem == null ? of(e) : other(problem);
     return proxy == null
         ? direct
         : new DialException(
@@ -99,7 +99,9 @@ final class DialException extends IOException {
           "its certificate is not trusted ("
               + said
               + "); SSL_CERT_FILE can name a file with more CA certificates");
-    } else if (has(e, HttpConnectTimeoutException.class)) {
+    } else if (has(e, SSLPeerUnverifiedException.class)) {
+      return other("its certificate is not trusted, since it is for another name");
+    } else if (has(e, HttpConnectTimeoutException.class) || has(e, SocketTimeoutException.class)) {
       return new DialException(
           Kind.TIMEOUT,
           "no connection in time; check that the machine is on, and that firewalls and routers let"
@@ -107,7 +109,7 @@ final class DialException extends IOException {
     } else if (has(e, HttpTimeoutException.class)) {
       return new DialException(
           Kind.TIMEOUT, "no answer in time; the link or the coordinator may be overloaded");
-    } else if (has(e, UnresolvedAddressException.class)) {
+    } else if (has(e, UnknownHostException.class)) {
       return other("unknown host; check its name, and this machine's network");
     } else if (lower.contains("unreachable") || lower.contains("no route")) {
       return other(
@@ -118,8 +120,6 @@ final class DialException extends IOException {
           Kind.REFUSED,
           "connection refused; check that the run is active, and was started with --invite or"
               + " --machines");
-    } else if (lower.contains("407")) {
-      return other(proxyPassword());
     } else if (has(e, SSLException.class)) {
       return other(
           "no TLS connection ("
@@ -128,11 +128,6 @@ final class DialException extends IOException {
               + " gateway is refusing this address after too many failed attempts");
     }
     return other("the connection failed (" + said + ")");
-  }
-
-  private static String proxyPassword() {
-    return "the proxy refuses the credentials (expected http://user:password@host:port in"
-        + " HTTPS_PROXY)";
   }
 
   static DialException other(String message) {

@@ -1,126 +1,170 @@
 package org.estafette.actor.https;
 
 import java.io.IOException;
-import java.net.http.WebSocket;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import okhttp3.Response;
+import okhttp3.WebSocket;
+import okhttp3.WebSocketListener;
+import okio.ByteString;
 import org.jspecify.annotations.Nullable;
 
-/** A node's end of a WebSocket. It reads from the network only while somebody receives. */
+/** A node's end of a WebSocket. It reads at most two messages ahead of its receiver. */
 final class DialedSocket implements MessageSocket {
+  private static final int NORMAL_CLOSURE = 1000;
+  private static final long SHORTEST_PAUSE = Duration.ofMillis(1).toNanos() / 20;
+  private static final long LONGEST_PAUSE = Duration.ofMillis(10).toNanos();
+
   private final WebSocket socket;
   private final Receiver receiver;
   private final Runnable onClose;
-  private final Waits waits = new Waits();
-  private final ReentrantLock sending = new ReentrantLock();
-  private final AtomicBoolean closed = new AtomicBoolean();
 
   DialedSocket(WebSocket socket, Receiver receiver, Runnable onClose) {
     this.socket = socket;
     this.receiver = receiver;
     this.onClose = onClose;
-    var _ = receiver.ended.thenAccept(waits::end);
   }
 
   @Override
   public void send(ByteBuffer message) throws IOException {
     MessageBuffer.checkLength(message);
-    // The JDK would go on reading the caller's buffer after a close has ended the wait.
-    ByteBuffer copy = ByteBuffer.allocate(message.remaining()).put(message).flip();
-    sending.lock();
-    try {
-      waits.await(() -> socket.sendBinary(copy, true));
-    } finally {
-      sending.unlock();
+    if (receiver.ended != null || !socket.send(ByteString.of(message))) {
+      throw receiver.failure();
+    }
+    // OkHttp closes a socket whose queue is full, and has no signal for one that is empty.
+    long began = System.nanoTime();
+    while (socket.queueSize() > 0) {
+      if (receiver.ended != null) {
+        throw receiver.failure();
+      }
+      if (Thread.currentThread().isInterrupted()) {
+        throw Waits.interrupted();
+      }
+      LockSupport.parkNanos(
+          Math.clamp((System.nanoTime() - began) / 4, SHORTEST_PAUSE, LONGEST_PAUSE));
     }
   }
 
   @Override
   public ByteBuffer receive() throws IOException {
-    return waits.await(() -> receiver.next(socket));
+    return receiver.take();
   }
 
   @Override
   public void close() {
-    if (closed.getAndSet(true)) {
-      return;
-    }
-    waits.end(Waits.CLOSED_HERE);
-    // The other end's goodbye comes after whatever it has sent meanwhile.
-    receiver.discarding = true;
-    socket.request(Long.MAX_VALUE);
-    var _ =
-        socket
-            .sendClose(WebSocket.NORMAL_CLOSURE, "")
-            .thenCompose(_ -> receiver.ended)
-            .orTimeout(Waits.GOODBYE_SECONDS, TimeUnit.SECONDS)
-            .whenComplete((_, _) -> socket.abort());
+    receiver.discard();
+    socket.close(NORMAL_CLOSURE, null);
+    // OkHttp's own timeout would begin only when all that was sent has left.
+    CompletableFuture.delayedExecutor(Waits.GOODBYE_SECONDS, TimeUnit.SECONDS)
+        .execute(socket::cancel);
     onClose.run();
   }
 
-  /** Puts the parts of each message together. */
-  static final class Receiver implements WebSocket.Listener {
-    private static final int ABNORMAL_CLOSURE = 1006;
+  /** Holds OkHttp's reading thread, and so the sender, until the last message has been taken. */
+  static final class Receiver extends WebSocketListener {
+    /** Completes when the socket is open. A refusal fails it with an UncheckedIOException. */
+    final CompletableFuture<WebSocket> opened = new CompletableFuture<>();
 
-    private final MessageBuffer buffer = new MessageBuffer();
-    private final CompletableFuture<String> ended = new CompletableFuture<>();
-    private volatile CompletableFuture<ByteBuffer> next = new CompletableFuture<>();
-    private volatile boolean discarding;
+    private final Function<Response, IOException> refusal;
+    private @Nullable ByteString arrived;
+    private volatile @Nullable String ended;
 
-    private CompletionStage<ByteBuffer> next(WebSocket socket) {
-      CompletableFuture<ByteBuffer> message = new CompletableFuture<>();
-      next = message;
-      socket.request(1);
-      return message;
+    /**
+     * @param refusal explains a response that opens no socket
+     */
+    Receiver(Function<Response, IOException> refusal) {
+      this.refusal = refusal;
+    }
+
+    private synchronized ByteBuffer take() throws IOException {
+      try {
+        while (arrived == null && ended == null) {
+          wait();
+        }
+      } catch (InterruptedException e) {
+        throw Waits.interrupted();
+      }
+      ByteString message = arrived;
+      if (message == null) {
+        throw failure();
+      }
+      arrived = null;
+      notifyAll();
+      return ByteBuffer.wrap(message.toByteArray());
+    }
+
+    private IOException failure() {
+      return new IOException(Objects.requireNonNullElse(ended, Waits.LOST));
+    }
+
+    private synchronized void end(String why) {
+      if (ended == null) {
+        ended = why;
+      }
+      notifyAll();
+    }
+
+    /** Gives up a socket that has not opened in time. */
+    void abandon(WebSocket socket) {
+      discard();
+      socket.cancel();
+    }
+
+    private synchronized void discard() {
+      arrived = null;
+      end(Waits.CLOSED_HERE);
     }
 
     @Override
-    public void onOpen(WebSocket socket) {
-      // The default would ask for a message before anybody wants one.
+    public void onOpen(WebSocket socket, Response response) {
+      opened.complete(socket);
     }
 
     @Override
-    public @Nullable CompletionStage<?> onBinary(WebSocket socket, ByteBuffer part, boolean last) {
-      if (discarding) {
-        return null;
+    public synchronized void onMessage(WebSocket socket, ByteString message) {
+      if (message.size() > MAX_BYTES) {
+        refuse(socket, MessageBuffer.tooLong());
       }
       try {
-        buffer.add(part);
-      } catch (IOException e) {
-        return refuse(socket, e);
+        while (arrived != null && ended == null) {
+          wait();
+        }
+      } catch (InterruptedException e) {
+        refuse(socket, Waits.interrupted());
       }
-      if (last) {
-        next.complete(buffer.take());
-      } else {
-        socket.request(1);
+      if (ended == null) {
+        arrived = message;
+        notifyAll();
       }
-      return null;
     }
 
     @Override
-    public @Nullable CompletionStage<?> onText(WebSocket socket, CharSequence part, boolean last) {
-      return refuse(socket, MessageBuffer.text());
+    public void onMessage(WebSocket socket, String text) {
+      refuse(socket, MessageBuffer.text());
     }
 
-    private @Nullable CompletionStage<?> refuse(WebSocket socket, IOException why) {
-      ended.complete(String.valueOf(why.getMessage()));
-      socket.abort();
-      return null;
-    }
-
-    @Override
-    public @Nullable CompletionStage<?> onClose(WebSocket socket, int status, String reason) {
-      ended.complete(status == ABNORMAL_CLOSURE ? Waits.LOST : Waits.CLOSED_THERE);
-      return null;
+    private void refuse(WebSocket socket, IOException why) {
+      end(String.valueOf(why.getMessage()));
+      socket.cancel();
     }
 
     @Override
-    public void onError(WebSocket socket, Throwable error) {
-      ended.complete(Waits.LOST);
+    public void onClosing(WebSocket socket, int status, String reason) {
+      end(Waits.CLOSED_THERE);
+      socket.close(NORMAL_CLOSURE, null);
+    }
+
+    @Override
+    public void onFailure(WebSocket socket, Throwable error, @Nullable Response response) {
+      end(Waits.LOST);
+      opened.completeExceptionally(
+          response == null ? error : new UncheckedIOException(refusal.apply(response)));
     }
   }
 }

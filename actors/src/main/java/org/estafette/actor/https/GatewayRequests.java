@@ -4,24 +4,30 @@ import java.io.FileNotFoundException;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
-import java.net.http.WebSocket;
-import java.net.http.WebSocketHandshakeException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import okhttp3.Call;
+import okhttp3.ConnectionPool;
+import okhttp3.HttpUrl;
+import okhttp3.OkHttpClient;
+import okhttp3.Request;
+import okhttp3.RequestBody;
+import okhttp3.Response;
+import okhttp3.WebSocket;
+import org.estafette.format.hub.Exchange;
 import org.estafette.format.hub.NetworkSettings;
+import org.estafette.format.hub.ResponseInput;
 import org.estafette.training.invitation.GatewayAddress;
 import org.estafette.training.invitation.Invitation;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +42,10 @@ final class GatewayRequests implements AutoCloseable {
   private final Invitation invitation;
   private final NetworkSettings network;
   private final Duration stall;
-  private final Clients clients;
+
+  /** By whether the address is that of a reverse proxy. */
+  private final Map<Boolean, OkHttpClient> clients = new HashMap<>();
+
   private final Map<Object, Runnable> open = new ConcurrentHashMap<>();
   private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -47,7 +56,6 @@ final class GatewayRequests implements AutoCloseable {
     this.invitation = invitation;
     this.network = network;
     this.stall = stall;
-    this.clients = Clients.acquire(invitation, network);
   }
 
   /**
@@ -60,96 +68,113 @@ final class GatewayRequests implements AutoCloseable {
       GatewayAddress address, Route route, byte[] body, Duration connect, Duration answer)
       throws IOException {
     URI proxy = proxy(address);
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create(address.uri() + route.path()))
-            .method(route.method(), HttpRequest.BodyPublishers.ofByteArray(body));
-    headers(proxy).forEach(request::header);
-    HttpClient client;
+    RequestBody content = route.method().equals("GET") ? null : RequestBody.create(body);
+    Call call =
+        client(address).newCall(request(address, route).method(route.method(), content).build());
+    keep(call, call::cancel);
+    Response response;
     try {
-      client = clients.forRequest(address, connect);
+      response = Exchange.begin(call, connect, answer);
     } catch (IOException e) {
-      throw DialException.other(String.valueOf(e.getMessage()));
-    }
-    keep(client, client::shutdownNow);
-    HttpResponse<InputStream> response;
-    try {
-      response = NetworkSettings.begin(client, request.build(), answer);
-    } catch (InterruptedException e) {
-      end(client);
-      throw Waits.interrupted();
-    } catch (IOException | IllegalArgumentException e) {
-      end(client);
+      end(call);
       checkOpen();
-      throw DialException.of(e, proxy);
+      throw Thread.currentThread().isInterrupted()
+          ? Waits.interrupted()
+          : DialException.of(e, proxy);
     }
     InputStream in =
-        new FilterInputStream(NetworkSettings.timed(response.body(), stall, address.toString())) {
+        new FilterInputStream(new ResponseInput(response, stall, address.toString())) {
           @Override
           public void close() throws IOException {
-            end(client);
+            end(call);
             super.close();
           }
         };
-    if (isMarked(response) && response.statusCode() == 200) {
+    if (isMarked(response) && response.code() == 200) {
       return in;
     }
     try (in) {
       if (!isMarked(response)) {
-        throw DialException.of(address, response.statusCode(), response.headers());
+        throw DialException.of(address, response);
       }
-      String reason =
-          DialException.printable(
-              new String(in.readNBytes(MAX_REASON_BYTES), StandardCharsets.UTF_8));
-      throw response.statusCode() == Route.NO_SUCH_FILE
-          ? new FileNotFoundException(reason)
-          : new RefusedCallException(reason);
+      throw response.code() == Route.NO_SUCH_FILE
+          ? new FileNotFoundException(reason(in))
+          : new RefusedCallException(reason(in));
     }
   }
 
   MessageSocket connect(GatewayAddress address, Duration timeout) throws IOException {
     URI proxy = proxy(address);
     checkOpen();
-    WebSocket.Builder builder;
+    DialedSocket.Receiver receiver = new DialedSocket.Receiver(answer -> refusal(address, answer));
+    WebSocket opening =
+        client(address)
+            .newBuilder()
+            .connectTimeout(timeout)
+            .build()
+            .newWebSocket(request(address, new Route.Socket()).build(), receiver);
     try {
-      builder = clients.forSockets(address).newWebSocketBuilder().connectTimeout(timeout);
-    } catch (IOException e) {
-      throw DialException.other(String.valueOf(e.getMessage()));
-    }
-    headers(proxy).forEach(builder::header);
-    URI uri =
-        URI.create(
-            address.uri().toString().replaceFirst("https", "wss") + new Route.Socket().path());
-    DialedSocket.Receiver receiver = new DialedSocket.Receiver();
-    CompletableFuture<WebSocket> opening = builder.buildAsync(uri, receiver);
-    try {
-      // The JDK's timeout does not cover the body of a refusal.
-      WebSocket opened = opening.get(2 * timeout.toMillis(), TimeUnit.MILLISECONDS);
-      MessageSocket socket = new DialedSocket(opened, receiver, () -> open.remove(opened));
-      keep(opened, socket::close);
-      return socket;
+      // The client's own timeout comes first, which tells that there was no connection.
+      receiver.opened.get(timeout.toMillis() * 4 / 3, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
-      var _ = opening.thenAccept(WebSocket::abort);
+      receiver.abandon(opening);
       throw Waits.interrupted();
     } catch (TimeoutException e) {
-      var _ = opening.thenAccept(WebSocket::abort);
+      receiver.abandon(opening);
       throw DialException.of(new HttpTimeoutException("no answer"), proxy);
     } catch (ExecutionException e) {
-      if (!(e.getCause() instanceof WebSocketHandshakeException refusal)) {
-        throw DialException.of(e, proxy);
-      }
-      HttpResponse<?> response = refusal.getResponse();
-      if (!isMarked(response)) {
-        throw DialException.of(address, response.statusCode(), response.headers());
-      }
-      String reason = DialException.printable(String.valueOf(response.body()));
-      throw response.statusCode() == Route.NO_UPGRADE
+      throw e.getCause() instanceof UncheckedIOException refusal
+          ? Objects.requireNonNull(refusal.getCause())
+          : DialException.of(e, proxy);
+    }
+    MessageSocket socket = new DialedSocket(opening, receiver, () -> open.remove(opening));
+    keep(opening, socket::close);
+    return socket;
+  }
+
+  private static IOException refusal(GatewayAddress address, Response response) {
+    if (!isMarked(response)) {
+      return DialException.of(address, response);
+    }
+    try {
+      String reason = reason(response.body().byteStream());
+      return response.code() == Route.NO_UPGRADE
           ? DialException.other(reason)
-          : new IOException(reason, e);
+          : new IOException(reason);
+    } catch (IOException e) {
+      return e;
     }
   }
 
-  private static boolean isMarked(HttpResponse<?> response) {
-    return response.headers().firstValue(Route.MARK).isPresent();
+  private static String reason(InputStream body) throws IOException {
+    return DialException.printable(
+        new String(body.readNBytes(MAX_REASON_BYTES), StandardCharsets.UTF_8));
+  }
+
+  private static boolean isMarked(Response response) {
+    return response.header(Route.MARK) != null;
+  }
+
+  /**
+   * The client keeps no connection, which may be dead after sleep or a new address. It repeats no
+   * call, and follows no redirect, which would take the secret elsewhere.
+   */
+  private synchronized OkHttpClient client(GatewayAddress address) throws DialException {
+    OkHttpClient client = clients.get(address.proxy());
+    if (client == null) {
+      OkHttpClient.Builder builder =
+          network
+              .client()
+              .connectionPool(new ConnectionPool(0, 1, TimeUnit.SECONDS))
+              .retryOnConnectionFailure(false);
+      try {
+        client = PinnedTrust.client(builder, invitation, address.proxy() ? network.trust() : null);
+      } catch (IOException e) {
+        throw DialException.other(String.valueOf(e.getMessage()));
+      }
+      clients.put(address.proxy(), client);
+    }
+    return client;
   }
 
   private @Nullable URI proxy(GatewayAddress address) throws DialException {
@@ -160,14 +185,15 @@ final class GatewayRequests implements AutoCloseable {
     }
   }
 
-  private Map<String, String> headers(@Nullable URI proxy) {
-    Map<String, String> headers = new HashMap<>();
-    headers.put("Authorization", "Bearer " + invitation.secret());
-    String password = proxy == null ? null : NetworkSettings.authorization(proxy);
-    if (password != null) {
-      headers.put("Proxy-Authorization", password);
+  private Request.Builder request(GatewayAddress address, Route route) throws DialException {
+    HttpUrl url = HttpUrl.parse(address.uri() + route.path());
+    if (url == null) {
+      throw DialException.other("it is not a valid address; ask for a new invitation");
     }
-    return headers;
+    return new Request.Builder()
+        .url(url)
+        .header("Authorization", "Bearer " + invitation.secret())
+        .header("Accept-Encoding", "identity");
   }
 
   private void keep(Object thing, Runnable ending) throws IOException {
@@ -196,7 +222,6 @@ final class GatewayRequests implements AutoCloseable {
   public void close() {
     if (!closed.getAndSet(true)) {
       open.keySet().forEach(this::end);
-      clients.release();
     }
   }
 }

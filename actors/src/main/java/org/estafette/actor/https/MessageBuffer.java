@@ -11,11 +11,7 @@ final class MessageBuffer {
   void add(ByteBuffer part) throws IOException {
     long length = (long) bytes.position() + part.remaining();
     if (length > MessageSocket.MAX_BYTES) {
-      throw new IOException(
-          String.format(
-              Locale.ROOT,
-              "the other end sent too long a message (expected at most %d bytes)",
-              MessageSocket.MAX_BYTES));
+      throw tooLong();
     }
     if (length > bytes.capacity()) {
       long grown = Math.clamp(2L * bytes.capacity(), length, MessageSocket.MAX_BYTES);
@@ -29,6 +25,14 @@ final class MessageBuffer {
     ByteBuffer message = bytes.slice(0, bytes.position());
     bytes.clear();
     return message;
+  }
+
+  static IOException tooLong() {
+    return new IOException(
+        String.format(
+            Locale.ROOT,
+            "the other end sent too long a message (expected at most %d bytes)",
+            MessageSocket.MAX_BYTES));
   }
 
   static IOException text() {

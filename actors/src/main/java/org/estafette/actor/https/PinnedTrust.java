@@ -1,28 +1,30 @@
 package org.estafette.actor.https;
 
-import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import javax.net.ssl.HostnameVerifier;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.X509ExtendedTrustManager;
+import javax.net.ssl.X509TrustManager;
+import okhttp3.OkHttpClient;
 import org.estafette.training.invitation.Invitation;
 import org.jspecify.annotations.Nullable;
 
 /** Trusts the certificate that an invitation names. This happens before a request is sent. */
-final class PinnedTrust extends X509ExtendedTrustManager {
+final class PinnedTrust implements X509TrustManager {
   /** Somebody other than the invitation's gateway has answered. */
   static final class OtherCertificateException extends CertificateException {
     private static final long serialVersionUID = 1L;
   }
 
   private final Invitation invitation;
-  private final @Nullable X509ExtendedTrustManager authorities;
+  private final @Nullable X509TrustManager authorities;
 
-  private PinnedTrust(Invitation invitation, @Nullable X509ExtendedTrustManager authorities) {
+  private PinnedTrust(Invitation invitation, @Nullable X509TrustManager authorities) {
     this.invitation = invitation;
     this.authorities = authorities;
   }
@@ -30,7 +32,7 @@ final class PinnedTrust extends X509ExtendedTrustManager {
   /**
    * @param authorities may vouch for another certificate with the dialed name; null if none may
    */
-  static SSLContext context(Invitation invitation, @Nullable X509ExtendedTrustManager authorities) {
+  static SSLContext context(Invitation invitation, @Nullable X509TrustManager authorities) {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(
@@ -41,42 +43,41 @@ final class PinnedTrust extends X509ExtendedTrustManager {
     }
   }
 
+  /**
+   * Makes a client trust the invitation's certificate under any name.
+   *
+   * @param authorities as for {@link #context}
+   */
+  static OkHttpClient client(
+      OkHttpClient.Builder builder, Invitation invitation, @Nullable X509TrustManager authorities) {
+    NoDelaySockets sockets =
+        new NoDelaySockets(context(invitation, authorities).getSocketFactory());
+    builder.sslSocketFactory(sockets, new PinnedTrust(invitation, authorities));
+    HostnameVerifier byName = builder.build().hostnameVerifier();
+    return builder
+        .hostnameVerifier(
+            (host, session) -> isPinned(invitation, session) || byName.verify(host, session))
+        .build();
+  }
+
+  private static boolean isPinned(Invitation invitation, SSLSession session) {
+    try {
+      return invitation.pins((X509Certificate) session.getPeerCertificates()[0]);
+    } catch (SSLPeerUnverifiedException e) {
+      return false;
+    }
+  }
+
   @Override
-  public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
-      throws CertificateException {
+  public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
     if (invitation.pins(chain[0])) {
       return;
     }
     if (authorities == null) {
       throw new OtherCertificateException();
     }
-    // The JDK's HTTP client has told the engine to compare the name too.
-    authorities.checkServerTrusted(chain, type, engine);
-  }
-
-  @Override
-  public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
-      throws CertificateException {
-    checkServerTrusted(chain, type);
-  }
-
-  @Override
-  public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-    if (!invitation.pins(chain[0])) {
-      throw new OtherCertificateException();
-    }
-  }
-
-  @Override
-  public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
-      throws CertificateException {
-    checkClientTrusted(chain, type);
-  }
-
-  @Override
-  public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
-      throws CertificateException {
-    checkClientTrusted(chain, type);
+    // The client compares the name.
+    authorities.checkServerTrusted(chain, type);
   }
 
   @Override

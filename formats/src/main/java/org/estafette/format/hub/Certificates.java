@@ -22,6 +22,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
+import okhttp3.OkHttpClient;
 import org.estafette.format.ModelFileException;
 import org.estafette.platform.Platform;
 
@@ -38,15 +39,18 @@ final class Certificates {
 
   private Certificates() {}
 
-  static SSLContext context(HubSettings settings) throws IOException {
+  /** Makes a client trust them. */
+  static OkHttpClient.Builder trustedBy(OkHttpClient.Builder client, HubSettings settings)
+      throws IOException {
     Set<Certificate> given = given(settings);
     try {
-      if (given.isEmpty()) {
-        return SSLContext.getDefault();
+      TrustManager[] trust = withDefaults(given);
+      SSLContext context = SSLContext.getDefault();
+      if (!given.isEmpty()) {
+        context = SSLContext.getInstance("TLS");
+        context.init(null, trust, null);
       }
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, withDefaults(given), null);
-      return context;
+      return client.sslSocketFactory(context.getSocketFactory(), (X509TrustManager) trust[0]);
     } catch (GeneralSecurityException e) {
       throw unreadable(e);
     }

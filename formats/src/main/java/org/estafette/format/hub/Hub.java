@@ -105,14 +105,6 @@ public final class Hub {
     return failure instanceof RefusalException;
   }
 
-  /**
-   * Lets Java give a password to the proxy for HTTPS, if the environment has one. Java reads that
-   * permission once, so a program that uses its HTTP client before a download calls this first.
-   */
-  public static void allowProxyPassword() {
-    HubHttp.allowProxyPassword(HubSettings.ofProcess());
-  }
-
   /** The cache that the environment names. Other programs share it, so nothing is removed there. */
   public static Path cache() {
     return HubSettings.ofProcess().cache();

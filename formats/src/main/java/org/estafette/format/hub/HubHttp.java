@@ -6,25 +6,23 @@ import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.SocketException;
 import java.net.URI;
-import java.net.http.HttpClient;
+import java.net.UnknownHostException;
 import java.net.http.HttpConnectTimeoutException;
-import java.net.http.HttpHeaders;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
-import java.nio.channels.UnresolvedAddressException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import okhttp3.Headers;
+import okhttp3.OkHttpClient;
+import okhttp3.Request;
+import okhttp3.Response;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.download.PartialFile;
 import org.estafette.format.download.Retries;
@@ -32,9 +30,11 @@ import org.estafette.format.hub.TransferException.Reach;
 import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
 
-/** Sends requests, and follows redirects itself so that only the Hub gets the token. */
+/**
+ * Sends requests, and gives the token only to the Hub. It follows redirects itself, because the
+ * Hub's redirect describes a file, and a request for that description ends there.
+ */
 final class HubHttp implements AutoCloseable {
-  private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
   private static final int MAX_REDIRECTS = 10;
 
   private static final int MAX_REASON = 200;
@@ -46,16 +46,10 @@ final class HubHttp implements AutoCloseable {
   private static final Pattern RESET =
       Pattern.compile("(?:^|,)(?![^,]*;\\s*r\\s*=\\s*[1-9])[^,]*;\\s*t\\s*=\\s*([0-9]{1,9})\\b");
 
-  /** Lets the client's own timeout come first, which tells that there was no connection. */
-  private static final Duration GRACE = Duration.ofMillis(500);
-
   private final URI endpoint;
   private final String authorization;
-  private final Proxies proxies;
-  private final SSLContext tls;
-
-  /** By their timeouts for a connection. */
-  private final Map<Duration, HttpClient> clients;
+  private final NetworkSettings network;
+  private final OkHttpClient client;
 
   /**
    * The last response to a request.
@@ -65,10 +59,10 @@ final class HubHttp implements AutoCloseable {
    * @param address where the content is, after all redirects
    */
   record Answer(
-      int status, HttpHeaders headers, InputStream body, boolean fromHub, String tag, URI address)
+      int status, Headers headers, InputStream body, boolean fromHub, String tag, URI address)
       implements AutoCloseable {
     String header(String name) {
-      return headers.firstValue(name).orElse("");
+      return HubHttp.header(headers, name);
     }
 
     boolean hasContent() {
@@ -109,41 +103,22 @@ final class HubHttp implements AutoCloseable {
   HubHttp(HubSettings settings, URI endpoint, String authorization) throws IOException {
     this.endpoint = endpoint;
     this.authorization = authorization;
-    this.proxies =
-        new Proxies(Platform.current().network().proxy().map(settings::with).orElse(settings));
-    allowProxyPassword(settings);
-    this.tls = Certificates.context(settings);
-    this.clients = new ConcurrentHashMap<>();
+    this.network =
+        new NetworkSettings(
+            Platform.current().network().proxy().map(settings::with).orElse(settings));
+    this.client = Certificates.trustedBy(network.client(), settings).build();
   }
 
   private HubHttp(HubHttp withToken) {
     this.endpoint = withToken.endpoint;
     this.authorization = "";
-    this.proxies = withToken.proxies;
-    this.tls = withToken.tls;
-    this.clients = withToken.clients;
+    this.network = withToken.network;
+    this.client = withToken.client;
   }
 
   /** The same without the token. Closing one closes both. */
   HubHttp anonymous() {
     return new HubHttp(this);
-  }
-
-  private HttpClient newClient(Duration timeout) {
-    return HttpClient.newBuilder()
-        .version(HttpClient.Version.HTTP_1_1)
-        .followRedirects(HttpClient.Redirect.NEVER)
-        .proxy(proxies)
-        .sslContext(tls)
-        .connectTimeout(timeout)
-        .build();
-  }
-
-  /** See {@link Hub#allowProxyPassword}. */
-  static void allowProxyPassword(HubSettings settings) {
-    if (new Proxies(settings).hasPassword()) {
-      System.getProperties().putIfAbsent("jdk.http.auth.tunneling.disabledSchemes", "");
-    }
   }
 
   URI endpoint() {
@@ -180,29 +155,24 @@ final class HubHttp implements AutoCloseable {
     URI target = address;
     String tag = "";
     for (int hop = 0; hop <= MAX_REDIRECTS; hop++) {
-      HttpResponse<InputStream> response = exchange(method, target, range, timeout);
-      HttpHeaders headers = response.headers();
-      int status = response.statusCode();
-      boolean redirect = REDIRECTS.contains(status);
-      // A storage host has tags of its own, so the one on the Hub's redirect comes first.
-      tag = tag.isEmpty() ? headers.firstValue("X-Linked-Etag").orElse("") : tag;
-      tag = tag.isEmpty() && !redirect ? headers.firstValue("ETag").orElse("") : tag;
-      boolean described =
-          method.equals("HEAD")
-              && !tag.isEmpty()
-              && headers.firstValue("X-Linked-Size").isPresent();
+      Response response = exchange(method, target, range, timeout);
+      Headers headers = response.headers();
+      int status = response.code();
       if (status == 407 || status == 408 || status == 429 || (status >= 500 && status != 501)) {
-        response.body().close();
+        response.close();
         throw failure(target, status, headers);
       }
-      InputStream body = new TimedInput(response.body(), timeout, host(target));
-      if (!redirect) {
+      // A storage host has tags of its own, so the one on the Hub's redirect comes first.
+      tag = tag.isEmpty() ? header(headers, "X-Linked-Etag") : tag;
+      if (!response.isRedirect()) {
+        InputStream body = new ResponseInput(response, timeout, host(target));
+        tag = tag.isEmpty() ? header(headers, "ETag") : tag;
         return new Answer(status, headers, body, isHub(target), tag, target);
       }
-      body.close();
-      URI next = next(target, headers.firstValue("Location").orElse(""));
-      if (described) {
-        return new Answer(200, headers, body, isHub(target), tag, next);
+      response.close();
+      URI next = next(target, header(headers, "Location"));
+      if (method.equals("HEAD") && !tag.isEmpty() && headers.get("X-Linked-Size") != null) {
+        return new Answer(200, headers, InputStream.nullInputStream(), isHub(target), tag, next);
       }
       target = next;
     }
@@ -210,11 +180,16 @@ final class HubHttp implements AutoCloseable {
         host(address) + " redirects more than " + MAX_REDIRECTS + " times (expected a file)");
   }
 
-  private HttpResponse<InputStream> exchange(
-      String method, URI target, String range, Duration timeout) throws IOException {
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(target)
-            .method(method, HttpRequest.BodyPublishers.noBody())
+  private static String header(Headers headers, String name) {
+    return Objects.requireNonNullElse(headers.get(name), "");
+  }
+
+  private Response exchange(String method, URI target, String range, Duration timeout)
+      throws IOException {
+    Request.Builder request =
+        new Request.Builder()
+            .url(target.toString())
+            .method(method, null)
             .header("User-Agent", "estafette")
             .header("Accept-Encoding", "identity");
     if (!range.isEmpty()) {
@@ -223,25 +198,13 @@ final class HubHttp implements AutoCloseable {
     if (hasToken() && isHub(target)) {
       request.header("Authorization", authorization);
     }
-    URI proxy = proxies.of(target);
-    String password = proxy == null ? null : Proxies.authorization(proxy);
-    if (password != null) {
-      request.header("Proxy-Authorization", password);
-    }
+    URI proxy = network.proxy(target);
     try {
-      HttpClient client = clients.computeIfAbsent(timeout, this::newClient);
-      HttpResponse<InputStream> response =
-          TimedInput.begin(client, request.build(), timeout.plus(GRACE));
-      String status = Integer.toString(response.statusCode());
-      if (Proxies.socksProblem(proxy, status) != null) {
-        response.body().close();
-        throw new IOException(status); // As the client does for HTTPS.
-      }
-      return response;
-    } catch (InterruptedException e) {
-      throw Retries.interrupted();
+      return Exchange.begin(client.newCall(request.build()), timeout, timeout);
     } catch (IOException e) {
-      throw failure(target, proxy, e);
+      throw Thread.currentThread().isInterrupted()
+          ? Retries.interrupted()
+          : failure(target, proxy, e);
     }
   }
 
@@ -270,18 +233,13 @@ final class HubHttp implements AutoCloseable {
     return address.getHost() + (address.getPort() < 0 ? "" : ":" + address.getPort());
   }
 
-  private TransferException failure(URI target, int status, HttpHeaders headers) {
+  private TransferException failure(URI target, int status, Headers headers) {
     if (status == 407) {
-      return new TransferException(
-          "the proxy refuses the credentials (expected http://user:password@host:port in"
-              + " HTTPS_PROXY)",
-          Reach.BARRED,
-          Duration.ZERO,
-          null);
+      return new TransferException(Proxies.loginProblem("http"), Reach.BARRED, Duration.ZERO, null);
     }
-    long seconds = retryAfter(headers.firstValue("Retry-After").orElse(""));
+    long seconds = retryAfter(header(headers, "Retry-After"));
     String reason = status == 429 ? " (too many requests)" : "";
-    Matcher reset = RESET.matcher(String.join(",", headers.allValues("RateLimit")));
+    Matcher reset = RESET.matcher(String.join(",", headers.values("RateLimit")));
     if (status == 429 && reset.find()) {
       seconds = Math.max(seconds, Long.parseLong(reset.group(1)));
       String token = hasToken() ? "" : "; the limit is higher with a token in HF_TOKEN";
@@ -309,10 +267,9 @@ final class HubHttp implements AutoCloseable {
 
   private static TransferException failure(URI target, @Nullable URI proxy, IOException e) {
     String route = proxy == null ? "" : " through the proxy " + host(proxy);
-    String socks = Proxies.socksProblem(proxy, String.valueOf(e.getMessage()));
-    if (socks != null) {
-      return new TransferException(
-          host(target) + route + ": " + socks, Reach.NOWHERE, Duration.ZERO, e);
+    if (Proxies.problem(proxy, e) instanceof String problem) {
+      Reach reach = Proxies.refusesLogin(e) ? Reach.BARRED : Reach.NOWHERE;
+      return new TransferException(host(target) + route + ": " + problem, reach, Duration.ZERO, e);
     }
     String reason =
         switch (e) {
@@ -323,8 +280,10 @@ final class HubHttp implements AutoCloseable {
               "no trusted connection ("
                   + tls.getMessage()
                   + "); SSL_CERT_FILE can name a file with more CA certificates";
-          case ConnectException connect ->
-              has(e, UnresolvedAddressException.class) ? "unknown host" : "no connection";
+          case SSLPeerUnverifiedException _ ->
+              "no trusted connection (its certificate is for another name)";
+          case UnknownHostException _ -> "unknown host";
+          case ConnectException _ -> "no connection";
           case IOException closed
               when has(e, EOFException.class) || has(e, SocketException.class) ->
               "the connection broke off";
@@ -336,9 +295,9 @@ final class HubHttp implements AutoCloseable {
   private static Reach reach(IOException failure) {
     return switch (failure) {
       case SSLHandshakeException e when has(e, CertificateException.class) -> Reach.BARRED;
+      case SSLPeerUnverifiedException _ -> Reach.BARRED;
       case SSLHandshakeException _ -> Reach.HOST;
-      case HttpConnectTimeoutException _ -> Reach.NOWHERE;
-      case ConnectException e when has(e, UnresolvedAddressException.class) -> Reach.NOWHERE;
+      case HttpConnectTimeoutException _, UnknownHostException _ -> Reach.NOWHERE;
       case ConnectException _ -> Reach.HOST;
       default -> Reach.SERVER;
     };
@@ -350,6 +309,7 @@ final class HubHttp implements AutoCloseable {
 
   @Override
   public void close() {
-    clients.values().forEach(HttpClient::shutdownNow);
+    client.dispatcher().cancelAll();
+    client.connectionPool().evictAll();
   }
 }

@@ -13,6 +13,7 @@ import java.util.function.Function;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import okhttp3.HttpUrl;
 import org.estafette.format.ModelFileException;
 import org.estafette.platform.Platform;
 import org.estafette.platform.SystemProxy;
@@ -127,7 +128,9 @@ final class HubSettings {
   static @Nullable URI address(String text) {
     try {
       URI address = URI.create(text);
-      return address.getHost() != null && String.valueOf(address.getScheme()).matches("https?")
+      return address.getHost() != null
+              && String.valueOf(address.getScheme()).matches("https?")
+              && HttpUrl.get(address) != null
           ? address
           : null;
     } catch (IllegalArgumentException malformed) {

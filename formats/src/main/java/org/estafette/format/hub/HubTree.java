@@ -100,7 +100,7 @@ final class HubTree {
         throw new TransferException("a page of the list of files has " + answer.status(), null);
       }
       byte[] body = answer.body().readNBytes(MAX_PAGE_BYTES);
-      Optional<Page> page = parse(body, String.join(",", answer.headers().allValues("Link")));
+      Optional<Page> page = parse(body, String.join(",", answer.headers().values("Link")));
       if (page.isEmpty() && (!first || body.length == 0 || body[0] == '[')) {
         throw new TransferException("the list of files has arrived incomplete", null);
       }

@@ -1,6 +1,7 @@
 package org.estafette.format.hub;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.ProxySelector;
@@ -8,24 +9,44 @@ import java.net.SocketAddress;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Matcher;
+import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import okhttp3.Credentials;
+import okhttp3.Request;
 import org.estafette.format.ModelFileException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The proxies that the environment names, which Java would not use by itself.
  *
- * <p>A range in {@code NO_PROXY} matches only numeric addresses. If a SOCKS proxy fails, local
- * addresses are dialed directly. On macOS and Windows, the default proxy is the system's, unless a
- * script configures it.
+ * <p>A range in {@code NO_PROXY} matches only numeric addresses. A SOCKS proxy must speak version
+ * 5, and looks names up itself. If it fails or is slow, local addresses are dialed directly. On
+ * macOS and Windows, the default proxy is the system's, unless a script configures it.
  */
 final class Proxies extends ProxySelector {
-  private static final Pattern STATUS = Pattern.compile("\\b[0-9]{3}$");
+  private static final Set<String> SOCKS = Set.of("socks", "socks5", "socks5h");
+  private static final int SOCKS_PORT = 1080;
+  private static final String AUTHORIZATION = "Proxy-Authorization";
+
+  /** What OkHttp and Java's SOCKS client say if a proxy wants another login. */
+  private static final Pattern WRONG_LOGIN =
+      Pattern.compile("Failed to authenticate with proxy|SOCKS ?: (authentication|No acceptable)");
+
+  private static final List<String> LOCAL =
+      List.of(
+          "127.0.0.0/8",
+          "10.0.0.0/8",
+          "172.16.0.0/12",
+          "192.168.0.0/16",
+          "169.254.0.0/16",
+          "100.64.0.0/10",
+          "::1",
+          "fc00::/7",
+          "fe80::/10");
 
   private final HubSettings settings;
 
@@ -37,11 +58,6 @@ final class Proxies extends ProxySelector {
   private String variable(String scheme) {
     String name = scheme + "_proxy";
     return settings.get(name, name.toUpperCase(Locale.ROOT), "all_proxy", "ALL_PROXY");
-  }
-
-  /** Whether the proxy for HTTPS needs a password. */
-  boolean hasPassword() {
-    return variable("https").contains("@");
   }
 
   /**
@@ -60,13 +76,9 @@ final class Proxies extends ProxySelector {
           String.format(
               Locale.ROOT,
               "%s_PROXY or ALL_PROXY is %s (expected http://[user:password@]host[:port], or the"
-                  + " same with socks5, socks5h, socks4 or socks4a, with special characters in %%XX"
-                  + " form)",
+                  + " same with socks5 or socks5h, with special characters in %%XX form)",
               target.getScheme().toUpperCase(Locale.ROOT),
               given.replaceFirst("^(\\w+://)?.*@", "$1…@")));
-    }
-    if (isSocks(proxy)) {
-      SocksBridge _ = SocksBridge.to(proxy);
     }
     return proxy;
   }
@@ -75,12 +87,12 @@ final class Proxies extends ProxySelector {
     int end = text.indexOf("://");
     String scheme = text.substring(0, end).toLowerCase(Locale.ROOT);
     String rest = text.substring(end);
-    boolean known = scheme.equals("http") || Socks.SCHEMES.contains(scheme);
+    boolean known = scheme.equals("http") || SOCKS.contains(scheme);
     return known && HubSettings.address("http" + rest) != null ? URI.create(scheme + rest) : null;
   }
 
   private static boolean isSocks(URI proxy) {
-    return Socks.SCHEMES.contains(proxy.getScheme());
+    return SOCKS.contains(proxy.getScheme());
   }
 
   private boolean isExempt(URI target) {
@@ -106,11 +118,11 @@ final class Proxies extends ProxySelector {
     if (address.getPort() >= 0) {
       return address.getPort();
     }
-    return isSocks(address) ? Socks.DEFAULT_PORT : address.getScheme().equals("https") ? 443 : 80;
+    return isSocks(address) ? SOCKS_PORT : address.getScheme().equals("https") ? 443 : 80;
   }
 
   /** The user and the password in a proxy's address; null if it has none. */
-  static String @Nullable [] login(URI proxy) {
+  private static String @Nullable [] login(URI proxy) {
     String user = proxy.getRawUserInfo();
     if (user == null) {
       return null;
@@ -120,29 +132,56 @@ final class Proxies extends ProxySelector {
         .toArray(String[]::new);
   }
 
-  /** The value of Proxy-Authorization for a result of {@link #of}; null if none is needed. */
-  static @Nullable String authorization(URI proxy) {
-    if (isSocks(proxy)) {
-      return SocksBridge.opened(proxy).authorization();
-    }
-    String[] login = login(proxy);
-    if (login == null) {
-      return null;
-    }
-    byte[] pair = String.join(":", login).getBytes(StandardCharsets.UTF_8);
-    return "Basic " + Base64.getEncoder().encodeToString(pair);
+  /** The login in an address as the value of a header; null if it has none. */
+  static @Nullable String authorization(URI address) {
+    String[] login = login(address);
+    return login == null ? null : Credentials.basic(login[0], login[1], StandardCharsets.UTF_8);
   }
 
-  /**
-   * Why a SOCKS proxy has made no connection; null if that is not what has happened.
-   *
-   * @param seen a status, or the client's message that ends with one
-   */
-  static @Nullable String socksProblem(@Nullable URI proxy, String seen) {
-    Matcher status = STATUS.matcher(seen);
-    return proxy != null && isSocks(proxy) && status.find()
-        ? SocksBridge.explain(Integer.parseInt(status.group()))
+  /** A request that an HTTP proxy reads, with that proxy's login; null if there is none to add. */
+  @Nullable Request withLogin(Request request) throws ModelFileException {
+    URI proxy = of(request.url().uri());
+    String login = proxy == null || isSocks(proxy) ? null : authorization(proxy);
+    return login == null || request.header(AUTHORIZATION) != null
+        ? null
+        : request.newBuilder().header(AUTHORIZATION, login).build();
+  }
+
+  /** Whether a proxy has made no connection because it wants another login. */
+  static boolean refusesLogin(Throwable failure) {
+    return causes(failure)
+        .anyMatch(e -> WRONG_LOGIN.matcher(String.valueOf(e.getMessage())).find());
+  }
+
+  /** Why a proxy has made no connection; null if the failure is not known to be the proxy's. */
+  static @Nullable String problem(@Nullable URI proxy, Throwable failure) {
+    boolean socks = proxy != null && isSocks(proxy);
+    if (refusesLogin(failure)) {
+      return loginProblem(socks ? "socks5" : "http");
+    } else if (!socks) {
+      return null;
+    } else if (causes(failure).anyMatch(e -> String.valueOf(e.getMessage()).contains("SOCKS"))) {
+      return "the SOCKS proxy gets no connection to it, or does not speak SOCKS5";
+    }
+    return causes(failure).anyMatch(ConnectException.class::isInstance)
+        ? "the SOCKS proxy cannot be reached; start it, or unset its variable"
         : null;
+  }
+
+  static String loginProblem(String scheme) {
+    return "the proxy refuses the credentials (expected "
+        + scheme
+        + "://user:password@host:port in HTTPS_PROXY or ALL_PROXY)";
+  }
+
+  private static Stream<Throwable> causes(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause);
+  }
+
+  /** Decided without a lookup, which would tell the name to others than the proxy. */
+  private static boolean isLocal(String host) {
+    return host.toLowerCase(Locale.ROOT).matches("[a-z][a-z0-9-]*|.*\\.(local|lan|home\\.arpa)")
+        || LOCAL.stream().anyMatch(range -> AddressRange.includes(range, host));
   }
 
   @Override
@@ -153,19 +192,25 @@ final class Proxies extends ProxySelector {
     } catch (ModelFileException e) {
       throw new IllegalStateException("the proxy is checked before each request", e);
     }
-    if (proxy != null) {
-      SocketAddress address =
-          isSocks(proxy)
-              ? SocksBridge.opened(proxy).address()
-              : new InetSocketAddress(proxy.getHost(), port(proxy));
+    if (proxy == null) {
+      ProxySelector ofJava = ProxySelector.getDefault();
+      return ofJava == null || isExempt(target) ? List.of(Proxy.NO_PROXY) : ofJava.select(target);
+    }
+    InetSocketAddress address = InetSocketAddress.createUnresolved(proxy.getHost(), port(proxy));
+    if (!isSocks(proxy)) {
       return List.of(new Proxy(Proxy.Type.HTTP, address));
     }
-    ProxySelector ofJava = ProxySelector.getDefault();
-    return ofJava == null || isExempt(target) ? List.of(Proxy.NO_PROXY) : ofJava.select(target);
+    if (login(proxy) instanceof String[] login) {
+      SocksLogins.add(address, login[0], login[1]);
+    }
+    // A SOCKS proxy is often at the far end of a tunnel, from where the local network cannot be
+    // reached. Nothing else ever goes around it.
+    Proxy socks = new Proxy(Proxy.Type.SOCKS, address);
+    return isLocal(target.getHost()) ? List.of(socks, Proxy.NO_PROXY) : List.of(socks);
   }
 
   @Override
   public void connectFailed(URI target, SocketAddress proxy, IOException failure) {
-    // There is no other proxy to try, and the request reports the failure.
+    // The request reports the failure.
   }
 }

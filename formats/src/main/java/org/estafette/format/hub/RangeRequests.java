@@ -44,21 +44,9 @@ final class RangeRequests {
         }
         into.position(into.position() + count);
       }
-      if (answer.status() == 206) {
-        awaitEnd(answer);
-      }
     } catch (IOException e) {
       forget(file); // The address may be that of a page about maintenance.
       throw e instanceof EOFException ? new TransferException("the transfer ended early", e) : e;
-    }
-  }
-
-  /** The client keeps a connection only if it has seen the end of the answer. */
-  private static void awaitEnd(Answer answer) throws IOException {
-    try {
-      var _ = answer.body().read();
-    } catch (TransferException e) {
-      // All that was asked for has arrived.
     }
   }
 

@@ -1,7 +1,7 @@
 package org.estafette.format.hub;
 
 import java.io.IOException;
-import java.nio.channels.UnresolvedAddressException;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +47,7 @@ final class TransferException extends IOException {
 
   /** Whether a host's name could not be looked up, as on a machine without a network. */
   boolean isOfUnknownHost() {
-    return HubHttp.has(this, UnresolvedAddressException.class);
+    return HubHttp.has(this, UnknownHostException.class);
   }
 
   Duration pause() {

@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.Authenticator;
+import java.net.PasswordAuthentication;
+import java.net.Proxy;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -339,15 +342,15 @@ final class HubTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"socks5h, hub.test", "SOCKS5, 127.0.0.1", "socks4a, hub.test", "socks, 127.0.0.1"})
+  @CsvSource({"socks5h, hub.test", "SOCKS5, 127.0.0.1", "socks, hub.test"})
   void socksProxyShouldCarryTheDownload(String scheme, String host) throws IOException {
     serve(false);
     int port = URI.create(server.address()).getPort();
     try (LocalSocks socks = new LocalSocks(port)) {
-      socks.login = "me:p@ss";
+      socks.login = "me:p@ß";
       variables.remove("no_proxy");
       variables.put("HF_ENDPOINT", "http://" + host + ":" + port);
-      variables.put("ALL_PROXY", scheme + "://me:p%40ss@" + socks.address());
+      variables.put("ALL_PROXY", scheme + "://me:p%40%C3%9F@" + socks.address());
       assertFetched();
       assertThat(socks.targets).containsOnly(host + ":" + port);
       assertThat(server.requests).noneMatch(r -> r.headers().containsKey("Proxy-Authorization"));
@@ -364,7 +367,52 @@ final class HubTest {
       assertFetched();
       variables.put("HF_ENDPOINT", "http://hub.test");
       assertRefused("org/other", "through the proxy " + socks.address(), "refuses the credentials");
+      variables.put("ALL_PROXY", "socks4://" + socks.address());
+      assertRefused("org/other", "ALL_PROXY is socks4://", "with socks5");
     }
+  }
+
+  @Test
+  void onlyTheLocalNetworkShouldHaveAWayAroundASocksProxy() {
+    variables.put("ALL_PROXY", "socks5://proxy.test");
+    Proxies proxies = new Proxies(settings());
+    for (String host : List.of("192.168.1.7", "[fd00::1]", "desktop", "desktop.local")) {
+      assertThat(proxies.select(URI.create("https://" + host)))
+          .as(host)
+          .extracting(Proxy::type)
+          .containsExactly(Proxy.Type.SOCKS, Proxy.Type.DIRECT);
+    }
+    for (String host : List.of("203.0.113.7", "[2001:db8::1]", "hub.test", "10.hub.test")) {
+      assertThat(proxies.select(URI.create("https://" + host)))
+          .as(host)
+          .extracting(Proxy::type)
+          .containsExactly(Proxy.Type.SOCKS);
+    }
+  }
+
+  @Test
+  void aSocksPasswordShouldGoOnlyToItsProxyAndLeaveTheProgramsOwnLogins() {
+    Authenticator before = Authenticator.getDefault();
+    try {
+      Authenticator.setDefault(
+          new Authenticator() {
+            @Override
+            protected PasswordAuthentication getPasswordAuthentication() {
+              return new PasswordAuthentication("program", new char[0]);
+            }
+          });
+      variables.put("ALL_PROXY", "socks5://me:secret@proxy.test:7");
+      var _ = new Proxies(settings()).select(URI.create("https://hub.test"));
+      assertThat(user("SOCKS5", 7)).isEqualTo("me");
+      assertThat(List.of(user("SOCKS5", 8), user("http", 7))).containsOnly("program");
+    } finally {
+      Authenticator.setDefault(before);
+    }
+  }
+
+  private static String user(String protocol, int port) {
+    return Authenticator.requestPasswordAuthentication("proxy.test", null, port, protocol, "", null)
+        .getUserName();
   }
 
   @Test

@@ -11,12 +11,12 @@ import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A SOCKS proxy of both versions, which leads every connection to one port of this machine. */
+/** A SOCKS5 proxy, which leads every connection to one port of this machine. */
 public final class LocalSocks implements AutoCloseable {
   /** What was asked for, as host:port. */
   public final List<String> targets = new CopyOnWriteArrayList<>();
 
-  /** The user:password that version 5 wants; empty for none. */
+  /** The user:password that it wants; empty for none. */
   public volatile String login = "";
 
   /** Whether it reaches nothing, like a proxy in another network. */
@@ -48,7 +48,7 @@ public final class LocalSocks implements AutoCloseable {
     try (client) {
       DataInputStream in = new DataInputStream(client.getInputStream());
       OutputStream out = client.getOutputStream();
-      if (in.read() == 5 ? version5(in, out) : version4(in, out)) {
+      if (in.read() == 5 && version5(in, out)) {
         try (Socket upstream = new Socket(InetAddress.getLoopbackAddress(), port)) {
           Thread.startVirtualThread(() -> {
             try (client) {
@@ -84,30 +84,12 @@ public final class LocalSocks implements AutoCloseable {
     return !refusing;
   }
 
-  private boolean version4(DataInputStream in, OutputStream out) throws IOException {
-    in.skipNBytes(1);
-    int wanted = in.readUnsignedShort();
-    String host = address(in, 4);
-    String _ = terminated(in);
-    targets.add((host.startsWith("0.0.0.") ? terminated(in) : host) + ":" + wanted);
-    out.write(new byte[] {0, (byte) (refusing ? 91 : 90), 0, 0, 0, 0, 0, 0});
-    return !refusing;
-  }
-
   private static String address(DataInputStream in, int bytes) throws IOException {
     return InetAddress.getByAddress(in.readNBytes(bytes)).getHostAddress();
   }
 
   private static String counted(DataInputStream in) throws IOException {
     return new String(in.readNBytes(in.readUnsignedByte()), UTF_8);
-  }
-
-  private static String terminated(DataInputStream in) throws IOException {
-    StringBuilder text = new StringBuilder();
-    for (int c = in.read(); c > 0; c = in.read()) {
-      text.append((char) c);
-    }
-    return text.toString();
   }
 
   @Override

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.net.ConnectException;
-import java.nio.channels.UnresolvedAddressException;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -19,10 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class UnknownHostTest {
   private static final TransferException UNKNOWN =
       new TransferException(
-          "unknown host",
-          Reach.NOWHERE,
-          Duration.ZERO,
-          new ConnectException().initCause(new UnresolvedAddressException()));
+          "unknown host", Reach.NOWHERE, Duration.ZERO, new UnknownHostException());
   private static final TransferException CLOSED =
       new TransferException("no connection", Reach.HOST, Duration.ZERO, new ConnectException());
 

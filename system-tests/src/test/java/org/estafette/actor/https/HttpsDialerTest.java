@@ -207,6 +207,32 @@ class HttpsDialerTest {
   }
 
   @Test
+  void onlyAForwardProxyShouldGetItsPasswordAndItsRefusalShouldBeExplained() throws Exception {
+    GatewayAddress far = GatewayAddress.of("gateway.test", 7);
+    String login = "Proxy-Authorization: Basic bWU6cEBzcw==";
+    int tunnel = tunnel(impostor(OK + "{}").port());
+    dialer(Map.of("HTTPS_PROXY", "me:p%40ss@" + HOST + ":" + tunnel), far).files().manifest();
+    assertThat(heads).hasSize(2);
+    assertThat(heads.getFirst()).startsWith("CONNECT").contains(login);
+    assertThat(heads.getLast()).doesNotContain(login);
+
+    byte[] refusal = bytes("HTTP/1.1 407 No\r\nContent-Length: 0\r\n\r\n");
+    int strict = accept(ServerSocketFactory.getDefault(), s -> s.getOutputStream().write(refusal));
+    Dialer refused = dialer(Map.of("HTTPS_PROXY", "me:other@" + HOST + ":" + strict), far);
+    assertThatThrownBy(refused::connect).hasMessageContaining("refuses the credentials");
+    assertThatThrownBy(refused.files()::manifest).hasMessageContaining("refuses the credentials");
+  }
+
+  @Test
+  void aSocksProxyThatIsNotRunningShouldBeBlamed() throws Exception {
+    Map<String, String> variables = Map.of("ALL_PROXY", "socks5h://" + refusing());
+    Dialer dialer = dialer(variables, GatewayAddress.of("gateway.test", 7));
+    assertThatThrownBy(dialer::connect).hasMessageContaining("SOCKS proxy cannot be reached");
+    assertThatThrownBy(dialer.files()::manifest)
+        .hasMessageContaining("SOCKS proxy cannot be reached");
+  }
+
+  @Test
   void aConnectionShouldNeverBeUsedAgain() throws Exception {
     // This server keeps each connection open, but answers only its first request.
     Dialer dialer = dialer(Map.of(), impostor(OK + "{}"));
@@ -223,7 +249,6 @@ class HttpsDialerTest {
     assertThat(heads).hasSize(1);
   }
 
-  /** From JDK 26 on, a timeout on the request would cut the body. */
   @Test
   @Tag("nightly")
   void theTimeForAnAnswerShouldNotLimitItsBody() throws Exception {
