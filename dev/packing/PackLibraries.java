@@ -108,7 +108,8 @@ record PackLibraries(Platform platform, int level, boolean forNd4j) {
     try (ZipFile zip = new ZipFile(from.toFile())) {
       List<? extends ZipEntry> entries = zip.stream().toList();
       // The archive packs many small classes better together than a jar does one by one.
-      boolean stored = from.getFileName().toString().matches("(estafette|akka)-.*");
+      boolean stored =
+          from.getFileName().toString().matches("(estafette|akka|scala|kotlin|jackson)-.*");
       if (!stored && entries.stream().allMatch(e -> needed(e.getName()))) {
         Files.copy(from, to);
         return;
