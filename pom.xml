@@ -49,24 +49,24 @@
     <dnnl.version>3.11-1.5.13</dnnl.version>
     <openblas.version>0.3.31-1.5.13</openblas.version>
     <djl.tokenizers.version>0.40.0</djl.tokenizers.version>
-    <config.version>1.4.9</config.version>
-    <jackson.version>2.22.4</jackson.version>
+    <config.version>1.4.10</config.version>
+    <jackson.version>2.23.0</jackson.version>
     <hardwood.version>1.0.1.Final</hardwood.version>
     <!-- Decompressors for hardwood's Parquet reader. -->
     <lz4.version>1.15.0</lz4.version>
-    <snappy.version>1.1.10.8</snappy.version>
+    <snappy.version>1.1.10.12</snappy.version>
     <zstd.version>1.5.7-9</zstd.version>
     <!-- The last release built with ND4J's FlatBuffers, 1.12; it reads the files of later ones. -->
     <arrow.version>14.0.2</arrow.version>
     <okhttp.version>5.5.1</okhttp.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.6</logback.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <logback.version>1.6.8</logback.version>
+    <micrometer.version>1.18.0</micrometer.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <jmdns.version>3.6.5</jmdns.version>
-    <selenium.version>4.36.0</selenium.version>
-    <swagger.parser.version>2.1.34</swagger.parser.version>
+    <selenium.version>4.53.0</selenium.version>
+    <swagger.parser.version>2.1.49</swagger.parser.version>
     <json.schema.version>1.5.9</json.schema.version>
     <kubernetes.model.version>7.4.0</kubernetes.model.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -76,12 +76,12 @@
     <!-- Only dev/fuzz fetches it. -->
     <jazzer.version>0.30.0</jazzer.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
+    <awaitility.version>4.4.0</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
     <jimfs.version>1.3.2</jimfs.version>
     <jgrapht.version>1.5.3</jgrapht.version>
-    <snakeyaml.version>2.4</snakeyaml.version>
-    <hipparchus.version>4.0.2</hipparchus.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
+    <hipparchus.version>4.1</hipparchus.version>
     <errorprone.version>2.50.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <auto-service.version>1.1.1</auto-service.version>
@@ -223,12 +223,12 @@
       <dependency>
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-lang3</artifactId>
-        <version>3.18.0</version>
+        <version>3.22.0</version>
       </dependency>
       <dependency>
         <groupId>commons-codec</groupId>
         <artifactId>commons-codec</artifactId>
-        <version>1.19.0</version>
+        <version>1.23.0</version>
       </dependency>
       <dependency>
         <groupId>org.agrona</groupId>
@@ -551,7 +551,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
@@ -623,7 +623,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.2.0</version>
+        <version>3.3.0</version>
         <executions>
           <execution>
             <goals>
@@ -642,6 +642,20 @@
         <artifactId>maven-enforcer-plugin</artifactId>
         <version>3.7.0</version>
         <executions>
+          <execution>
+            <id>maven</id>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                  <message>Estafette is built with Maven 3.10 or later; https://maven.apache.org/download.cgi has it.</message>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
           <execution>
             <id>licences</id>
             <goals>
