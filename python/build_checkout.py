@@ -17,8 +17,8 @@ from typing import Any, Optional
 from build_wheel import HERE, build_platform_wheel
 
 ADVICE = (
-    "Building needs a JDK 25, Maven and bash (on Windows, run pip in Git Bash). A release's wheel"
-    " needs none of them, and neither does the client alone, which is in the folder python."
+    "Building needs a JDK 25, Maven 3.10 and bash (on Windows, run pip in Git Bash). A release's"
+    " wheel needs none of them, and neither does the client alone, which is in the folder python."
 )
 
 

@@ -11,7 +11,7 @@ permissions:
 
 env:
   # Turns off the linter, which every change has passed.
-  # GitHub does not promise that CI can be overwritten; Maven reads MAVEN_ARGS since 3.9.
+  # GitHub does not promise that CI can be overwritten.
   CI: ""
   MAVEN_ARGS: -P-lint
 
@@ -45,7 +45,7 @@ jobs:
       - name: Install the tools
         run: >-
           apt-get -qq update && apt-get -qq install -y bzip2 curl faketime g++ git maven openssh-server procps
-          python3-venv unzip wireguard-go wireguard-tools
+          unzip wireguard-go wireguard-tools
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
@@ -54,9 +54,14 @@ jobs:
           distribution: temurin
           java-version: "25"
           cache: maven
+      - uses: ./.github/actions/maven
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
+      - name: Install Python, of which Debian has an older one
+        run: |
+          micromamba create --quiet --yes --prefix /opt/python --override-channels --channel conda-forge python=3.15
+          echo /opt/python/bin >>"$GITHUB_PATH"
       - name: Run
         env:
           PART: ${{ matrix.part }}

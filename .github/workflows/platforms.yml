@@ -17,7 +17,7 @@ concurrency:
 
 env:
   # Turns off the linter, whose verdict is the same on all platforms.
-  # GitHub does not promise that CI can be overwritten; Maven reads MAVEN_ARGS since 3.9.
+  # GitHub does not promise that CI can be overwritten.
   CI: ""
   MAVEN_ARGS: -P-lint
 
@@ -49,9 +49,10 @@ jobs:
           distribution: temurin
           java-version: "25"
           cache: maven
+      - uses: ./.github/actions/maven
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.12"
+          python-version: "3.15"
 
       - name: Build
         id: build

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Installs the PyTorch engine's libraries into the cache. An environment cannot be renamed, so it
  * is made in its place and marked complete last. An attempt keeps what earlier ones have fetched.
  *
- * <p>uv is checked against a known SHA-256, unless a suitable one is on the PATH. Python 3.13 comes
+ * <p>uv is checked against a known SHA-256, unless a suitable one is on the PATH. Python 3.14 comes
  * from GitHub, or else the system's 3.11 to 3.14 is used. All packages but AMD's {@code rocm} are
  * wheels. Later releases use an environment while they support its versions.
  */

@@ -25,7 +25,9 @@ import org.estafette.platform.Tools;
 
 /** The installer uv: how we get it, and its commands. All that it writes is in our folder. */
 record Uv(Path program, EngineFolder folder, Platform platform) {
-  static final String PYTHON = "3.13";
+  /** The newest for which every {@link TorchBuild} has wheels. */
+  static final String PYTHON = "3.14";
+
   static final String OTHER_PYTHONS = ">=3.11,<3.15";
 
   /** Those of uv's variables that say how to reach the packages, and not what to install where. */
