@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param handled events handled so far
  * @param busyUntil when the server is free again
  * @param server the server
- * @param schedule the rest of the server; null if it needs none, or an older release saved it
+ * @param schedule the rest of the server; null if none was saved
  * @param workers the workers
  * @param pending what will happen, in order
  */

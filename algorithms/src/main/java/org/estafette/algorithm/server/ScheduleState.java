@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * @param steps those that are handed out
  * @param workers one for each of the state's workers
  * @param weights null unless they are by agreement
- * @param plan null in the states of earlier releases
+ * @param plan of the rounds; null if none was saved
  * @param deadline of the common round; null if there is none
- * @param turn null in the states of earlier releases
+ * @param turn null if none was saved
  */
 public record ScheduleState(
     double reviewedAt,

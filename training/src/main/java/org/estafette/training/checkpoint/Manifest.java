@@ -35,7 +35,7 @@ record Manifest(
   static final String NAME = "manifest.json";
   static final int SCHEMA = 1;
 
-  /** Of a checkpoint with paths, which releases that know none must refuse. */
+  /** Of a checkpoint with paths, whose modules have files of their own. */
   private static final int SCHEMA_OF_PATHS = 2;
 
   private static final String ZEROS = "00000000";
