@@ -1,6 +1,7 @@
 package org.estafette.training.config.rule;
 
 import java.util.List;
+import java.util.Locale;
 import org.estafette.training.config.reference.ChosenMethods;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Setting;
@@ -42,9 +43,15 @@ public final class Conflicts {
             .findFirst()
             .ifPresent(key -> {
               throw new ConfigException(
-                  ("%s is set, but the recipe adaptive has %s = %s, which has no such option"
-                          + " (expected %2$s = %s as well, or a recipe such as async-local-sgd)")
-                      .formatted(key, options.method(), options.lacking(), options.having()));
+                  String.format(
+                      Locale.ROOT,
+                      "%s is set, but the recipe adaptive has %s = %s, which has no such option"
+                          + " (expected %s = %s as well, or a recipe such as async-local-sgd)",
+                      key,
+                      options.method(),
+                      options.lacking(),
+                      options.method(),
+                      options.having()));
             });
       }
     }

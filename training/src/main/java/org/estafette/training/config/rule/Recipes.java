@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigValue;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.estafette.training.config.key.MethodKind;
@@ -72,8 +73,14 @@ final class Recipes {
       String given = run.values().get(key.equals(TUNING) ? RunKeys.TUNING : RunKeys.STRATEGY);
       if (!given.equalsIgnoreCase(String.valueOf(own.unwrapped()))) {
         throw new ConfigException(
-            "%s = %s with recipe = %s (expected %s, as in that recipe); leave out one of the two"
-                .formatted(key, given, name, own.unwrapped()));
+            String.format(
+                Locale.ROOT,
+                "%s = %s with recipe = %s (expected %s, as in that recipe); leave out one of the"
+                    + " two",
+                key,
+                given,
+                name,
+                own.unwrapped()));
       }
     }
     return false;
