@@ -169,6 +169,7 @@ final class NodeSettingsTest {
             "data.field",
             "data.fields",
             "data.position",
+            "data.reading",
             "data.table.categorical",
             "data.table.ignore",
             "data.table.label",
