@@ -118,16 +118,13 @@ public sealed interface Decision {
     }
   }
 
-  /** A worker's neighbours changed: {@code neighbours} are those in the graph of {@code epoch}. */
-  record Rewired(PeerId worker, long epoch, List<PeerId> neighbours) implements Decision {
+  /**
+   * A worker's neighbours changed: {@code neighbours} are those in the graph of {@code generation}.
+   */
+  record Rewired(PeerId worker, long generation, List<PeerId> neighbours) implements Decision {
     /** Copies the list. */
     public Rewired {
       neighbours = List.copyOf(neighbours);
-    }
-
-    /** The generation of the server or graph, which was released as {@link #epoch}. */
-    public long generation() {
-      return epoch;
     }
   }
 

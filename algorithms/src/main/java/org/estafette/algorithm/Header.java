@@ -18,7 +18,7 @@ package org.estafette.algorithm;
 public record Header(
     long run, PeerId sender, int incarnation, long sequence, long epoch, long version, long round) {
 
-  /** The generation of the server or graph, which was released as {@link #epoch}. */
+  /** The generation of the server or graph, which is stored as {@link #epoch}. */
   public long generation() {
     return epoch;
   }

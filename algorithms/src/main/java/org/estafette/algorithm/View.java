@@ -9,17 +9,12 @@ import java.util.TreeSet;
  *
  * @param self the participant that receives this view
  * @param incarnation its incarnation
- * @param epoch the server's fencing epoch: higher after each failover
+ * @param generation the server's generation: higher after each failover
  * @param live workers that can be reached
  */
-public record View(PeerId self, int incarnation, long epoch, SortedSet<PeerId> live) {
+public record View(PeerId self, int incarnation, long generation, SortedSet<PeerId> live) {
   /** Copies the set. */
   public View {
     live = Collections.unmodifiableSortedSet(new TreeSet<>(live));
-  }
-
-  /** The generation of the server or graph, which was released as {@link #epoch}. */
-  public long generation() {
-    return epoch;
   }
 }

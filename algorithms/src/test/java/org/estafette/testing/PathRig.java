@@ -31,11 +31,11 @@ import org.estafette.algorithm.path.Modules;
 import org.estafette.algorithm.path.PathModel;
 import org.estafette.algorithm.path.PathPlan;
 import org.estafette.algorithm.path.PathShape;
+import org.estafette.algorithm.path.SharedModules;
+import org.estafette.algorithm.server.ParameterServer;
 import org.estafette.algorithm.server.RoundCoordinator;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerPlan;
-import org.estafette.algorithm.server.SharedModel;
-import org.estafette.algorithm.server.SharedModules;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Layout;
@@ -88,7 +88,7 @@ public final class PathRig implements AutoCloseable {
 
     /** An asynchronous server that has not started. */
     public Server newServer() {
-      return SharedModel.asynchronousServer(serverPlan(), new SharedModules(first(), model()));
+      return new ParameterServer(serverPlan(), new SharedModules(first(), model()));
     }
 
     /** The synchronous server of a model without paths, with the same tensors and rule. */

@@ -207,14 +207,11 @@ final class Rules {
         slices().matching("org.estafette.(**)").should().beFreeOfCycles());
     rules.put(
         "servers and trainers know nothing of paths",
-        classes()
+        noClasses()
             .that()
             .resideInAnyPackage(SERVER, "org.estafette.algorithm.train..")
-            // A released constructor needs the first, so in the package of paths they would close a
-            // circle.
-            .and()
-            .haveNameNotMatching(".*\\.(SharedModules|PathWorker)")
-            .should(new WithoutPaths()));
+            .should()
+            .dependOnClassesThat(resideInAPackage(PATHS)));
     rules.put(
         "algorithms know no thread, socket, file or logger",
         noClasses()
@@ -446,25 +443,6 @@ final class Rules {
 
   private static String target(JavaAccess<?> call) {
     return call.getTargetOwner().getName() + "." + call.getName();
-  }
-
-  /** Released signatures name paths, and stay as deprecated members. */
-  private static final class WithoutPaths extends ArchCondition<JavaClass> {
-    WithoutPaths() {
-      super("name paths only in deprecated methods and constructors");
-    }
-
-    @Override
-    public void check(JavaClass item, ConditionEvents events) {
-      for (Dependency use : item.getDirectDependenciesFromSelf()) {
-        if (resideInAPackage(PATHS).test(use.getTargetClass().getBaseComponentType())
-            && item.getCodeUnits().stream()
-                .filter(unit -> unit.isAnnotatedWith(Deprecated.class))
-                .noneMatch(unit -> use.getDescription().startsWith(unit.getDescription()))) {
-          events.add(SimpleConditionEvent.violated(item, use.getDescription()));
-        }
-      }
-    }
   }
 
   /** The packages of {@link MavenModule}. */

@@ -89,11 +89,6 @@ public record LinearStep(
     return kind == Kind.ACCUMULATE || kind == Kind.REFRESH;
   }
 
-  /** Whether this step changes the parameters. */
-  public boolean movesParameters() {
-    return fromMomentum != 0 || fromGradient != 0 || fromBuffer != 0;
-  }
-
   /** Whether the step writes m. */
   boolean writesMomentum() {
     return switch (kind) {

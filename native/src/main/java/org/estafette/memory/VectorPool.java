@@ -171,11 +171,6 @@ public final class VectorPool {
     return name;
   }
 
-  /** Precision of each vector. */
-  public Precision precision() {
-    return precision;
-  }
-
   /** Maximum number of vectors; {@link Integer#MAX_VALUE} if unbounded. */
   public int capacity() {
     return capacity;

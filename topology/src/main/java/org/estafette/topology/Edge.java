@@ -36,18 +36,6 @@ public record Edge(int a, int b) implements Comparable<Edge> {
     }
   }
 
-  /**
-   * The other end.
-   *
-   * @throws IllegalArgumentException if {@code node} is neither end
-   */
-  public int other(int node) {
-    if (node != a && node != b) {
-      throw new IllegalArgumentException("node=" + node + " (expected an end of " + this + ")");
-    }
-    return node == a ? b : a;
-  }
-
   @Override
   public int compareTo(Edge o) {
     return a != o.a ? Integer.compare(a, o.a) : Integer.compare(b, o.b);

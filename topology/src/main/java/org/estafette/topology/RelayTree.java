@@ -9,15 +9,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The tree along which RelaySum passes sums, at one epoch. Nodes keep their numbers across repairs,
- * so the numbers may have gaps. The root does not affect the sum; it only determines which node
- * adopts a dead node's children. Immutable.
+ * The tree along which RelaySum passes sums, at one generation. Nodes keep their numbers across
+ * repairs, so the numbers may have gaps. The root does not affect the sum; it only determines which
+ * node adopts a dead node's children. Immutable.
  */
 public final class RelayTree {
   /** The parent of the root. */
   public static final int NONE = -1;
 
-  private final long epoch;
+  private final long generation;
   private final SortedMap<Integer, Integer> parentOf;
   private final int[] nodes;
   private final int[] parents;
@@ -25,8 +25,8 @@ public final class RelayTree {
   private final int[] depths;
   private final int[] sizes;
 
-  private RelayTree(long epoch, SortedMap<Integer, Integer> parentOf) {
-    this.epoch = epoch;
+  private RelayTree(long generation, SortedMap<Integer, Integer> parentOf) {
+    this.generation = generation;
     this.parentOf = parentOf;
     this.nodes = parentOf.keySet().stream().mapToInt(Integer::intValue).toArray();
     this.parents = parentOf.values().stream().mapToInt(Integer::intValue).toArray();
@@ -37,7 +37,7 @@ public final class RelayTree {
   }
 
   /**
-   * The tree of epoch 0 over all nodes of a graph.
+   * The tree of generation 0 over all nodes of a graph.
    *
    * @throws IllegalArgumentException if the graph is not a tree, or the root is not in it
    */
@@ -72,11 +72,11 @@ public final class RelayTree {
   /**
    * A tree over any nodes.
    *
-   * @param epoch number of repairs so far
+   * @param generation number of repairs so far
    * @param parentOf the parent of each node, {@link #NONE} for the root
    * @throws IllegalArgumentException if that is not a tree
    */
-  public static RelayTree of(long epoch, Map<Integer, Integer> parentOf) {
+  public static RelayTree of(long generation, Map<Integer, Integer> parentOf) {
     TreeMap<Integer, Integer> parents = new TreeMap<>(parentOf);
     List<Integer> roots = new ArrayList<>();
     parents.forEach((node, parent) -> {
@@ -99,7 +99,7 @@ public final class RelayTree {
     if (roots.size() != 1) {
       throw new IllegalArgumentException("roots=" + roots + " (expected exactly one)");
     }
-    RelayTree tree = new RelayTree(epoch, parents);
+    RelayTree tree = new RelayTree(generation, parents);
     int reached = tree.sizes[tree.index(roots.getFirst())];
     if (reached != parents.size()) {
       throw new IllegalArgumentException(
@@ -154,8 +154,8 @@ public final class RelayTree {
       throw new IllegalArgumentException(
           "node="
               + node
-              + " is not in the tree of epoch "
-              + epoch
+              + " is not in the tree of generation "
+              + generation
               + " (expected one of "
               + Arrays.toString(nodes)
               + ")");
@@ -163,14 +163,9 @@ public final class RelayTree {
     return i;
   }
 
-  /** Number of repairs so far; messages from another epoch are refused. */
-  public long epoch() {
-    return epoch;
-  }
-
-  /** The generation of the tree, which was released as {@link #epoch}. */
+  /** Number of repairs so far; messages from another generation are refused. */
   public long generation() {
-    return epoch;
+    return generation;
   }
 
   /** Number of live nodes. */
@@ -316,16 +311,22 @@ public final class RelayTree {
 
   @Override
   public boolean equals(Object o) {
-    return o instanceof RelayTree t && epoch == t.epoch && parentOf.equals(t.parentOf);
+    return o instanceof RelayTree t && generation == t.generation && parentOf.equals(t.parentOf);
   }
 
   @Override
   public int hashCode() {
-    return 31 * Long.hashCode(epoch) + parentOf.hashCode();
+    return 31 * Long.hashCode(generation) + parentOf.hashCode();
   }
 
   @Override
   public String toString() {
-    return "RelayTree[epoch=" + epoch + ", root=" + root() + ", parents=" + parentOf + "]";
+    return "RelayTree[generation="
+        + generation
+        + ", root="
+        + root()
+        + ", parents="
+        + parentOf
+        + "]";
   }
 }

@@ -29,7 +29,7 @@ public final class TreeRepair {
       throw new IllegalArgumentException(
           "node "
               + dead
-              + " is the only node in the tree of epoch "
+              + " is the only node in the tree of generation "
               + tree.generation()
               + " (expected at least 2 nodes)");
     }
@@ -73,7 +73,7 @@ public final class TreeRepair {
       throw new IllegalArgumentException(
           "node="
               + node
-              + " is already in the tree of epoch "
+              + " is already in the tree of generation "
               + tree.generation()
               + " (expected none of "
               + Arrays.toString(tree.nodes())

@@ -110,7 +110,7 @@ final class RelayTreeTest {
     assertThat(tree.graph().edges()).containsExactly(new Edge(0, 1), new Edge(0, 2));
     assertThat(tree).isEqualTo(RelayTree.of(4, tree.parents()));
     assertThatThrownBy(() -> tree.parent(3))
-        .hasMessageContaining("node=3 is not in the tree of epoch 4")
+        .hasMessageContaining("node=3 is not in the tree of generation 4")
         .hasMessageContaining("[2, 5, 9]");
   }
 

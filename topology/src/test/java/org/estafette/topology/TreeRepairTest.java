@@ -46,7 +46,7 @@ final class TreeRepairTest {
     assertThat(TreeRepair.attach(joined, 11).parent(11)).isEqualTo(2);
     assertThat(TreeRepair.attach(full, 10, 0).children(0)).containsExactly(1, 2, 3, 10);
     assertThatThrownBy(() -> TreeRepair.attach(full, 2))
-        .hasMessageContaining("node=2 is already in the tree of epoch 0");
+        .hasMessageContaining("node=2 is already in the tree of generation 0");
   }
 
   @Test

@@ -43,22 +43,6 @@ public record DatasetRequest(
     options = Map.copyOf(options);
   }
 
-  /** For a dataset that declares no options and partitions the data in its own way. */
-  public DatasetRequest(Map<String, String> options, int shards, int sequenceLength, long seed) {
-    this(
-        options,
-        shards,
-        sequenceLength,
-        seed,
-        new Partition.Iid(),
-        OptionValues.none(),
-        ReadProgress.NONE,
-        notice -> {},
-        false,
-        "runs",
-        Batching.DEFAULT);
-  }
-
   /** The value of an option that the dataset declares. */
   public <T> T get(Option<T> option) {
     return values.get(option);

@@ -188,12 +188,10 @@ public final class ExampleDataset
     return longest;
   }
 
-  /** The indices of the training samples with which {@link #fill} fills a batch of that size. */
-  public int[] samples(int shard, long step, int batchSize) {
-    return samples(shard, step, batchSize, 0, batchSize);
-  }
-
-  /** The same for that batch's packs from {@code from} to just before {@code to}. */
+  /**
+   * The indices of the training samples with which {@link #fill} fills a batch of that size, for
+   * its packs from {@code from} to just before {@code to}.
+   */
   public int[] samples(int shard, long step, int batchSize, int from, int to) {
     return shards[shard].samples(step, batchSize, from, to);
   }

@@ -245,13 +245,8 @@ public final class NormHistory {
   /**
    * Why a push is too large; null if it is acceptable.
    *
-   * @param parameters the current x
+   * @param current gives x, which may cost work, and so is asked only if it is needed
    */
-  public @Nullable String tooLarge(PushSize push, FlatVector parameters) {
-    return tooLarge(push, () -> parameters);
-  }
-
-  /** The same, if the parameters cost work and should be asked for only when they are needed. */
   public @Nullable String tooLarge(PushSize push, Supplier<FlatVector> current) {
     double limit = limit(push);
     if (Double.isInfinite(plan.normFactor()) || push.norm() <= limit || isOrdinary(push)) {

@@ -1,6 +1,6 @@
 package org.estafette.algorithm.guard;
 
-/** A worker's recent refusals and quarantine status. The name is part of the released API. */
+/** A worker's recent refusals and quarantine status. */
 public final class Standing {
   private long newest;
   private boolean quarantined;

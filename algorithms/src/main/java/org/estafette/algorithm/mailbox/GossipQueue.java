@@ -19,20 +19,12 @@ import org.jspecify.annotations.Nullable;
  * does not cost it its place.
  *
  * <p>For workers that never wait for a round. Only {@linkplain Update.Conflatable whole models} may
- * be replaced: {@link #models} accepts nothing else, and {@link #offer} throws for a contribution
- * before anything is lost.
+ * be replaced: {@link #offer} throws for a contribution before anything is lost.
  *
  * <p>Its size is bounded by the number of senders times the parts that each sends.
  */
 public final class GossipQueue implements UpdateQueue {
   private static final Admission ACCEPTED = new Admission.Accepted();
-
-  /** A view of the queue that accepts whole models only. */
-  @FunctionalInterface
-  public interface Models {
-    /** Offers a model. */
-    Admission offer(Update.Conflatable model);
-  }
 
   private record Key(PeerId sender, int part) {}
 
@@ -42,11 +34,6 @@ public final class GossipQueue implements UpdateQueue {
   /** A queue for {@code options.capacity()} pairs of sender and part. */
   public GossipQueue(QueueOptions options) {
     this.capacity = options.capacity();
-  }
-
-  /** A view that accepts whole models only, checked by the compiler. */
-  public Models models() {
-    return this::supersede;
   }
 
   @Override

@@ -64,11 +64,6 @@ public final class ConvNet implements Classifier, InputGradients {
     this.accuracy = new AccuracyCounter(plan.images(), config.classes());
   }
 
-  /** The architecture. */
-  ConvNetConfig config() {
-    return config;
-  }
-
   @Override
   public Layout layout() {
     return layout;

@@ -56,11 +56,6 @@ public final class Gpt extends Decoder {
     return limits;
   }
 
-  /** The architecture. */
-  public GptConfig config() {
-    return config;
-  }
-
   /**
    * GPT-2's initialization: normal with standard deviation 0.02, or 0.02/√(2L) for projections into
    * the residual stream; biases 0, layer norms 1.

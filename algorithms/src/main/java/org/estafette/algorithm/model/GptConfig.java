@@ -53,11 +53,6 @@ public record GptConfig(
     this(vocabulary, context, layers, heads, width, 4 * width, tied);
   }
 
-  /** A tied model over bytes. */
-  static GptConfig ofBytes(int context, int layers, int heads, int width) {
-    return new GptConfig(BYTES, context, layers, heads, width, true);
-  }
-
   /** Elements of a head's query. */
   public int headWidth() {
     return width / heads;

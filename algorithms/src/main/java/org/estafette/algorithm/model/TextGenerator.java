@@ -13,12 +13,7 @@ public interface TextGenerator {
    * @param tokens at least one
    * @param most new tokens, at least one
    */
-  record Prompt(int[] tokens, int most) {
-    /** The most tokens that the model reads. */
-    public int reach() {
-      return tokens.length + most - 1;
-    }
-  }
+  record Prompt(int[] tokens, int most) {}
 
   /**
    * Continues a text until it has {@code maxTokens} new tokens, or the model chooses one of {@code

@@ -66,14 +66,4 @@ public record PeerPlan(
   public PeerPlan withTimeout(double seconds) {
     return new PeerPlan(run, steps, rounds, pace, seconds, askAgain, ordered, scheduleStride);
   }
-
-  /** This plan for links that do or do not preserve the order of messages. */
-  public PeerPlan withOrdered(boolean inOrder) {
-    return new PeerPlan(run, steps, rounds, pace, timeout, askAgain, inOrder, scheduleStride);
-  }
-
-  /** This plan with another interval between requests for parameters, in seconds. */
-  public PeerPlan withAskAgain(double seconds) {
-    return new PeerPlan(run, steps, rounds, pace, timeout, seconds, ordered, scheduleStride);
-  }
 }

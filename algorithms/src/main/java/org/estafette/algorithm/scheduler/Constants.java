@@ -7,7 +7,8 @@ package org.estafette.algorithm.scheduler;
  * <p>Two percentages are the loss of speedup without the rule, for GPTs of 22,000 and 68,000
  * parameters, in the simulation that lost most. bench/README.md has the method. A number "for real
  * machines" meets pauses and cold starts, which simulations lack, so only a test shows what it
- * does. The former rules use those that are marked "frozen" too, so they must not change.
+ * does. The package {@code fixed} uses those that are marked "frozen" too, and the results of its
+ * methods must not change.
  *
  * <p>The packages below this one keep their own: {@code LocalSteps.ByCost}, and {@code
  * AutoProvider} for a worker's first codec. {@code RateRules} has the learning rates.

@@ -12,7 +12,7 @@ public class LinkTimes {
   /**
    * What a simulation saves of the latest round.
    *
-   * @param lastOverlap is kept only by the former rules, as is {@code overlapSeconds}
+   * @param lastOverlap is kept only in the package {@code fixed}, as is {@code overlapSeconds}
    */
   public record Latest(double exchange, double lastOverlap, double overlapSeconds) {}
 

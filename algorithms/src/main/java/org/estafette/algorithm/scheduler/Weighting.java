@@ -70,7 +70,7 @@ public interface Weighting {
   /**
    * What a simulation must save to go on bit for bit.
    *
-   * @param claims three numbers of each worker's {@link InFlight}, under their released name
+   * @param claims three numbers of each worker's {@link InFlight}
    */
   record State(Agreement.State agreement, LongRoundMomentum.Turn turn, List<List<Double>> claims) {}
 

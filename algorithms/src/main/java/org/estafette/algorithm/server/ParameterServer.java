@@ -61,11 +61,11 @@ public final class ParameterServer extends AbstractServer {
   }
 
   /**
-   * A server for any shared model. Not public, or {@link SharedModel} would become API.
+   * A server for any shared model.
    *
    * @param model the server owns it from now on
    */
-  ParameterServer(ServerPlan plan, SharedModel model) {
+  public ParameterServer(ServerPlan plan, SharedModel model) {
     this(plan, Policies.asynchronous(plan), scheduled -> model);
     if (plan.compensation() != 0) {
       throw new IllegalArgumentException(
@@ -82,6 +82,33 @@ public final class ParameterServer extends AbstractServer {
     this.sharing = policies.sharing();
     this.held = new HeldAnswers(plan.grace(), workers, sharing);
     this.idle = new IdleWorkers(this, sharing);
+  }
+
+  public ServerPlan plan() {
+    return plan;
+  }
+
+  /** The local steps that are in the model. */
+  public long stepsDone() {
+    return budget.done();
+  }
+
+  /** Hands out no further steps. A region's server gets its work from another server. */
+  public void endWork() {
+    budget.end();
+  }
+
+  /** Hands out steps without a limit, also after {@link #endWork}. */
+  public void resumeWork() {
+    if (!budget.available()) {
+      budget(Long.MAX_VALUE);
+      finished = false;
+    }
+  }
+
+  /** Call this after overwriting the parameters, so that workers get the new ones. */
+  public void parametersChanged() {
+    model.dropCopies();
   }
 
   @Override

@@ -40,7 +40,7 @@ record Policies<S extends StepSharing>(
     Scheduler scheduler =
         plan.byAgreement()
             ? planned(plan, deadline ? Timing.DEADLINE : Timing.FREE)
-            : former(plan, waits ? rule : Waiting.NOBODY, formerAsynchronousWeights(plan, waits));
+            : wholeSteps(plan, waits ? rule : Waiting.NOBODY, asynchronousFormula(plan, waits));
     KnownWorkers workers = new KnownWorkers(scheduler.roster(), waits, plan.ownShards());
     StepBudget budget = budgetOf(plan, workers);
     SlowWorkers slow = new SlowWorkers(workers, budget);
@@ -62,7 +62,7 @@ record Policies<S extends StepSharing>(
     Scheduler scheduler =
         plan.byAgreement()
             ? planned(plan, Timing.SYNCHRONOUS)
-            : former(plan, Waiting.NOBODY, formerWeights(plan));
+            : wholeSteps(plan, Waiting.NOBODY, formula(plan));
     boolean waits = plan.byAgreement() && !plan.localSteps().usesAll();
     KnownWorkers workers = new KnownWorkers(scheduler.roster(), waits, plan.ownShards());
     StepBudget budget = budgetOf(plan, workers);
@@ -81,7 +81,7 @@ record Policies<S extends StepSharing>(
 
   /**
    * The least rate by which the guard judges an encoded push, which also holds what earlier rounds
-   * have left out. Former settings have none.
+   * have left out. Only weights by agreement have one.
    */
   static double leastEncodedRate(ServerPlan plan) {
     return plan.byAgreement() ? plan.stepScale().peakRate(plan.rate(), plan.budget()) / 10 : 0;
@@ -115,21 +115,21 @@ record Policies<S extends StepSharing>(
         timing, plan.localSteps(), plan.batch(), optimizer, plan.overlapAbove());
   }
 
-  private static Scheduler former(ServerPlan plan, Waiting waiting, Weighting weighting) {
+  private static Scheduler wholeSteps(ServerPlan plan, Waiting waiting, Weighting weighting) {
     Estimate estimate = hasRewards(plan) ? Estimate.SMOOTHED : Estimate.LATEST;
     return new Scheduler(new WholeStepRoster(plan.localSteps(), waiting, estimate), weighting);
   }
 
-  private static Weighting formerAsynchronousWeights(ServerPlan plan, boolean waits) {
+  private static Weighting asynchronousFormula(ServerPlan plan, boolean waits) {
     if (Double.isNaN(plan.weight()) && plan.rate() instanceof ScaledRate rate) {
       return FormulaWeights.byShareOfSteps(plan.localSteps(), rate, waits);
     }
     return plan.weight() == ServerPlan.BY_STEPS && hasRewards(plan)
         ? FormulaWeights.byRewardSteps(plan.localSteps())
-        : formerWeights(plan);
+        : formula(plan);
   }
 
-  private static Weighting formerWeights(ServerPlan plan) {
+  private static Weighting formula(ServerPlan plan) {
     if (Double.isNaN(plan.weight())) {
       return FormulaWeights.bySpeed(plan.localSteps());
     }

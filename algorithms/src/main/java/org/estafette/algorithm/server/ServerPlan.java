@@ -158,7 +158,7 @@ public record ServerPlan(
     return shards instanceof ShardChoice.Own && shardSizes.length > 1;
   }
 
-  /** Whether the run has the scheduler of new runs, and not the rules of an earlier release. */
+  /** Whether the run has the planned roster and its weights, and not the fixed formulas. */
   boolean byAgreement() {
     return weight == BY_AGREEMENT;
   }

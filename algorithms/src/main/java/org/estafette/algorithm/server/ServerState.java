@@ -176,7 +176,7 @@ public record ServerState(
         samples);
   }
 
-  /** The generation of the server or graph, which was released as {@link #epoch}. */
+  /** The generation of the server or graph, which is stored as {@link #epoch}. */
   public long generation() {
     return epoch;
   }

@@ -18,11 +18,6 @@ import org.jspecify.annotations.Nullable;
  * worker gets, and what its push does to them. Used by the server's thread.
  */
 public interface SharedModel extends AutoCloseable {
-  /** An asynchronous server for a model, which it owns from now on. */
-  static ParameterServer asynchronousServer(ServerPlan plan, SharedModel model) {
-    return new ParameterServer(plan, model);
-  }
-
   /** Parameters of a push's length, by which the server judges pushes. */
   FlatVector parameters();
 

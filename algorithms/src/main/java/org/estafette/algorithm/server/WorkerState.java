@@ -73,7 +73,7 @@ public record WorkerState(
         slot, incarnation, epoch, version, sequence, waiting, current, vectors, ofCodec);
   }
 
-  /** The generation of the server or graph, which was released as {@link #epoch}. */
+  /** The generation of the server or graph, which is stored as {@link #epoch}. */
   public long generation() {
     return epoch;
   }

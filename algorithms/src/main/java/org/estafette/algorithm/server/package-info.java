@@ -4,8 +4,7 @@
  * 2401.09135).
  *
  * <p>{@code parameters} lies below this package, and {@code encoding}, {@code partial} and {@code
- * region} wrap its servers and workers. The rest stays together, because the API has both the
- * server and the types that its parts use in this package.
+ * region} wrap its servers and workers.
  *
  * <p>Allowed here: the participant contract, outer optimizers, pace. Not allowed: drivers, models,
  * data, clocks.

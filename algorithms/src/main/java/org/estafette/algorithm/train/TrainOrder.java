@@ -34,7 +34,7 @@ public record TrainOrder(
     this(steps, shard, shardStep, scheduleStep, scheduleStride, 0);
   }
 
-  /** The phase of its round, which was released as {@link #stage}. */
+  /** The phase of its round, which is stored as {@link #stage}. */
   public int phase() {
     return stage;
   }

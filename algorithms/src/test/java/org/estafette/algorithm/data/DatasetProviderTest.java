@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.util.Map;
+import org.estafette.testing.DatasetRequests;
 import org.junit.jupiter.api.Test;
 
 class DatasetProviderTest {
@@ -35,7 +36,7 @@ class DatasetProviderTest {
   void shouldOpenAUsersDatasetByItsClassName() {
     Dataset dataset =
         DatasetProvider.named(Own.class.getName())
-            .open(new DatasetRequest(Map.of("clusters", "3"), 4, 0, 7));
+            .open(DatasetRequests.of(Map.of("clusters", "3"), 4, 0, 7));
     assertThat(dataset.shards()).isEqualTo(4);
   }
 
@@ -50,7 +51,7 @@ class DatasetProviderTest {
 
   @Test
   void shouldNameAnInvalidOption() {
-    DatasetRequest request = new DatasetRequest(Map.of("rows", "many", "noise", "0.5"), 1, 0, 1);
+    DatasetRequest request = DatasetRequests.of(Map.of("rows", "many", "noise", "0.5"), 1, 0, 1);
     assertThat(request.number("noise", 1)).isEqualTo(0.5);
     assertThat(request.integer("width", 32)).isEqualTo(32);
     assertThat(request.text("name", "x")).isEqualTo("x");

@@ -13,7 +13,6 @@ import java.util.Random;
 import java.util.Set;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.Dataset;
-import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.data.Examples;
@@ -33,6 +32,7 @@ import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.estafette.device.Devices;
 import org.estafette.memory.Float32Vector;
+import org.estafette.testing.DatasetRequests;
 import org.junit.jupiter.api.Test;
 
 class DpoTest {
@@ -64,7 +64,7 @@ class DpoTest {
     return new ExampleDataset(
         new Examples(pairs, pairs, true),
         new ByteTokenizer(),
-        new DatasetRequest(Map.of(), 1, CONTEXT, 1));
+        DatasetRequests.of(Map.of(), 1, CONTEXT, 1));
   }
 
   private static Model gpt() {

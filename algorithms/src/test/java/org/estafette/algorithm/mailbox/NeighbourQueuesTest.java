@@ -136,7 +136,7 @@ class NeighbourQueuesTest {
     relay.offer(model(ONE, 1, 7));
     relay.offer(model(ONE, 2, 1));
     relay.offer(model(TWO, 2, 1));
-    assertThat(relay.ready()).as("the tree of epoch 2 is not known yet").isFalse();
+    assertThat(relay.ready()).as("the tree of generation 2 is not known yet").isFalse();
     assertThat(relay.follow(2, Set.of(ONE, TWO)))
         .extracting(Header::generation)
         .containsExactly(1L);

@@ -13,7 +13,6 @@ import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.server.Server;
-import org.estafette.algorithm.server.SharedModules;
 import org.estafette.memory.FlatVector;
 import org.estafette.testing.PathRig;
 import org.junit.jupiter.api.Test;

@@ -13,13 +13,13 @@ import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.Dataset;
-import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.data.Examples;
 import org.estafette.algorithm.data.RoutedValidation;
 import org.estafette.algorithm.data.Routing;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
+import org.estafette.testing.DatasetRequests;
 import org.junit.jupiter.api.Test;
 
 class RouterTest {
@@ -47,7 +47,7 @@ class RouterTest {
     return new ExampleDataset(
         new Examples(all.subList(0, count), all.subList(count, all.size()), false),
         new ByteTokenizer(),
-        new DatasetRequest(Map.of(), 1, 256, 1));
+        DatasetRequests.of(Map.of(), 1, 256, 1));
   }
 
   private static RoutedValidation routed(Dataset data, Router router) {
@@ -82,7 +82,7 @@ class RouterTest {
         new ExampleDataset(
             new Examples(List.of(same, same, same), List.of(same), false),
             new ByteTokenizer(),
-            new DatasetRequest(Map.of(), 1, 256, 1));
+            DatasetRequests.of(Map.of(), 1, 256, 1));
     assertThatThrownBy(() -> routed(data, RouterFit.fit(data, 2, 32, 256, 1)))
         .hasMessageContaining("gets 0 tokens")
         .hasMessageContaining("begin differently");

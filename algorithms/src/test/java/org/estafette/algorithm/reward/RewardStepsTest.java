@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.data.Dataset;
-import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.data.Examples;
@@ -32,6 +31,7 @@ import org.estafette.algorithm.train.TrainerOptions;
 import org.estafette.device.Device;
 import org.estafette.device.Devices;
 import org.estafette.memory.Float32Vector;
+import org.estafette.testing.DatasetRequests;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -75,7 +75,7 @@ class RewardStepsTest {
         new ExampleDataset(
             new Examples(problems, problems, false),
             new ByteTokenizer(),
-            new DatasetRequest(Map.of(), 1, 8, 1));
+            DatasetRequests.of(Map.of(), 1, 8, 1));
     Grpo method = new Grpo(TEMPERATURE, 0.2, 0.28, beta);
     DeviceTrainer trainer =
         new DeviceTrainer(

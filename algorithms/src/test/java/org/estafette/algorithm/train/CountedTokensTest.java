@@ -13,7 +13,6 @@ import java.util.stream.IntStream;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.Dataset;
-import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.data.Examples;
@@ -27,6 +26,7 @@ import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.device.Device;
 import org.estafette.device.Devices;
 import org.estafette.memory.Float32Vector;
+import org.estafette.testing.DatasetRequests;
 import org.junit.jupiter.api.Test;
 
 /** Training and validation where only some targets count. */
@@ -164,7 +164,7 @@ class CountedTokensTest {
     return new ExampleDataset(
         new Examples(List.of(), validation, false),
         new ByteTokenizer(),
-        new DatasetRequest(Map.of(), 1, LENGTH, 1));
+        DatasetRequests.of(Map.of(), 1, LENGTH, 1));
   }
 
   @Test

@@ -72,7 +72,7 @@ final class Speedup implements Experiment {
     if (large) {
       return List.of(
           SpeedupCase.async(4, Machines.EQUAL),
-          SpeedupCase.released(4, Machines.EQUAL),
+          SpeedupCase.delayedNesterov(4, Machines.EQUAL),
           SpeedupCase.bound(4, Machines.EQUAL));
     }
     List<SpeedupCase> cases = new ArrayList<>();
@@ -82,7 +82,7 @@ final class Speedup implements Experiment {
         if (machines != Machines.SLOW_LINKS) {
           cases.add(SpeedupCase.bound(workers, machines));
           if (workers == 4) {
-            cases.add(SpeedupCase.released(workers, machines));
+            cases.add(SpeedupCase.delayedNesterov(workers, machines));
           }
         }
       }
@@ -283,7 +283,7 @@ final class Speedup implements Experiment {
     }
     SpeedupCase worst =
         cases.stream()
-            .filter(c -> !c.name().equals(SpeedupCase.RELEASED))
+            .filter(c -> !c.name().equals(SpeedupCase.DELAYED_NESTEROV))
             .min(Comparator.comparingDouble(speedups))
             .orElseThrow();
     double minSpeedup = speedups.applyAsDouble(worst);

@@ -14,7 +14,7 @@ import org.estafette.format.data.file.UnreadableDataException;
  */
 record SpeedupCase(String name, int workers, Machines machines, Map<String, String> settings) {
   static final String BOUND = "bound: one optimizer";
-  static final String RELEASED = "async as in 0.1.0";
+  static final String DELAYED_NESTEROV = "async, delayed Nesterov";
 
   private static final double[] SPEEDS = {1, 0.77, 0.38, 0.17};
 
@@ -49,9 +49,9 @@ record SpeedupCase(String name, int workers, Machines machines, Map<String, Stri
         new SpeedupCase("gossip", workers, machines, Map.of("strategy", "gossip")));
   }
 
-  /** With the defaults of the first release. */
-  static SpeedupCase released(int workers, Machines machines) {
-    return new SpeedupCase(RELEASED, workers, machines, Map.of("tuning", "off"));
+  /** Asynchronous Local-SGD as published. */
+  static SpeedupCase delayedNesterov(int workers, Machines machines) {
+    return new SpeedupCase(DELAYED_NESTEROV, workers, machines, Map.of("tuning", "off"));
   }
 
   /** Ideal data parallelism: one optimizer with the combined batch of all workers. */

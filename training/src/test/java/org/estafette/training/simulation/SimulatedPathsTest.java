@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.estafette.algorithm.path.Modules;
-import org.estafette.algorithm.server.SharedModules;
+import org.estafette.algorithm.path.SharedModules;
 import org.estafette.memory.Float32Vector;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.run.RunParts;

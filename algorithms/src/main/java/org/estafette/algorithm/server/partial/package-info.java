@@ -1,6 +1,6 @@
 /**
- * Workers that share only a part of the model with their server: a path, or all but some personal
- * tensors. Each wraps an ordinary worker.
+ * Workers that share all but some personal tensors with their server. Each wraps an ordinary
+ * worker.
  *
  * <p>Allowed here: servers and their workers, codecs. Not allowed: drivers, clocks.
  */

@@ -14,7 +14,6 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.pace.LocalSteps;
-import org.estafette.algorithm.server.InnerServer;
 import org.estafette.algorithm.server.ParameterServer;
 import org.estafette.algorithm.server.ServerPlan;
 import org.estafette.algorithm.server.ServerWorker;
@@ -45,7 +44,6 @@ public final class RegionServer implements ServerWorker {
 
   private final ServerWorker upstream;
   private final ParameterServer region;
-  private final InnerServer inner;
   private final Plan plan;
   private final FlatVector base;
   private final List<Message> early = new ArrayList<>();
@@ -181,13 +179,12 @@ public final class RegionServer implements ServerWorker {
    *     no limit
    */
   public RegionServer(ServerWorker upstream, ParameterServer region, Plan plan) {
-    this.inner = new InnerServer(region);
-    if (plan.shards().length != inner.plan().shardSizes().length) {
+    if (plan.shards().length != region.plan().shardSizes().length) {
       throw new IllegalArgumentException(
           "region: shards="
               + plan.shards().length
               + " (expected "
-              + inner.plan().shardSizes().length
+              + region.plan().shardSizes().length
               + ", as in its server's plan)");
     }
     this.upstream = upstream;
@@ -268,9 +265,9 @@ public final class RegionServer implements ServerWorker {
       return;
     }
     if (order == null) {
-      inner.endWork(); // The whole budget is assigned.
+      region.endWork(); // The whole budget is assigned.
     } else {
-      inner.resumeWork();
+      region.resumeWork();
     }
     boolean first = !begun;
     begun = true;
@@ -314,7 +311,7 @@ public final class RegionServer implements ServerWorker {
       x.copyFrom(global);
     }
     base.copyFrom(x);
-    inner.parametersChanged();
+    region.parametersChanged();
     pushes = 0;
   }
 
@@ -347,7 +344,7 @@ public final class RegionServer implements ServerWorker {
       }
       scheduleStep = assigned.scheduleStep();
       scheduleStride = assigned.scheduleStride();
-      stepsAtMerge = inner.stepsDone();
+      stepsAtMerge = region.stepsDone();
     }
 
     /** A region always keeps training while its push is in flight. */
@@ -412,7 +409,7 @@ public final class RegionServer implements ServerWorker {
   }
 
   private TrainOrder toGlobal(TrainOrder own) {
-    boolean perShard = inner.plan().schedule() == ServerPlan.ScheduleScope.SHARD;
+    boolean perShard = region.plan().schedule() == ServerPlan.ScheduleScope.SHARD;
     return new TrainOrder(
         own.steps(),
         plan.shards()[own.shard()],

@@ -6,12 +6,12 @@ import java.util.Map;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.path.ModuleStore;
 import org.estafette.algorithm.path.PathModel;
+import org.estafette.algorithm.path.PathWorker;
+import org.estafette.algorithm.path.SharedModules;
+import org.estafette.algorithm.server.ParameterServer;
 import org.estafette.algorithm.server.RoundCoordinator;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerWorker;
-import org.estafette.algorithm.server.SharedModel;
-import org.estafette.algorithm.server.SharedModules;
-import org.estafette.algorithm.server.partial.PathWorker;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.Footprint.Place;
@@ -88,7 +88,7 @@ public final class PathExchange extends CentralExchange {
                 config.server().outer().averaging(),
                 config.workers().count(),
                 QUORUM_SECONDS)
-            : SharedModel.asynchronousServer(serverPlan(run), model));
+            : new ParameterServer(serverPlan(run), model));
   }
 
   @Override

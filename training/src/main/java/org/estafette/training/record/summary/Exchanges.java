@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public record Exchanges(
     long fresh, long held, long superseded, long epoch, int repairs, @Nullable Double consensus) {
 
-  /** The generation of the server or graph, which was released as {@link #epoch}. */
+  /** The generation of the server or graph, which is stored as {@link #epoch}. */
   public long generation() {
     return epoch;
   }

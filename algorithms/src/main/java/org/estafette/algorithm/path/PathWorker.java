@@ -1,4 +1,4 @@
-package org.estafette.algorithm.server.partial;
+package org.estafette.algorithm.path;
 
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;

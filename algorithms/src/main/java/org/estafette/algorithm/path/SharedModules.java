@@ -1,4 +1,4 @@
-package org.estafette.algorithm.server;
+package org.estafette.algorithm.path;
 
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -11,10 +11,10 @@ import java.util.stream.IntStream;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
-import org.estafette.algorithm.path.Modules;
-import org.estafette.algorithm.path.ModulesLostException;
-import org.estafette.algorithm.path.PathModel;
-import org.estafette.algorithm.path.PathShape;
+import org.estafette.algorithm.server.RoundWeights;
+import org.estafette.algorithm.server.ServerState;
+import org.estafette.algorithm.server.SharedModel;
+import org.estafette.algorithm.server.Workers;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.VectorPool;
