@@ -256,6 +256,9 @@ final class DocumentationTest {
     List<String> unknown = new ArrayList<>();
     Pattern key = Pattern.compile("(?:estafette\\.)?([a-z][a-z0-9-]*(?:\\.[a-z0-9-]+)+)( ?=.*)?");
     for (Markdown page : pages) {
+      if (page.file().endsWith("CHANGELOG.md")) {
+        continue; // It also names the keys that are gone.
+      }
       for (String code : page.codes()) {
         Matcher m = key.matcher(code.replaceFirst("^--set ", ""));
         if (!m.matches()
