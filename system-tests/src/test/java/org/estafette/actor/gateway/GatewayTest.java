@@ -22,7 +22,6 @@ import org.estafette.actor.protocol.HostOffer;
 import org.estafette.actor.protocol.HostPurpose;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.protocol.RunDescription;
-import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.ExchangeTag;
@@ -144,13 +143,18 @@ final class GatewayTest {
     link(Duration.ofMinutes(1));
     tell(0, new ServerMessage.Deregister(0, 1, null));
     tell(0, new ServerMessage.Deregister(3, 3, null));
-    tell(0, new ServerMessage.Died("local-0", 9));
-    tell(0, new ServerMessage.StopRun(new RunEnd.Other("by a guest")));
     tell(0, new ServerMessage.WorkerPaused(3, 2, 1));
     server.expectMessage(PATIENCE, new ServerMessage.WorkerPaused(3, 2, 1));
 
     tell(2, new LinkMessage.Enrol("local-0", false, FACTS));
     assertGone("not that of its node");
+  }
+
+  @Test
+  void aGuestThatSendsWhatOnlyMembersMayShouldBeDropped() throws IOException {
+    link(Duration.ofMinutes(1));
+    tell(0, new ServerMessage.Died("local-0", 9));
+    assertGone("unknown name");
   }
 
   @Test

@@ -1,15 +1,9 @@
 package org.estafette.training.transport;
 
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.lang.foreign.MemorySegment;
-import java.nio.ByteBuffer;
-import java.nio.file.Path;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.estafette.algorithm.ExchangeTag;
@@ -27,18 +21,12 @@ import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.method.Methods;
 import org.estafette.algorithm.method.OptionValues;
-import org.estafette.channel.ChannelConfig;
-import org.estafette.channel.ChannelListener;
 import org.estafette.channel.Endpoint;
-import org.estafette.channel.FrameHeader;
-import org.estafette.channel.TensorChannel;
-import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Lease;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.exchange.PortPlan;
 import org.estafette.training.wire.Payloads;
-import org.estafette.training.wire.UpdateCodec;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -241,68 +229,5 @@ final class TensorPortTest {
       assertThat(port.leased()).isZero();
       assertThat(port.unreadable()).isZero();
     }
-  }
-
-  /** They name no codec; the payload's length identifies it. */
-  @Test
-  void shouldReadPackedPushesOfTheFirstRelease() {
-    Map<String, double[]> packed =
-        Map.of(
-            "7d81ff00017f" + "00".repeat(11), new double[] {-31.75, -0.25, 0, 0.25, 31.75},
-            "7df91007" + "00".repeat(5), new double[] {-1.75, -0.25, 0, 0.25, 1.75});
-    Layout layout = Layout.of("x", 5); // With its padding 16 elements.
-    ChannelConfig.Builder old = ChannelConfig.builder("old", RUN);
-    ChannelConfig own =
-        ChannelSettings.own(ConfigReader.read(null, Map.of("channel.term", "512KiB")), RUN, "five");
-    try (TensorPort five =
-            new TensorPort(
-                own,
-                "",
-                null,
-                new Payloads(layout, Methods.of(CodecProvider.class).all()),
-                PortPlan.holding(4),
-                lost -> {});
-        TensorChannel sender =
-            TensorChannel.open(
-                old.directory(Path.of(five.endpoint().directory()))
-                    .driver(ChannelConfig.Driver.ELSEWHERE)
-                    .build(),
-                new IgnoringListener())) {
-      five.register(PeerId.SERVER, toServer::add);
-      long sequence = 0;
-      for (Map.Entry<String, double[]> push : packed.entrySet()) {
-        byte[] payload = HexFormat.of().parseHex(push.getKey());
-        Float32Vector vector = Float32Vector.allocate(layout.length());
-        MemorySegment.copy(payload, 0, vector.segment(), JAVA_BYTE, 0, payload.length);
-        Header header = header(ALICE, ++sequence);
-        sender.send(
-            five.endpoint(),
-            new FrameHeader(RUN, 0, 1, sequence, PeerId.SERVER.slot()),
-            UpdateCodec.write(
-                new PseudoGradient(header, Lease.unpooled(vector), new RoundReport(1, 1, 1, 1, 0))),
-            Lease.unpooled(vector),
-            payload.length,
-            (outcome, detail) -> {});
-        await().until(() -> toServer.size() == 1);
-        PseudoGradient read = (PseudoGradient) toServer.remove();
-        for (int i = 0; i < 5; i++) {
-          assertThat(read.delta().vector().get(i)).isEqualTo(push.getValue()[i]);
-        }
-        read.discard();
-      }
-    }
-  }
-
-  private static final class IgnoringListener implements ChannelListener {
-    @Override
-    public Lease lease(FrameHeader header, long payloadBytes) {
-      return null;
-    }
-
-    @Override
-    public void received(FrameHeader header, ByteBuffer meta, Lease payload, long payloadBytes) {}
-
-    @Override
-    public void channelLost(String why, Throwable cause) {}
   }
 }

@@ -109,7 +109,7 @@ final class NodeSettingsTest {
   }
 
   @Test
-  void nodesOfEarlierReleasesShouldNotBeSentTheEngine() {
+  void nodesShouldNotBeSentTheEngine() {
     RunConfig config = ConfigReader.read(null, Map.of("engine", "torch", "device", "mps"));
     assertThat(ConfigWriter.renderForNodes(config)).doesNotContain("engine", "mps");
   }

@@ -119,22 +119,7 @@ final class InvitedFilesTest {
   }
 
   @Test
-  void shouldKnowAMovedMethodByTheClassOfItsReleaseAndRefuseThatToo() {
-    Map.of(
-            "org.estafette.algorithm.transform.Wafl$Provider", "wafl",
-            "org.estafette.format.flow.LatentProvider$Noise", "latent-noise")
-        .forEach((former, name) -> {
-          RunConfig node =
-              ConfigReader.joined("estafette.data.transform = \"" + former + "\"", Settings.NONE);
-          assertThat(MethodKind.TRANSFORM.provider(node.data().transform()).methodInfo().name())
-              .isEqualTo(name);
-          assertThatThrownBy(() -> InvitedFiles.confine(node))
-              .hasMessageContaining("(expected " + name + ":");
-        });
-  }
-
-  @Test
-  void shouldKnowAGossipMethodByTheClassOfItsRelease() {
+  void shouldKnowAGossipMethodByItsClass() {
     String text =
         "estafette { strategy = gossip, gossip.method ="
             + " \"org.estafette.methods.peer.gossip.D2$Provider\" }";

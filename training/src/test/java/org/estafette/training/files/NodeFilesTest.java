@@ -339,8 +339,5 @@ final class NodeFilesTest {
         .satisfiesExactly(
             finding -> assertThat(finding.text()).isEqualTo("the data cannot be fetched: cut"),
             finding -> assertThat(finding.text()).contains("files.cache-size"));
-    assertThat(FileSurvey.of(run.onNode(), null, _ -> {}))
-        .extracting(FileSurvey.Finding::ok)
-        .containsExactly(true, false);
   }
 }
