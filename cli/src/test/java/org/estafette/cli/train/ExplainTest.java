@@ -115,8 +115,8 @@ final class ExplainTest {
     assertThat(explain("--resume --explain inner.rate"))
         .containsSubsequence("0.0014", "the run's saved settings", BY_WIDTH);
     assertThat(ConfigWriter.render(ConfigReader.read(folder.config(), Map.of())))
-        .as("a copy is the user's file")
-        .doesNotContain(BY_WIDTH);
+        .as("a copy repeats the run")
+        .containsOnlyOnce(BY_WIDTH);
   }
 
   @Test

@@ -6,6 +6,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.estafette.format.Reading;
+import org.estafette.training.config.section.DataSection;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.HoconFile;
 
 /**
@@ -28,6 +31,7 @@ public final class EarlierTrials {
    *
    * @param trials the {@code config.conf} of each, which a refused trial lacks
    * @param drawn the keys that the sweep varies
+   * @throws ConfigException if further trials would be validated on other text
    */
   public static List<String> options(List<Path> trials, List<String> drawn) {
     List<Config> earlier = new ArrayList<>();
@@ -35,7 +39,7 @@ public final class EarlierTrials {
       if (Files.exists(file)) {
         Config written = HoconFile.parse(file, "configuration", "");
         if (FolderFormat.isEarlier(written, file)) {
-          earlier.add(EarlierSettings.upgrade(written).getConfig("estafette"));
+          earlier.add(comparable(EarlierSettings.upgrade(written).getConfig("estafette"), file));
         }
       }
     }
@@ -43,6 +47,18 @@ public final class EarlierTrials {
     return recipe.isEmpty()
         ? METHODS.stream().flatMap(method -> shared(method, earlier, drawn).stream()).toList()
         : recipe;
+  }
+
+  private static Config comparable(Config trial, Path file) {
+    if (!trial.getBoolean("data.chats")
+        && Reading.parse(trial.getString(DataSection.READING)).contains(Reading.WHOLE_DOCUMENTS)) {
+      throw new ConfigException(
+          file
+              + ": this trial held out other text than a new trial would (expected the same, so"
+              + " that their losses compare); begin a new sweep, and see report.html for the"
+              + " results of this one");
+    }
+    return trial;
   }
 
   /** The option for a value that all trials have, unless it is the usual one. */

@@ -1,6 +1,7 @@
 package org.estafette.training.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class EarlierTrialsTest {
   private static final Map<String, String> ADAMW = Map.of("inner.optimizer", "adamw");
 
+  private static final String OF_0_8 = "estafette.data.rules = 6\n";
+
   @TempDir Path dir;
 
   private Path trial(String head, Map<String, String> settings) throws IOException {
@@ -25,13 +28,21 @@ final class EarlierTrialsTest {
 
   @Test
   void furtherTrialsShouldGetTheMethodsThatAllEarlierOnesHad() throws IOException {
-    List<Path> trials = List.of(trial("", ADAMW), dir.resolve("refused"), trial("", ADAMW));
+    List<Path> trials = List.of(trial(OF_0_8, ADAMW), dir.resolve("refused"), trial(OF_0_8, ADAMW));
 
     assertThat(EarlierTrials.options(trials, List.of("inner.rate")))
         .containsExactly("--set=inner.optimizer=adamw");
     assertThat(EarlierTrials.options(trials, List.of("inner.optimizer"))).isEmpty();
-    assertThat(EarlierTrials.options(List.of(trial("", Map.of("tuning", "off"))), List.of()))
+    assertThat(EarlierTrials.options(List.of(trial(OF_0_8, Map.of("tuning", "off"))), List.of()))
         .containsExactly("--set=tuning=off");
+  }
+
+  @Test
+  void trialsOnAnotherSplitShouldGetNoSuccessors() throws IOException {
+    List<Path> trials = List.of(trial("estafette.data.rules = 3\n", ADAMW));
+
+    assertThatThrownBy(() -> EarlierTrials.options(trials, List.of()))
+        .hasMessageContaining("held out other text");
   }
 
   @Test

@@ -173,7 +173,8 @@ final class MemoryPlanTest {
     RunConfig open = ConfigReader.read(null, Map.of());
     assertThat(Saving.allowed(open, true, true))
         .containsExactly(Saving.WORKERS, Saving.BATCH, Saving.RECOMPUTE, Saving.BASE);
-    assertThat(Saving.allowed(ConfigReader.read(null, Map.of("model.batch", "8")), false, false))
+    assertThat(
+            Saving.allowed(ConfigReader.read(null, Map.of("model.accumulate", "2")), false, false))
         .containsExactly(Saving.RECOMPUTE);
     RunConfig set =
         ConfigReader.read(

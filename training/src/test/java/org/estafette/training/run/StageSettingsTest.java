@@ -194,7 +194,8 @@ class StageSettingsTest {
   void stashingBringsNadamInPlaceOfAdamWUnlessThatIsNamed() throws IOException {
     Path file =
         Files.writeString(
-            dir.resolve("a.conf"), "estafette.stages { count = 2, schedule = stash }");
+            dir.resolve("a.conf"),
+            "estafette { tuning = off, stages { count = 2, schedule = stash } }");
     assertThat(optimizer(file, Map.of())).isEqualTo("nadam");
     assertThat(optimizer(file, Map.of("inner.optimizer", "adamw"))).isEqualTo("adamw");
     assertThat(optimizer(file, Map.of("stages.count", "1"))).isEqualTo("adamw");
