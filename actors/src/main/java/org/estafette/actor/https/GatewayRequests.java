@@ -83,7 +83,7 @@ final class GatewayRequests implements AutoCloseable {
           : DialException.of(e, proxy);
     }
     InputStream in =
-        new FilterInputStream(new ResponseInput(response, stall, address.toString())) {
+        new FilterInputStream(new ResponseInput(call, response, stall, address.toString())) {
           @Override
           public void close() throws IOException {
             end(call);

@@ -19,6 +19,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import okhttp3.Call;
 import okhttp3.Headers;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
@@ -155,7 +156,8 @@ final class HubHttp implements AutoCloseable {
     URI target = address;
     String tag = "";
     for (int hop = 0; hop <= MAX_REDIRECTS; hop++) {
-      Response response = exchange(method, target, range, timeout);
+      Call call = client.newCall(request(method, target, range));
+      Response response = begin(call, target, timeout);
       Headers headers = response.headers();
       int status = response.code();
       if (status == 407 || status == 408 || status == 429 || (status >= 500 && status != 501)) {
@@ -165,7 +167,7 @@ final class HubHttp implements AutoCloseable {
       // A storage host has tags of its own, so the one on the Hub's redirect comes first.
       tag = tag.isEmpty() ? header(headers, "X-Linked-Etag") : tag;
       if (!response.isRedirect()) {
-        InputStream body = new ResponseInput(response, timeout, host(target));
+        InputStream body = new ResponseInput(call, response, timeout, host(target));
         tag = tag.isEmpty() ? header(headers, "ETag") : tag;
         return new Answer(status, headers, body, isHub(target), tag, target);
       }
@@ -184,8 +186,7 @@ final class HubHttp implements AutoCloseable {
     return Objects.requireNonNullElse(headers.get(name), "");
   }
 
-  private Response exchange(String method, URI target, String range, Duration timeout)
-      throws IOException {
+  private Request request(String method, URI target, String range) {
     Request.Builder request =
         new Request.Builder()
             .url(target.toString())
@@ -198,9 +199,13 @@ final class HubHttp implements AutoCloseable {
     if (hasToken() && isHub(target)) {
       request.header("Authorization", authorization);
     }
+    return request.build();
+  }
+
+  private Response begin(Call call, URI target, Duration timeout) throws IOException {
     URI proxy = network.proxy(target);
     try {
-      return Exchange.begin(client.newCall(request.build()), timeout, timeout);
+      return Exchange.begin(call, timeout, timeout);
     } catch (IOException e) {
       throw Thread.currentThread().isInterrupted()
           ? Retries.interrupted()
@@ -267,7 +272,8 @@ final class HubHttp implements AutoCloseable {
 
   private static TransferException failure(URI target, @Nullable URI proxy, IOException e) {
     String route = proxy == null ? "" : " through the proxy " + host(proxy);
-    if (Proxies.problem(proxy, e) instanceof String problem) {
+    String problem = Proxies.problem(proxy, e);
+    if (problem != null) {
       Reach reach = Proxies.refusesLogin(e) ? Reach.BARRED : Reach.NOWHERE;
       return new TransferException(host(target) + route + ": " + problem, reach, Duration.ZERO, e);
     }

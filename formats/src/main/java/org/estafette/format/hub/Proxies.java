@@ -200,7 +200,8 @@ final class Proxies extends ProxySelector {
     if (!isSocks(proxy)) {
       return List.of(new Proxy(Proxy.Type.HTTP, address));
     }
-    if (login(proxy) instanceof String[] login) {
+    String[] login = login(proxy);
+    if (login != null) {
       SocksLogins.add(address, login[0], login[1]);
     }
     // A SOCKS proxy is often at the far end of a tunnel, from where the local network cannot be

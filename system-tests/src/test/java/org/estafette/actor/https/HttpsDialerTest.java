@@ -2,6 +2,7 @@ package org.estafette.actor.https;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.estafette.actor.https.TestPort.HOST;
 import static org.estafette.actor.https.TestPort.bytes;
 
@@ -9,6 +10,7 @@ import akka.actor.ActorSystem;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -22,6 +24,8 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
 import javax.net.ServerSocketFactory;
 import javax.net.ssl.SSLContext;
 import org.estafette.format.download.Retries;
@@ -275,6 +279,24 @@ class HttpsDialerTest {
     Dialer dialer = kept(new HttpsDialer(invitation, NetworkSettings.of(Map.of()), quick));
     InputStream in = kept(dialer.files().open(TestPort.FILE, 0));
     assertThatThrownBy(in::readAllBytes).hasMessageContaining("stalled");
+  }
+
+  @Test
+  void anInterruptShouldEndAStalledDownload() throws Exception {
+    Invitation invitation = port.invitation.at(List.of(impostor(OK + "{")));
+    Duration hour = Duration.ofHours(1);
+    var patient = new HttpsDialer.Timeouts(hour, hour, hour);
+    Dialer dialer = kept(new HttpsDialer(invitation, NetworkSettings.of(Map.of()), patient));
+    InputStream in = kept(dialer.files().open(TestPort.FILE, 0));
+    assertThat(in.read()).isEqualTo('{');
+    FutureTask<Integer> reading = new FutureTask<>(in::read);
+    Thread reader = Thread.ofPlatform().daemon().start(reading);
+    await()
+        .until(() ->
+            Stream.of(reader.getStackTrace())
+                .anyMatch(f -> f.getClassName().contains("SSLSocket")));
+    reader.interrupt();
+    assertThatThrownBy(reading::get).hasCauseInstanceOf(InterruptedIOException.class);
   }
 
   @Test

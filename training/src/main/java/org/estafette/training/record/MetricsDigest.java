@@ -75,7 +75,8 @@ public record MetricsDigest(List<Metric> lines, long omittedEvents) {
         if (!lines.previous()) {
           break;
         }
-        if (lines.metric() instanceof Metric metric && own.counts(metric)) {
+        Metric metric = lines.metric();
+        if (metric != null && own.counts(metric)) {
           kept.add(metric);
         }
       }
