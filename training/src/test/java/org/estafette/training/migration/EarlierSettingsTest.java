@@ -117,6 +117,14 @@ final class EarlierSettingsTest {
   }
 
   @Test
+  void aGossipMethodThatIsNamedByItsClassShouldGetItsNewName() {
+    Config run = upgraded("gossip.method = \"org.estafette.algorithm.peer.gossip.D2$Provider\"");
+
+    assertThat(run.getString("gossip.method"))
+        .isEqualTo("org.estafette.methods.peer.gossip.D2$Provider");
+  }
+
+  @Test
   void aClassThatHasMovedShouldGetItsNewName() {
     Config run =
         upgraded(
