@@ -73,6 +73,7 @@ final class FolderUpgradeTest {
     FolderUpgrade.run(folder);
 
     assertThat(FolderFormat.isEarlier(folder.config())).isFalse();
+    assertThat(folder.config()).content().as("the comments").doesNotContain("format 1");
     assertThat(ConfigReader.recorded(folder.config()).source())
         .isEqualTo(ConfigReader.recorded(released.config()).source());
     assertThat(contents(folder.checkpoints())).isEqualTo(contents(released.checkpoints()));
