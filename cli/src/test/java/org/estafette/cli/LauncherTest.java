@@ -130,7 +130,7 @@ final class LauncherTest {
             tool shasum "shift 2; exec $(command -v sha256sum) \\"\\$@\\""
             tool locale 'echo US-ASCII'
             tool mvn 'mkdir -p topology/target; cd topology/target; : >estafette-topology-1.jar; : >runtime.classpath'
-            mkdir -p conf topology/src/main target/app/{1,2,3}
+            mkdir -p conf/recipes topology/src/main target/app/{1,2,3}
             touch conf/jvm.options topology/pom.xml
             echo '  <revision>1</revision>' >pom.xml
             """);
@@ -294,7 +294,12 @@ final class LauncherTest {
   void shouldRebuildAChangedCheckoutButNotACopiedOrMovedOne() throws Exception {
     Path checkout = Files.createDirectories(dir.resolve("check out"));
     for (String file :
-        List.of("pom.xml", "conf/jvm.options", "topology/pom.xml", "topology/src/main/A.java")) {
+        List.of(
+            "pom.xml",
+            "conf/jvm.options",
+            "conf/recipes/a.conf",
+            "topology/pom.xml",
+            "topology/src/main/A.java")) {
       Files.createDirectories(checkout.resolve(file).getParent());
       Files.writeString(checkout.resolve(file), file);
     }

@@ -53,7 +53,7 @@ class WorkerChoiceTest {
           model.gpt.width=256 strategy=gossip     | 16 | 0 | 2
           strategy=relay                          | 16 | 0 | 2
           strategy=sync privacy.epsilon=8         | 1  | 0 | 2
-          outer.rule=fedbuff                      | 1  | 0 | 2
+          outer.rule=fedbuff outer.aggregation.rule=median | 1  | 0 | 2
           faults.enabled=true                     | 1  | 0 | 2
           workers.speeds=[1,0.5]                  | 16 | 0 | 2
           simulation.regions.count=2              | 1  | 0 | 2

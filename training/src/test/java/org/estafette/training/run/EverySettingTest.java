@@ -47,15 +47,19 @@ final class EverySettingTest {
   /** All that a setting may change besides itself, unless it names a method. */
   private static final Map<String, Set<String>> FITS =
       Map.of(
-          "inner.rate", Set.of("inner.optimizer", "inner.beta1", "inner.weight-decay"),
-          "inner.state", Set.of("local-steps.count"),
-          "local-steps.count", Set.of("local-steps.schedule"),
-          "local-steps.dynamic", Set.of("local-steps.count", "local-steps.schedule"),
-          "local-steps.least", Set.of("local-steps.count", "local-steps.schedule"),
-          "outer.momentum", Set.of("outer.rule", "outer.weight"),
-          "outer.period", Set.of("outer.rule", "outer.weight"),
-          "outer.spread", Set.of("outer.rule", "outer.weight"),
-          "staleness.max", Set.of("exchange.overlap"));
+          "inner.state", Set.of("local-steps.count"), "staleness.max", Set.of("exchange.overlap"));
+
+  /** The keys that name a variant of a method, which then runs as published. */
+  private static final Set<String> VARIANTS =
+      Set.of(
+          "outer.weight",
+          "outer.averaging",
+          "relay.asynchronous",
+          "relay.overlap",
+          "relay.trees",
+          "relay.fill");
+
+  private static final String NO_SCHEDULER = "schedule.scope";
 
   private static final List<MethodKind<?>> KINDS =
       List.of(
@@ -112,12 +116,15 @@ final class EverySettingTest {
     return config;
   }
 
-  /** Empty if the settings are refused, which they then must be without tuning too. */
+  /** Empty if the settings are refused: as a conflict with tuning, or else without it too. */
   private static Stream<RunConfig> accepted(String settings, SoftAssertions softly) {
     try {
       return Stream.of(checked(settings));
     } catch (ConfigException e) {
-      softly.assertThatThrownBy(() -> checked(settings + " tuning=off"), settings + ": " + e);
+      if (!String.valueOf(e.getMessage())
+          .matches(".*(the recipe adaptive has|async with outer.rule).*")) {
+        softly.assertThatThrownBy(() -> checked(settings + " tuning=off"), settings + ": " + e);
+      }
       return Stream.empty();
     }
   }
@@ -128,6 +135,7 @@ final class EverySettingTest {
     a.source().getConfig("estafette").entrySet().stream()
         .filter(e -> !e.getValue().equals(other.getValue(e.getKey())))
         .map(Map.Entry::getKey)
+        .filter(key -> !key.equals(NO_SCHEDULER))
         // An option's default follows its method.
         .filter(key -> !a.hasDefault(key) || !b.hasDefault(key))
         .forEach(keys::add);
@@ -138,7 +146,7 @@ final class EverySettingTest {
   private static RunConfig withSameWeights(RunConfig config, RunConfig plain) {
     return config.server().outer().byAgreement()
         ? plain
-        : checked("strategy=" + plain.strategyKind() + " schedule.scaling=1");
+        : checked("strategy=" + plain.strategyKind() + " " + NO_SCHEDULER + "=shard");
   }
 
   private static String cautions(RunConfig config) {
@@ -176,11 +184,14 @@ final class EverySettingTest {
               Set<String> others = differences(config, withSameWeights(config, plain));
               others.remove(key);
               softly.assertThat(others).as(key).isSubsetOf(FITS.getOrDefault(key, Set.of()));
-              if (key.equals("local-steps.dynamic")) {
-                others.remove("local-steps.count"); // It goes with the schedule.
-              }
-              // These go with the optimizer.
-              others.removeAll(Set.of("inner.beta1", "inner.weight-decay"));
+              softly
+                  .assertThat(config.server().outer().byAgreement())
+                  .as(key + " keeps the scheduler")
+                  .isEqualTo(
+                      !VARIANTS.contains(key)
+                          || (strategy.equals("relay")
+                              ? key.startsWith("outer.av")
+                              : key.startsWith("relay.")));
               for (String other : others) {
                 softly
                     .assertThat(Tuning.choices(config.settings()))
@@ -220,18 +231,16 @@ final class EverySettingTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "outer.momentum=0.5",
-        "outer.options.momentum=0.3",
-        "outer.period=3",
-        "outer.aggregation.rule=median",
-        "local-steps.dynamic=false",
-        "local-steps.least=10",
+        "outer.rule=delayed-nesterov outer.momentum=0.5 outer.period=3",
+        "outer.rate=0.5",
+        "local-steps.schedule=auto local-steps.dynamic=false",
+        "local-steps.schedule=auto local-steps.least=10",
         "local-steps.count=8 local-steps.share=0.5",
-        "inner.state=reset local-steps.count=2",
+        "inner.state=reset",
         "inner.optimizer=savic inner.global=true strategy=sync",
         "privacy.secure-aggregation=true strategy=sync",
         "grace.window=slack staleness.max=9",
-        "relay.mix=0.6 strategy=relay"
+        "relay.mix=0.6 strategy=relay workers.count=3"
       })
   void theChoicesShouldMakeUseOf(String settings) {
     assertThat(cautions(checked(settings))).isEmpty();
@@ -241,7 +250,7 @@ final class EverySettingTest {
   @CsvSource({
     "outer.tau=0.001, outer.tau",
     "outer.options.tau=0.5, outer.options.tau",
-    "inner.rate=0.001 inner.period=2, inner.period",
+    "inner.optimizer=adamw inner.period=2, inner.period",
     "inner.optimizer=delta-sgd inner.rate=0.1, inner.rate",
     "grace.predictive=false, grace.predictive",
     "staleness.exponent=1, staleness.exponent",
@@ -270,10 +279,10 @@ final class EverySettingTest {
     "outer.rule=sgd, 1",
     "outer.rule=fedbuff, 1",
     "outer.rule=delayed-nesterov, 2",
-    "outer.momentum=0.9, 2",
+    "outer.rule=delayed-nesterov outer.momentum=0.9, 2",
     "outer.rule=nesterov outer.momentum=0.99, 2",
     "outer.rule=fedmom strategy=sync, 2",
-    "outer.momentum=0.9 outer.rate=0.7, 7"
+    "outer.rule=delayed-nesterov outer.momentum=0.9 outer.rate=0.7, 7"
   })
   void theGainShouldSuitShortRoundsUnlessTheUserSetsIt(String settings, double gain) {
     RunConfig config = checked(settings);

@@ -202,7 +202,7 @@ class StageSettingsTest {
     assertThat(optimizer(file, Map.of("tuning", "on"))).isEqualTo("muon");
     Map<String, String> rate =
         Map.of("stages.count", "2", "stages.schedule", "stash", "inner.rate", "0.001");
-    assertThat(ConfigReader.read(null, rate).inner().optimizer().name()).isEqualTo("nadam");
+    assertThat(ConfigReader.read(null, rate).inner().optimizer().name()).isEqualTo("muon");
   }
 
   private static String optimizer(Path file, Map<String, String> settings) {

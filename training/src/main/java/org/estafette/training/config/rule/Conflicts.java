@@ -13,23 +13,19 @@ import org.estafette.training.config.setting.Settings;
  */
 public final class Conflicts {
   /**
-   * @param lacking the method that tuning chooses for {@code method}
-   * @param having one that has the options
+   * @param having the value of {@code method} that has the options
    */
-  private record Options(List<String> keys, String method, String lacking, String having) {}
+  private record Options(List<String> keys, String method, String having) {}
 
   private static final List<Options> ALL =
       List.of(
           new Options(
               List.of("outer.momentum", "outer.period", "outer.spread"),
               "outer.rule",
-              "sgd",
               "delayed-nesterov"),
           new Options(
-              List.of("local-steps.least", "local-steps.dynamic"),
-              TuningRules.SCHEDULE,
-              "by-cost",
-              "auto"));
+              List.of("local-steps.least", "local-steps.dynamic"), TuningRules.SCHEDULE, "auto"),
+          new Options(List.of("relay.mix"), "relay.form", "mix"));
 
   private Conflicts() {}
 
@@ -37,7 +33,7 @@ public final class Conflicts {
   public static void check(Settings run) {
     for (Options options : ALL) {
       Setting method = run.get(options.method());
-      if (method.isTuned() && method.value().unwrapped().equals(options.lacking())) {
+      if (method.isTuned() && !method.value().unwrapped().equals(options.having())) {
         options.keys().stream()
             .filter(key -> run.isSet(key) || run.isSet(ChosenMethods.asOption(key)))
             .findFirst()
@@ -46,10 +42,10 @@ public final class Conflicts {
                   String.format(
                       Locale.ROOT,
                       "%s is set, but the recipe adaptive has %s = %s, which has no such option"
-                          + " (expected %s = %s as well, or a recipe such as async-local-sgd)",
+                          + " (expected %s = %s as well, or another recipe)",
                       key,
                       options.method(),
-                      options.lacking(),
+                      method.value().unwrapped(),
                       options.method(),
                       options.having()));
             });

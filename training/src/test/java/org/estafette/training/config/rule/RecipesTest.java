@@ -105,7 +105,6 @@ final class RecipesTest {
         "outer.rate=0.5",
         "local-steps.count=20",
         "schedule.scaling=2",
-        "relay.mix=0.3",
         "inner.state=reset",
         "staleness.max=4"
       })
