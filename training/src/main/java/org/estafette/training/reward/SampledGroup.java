@@ -3,6 +3,7 @@ package org.estafette.training.reward;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The answers to one problem. They are only numbers, so any machine with the problems can judge
@@ -14,7 +15,7 @@ import java.util.stream.Stream;
  * @param first the index of the first of these answers, since a long group travels in pieces
  * @param answers each with its stop token, unless it was cut off
  * @param claimed the rewards that the worker has given the whole group; empty if it waits for them
- * @param entropy of its tokens
+ * @param entropy of its tokens; null if the model has diverged
  * @param redrawn whether its answers were forced off their way, and so say nothing of the model
  */
 public record SampledGroup(
@@ -24,7 +25,7 @@ public record SampledGroup(
     int first,
     List<List<Integer>> answers,
     List<Double> claimed,
-    double entropy,
+    @Nullable Double entropy,
     boolean redrawn) {
   /** A token takes up to five bytes, and a control message has 256 KiB. */
   static final int PIECE_TOKENS = 45_000;

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
@@ -37,7 +38,12 @@ final class StepFigures {
               values.put(
                   figureOf(name, values.keySet()), withFailures(name, marks, grades, lowest)));
     }
-    values.put(RewardFigures.ENTROPY, sent.stream().mapToDouble(SampledGroup::entropy));
+    values.put(
+        RewardFigures.ENTROPY,
+        sent.stream()
+            .map(SampledGroup::entropy)
+            .filter(Objects::nonNull)
+            .mapToDouble(Double::doubleValue));
     values.put(
         RewardFigures.LENGTH, answers.stream().mapToDouble(answer -> answer.tokens().length));
     values.put(

@@ -146,7 +146,7 @@ final class RunRewardsTest {
 
     SampledGroup group(long id, String text) {
       List<Integer> tokens = IntStream.of(written(text, STOP).tokens()).boxed().toList();
-      return new SampledGroup(id, 0, 0, 0, Collections.nCopies(4, tokens), List.of(), 0, false);
+      return new SampledGroup(id, 0, 0, 0, Collections.nCopies(4, tokens), List.of(), 0.0, false);
     }
 
     Sampler sampler(String... texts) {
@@ -530,7 +530,7 @@ final class RunRewardsTest {
                 good.with(1, good.answers()),
                 good.with(-1, good.answers()),
                 good.claiming(List.of(1.0)),
-                new SampledGroup(0, 0, 20, 0, good.answers(), List.of(), 0, false)));
+                new SampledGroup(0, 0, 20, 0, good.answers(), List.of(), 0.0, false)));
     Stream.of(
             List.of(512, STOP),
             List.of(-1, STOP),
