@@ -76,6 +76,14 @@ public final class StreamedCorpus implements CorpusBlocks {
 
   /** Opens the corpus of a request whose files this machine can read. */
   public static StreamedText open(DatasetRequest request) throws IOException {
+    try {
+      return openOwn(request);
+    } catch (RangeFile.Outage e) {
+      throw e.unreadable();
+    }
+  }
+
+  private static StreamedText openOwn(DatasetRequest request) throws IOException {
     if (request.text("path", "").isEmpty()) {
       throw new IllegalArgumentException(
           "a streamed text without --data (expected the files or the name of a corpus)");
