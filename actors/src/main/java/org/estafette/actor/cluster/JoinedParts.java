@@ -148,7 +148,7 @@ final class JoinedParts {
 
   private static RunConfig config(
       RunDescription run, WorkerRole.Plan plan, Consumer<Notice> notices) {
-    Settings sent = ConfigReader.sent(run.config(), _ -> {});
+    Settings sent = ConfigReader.sent(run.config());
     RunConfig config = NodeSettings.resolve(sent, plan.overrides(), notices);
     if (TableSettings.apply(config) && config.isSet("data.path")) {
       config = NodeSettings.resolve(sent, TableSettings.forOtherFile(plan.overrides()), _ -> {});
@@ -230,8 +230,7 @@ final class JoinedParts {
       }
       try {
         RunConfig asInRun =
-            NodeSettings.withRunsData(
-                files.config(), ConfigReader.sent(run.config(), _ -> {}), notices);
+            NodeSettings.withRunsData(files.config(), ConfigReader.sent(run.config()), notices);
         return new NodeFiles(asInRun, null, files.tokens(), files.release());
       } catch (RuntimeException e) {
         files.release().run();

@@ -101,7 +101,7 @@ public final class JoinedRun implements AutoCloseable {
 
   /** Without the comments, which a resume adds. */
   private static Settings values(RunDescription run) {
-    return ConfigReader.sent(run.config(), _ -> {});
+    return ConfigReader.sent(run.config());
   }
 
   /**

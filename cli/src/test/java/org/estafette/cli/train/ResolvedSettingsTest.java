@@ -109,9 +109,7 @@ final class ResolvedSettingsTest {
       String sent = ConfigWriter.renderForNodes(Objects.requireNonNull(begun));
       RunConfig node =
           NodeSettings.resolve(
-              ConfigReader.sent(sent, this::add),
-              ConfigReader.set(TypedValues.parse(options)),
-              this::add);
+              ConfigReader.sent(sent), ConfigReader.set(TypedValues.parse(options)), this::add);
       show(node, begun.source());
       return;
     }

@@ -2,14 +2,11 @@ package org.estafette.training.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigOriginFactory;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValueFactory;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.function.Consumer;
-import org.estafette.format.chat.VisibleText;
 import org.estafette.training.config.reference.ChosenMethods;
 import org.estafette.training.config.reference.Reference;
 import org.estafette.training.config.reference.UnknownKeyCheck;
@@ -114,27 +111,23 @@ public final class ConfigReader {
 
   /**
    * Reads text that {@link ConfigWriter#renderForNodes} produced on another node, as plain data.
-   * Unknown keys are ignored, since the other node may have more methods on its class path.
    *
-   * @param unknown called with each such key
+   * @throws ConfigException if it has a key that this node does not know
    */
-  public static Settings sent(String text, Consumer<String> unknown) {
+  public static Settings sent(String text) {
     Config sent = HoconFile.plain(text, "the coordinator's configuration");
     Settings all = Settings.of(sent.withOnlyPath(ROOT), Source.COORDINATOR);
-    Config run = all.tree();
-    ConfigObject given = UnknownKeyCheck.section(run);
-    if (given != null) {
-      for (String key : UnknownKeyCheck.unknown(given, reference().getConfig(ROOT))) {
-        run = run.withoutPath(ROOT + "." + key);
-        unknown.accept(VisibleText.of(String.join(".", ConfigUtil.splitPath(key))));
-      }
-    }
-    return ChosenMethods.underOwnNames(Resolver.checked(all.withValues(run)), run);
+    UnknownKeyCheck.check(
+        all.tree(),
+        (_, _) ->
+            "the coordinator has a method that this node lacks, so give every machine the same"
+                + " ESTAFETTE_CLASSPATH");
+    return ChosenMethods.underOwnNames(Resolver.checked(all), all.tree());
   }
 
   /** The configuration of a node that joins, without a word on what it ignores. */
   public static RunConfig joined(String text, Settings own) {
-    return NodeSettings.resolve(sent(text, _ -> {}), own, _ -> {});
+    return NodeSettings.resolve(sent(text), own, _ -> {});
   }
 
   private static Config value(String key, String text) {

@@ -67,7 +67,6 @@ final class HostileConfigurationTest {
         "estafette.run.folder = elsewhere",
         "estafette.data.cache = elsewhere",
         "estafette.data.options.cache = elsewhere",
-        "estafette.tuned.data.cache = elsewhere",
         "estafette.data.table.sites = [elsewhere]",
         "estafette.data { kind = table, options.sites = [elsewhere] }",
         "estafette.device = elsewhere",
@@ -79,6 +78,16 @@ final class HostileConfigurationTest {
       })
   void shouldNeverTakeAKeyOfTheMachine(String text) {
     assertThat(onNode(text).source().root().unwrapped().toString()).doesNotContain("elsewhere");
+  }
+
+  @Test
+  void shouldRefuseAnUnknownKeyAndShowItSafely() {
+    assertThatThrownBy(() -> onNode("estafette.inner.\"x\\u001b[2J\" = 1"))
+        .hasMessageContainingAll(
+            "unknown key estafette.inner.x\\u001b[2J",
+            "the coordinator's configuration",
+            "ESTAFETTE_CLASSPATH")
+        .hasMessageNotContaining("\u001b");
   }
 
   @Test

@@ -36,7 +36,7 @@ final class NodeSettingsTest {
 
   private RunConfig onNode(String run, String own) {
     return NodeSettings.resolve(
-        ConfigReader.sent(sent(run), _ -> {}),
+        ConfigReader.sent(sent(run)),
         ConfigReader.set(settings(own)),
         caution -> cautions.add(caution.text()));
   }
@@ -120,7 +120,7 @@ final class NodeSettingsTest {
     RunConfig node =
         NodeSettings.withRunsData(
             given,
-            ConfigReader.sent(sent("data.field=body"), _ -> {}),
+            ConfigReader.sent(sent("data.field=body")),
             caution -> cautions.add(caution.text()));
     assertThat(node.source().getString("estafette.data.field")).isEqualTo("body");
     assertThat(node.data().path()).isEqualTo("copy");

@@ -132,8 +132,7 @@ final class InvitedFilesTest {
     String text = "estafette.data { path = run.txt, validation = private.txt }";
     Map<String, String> own = Map.of("data.path", "mine.txt", "data.validation", "0.2");
     RunConfig node = InvitedFiles.confine(ConfigReader.joined(text, ConfigReader.set(own)));
-    assertThatThrownBy(
-            () -> NodeSettings.withRunsData(node, ConfigReader.sent(text, _ -> {}), _ -> {}))
+    assertThatThrownBy(() -> NodeSettings.withRunsData(node, ConfigReader.sent(text), _ -> {}))
         .hasMessageContaining("data.validation = 0.2 for the run's data");
   }
 

@@ -2,13 +2,14 @@ package org.estafette.training.config.reference;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigObject;
-import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
+import org.estafette.format.chat.VisibleText;
 import org.estafette.topology.NameSuggestion;
 import org.estafette.training.config.setting.ConfigException;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,13 @@ public final class UnknownKeyCheck {
    * @throws ConfigException naming each unknown key, where it was set, and the nearest known one
    */
   public static void check(Config own) {
+    check(own, (path, known) -> "did you mean " + nearest(path, known) + "?");
+  }
+
+  /**
+   * @param advice for an unknown key, given the known ones
+   */
+  public static void check(Config own, BiFunction<String, Set<String>, String> advice) {
     ConfigObject given = section(own);
     if (given == null) {
       return;
@@ -32,28 +40,9 @@ public final class UnknownKeyCheck {
     Set<String> known = new TreeSet<>();
     collect("", reference.root(), known);
     List<String> problems = new ArrayList<>();
-    check("", given, reference, known, problems);
+    check("", given, reference, known, advice, problems);
     if (!problems.isEmpty()) {
-      throw new ConfigException(String.join("\n", problems));
-    }
-  }
-
-  /** Quoted paths of the keys that are not in the reference. */
-  public static List<String> unknown(ConfigObject given, Config reference) {
-    List<String> paths = new ArrayList<>();
-    unknown("", given, reference, paths);
-    return paths;
-  }
-
-  private static void unknown(
-      String prefix, ConfigObject given, Config reference, List<String> into) {
-    for (Map.Entry<String, ConfigValue> e : given.entrySet()) {
-      String path = prefix + ConfigUtil.quoteString(e.getKey());
-      if (!reference.hasPathOrNull(path)) {
-        into.add(path);
-      } else if (e.getValue() instanceof ConfigObject inner && hasKeys(reference.getValue(path))) {
-        unknown(path + ".", inner, reference, into);
-      }
+      throw new ConfigException(String.join("\n", problems.stream().map(VisibleText::of).toList()));
     }
   }
 
@@ -77,6 +66,7 @@ public final class UnknownKeyCheck {
       ConfigObject given,
       Config reference,
       Set<String> known,
+      BiFunction<String, Set<String>, String> advice,
       List<String> problems) {
     for (Map.Entry<String, ConfigValue> e : given.entrySet()) {
       String path = prefix + e.getKey();
@@ -87,12 +77,11 @@ public final class UnknownKeyCheck {
                 + path
                 + " ("
                 + value.origin().description()
-                + "); did you mean "
-                + nearest(path, known)
-                + "?");
+                + "); "
+                + advice.apply(path, known));
       } else if (hasKeys(reference.getValue(path))) {
         if (value instanceof ConfigObject inner) {
-          check(path + ".", inner, reference, known, problems);
+          check(path + ".", inner, reference, known, advice, problems);
         } else {
           problems.add(
               "estafette."
@@ -132,7 +121,7 @@ public final class UnknownKeyCheck {
   }
 
   /** The {@code estafette} section; null if there is none. */
-  public static @Nullable ConfigObject section(Config own) {
+  private static @Nullable ConfigObject section(Config own) {
     ConfigValue value = own.root().get("estafette");
     if (value == null || value instanceof ConfigObject) {
       return (ConfigObject) value;

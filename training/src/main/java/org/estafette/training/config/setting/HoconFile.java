@@ -81,7 +81,10 @@ public final class HoconFile {
     try {
       config =
           ConfigFactory.parseString(
-              text, ConfigParseOptions.defaults().setIncluder(new NoIncludes(what)));
+              text,
+              ConfigParseOptions.defaults()
+                  .setOriginDescription(what)
+                  .setIncluder(new NoIncludes(what)));
     } catch (com.typesafe.config.ConfigException e) {
       throw new ConfigException(
           what + " is not valid HOCON: " + VisibleText.of(String.valueOf(e.getMessage())));
