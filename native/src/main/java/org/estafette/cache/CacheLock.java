@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets one thread of one process make an entry of a cache, while the others wait for it. There are
- * two kinds of lock, which do not see each other, and each file keeps the kind that earlier
- * releases and Python take: Java's for {@link #take}, and a {@link Flock} for {@link #await}.
+ * two kinds of lock, which do not see each other. {@link #take} uses Java's, which tells whether
+ * the file system has locks at all. {@link #await} uses a {@link Flock}, as Python does.
  */
 public final class CacheLock implements AutoCloseable {
   /** Has only the entries that a thread is at, since a run makes any number of them. */

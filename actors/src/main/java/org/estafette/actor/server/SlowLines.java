@@ -21,7 +21,7 @@ final class SlowLines {
     this.large = PortPlan.large(Float.BYTES * parameters);
   }
 
-  /** A link to a server is measured after a few rounds, unless the run keeps the released rules. */
+  /** Only a server that weighs by agreement measures its links, which takes it a few rounds. */
   private boolean isUnmeasured(RegisteredWorker worker) {
     return !config.withoutServer()
         && config.server().outer().byAgreement()

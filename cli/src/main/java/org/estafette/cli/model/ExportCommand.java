@@ -41,7 +41,6 @@ import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.machine.ConfiguredThreads;
-import org.estafette.training.model.BaseSettings;
 import org.estafette.training.record.PlainText;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -304,11 +303,6 @@ public final class ExportCommand implements Callable<Integer> {
 
   private static String originalDtype(ModelFolder folder) {
     String type = folder.form().dtype();
-    // The checkpoints of release 1e0611e0 all say float32, but their run knows better.
-    if (type.equals("float32")) {
-      String begun = runOf(folder).map(BaseSettings::architecture).orElse("");
-      type = begun.isEmpty() ? type : ModelArchitecture.parse(begun).dtype();
-    }
     return type.equals("float16") || type.equals("bfloat16") ? type : "float32";
   }
 

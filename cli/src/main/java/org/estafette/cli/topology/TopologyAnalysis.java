@@ -40,15 +40,6 @@ final class TopologyAnalysis {
   private static final int MAX_MIXING_NODES = 64;
   private static final double[] GAMMAS = {0.9, 0.99};
 
-  /** Methods whose name in this report differs from that in the configuration. */
-  private static final Map<String, String> RELEASED_NAMES =
-      Map.of(
-          "model", "relay",
-          "gradient", "relay-grad",
-          "mix", "relay-mix",
-          "dp-sgd", "gossip",
-          "qg", "quasi-global");
-
   private final GraphRequest request;
   private final Graph graph;
   private final MixingMatrix mixing;
@@ -209,8 +200,8 @@ final class TopologyAnalysis {
     Map<String, GraphRequirements> all = new TreeMap<>();
     for (PeerProvider method : Methods.of(PeerProvider.class, strategy).all()) {
       if (!(method.graphNeeds() instanceof GraphRequirements.OwnGraph)) {
-        String name = method.methodInfo().name();
-        all.put(RELEASED_NAMES.getOrDefault(name, name), method.graphNeeds());
+        String prefix = strategy == StrategyKind.RELAY ? "relay " : "";
+        all.put(prefix + method.methodInfo().name(), method.graphNeeds());
       }
     }
     return all;

@@ -157,7 +157,7 @@ public record ModelFolder(
     // A coordinator must not choose what is opened on a node, or downloaded with the node's token.
     boolean fetched = path.toAbsolutePath().startsWith(UserCache.fetched());
     Path named = fetched ? null : namedBase(path, config);
-    // Release 1e0611e0 stacked adapters; then it is the model below them that has moved.
+    // An adapter may name another as its base; then it is the model below both that has moved.
     boolean stacked = named != null && hasAdapters(named) && moved != null && !hasAdapters(moved);
     Path folder = moved == null || stacked ? named : moved;
     HubName onHub = folder != null ? HubName.of(folder) : fetched ? null : config.baseOnHub();

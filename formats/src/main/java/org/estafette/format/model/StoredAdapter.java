@@ -59,8 +59,8 @@ public final class StoredAdapter {
   }
 
   /**
-   * Release 1e0611e0 named more targets than it had trained. peft gives these a B of zero, which
-   * changes nothing, unless it is told to leave B random.
+   * peft also loads an adapter that names more targets than it holds. It gives these a B of zero,
+   * which changes nothing, unless it is told to leave B random.
    */
   private AdapterConfig withoutMissingTargets(
       AdapterConfig config, ModelArchitecture base, Set<String> stored) {

@@ -163,7 +163,7 @@ class StoredAdapterTest {
   }
 
   @Test
-  void shouldOpenReleasedCheckpointsThatNameMoreTargetsThanTheyHold() throws IOException {
+  void shouldOpenAdaptersThatNameMoreTargetsThanTheyHold() throws IOException {
     ModelFolder adapted = adapter(QUERIES, queries(2, 1));
     String untouched = "model.layers.0.self_attn.q_proj.weight";
     assertThat(first(adapted, untouched)).isEqualTo(original(untouched));

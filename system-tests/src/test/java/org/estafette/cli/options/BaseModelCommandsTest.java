@@ -238,15 +238,6 @@ final class BaseModelCommandsTest {
   }
 
   @Test
-  void aReleasedCheckpointShouldBeExportedInTheTypeThatItsRunRecorded() throws IOException {
-    Files.writeString(dir.resolve("base/config.json"), TinyFolders.config("'dtype': 'float32'"));
-    run(START + " --model @/base");
-    Path conf = dir.resolve("run/config.conf");
-    Files.writeString(conf, Files.readString(conf).replace("\\\"float32", "\\\"float16"));
-    assertThat(run("checkpoint export @/run @/out").out()).contains("out, float16");
-  }
-
-  @Test
   void aReleasedRunThatStackedAdaptersShouldKeepBoth() throws IOException {
     writeAdapter();
     RunConfig released =

@@ -70,9 +70,9 @@ final class TopologyCommandTest {
     assertThat(json.get("edges")).hasSize(24);
     assertThat(json.at("/averaging/lambda_min").asDouble()).isBetween(-1.0, 1.0);
     assertThat(json.at("/averaging/effective_neighbours/0.9/mean").asDouble()).isBetween(1.0, 12.0);
-    assertThat(json.at("/advice/relay/verdict").asText()).isEqualTo("refused");
-    assertThat(json.at("/advice/relay/remedy").asText()).contains("spanning tree");
-    assertThat(json.at("/advice/gossip/verdict").asText()).isEqualTo("ok");
+    assertThat(json.at("/advice/relay model/verdict").asText()).isEqualTo("refused");
+    assertThat(json.at("/advice/relay model/remedy").asText()).contains("spanning tree");
+    assertThat(json.at("/advice/dp-sgd/verdict").asText()).isEqualTo("ok");
     assertThat(r.err()).contains("graph.svg");
     assertThat(svg).content().startsWith("<svg").contains("</svg>");
   }
@@ -106,7 +106,7 @@ final class TopologyCommandTest {
   void shouldFindASafeWeightForD2() {
     assertThat(call("ring", "--n", "16", "--weights", "0.323").out())
         .doesNotContain("refused  d2")
-        .containsPattern("ok +.*\\bd2\\b.*\\bgossip\\b");
+        .containsPattern("ok +.*\\bd2\\b.*\\bdp-sgd\\b");
   }
 
   @Test

@@ -222,7 +222,7 @@ public final class BaseSettings {
   public static Settings kept(RunConfig recorded, RunConfig now) {
     Settings settings = Settings.NONE;
     if (!now.model().adapter().isEmpty() && now.model().adapter().equals(tokenizer(recorded))) {
-      // Release 1e0611e0 looked only there, and read bytes if it found no tokenizer.
+      // --model would take the base's tokenizer, but the run has named the adapter's folder.
       settings = settings.withDerived(TOKENIZER, tokenizer(recorded), AS_BEGUN);
     }
     if (now.model().adapter().isEmpty()) {

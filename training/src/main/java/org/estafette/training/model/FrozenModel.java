@@ -182,7 +182,7 @@ public record FrozenModel(
 
   /** The files that describe the adapter and its base model in a checkpoint. */
   Map<String, byte[]> files(ModelSection m) {
-    // A run of release 1e0611e0 may have put a second adapter on top of the given one.
+    // Without model.lora.config, model.adapter is frozen, and the trained one lies on top of it.
     boolean stacked = !m.adapter().isEmpty() && m.loraConfig().isEmpty();
     byte[] config = adapter.content(Path.of(stacked ? m.adapter() : m.init()));
     Map<String, byte[]> files = new TreeMap<>(Map.of(AdapterConfig.NAME, config));

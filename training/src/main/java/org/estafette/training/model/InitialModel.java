@@ -184,11 +184,12 @@ public final class InitialModel {
   }
 
   private static void check(ModelFolder folder, Layout layout, ModelSection m) throws IOException {
-    // Runs of release 1e0611e0 took config.json's word that a model is tied, and stay so.
-    boolean asBegun =
+    // model.pretrained.config may be a copy of a config.json that ties a head with values of its
+    // own. The run's setting then decides.
+    boolean asDeclared =
         m.kind().name().equals(PretrainedProvider.KIND)
             && folder.declaredForm().layout().equals(layout);
-    if (!asBegun && !folder.form().layout().equals(layout)) {
+    if (!asDeclared && !folder.form().layout().equals(layout)) {
       throw new CheckpointException(
           String.format(
               Locale.ROOT,

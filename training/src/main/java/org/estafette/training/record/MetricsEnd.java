@@ -12,9 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Answers questions about the end of a log of metrics without reading the rest. */
 public final class MetricsEnd {
-  /** Only a release that wrote every push has left a larger log than this. */
-  private static final long LARGEST_COPY = 120_000_000;
-
   private MetricsEnd() {}
 
   /**
@@ -75,15 +72,9 @@ public final class MetricsEnd {
         .orElse(saved);
   }
 
-  /** Copies a log as it was at that second. Of a very large one, the copy gets the digest. */
+  /** Copies a log as it was at that second. */
   public static void copyUpTo(Path log, double seconds, Path copy) throws IOException {
     long length = lengthAt(log, seconds);
-    if (length > LARGEST_COPY) {
-      try (MetricsLog target = MetricsLog.open(copy)) {
-        MetricsDigest.upTo(log, seconds).forEach(target::append);
-      }
-      return;
-    }
     try (FileChannel source = FileChannel.open(log);
         FileChannel target =
             FileChannel.open(copy, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {

@@ -258,7 +258,7 @@ public final class StateCheckpoints {
     return Files.isDirectory(best) ? new CheckpointStore(best, 1).latest().checkpoint() : null;
   }
 
-  /** The run's counters at that checkpoint; null if it predates saved counters. */
+  /** The run's counters at that checkpoint; null if it has none. */
   public @Nullable SavedCounters counters(StoredCheckpoint checkpoint) throws IOException {
     return checkpoint.files().contains(COUNTERS)
         ? JSON.readValue(checkpoint.file(COUNTERS), SavedCounters.class)

@@ -51,9 +51,6 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
   /** Begins the key of every block. Change it when the same files give other blocks. */
   private static final String FORM = "blocks 2";
 
-  /** The same with {@link Reading#PLAIN_PIECES}. */
-  private static final String PLAIN_FORM = "blocks 1";
-
   /** Ends the key of a block. Change it when the file of a block has other notes. */
   private static final String NOTED = "with notes";
 
@@ -90,7 +87,7 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
             : CorpusListing.of(
                 request, tokenizer, request.get(TextRequest.VALIDATION), SplitUse.MEASURING, hub);
     String settings = settings(request, tokenizer) + (heldOut == null ? "" : heldOut.version());
-    String form = Reading.PLAIN_PIECES.isIn(request) ? PLAIN_FORM : FORM;
+    String form = FORM + request.get(Reading.KEY);
     for (String given : TextRequest.paths(request.text("path", ""))) {
       CorpusListing listing = CorpusListing.of(request, tokenizer, given, use(request), hub);
       // Validation data that the user has named goes with the first source.
@@ -155,7 +152,6 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
 
   @Override
   public String key(BlockCache.Id id) {
-
     return keys.get(id.source()) + " " + id.block() + " " + NOTED;
   }
 

@@ -49,8 +49,8 @@ import org.jspecify.annotations.Nullable;
  * @param links of the workers at the end, by worker; null if none has reported
  * @param coreLoss the validation loss of the model's core at the end; null if there is none
  * @param coreAccuracy the same for its accuracy
- * @param plannedTokens the length that the run announced, or was changed to; null if an earlier
- *     release wrote the summary
+ * @param plannedTokens the length that the run announced, or was changed to; null if the file lacks
+ *     it
  * @param steps local steps of all workers together; null in the same case
  * @param doubts the workers that may have harmed the run
  * @param workerSteps the local steps of each worker since the start or the last resume; empty if
