@@ -46,7 +46,8 @@ public final class UpdateFuzz {
   static List<byte[]> seeds() {
     Header h = new Header(7, PeerId.worker(3), 1, 2, 1, 5, 4);
     Lease lease = Lease.unpooled(Float64Vector.zeros(1));
-    Assignment a = new Assignment(5, new TrainOrder(20, 1, 40, 40, 1.5), "by measured speed");
+    Assignment a =
+        new Assignment(5, new TrainOrder(20, 1, 40, 40, 1.5), "by measured speed", null, null);
     return List.of(
         UpdateCodec.write(new PseudoGradient(h, lease, new RoundReport(20, 640, 1.5, 2.5, 1))),
         UpdateCodec.write(new GlobalModel(h, lease, 2, new Outcome.Welcome(), a)),

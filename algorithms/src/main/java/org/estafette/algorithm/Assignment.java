@@ -19,15 +19,6 @@ public record Assignment(
     String reason,
     @Nullable TrainOrder overlapped,
     @Nullable PushFormat format) {
-  /** A round that leaves the codec to the worker. */
-  public Assignment(long round, TrainOrder order, String reason, @Nullable TrainOrder overlapped) {
-    this(round, order, reason, overlapped, null);
-  }
-
-  /** A round after which the worker waits for the answer. */
-  public Assignment(long round, TrainOrder order, String reason) {
-    this(round, order, reason, null);
-  }
 
   /** This assignment for one phase of a multi-exchange round. */
   public Assignment atStage(int phase) {

@@ -100,17 +100,6 @@ public sealed interface Decision {
       double spread,
       double share)
       implements Decision {
-    /** A round of steps on whole batches. */
-    public Mixed(
-        PeerId worker,
-        RoundReport report,
-        long round,
-        int fresh,
-        int held,
-        double mass,
-        double spread) {
-      this(worker, report, round, fresh, held, mass, spread, 1);
-    }
 
     /** This round, with steps on that share of a batch. */
     public Mixed withShare(double ofBatch) {

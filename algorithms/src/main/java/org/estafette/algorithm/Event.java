@@ -30,10 +30,6 @@ public sealed interface Event {
   record RoundTrained(
       long round, TrainedRound result, double seconds, Lease delta, boolean overlaps, double at)
       implements Event {
-    /** For a driver that waits after each round. */
-    public RoundTrained(long round, TrainedRound result, double seconds, Lease delta, double at) {
-      this(round, result, seconds, delta, false, at);
-    }
 
     /** The report on this round, which was trained on {@code shard}. */
     public RoundReport report(int shard) {
@@ -44,7 +40,8 @@ public sealed interface Event {
           result.meanLoss(),
           shard,
           result.counted(),
-          result.coverage());
+          result.coverage(),
+          0);
     }
 
     /** Whether the loss or the pseudo-gradient is NaN or infinite. */

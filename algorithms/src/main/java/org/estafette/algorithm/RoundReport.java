@@ -24,27 +24,10 @@ public record RoundReport(
     long counted,
     Coverage coverage,
     double headStart) {
-  /** A round that began with the server's answer. */
-  public RoundReport(
-      int steps,
-      long tokens,
-      double seconds,
-      double meanLoss,
-      int shard,
-      long counted,
-      Coverage coverage) {
-    this(steps, tokens, seconds, meanLoss, shard, counted, coverage, 0);
-  }
-
-  /** A round that trained all parameters. */
-  public RoundReport(
-      int steps, long tokens, double seconds, double meanLoss, int shard, long counted) {
-    this(steps, tokens, seconds, meanLoss, shard, counted, Coverage.ALL);
-  }
 
   /** A round in which every token counts. */
   public RoundReport(int steps, long tokens, double seconds, double meanLoss, int shard) {
-    this(steps, tokens, seconds, meanLoss, shard, tokens);
+    this(steps, tokens, seconds, meanLoss, shard, tokens, Coverage.ALL, 0);
   }
 
   /** The same for a round that began so many seconds before the server's answer arrived. */

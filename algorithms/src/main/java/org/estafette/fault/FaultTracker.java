@@ -24,11 +24,6 @@ public final class FaultTracker {
 
   private record Death(long id, double at) {}
 
-  /** Starts without any faults. */
-  public FaultTracker(FaultEvent.Listener listener) {
-    this(listener, 1);
-  }
-
   /**
    * Continues the numbering of a resumed run.
    *

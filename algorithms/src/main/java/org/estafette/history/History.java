@@ -27,15 +27,6 @@ public final class History implements HistoryListener {
   private final AssignedSteps assigned;
   private long turn;
 
-  /**
-   * An empty history.
-   *
-   * @param keepVectors whether each pseudo-gradient is kept, which a replay needs
-   */
-  public History(boolean keepVectors) {
-    this(keepVectors, new AssignedSteps(false, 1));
-  }
-
   /** The same for a run whose workers may share their steps. */
   public History(boolean keepVectors, AssignedSteps assigned) {
     this.keepVectors = keepVectors;

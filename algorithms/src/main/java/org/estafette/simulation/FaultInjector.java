@@ -23,7 +23,7 @@ final class FaultInjector {
   FaultInjector(Simulator<?> simulator, FaultPlan plan, FaultEvent.Listener listener) {
     this.simulator = simulator;
     this.plan = plan;
-    this.tracker = new FaultTracker(listener);
+    this.tracker = new FaultTracker(listener, 1);
     this.triggers = new VersionTriggers(plan);
   }
 

@@ -134,18 +134,6 @@ public record SimulationPlan(
     }
   }
 
-  /** A plan in which transfers share nothing. */
-  public SimulationPlan(
-      int workers,
-      Links links,
-      MessageLoss losses,
-      double detection,
-      List<Death> deaths,
-      List<Join> joins,
-      FaultPlan faults) {
-    this(workers, links, losses, detection, deaths, joins, faults, null, ProcessorTime.FREE);
-  }
-
   private static void checkSlot(String what, int slot, double at, int workers) {
     if (slot < 0 || slot >= workers || !(at >= 0)) {
       throw new IllegalArgumentException(
@@ -162,7 +150,15 @@ public record SimulationPlan(
   /** A plan without deaths or message loss. */
   public static SimulationPlan of(int workers, Link link) {
     return new SimulationPlan(
-        workers, Links.uniform(link), MessageLoss.NONE, 0, List.of(), List.of(), FaultPlan.NONE);
+        workers,
+        Links.uniform(link),
+        MessageLoss.NONE,
+        0,
+        List.of(),
+        List.of(),
+        FaultPlan.NONE,
+        null,
+        ProcessorTime.FREE);
   }
 
   /** A copy with these losses. */

@@ -99,7 +99,7 @@ final class ActiveFaultsTest {
     List<String> reported = new ArrayList<>();
     FaultTracker book =
         new FaultTracker(
-            (at, e) -> reported.add(at + " " + e.id() + " " + e.phase() + ": " + e.text()));
+            (at, e) -> reported.add(at + " " + e.id() + " " + e.phase() + ": " + e.text()), 1);
     long lose = book.began(1, new Fault.Lose(0.5, 2));
     book.began(2, new Fault.Kill(A, 3));
     book.refused(2, new Fault.FillShm(1), "there is none");

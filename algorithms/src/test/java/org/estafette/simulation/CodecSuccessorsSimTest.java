@@ -48,6 +48,7 @@ import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.fault.Fault;
 import org.estafette.fault.FaultEvent;
 import org.estafette.fault.FaultPlan;
+import org.estafette.history.AssignedSteps;
 import org.estafette.history.History;
 import org.estafette.history.HistoryChecker;
 import org.estafette.history.HistoryEvent;
@@ -219,7 +220,7 @@ class CodecSuccessorsSimTest {
   @CsvSource({"top-k, 1", "top-k, 2", "fragments, 3", "2-bit, 4", "1-bit, 5", "8-bit, 6"})
   void nothingShouldBeLostOrCountedTwice(String name, long seed) {
     CodecProvider codec = new RecordingCodec(Methods.of(CodecProvider.class).get(name));
-    History history = new History(true);
+    History history = new History(true, new AssignedSteps(false, 1));
     try (ServerSimulator simulator =
         new ServerSimulator(
             SimulationPlan.of(WORKERS, new Link(0.02, 0.001)).faulty(faults(seed)),
@@ -230,7 +231,10 @@ class CodecSuccessorsSimTest {
                     new EncodingWorker(
                         new Counting(new LocalSgdWorker(1, 3, Double.NaN)),
                         encoders.computeIfAbsent(
-                            slot, s -> PushEncoder.of(codec, request(codec)).orElseThrow())),
+                            slot, s -> PushEncoder.of(codec, request(codec)).orElseThrow()),
+                        1,
+                        null,
+                        true),
                     new Rounds(),
                     StepTime.constant(0.1 + 0.15 * slot)),
             pool::lease,

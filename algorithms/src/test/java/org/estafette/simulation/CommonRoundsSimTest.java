@@ -198,7 +198,7 @@ final class CommonRoundsSimTest implements SimulationListener {
             weighting,
             new StalenessPolicy.Constant(),
             0,
-            new LocalSteps.ByCost(1, 0.3, 0.3, false),
+            new LocalSteps.ByCost(1, 0.3, 0.3, false, Double.POSITIVE_INFINITY),
             GraceWindow.ofRound(0.25),
             new ShardChoice.Shared(),
             new long[] {1},

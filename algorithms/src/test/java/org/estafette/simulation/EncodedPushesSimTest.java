@@ -34,6 +34,7 @@ import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.fault.Fault;
 import org.estafette.fault.FaultEvent;
 import org.estafette.fault.FaultPlan;
+import org.estafette.history.AssignedSteps;
 import org.estafette.history.History;
 import org.estafette.history.HistoryChecker;
 import org.estafette.memory.FlatVector;
@@ -108,7 +109,7 @@ class EncodedPushesSimTest {
     PushEncoder encoder = codec.encoder(LENGTH);
     encoders.add(encoder);
     return new SimulatedWorkerParts<>(
-        new EncodingWorker(new LocalSgdWorker(1, 3, Double.NaN), encoder),
+        new EncodingWorker(new LocalSgdWorker(1, 3, Double.NaN), encoder, 1, null, true),
         new Rounds(),
         StepTime.constant(0.1 + 0.15 * slot));
   }
@@ -131,7 +132,7 @@ class EncodedPushesSimTest {
                 new FaultPlan.Timed(0, new Fault.Lose(0.1, always)),
                 new FaultPlan.Timed(0, new Fault.Duplicate(0.2, always)),
                 new FaultPlan.Timed(0, new Fault.Reorder(0.2, 1, always))));
-    History history = new History(true);
+    History history = new History(true, new AssignedSteps(false, 1));
     SimulationPlan plan = SimulationPlan.of(WORKERS, new Link(0.02, 0.001)).faulty(faults);
     Server server =
         codec.encodesAnswers()

@@ -116,7 +116,8 @@ class OutlierTest {
             s.refusals(),
             s.within(),
             s.probation(),
-            false);
+            false,
+            null);
     for (Server server : List.of(rig.oneByOne(off), rig.rounds(off))) {
       assertThat(seen(rig, 1, server, Attack.SIGN, 0)).isEmpty();
     }

@@ -152,7 +152,7 @@ final class ToyFineTune {
                 averages ? ServerPlan.BY_SPEED : ServerPlan.BY_STEPS,
                 new StalenessPolicy.Constant(),
                 0,
-                new LocalSteps.ByCost(1, 0.3, 0.03, usesAll),
+                new LocalSteps.ByCost(1, 0.3, 0.03, usesAll, Double.POSITIVE_INFINITY),
                 GraceWindow.ofRound(0.25),
                 new ShardChoice.Shared(),
                 new long[1],
@@ -181,7 +181,9 @@ final class ToyFineTune {
             0,
             deaths,
             joins,
-            FaultPlan.NONE),
+            FaultPlan.NONE,
+            null,
+            ProcessorTime.FREE),
         new SimulatedServerParts(server, new FifoQueue(QueueOptions.of(64, 1))),
         (slot, incarnation) ->
             new SimulatedWorkerParts<>(

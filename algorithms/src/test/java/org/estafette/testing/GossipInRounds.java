@@ -37,7 +37,12 @@ public record GossipInRounds(PeerMethodProvider provider) {
 
   private PeerProvider.Request request() {
     return new PeerProvider.Request(
-        PeerPlan.of(1, 1, 1), 0, OptionValues.of(provider.methodInfo().options(), Map.of()));
+        PeerPlan.of(1, 1, 1),
+        0,
+        0.9,
+        0.999,
+        0,
+        OptionValues.of(provider.methodInfo().options(), Map.of()));
   }
 
   public PeerMethod make(Layout layout, Precision precision) {

@@ -198,7 +198,8 @@ public final class LockStep implements AutoCloseable {
       delta.vector().set(c, rate * s[c]);
     }
     node.peer.on(
-        new Event.RoundTrained(node.ordered, new TrainedRound(1, 1, 0, 0, rate), 1, delta, round),
+        new Event.RoundTrained(
+            node.ordered, new TrainedRound(1, 1, 0, 0, rate), 1, delta, false, round),
         node);
   }
 

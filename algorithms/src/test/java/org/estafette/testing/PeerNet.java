@@ -240,7 +240,8 @@ public final class PeerNet implements AutoCloseable {
     TrainedRound result =
         new TrainedRound(order.steps(), order.steps(), 0, 0, rate * order.steps());
     node.peer.on(
-        new Event.RoundTrained(round, result, node.stepSeconds * order.steps(), delta, now), node);
+        new Event.RoundTrained(round, result, node.stepSeconds * order.steps(), delta, false, now),
+        node);
   }
 
   private static void retain(Message message) {

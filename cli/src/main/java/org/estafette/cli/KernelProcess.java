@@ -39,11 +39,8 @@ final class KernelProcess {
   static List<Finding> findings(CheckFolder folder) {
     return findings(
         folder,
+        NAME,
         ChildJvm.command(folder.log(NAME), KernelCheck.JVM_FLAGS, KernelProcess.class.getName()));
-  }
-
-  static List<Finding> findings(CheckFolder folder, List<String> command) {
-    return findings(folder, NAME, command);
   }
 
   /** What any child has {@linkplain #print printed}, and how it has failed. */

@@ -89,7 +89,9 @@ final class SelfTestTest {
       try (TorchTrials trials = new TorchTrials(EnginePython.find().ranked().getFirst().path())) {
         assertThat(trials.versions()).isEqualTo("torch 2.16.0+cu132");
         trials.forEach(t ->
-            rows.add(DeviceProcess.row(new DeviceTrial(t.name(), t.title(), t.proof(), () -> 1))));
+            rows.add(
+                DeviceProcess.row(
+                    new DeviceTrial(t.name(), t.title(), t.proof(), () -> 1, () -> ""))));
       }
       assertThat(rows)
           .extracting(f -> f.verdict() + " " + f.what() + f.found().replaceAll(".* in|:.*", ""))
@@ -113,7 +115,7 @@ final class SelfTestTest {
 
   private static Finding row(DeviceProof.Candidate candidate) {
     DeviceProof proof = new DeviceProof(List.of("a test"), "float16", candidate);
-    return DeviceProcess.row(new DeviceTrial("xpu", "X in float16", proof, () -> 1000));
+    return DeviceProcess.row(new DeviceTrial("xpu", "X in float16", proof, () -> 1000, () -> ""));
   }
 
   @Test
@@ -136,7 +138,7 @@ final class SelfTestTest {
     String crash =
         "printf 'finding\\tOK\\trows\\tfine\\n# A fatal error has been detected\\n'; exit 134";
     List<Finding> findings =
-        KernelProcess.findings(new CheckFolder(dir), List.of("sh", "-c", crash));
+        KernelProcess.findings(new CheckFolder(dir), "kernels", List.of("sh", "-c", crash));
     assertThat(findings).extracting(Finding::verdict).containsExactly(Verdict.OK, Verdict.BAD);
     assertThat(findings.getLast().found()).contains("status 134", "A fatal error");
   }
@@ -145,7 +147,7 @@ final class SelfTestTest {
   void aBadFindingShouldNotGetLostAmongTheLogsOfTheJvm(@TempDir Path dir) {
     String noisy =
         "printf '[gc] finding\\tBAD\\trows\\twrong\\n%20000s\\nfinding\\tOK\\tcodecs\\t\\n' gc";
-    assertThat(KernelProcess.findings(new CheckFolder(dir), List.of("sh", "-c", noisy)))
+    assertThat(KernelProcess.findings(new CheckFolder(dir), "kernels", List.of("sh", "-c", noisy)))
         .containsExactly(
             new Finding(Verdict.BAD, "rows", "wrong"), new Finding(Verdict.OK, "codecs", ""));
   }

@@ -85,7 +85,8 @@ final class StableCrowdsTest {
   private static final int DIMENSION = 64;
   private static final int BATCH = 8;
   private static final double ROUNDING = 1e-9;
-  private static final LocalSteps SCHEDULE = new LocalSteps.ByCost(1, 0.3, 0.3, false);
+  private static final LocalSteps SCHEDULE =
+      new LocalSteps.ByCost(1, 0.3, 0.3, false, Double.POSITIVE_INFINITY);
 
   enum Strategy {
     ASYNC,
@@ -187,7 +188,9 @@ final class StableCrowdsTest {
           2,
           deaths,
           joins,
-          FaultPlan.NONE);
+          FaultPlan.NONE,
+          null,
+          ProcessorTime.FREE);
     }
 
     double stepSeconds(int slot) {
@@ -395,7 +398,7 @@ final class StableCrowdsTest {
       PeerMethod method =
           (relay ? new RelaySweep.Provider() : new DpSgd.Provider())
               .method(
-                  new PeerProvider.Request(PLAN, 1, OptionValues.none()),
+                  new PeerProvider.Request(PLAN, 1, 0.9, 0.999, 0, OptionValues.none()),
                   Layout.of("x", DIMENSION),
                   Precision.FLOAT64);
       GraphView graph = GraphView.elastic(this::graph);

@@ -39,11 +39,6 @@ public record AttentionShape(
     }
   }
 
-  /** Plain multi-head attention, without grouped queries or a sliding window. */
-  public AttentionShape(int sequences, int tokens, int heads, int headWidth) {
-    this(sequences, tokens, heads, headWidth, heads, Integer.MAX_VALUE);
-  }
-
   /** Number of rows: sequences × tokens. */
   public int rows() {
     return Math.multiplyExact(sequences, tokens);

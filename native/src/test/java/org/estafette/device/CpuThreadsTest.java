@@ -519,7 +519,7 @@ final class CpuThreadsTest {
     addAttention(new AttentionShape(1, 200, 9, 8, 3, Integer.MAX_VALUE));
     addAttention(new AttentionShape(2, 170, 4, 8, 1, 45));
     addAttention(new AttentionShape(3, 70, 4, 16, 2, 3));
-    addAttention(new AttentionShape(7, 60, 4, 8));
+    addAttention(new AttentionShape(7, 60, 4, 8, 4, Integer.MAX_VALUE));
     addExamples(Integer.MAX_VALUE);
     addExamples(20);
     addLastToken();

@@ -150,11 +150,11 @@ class DevicesTest {
   void attentionAndItsGradientShouldMatchTheReference() {
     for (AttentionShape shape :
         new AttentionShape[] {
-          new AttentionShape(1, 1, 1, 1),
-          new AttentionShape(2, 5, 3, 7),
-          new AttentionShape(1, 64, 2, 4),
-          new AttentionShape(1, 65, 1, 16),
-          new AttentionShape(1, 131, 2, 8)
+          new AttentionShape(1, 1, 1, 1, 1, Integer.MAX_VALUE),
+          new AttentionShape(2, 5, 3, 7, 3, Integer.MAX_VALUE),
+          new AttentionShape(1, 64, 2, 4, 2, Integer.MAX_VALUE),
+          new AttentionShape(1, 65, 1, 16, 1, Integer.MAX_VALUE),
+          new AttentionShape(1, 131, 2, 8, 2, Integer.MAX_VALUE)
         }) {
       attention(shape, 11);
     }
@@ -251,7 +251,7 @@ class DevicesTest {
 
   @Test
   void attentionShouldMatchTheReferenceWithEveryGemmProvider() {
-    AttentionShape shape = new AttentionShape(1, 70, 2, 8);
+    AttentionShape shape = new AttentionShape(1, 70, 2, 8, 2, Integer.MAX_VALUE);
     int n = shape.rows() * shape.width();
     float[] qkv = new float[3 * n];
     for (int i = 0; i < qkv.length; i++) {

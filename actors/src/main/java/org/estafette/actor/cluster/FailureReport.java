@@ -27,7 +27,7 @@ final class FailureReport {
   static ServerMessage.NodeFailed of(String key, WorkerRole.Plan plan, Throwable cause) {
     Throwable why =
         cause instanceof CompletionException && cause.getCause() != null ? cause.getCause() : cause;
-    return new ServerMessage.NodeFailed(key, LocalFacts.hostName(), reason(plan, why));
+    return new ServerMessage.NodeFailed(key, LocalFacts.hostName(), reason(plan, why), false);
   }
 
   private static String reason(WorkerRole.Plan plan, Throwable why) {

@@ -17,17 +17,12 @@ import org.jspecify.annotations.Nullable;
 public record RouteRequest(
     Mode mode, @Nullable Invitation invitation, boolean ownRun, boolean paired) {
 
-  /** For a machine that is not paired. */
-  public RouteRequest(Mode mode, @Nullable Invitation invitation, boolean ownRun) {
-    this(mode, invitation, ownRun, false);
-  }
-
   /** A node that joins by address, and takes the route that works. */
   public static final RouteRequest DEFAULT = new RouteRequest(Mode.AUTO, null);
 
   /** For a node that trusts a run by address, and none that has invited it. */
   public RouteRequest(Mode mode, @Nullable Invitation invitation) {
-    this(mode, invitation, invitation == null);
+    this(mode, invitation, invitation == null, false);
   }
 
   /**

@@ -26,17 +26,7 @@ public record Origin(
     @Nullable Path folder) {
   /** For a new run. */
   public Origin(String name, String release, ConfigWriter configWriter) {
-    this(name, release, to -> {}, null, configWriter);
-  }
-
-  /** For a run without a folder. */
-  public Origin(
-      String name,
-      String release,
-      Consumer<Consumer<Metric>> past,
-      RunStatus.@Nullable CheckpointStatus resumed,
-      ConfigWriter configWriter) {
-    this(name, release, past, resumed, configWriter, null);
+    this(name, release, to -> {}, null, configWriter, null);
   }
 
   /** A copy with the given run folder. */

@@ -226,7 +226,7 @@ final class GuestSession implements SocketLink.Side {
     }
     host.tell(
         new ServerMessage.Register(
-            standIn.key(), standIn.actor(), endpoint, m.wantsModel(), m.facts()));
+            standIn.key(), standIn.actor(), endpoint, m.wantsModel(), m.facts(), null));
   }
 
   private boolean speaksFor(Sender sender) {

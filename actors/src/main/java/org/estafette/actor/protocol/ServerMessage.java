@@ -61,17 +61,7 @@ public sealed interface ServerMessage {
       boolean wantsModel,
       NodeFacts facts,
       @Nullable RegionRole region)
-      implements ServerMessage, ControlMessage {
-    /** A worker of no region. */
-    public Register(
-        String key,
-        ActorRef<WorkerMessage> worker,
-        Endpoint endpoint,
-        boolean wantsModel,
-        NodeFacts facts) {
-      this(key, worker, endpoint, wantsModel, facts, null);
-    }
-  }
+      implements ServerMessage, ControlMessage {}
 
   /**
    * A node gives up before any of its workers has registered, for example for lack of memory. Nodes
@@ -83,10 +73,6 @@ public sealed interface ServerMessage {
    */
   record NodeFailed(String key, String host, String reason, boolean forGood)
       implements ServerMessage, ControlMessage {
-    /** A failure after which the node may try again. */
-    public NodeFailed(String key, String host, String reason) {
-      this(key, host, reason, false);
-    }
 
     public NodeFailed {
       key = PlainText.line(key, PlainText.NAME);
@@ -393,21 +379,10 @@ public sealed interface ServerMessage {
       String failure,
       @Nullable Scored scored)
       implements ServerMessage, ControlMessage {
-    /** From a process. */
-    public Evaluated(
-        int slot,
-        int incarnation,
-        long id,
-        boolean measured,
-        double loss,
-        double accuracy,
-        String failure) {
-      this(slot, incarnation, id, measured, loss, accuracy, failure, null);
-    }
 
     /** A failed evaluation. */
     public static Evaluated failed(int slot, int incarnation, long id, String why) {
-      return new Evaluated(slot, incarnation, id, false, Double.NaN, Double.NaN, why);
+      return new Evaluated(slot, incarnation, id, false, Double.NaN, Double.NaN, why, null);
     }
   }
 

@@ -709,7 +709,13 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         monitor.stepped(
             worker.id(),
             open.round(),
-            new UnpushedSteps(open.steps(), open.tokens(), open.meanLoss(), at, open.counted()));
+            new UnpushedSteps(
+                open.steps(),
+                open.tokens(),
+                open.meanLoss(),
+                at,
+                open.counted(),
+                (double) open.steps()));
       }
     }
   }

@@ -99,7 +99,7 @@ final class WorkerEvaluator implements ModelEvaluator {
           }
           try (parameters) {
             ModelAt model = new ModelAt(parameters.vector(), version, tokens);
-            return new Validation(measured.score(), null)
+            return new Validation(measured.score(), null, null, null)
                 .with(lowest.compare(model, measured.score(), 0, measured.before(), last));
           }
         },

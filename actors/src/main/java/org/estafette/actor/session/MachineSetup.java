@@ -231,6 +231,7 @@ public final class MachineSetup {
         processes,
         moreJvms,
         Saving.allowed(config, choice != null, fresh),
-        Placement.possible(config, fresh));
+        Placement.possible(config, fresh),
+        false);
   }
 }

@@ -157,7 +157,7 @@ public record OpenedRun(
    */
   public RunInputs openInputs(ReadProgress progress, Consumer<Notice> notices)
       throws UnreadableDataException {
-    return RunInputs.open(config, dataUse(), progress, notices);
+    return RunInputs.open(config, dataUse(), progress, notices, null);
   }
 
   private DataUse dataUse() {

@@ -128,6 +128,7 @@ public record Resumption(
         SoftwareVersions.own(),
         past::forEach,
         new RunStatus.CheckpointStatus(from.folder().toString(), from.version(), seconds()),
-        folder::writeConfig);
+        folder::writeConfig,
+        null);
   }
 }

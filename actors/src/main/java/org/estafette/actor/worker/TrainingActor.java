@@ -407,7 +407,8 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
               score != null,
               score == null ? Double.NaN : score.loss(),
               score == null ? Double.NaN : score.accuracy(),
-              m.failure()));
+              m.failure(),
+              null));
     }
   }
 

@@ -30,7 +30,7 @@ final class LiveRunFactoryTest {
   private WorkerStatus resumed(String... settings) throws Exception {
     try (RunParts parts = TinyRuns.parts(TinyRuns.text(dir), settings)) {
       RunMonitor monitor = new RunMonitor(1000, metric -> {});
-      Origin home = new Origin("tiny", "test", PAST::forEach, null, hocon -> {});
+      Origin home = new Origin("tiny", "test", PAST::forEach, null, hocon -> {}, null);
       LiveRun live =
           LiveRunFactory.begin(
               1, parts.config(), monitor, home, 1, new PausableClock(0), new CompletableFuture<>());

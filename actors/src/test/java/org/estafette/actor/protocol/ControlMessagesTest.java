@@ -106,8 +106,8 @@ final class ControlMessagesTest {
         new RunDescription(Long.MIN_VALUE, 1, config, both, "0f1e", "run", "h:1", "1.2.3", 4, true),
         new RunDescription(1, 1, "", sharedOnly, null, "", "", "", 0, false),
         new ServerMessage.DescribeRun(node.getRef()),
-        new ServerMessage.Register("local-0", worker.getRef(), both, false, facts),
-        new ServerMessage.Register("größe/ö", worker.getRef(), sharedOnly, true, facts),
+        new ServerMessage.Register("local-0", worker.getRef(), both, false, facts, null),
+        new ServerMessage.Register("größe/ö", worker.getRef(), sharedOnly, true, facts, null),
         new ServerMessage.PullRequest(1, 2, 3, Long.MAX_VALUE, 5, 6, Double.NaN, 0, null),
         new ServerMessage.PullRequest(
             1,
@@ -177,8 +177,8 @@ final class ControlMessagesTest {
         new WorkerMessage.NeighbourPull(1, 2, 3, 4, 5, 6, 7, Double.NaN),
         new WorkerMessage.ParametersWanted(7, Long.MAX_VALUE, true),
         new WorkerMessage.RegisterAgain(),
-        new ServerMessage.Register("a", worker.getRef(), both, false, facts.dividingSteps()),
-        new ServerMessage.NodeFailed("pi-1", "pi", "no memory"),
+        new ServerMessage.Register("a", worker.getRef(), both, false, facts.dividingSteps(), null),
+        new ServerMessage.NodeFailed("pi-1", "pi", "no memory", false),
         new ServerMessage.Register(
             "a", worker.getRef(), both, false, facts, new RegionRole("eu", true)),
         new ServerMessage.RegionReport(
@@ -197,7 +197,7 @@ final class ControlMessagesTest {
         new WorkerMessage.Ping(-5, "it is slow", "padding", 7),
         new WorkerMessage.EvaluateCopy(3),
         new ServerMessage.Register(
-            "a", worker.getRef(), both, false, new NodeFacts("", "", "", false).validating()),
+            "a", worker.getRef(), both, false, new NodeFacts("", "", "", false).validating(), null),
         new WorkerMessage.PrepareScorer(1, "0a1b2c3d", true, true),
         new WorkerMessage.MeasureHeldOut(1, 2),
         new WorkerMessage.MoreTokens(1, List.of(2, -3)),

@@ -79,7 +79,7 @@ final class MeanModelTest {
     checkpoints = parts.checkpoints(dir.resolve("checkpoints"), 3, "tiny");
     port =
         new TensorPort(
-            ChannelSettings.own(parts.config(), run, "run-" + Long.toHexString(run)),
+            ChannelSettings.driver(parts.config(), run, "run-" + Long.toHexString(run)).build(),
             "",
             null,
             parts.exchange().payloads(),
@@ -151,7 +151,8 @@ final class MeanModelTest {
 
     PlayedWorker(ActorRef<ServerMessage> runActor, String key) {
       this.runActor = runActor;
-      runActor.tell(new ServerMessage.Register(key, probe.getRef(), port.endpoint(), false, FACTS));
+      runActor.tell(
+          new ServerMessage.Register(key, probe.getRef(), port.endpoint(), false, FACTS, null));
       admitted = awaited(WorkerMessage.PeerRegistered.class);
     }
 
@@ -180,7 +181,7 @@ final class MeanModelTest {
     }
 
     void reportsRound(long round) {
-      RoundReceipt receipt = new RoundReceipt(0, 0, Map.of(), new byte[0], null, 1);
+      RoundReceipt receipt = new RoundReceipt(0, 0, Map.of(), new byte[0], null, 1, null);
       runActor.tell(
           new ServerMessage.Mixed(
               admitted.slot(), 1, round, 5, 160, 1, 2, 0, 0, 1, 1, 0, 0, receipt));
@@ -237,7 +238,7 @@ final class MeanModelTest {
               1,
               0,
               0,
-              new RoundReceipt(0, 0, Map.of(), new byte[0], null, 1)));
+              new RoundReceipt(0, 0, Map.of(), new byte[0], null, 1, null)));
       runActor.tell(new ServerMessage.WantsToLeave(slot, 1, true, 0));
     }
     both.forEach(PlayedWorker::answers);
@@ -308,7 +309,7 @@ final class MeanModelTest {
     BlockingQueue<Integer> steps = new LinkedBlockingQueue<>();
     try (TensorPort site =
         new TensorPort(
-            ChannelSettings.own(parts.config(), run, "site-" + Long.toHexString(run)),
+            ChannelSettings.driver(parts.config(), run, "site-" + Long.toHexString(run)).build(),
             "",
             null,
             parts.exchange().payloads(),
@@ -331,7 +332,8 @@ final class MeanModelTest {
                 TestProbe.<WorkerMessage>create(system).getRef(),
                 nodes.get(slot).endpoint(),
                 false,
-                FACTS));
+                FACTS,
+                null));
       }
       for (int slot = 0; slot < 2; slot++) {
         runActor.tell(new ServerMessage.PullRequest(run, slot, 1, 1, 1, 0, Double.NaN, 0, null));

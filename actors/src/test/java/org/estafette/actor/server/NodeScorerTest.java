@@ -265,7 +265,7 @@ final class NodeScorerTest {
         List.of(
             _ -> null,
             _ -> Evaluated.failed(0, 1, 0, "out of memory"),
-            _ -> new Evaluated(0, 1, 0, true, 0.1, Double.NaN, null),
+            _ -> new Evaluated(0, 1, 0, true, 0.1, Double.NaN, null, null),
             a -> new Evaluated(0, 1, 0, false, 0.1, Double.NaN, "", a.scored()),
             a -> new Evaluated(0, 1, 0, true, 0.1, 7, "", a.scored()),
             a -> new Evaluated(0, 1, 0, true, -0.1, Double.NaN, "", a.scored()),

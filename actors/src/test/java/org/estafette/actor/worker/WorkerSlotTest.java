@@ -30,7 +30,7 @@ final class WorkerSlotTest {
     try (RunParts parts = TinyRuns.parts(TinyRuns.text(dir), "workers.speeds", "[1, 0.25]")) {
       TensorPort port =
           new TensorPort(
-              ChannelSettings.own(parts.config(), run, "run-" + Long.toHexString(run)),
+              ChannelSettings.driver(parts.config(), run, "run-" + Long.toHexString(run)).build(),
               "",
               null,
               parts.exchange().payloads(),

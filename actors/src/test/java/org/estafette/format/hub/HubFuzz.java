@@ -9,7 +9,7 @@ import java.util.List;
 /** The Hub's list of a model's files is either refused, or has a commit that can name a folder. */
 public final class HubFuzz {
   private static final URI HUB = URI.create("https://hub.invalid");
-  private static final HubName NAME = new HubName("a/b", "main");
+  private static final HubName NAME = new HubName("a/b", "main", false);
 
   private HubFuzz() {}
 

@@ -15,11 +15,6 @@ public record Corpus(List<Document> documents) {
     documents = List.copyOf(documents);
   }
 
-  /** A corpus of one text. */
-  public static Corpus of(String name, byte[] bytes) {
-    return new Corpus(List.of(new Document(name, name, bytes)));
-  }
-
   /** Bytes of all documents. */
   public long size() {
     return documents.stream().mapToLong(Document::size).sum();

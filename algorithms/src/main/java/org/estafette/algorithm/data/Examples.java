@@ -17,11 +17,6 @@ public record Examples(
   /** What {@link TracedData} tells. */
   public record Trace(List<CorpusPiece> pieces, String contentDigest, String trainingDigest) {}
 
-  /** Of data that is used whole. */
-  public Examples(List<Example> training, List<Example> validation, boolean paired) {
-    this(training, validation, paired, 0, new Trace(List.of(), "", ""));
-  }
-
   /** Copies the lists. */
   public Examples {
     training = List.copyOf(training);

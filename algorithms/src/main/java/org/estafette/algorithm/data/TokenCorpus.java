@@ -31,16 +31,4 @@ public record TokenCorpus(
     sources = List.copyOf(sources);
     pieces = List.copyOf(pieces);
   }
-
-  /** A corpus of which it is not known where its tokens come from. */
-  public TokenCorpus(
-      TokenArray training,
-      long[] blocks,
-      long[] keys,
-      int[] sourceOf,
-      List<String> sources,
-      TokenArray validation,
-      long validationBytes) {
-    this(training, blocks, keys, sourceOf, sources, validation, validationBytes, List.of(), "");
-  }
 }

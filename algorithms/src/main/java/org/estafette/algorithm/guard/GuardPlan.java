@@ -87,7 +87,7 @@ public record GuardPlan(
 
   /** Refuses only what cannot be applied, never quarantines, and marks outliers. */
   public static final GuardPlan LENIENT =
-      new GuardPlan(Double.POSITIVE_INFINITY, 128, 16, Clipping.NONE, 0, 20, 5, true);
+      new GuardPlan(Double.POSITIVE_INFINITY, 128, 16, Clipping.NONE, 0, 20, 5, true, null);
 
   /** Checks the numbers. */
   public GuardPlan {
@@ -111,19 +111,6 @@ public record GuardPlan(
     }
   }
 
-  /** For a loss whose gradients are steady. */
-  public GuardPlan(
-      double normFactor,
-      int window,
-      int warmup,
-      Clipping clip,
-      int refusals,
-      int within,
-      int probation,
-      boolean outliers) {
-    this(normFactor, window, warmup, clip, refusals, within, probation, outliers, null);
-  }
-
   /** The plan that a configuration describes, with its {@link Clipping}. */
   public static GuardPlan read(OptionReader values) {
     int window = values.get(WINDOW);
@@ -136,7 +123,8 @@ public record GuardPlan(
         values.get(REFUSALS.atMost(within)),
         within,
         values.get(PROBATION),
-        values.get(OUTLIERS));
+        values.get(OUTLIERS),
+        null);
   }
 
   /** This plan without the checks that judge a push by the others: its norm, and outliers. */

@@ -63,11 +63,6 @@ public final class NormHistory {
   /** The workers that have sent only zeros since the last push that moved the model. */
   private final Set<Integer> motionless = new HashSet<>();
 
-  /** An empty history, for an optimizer whose steps can have any size. */
-  public NormHistory(GuardPlan plan) {
-    this(plan, Double.NaN, 0);
-  }
-
   /**
    * An empty history.
    *

@@ -49,15 +49,6 @@ public final class Generator implements TextGenerator, Sampler, SlidingWindow.St
     };
   }
 
-  /**
-   * Continues a text; see {@link #generate(int[], int, Sampling, Set, IntConsumer)}.
-   *
-   * @return the new tokens
-   */
-  public int[] generate(int[] prompt, int count, Sampling sampling, IntConsumer out) {
-    return generate(prompt, count, sampling, Set.of(), out);
-  }
-
   /** Each new token goes to {@code out} as soon as it is chosen. */
   @Override
   public int[] generate(

@@ -87,7 +87,7 @@ public record GptConfig(
 
   @Override
   public AttentionShape attentionShape(int layer, int sequences, int tokens) {
-    return new AttentionShape(sequences, tokens, heads, headWidth());
+    return new AttentionShape(sequences, tokens, heads, headWidth(), heads, Integer.MAX_VALUE);
   }
 
   @Override

@@ -243,19 +243,9 @@ public interface LocalSteps {
       check(minSteps);
     }
 
-    /** With rounds of any duration. */
-    public ByCost(int minSteps, double share, double shareAlone, boolean usesAll) {
-      this(minSteps, share, shareAlone, usesAll, Double.POSITIVE_INFINITY);
-    }
-
-    /** With rounds for every worker. */
-    public ByCost(int minSteps, double share, double shareAlone) {
-      this(minSteps, share, shareAlone, true);
-    }
-
     /** With the same share for any number of workers. */
     public ByCost(int minSteps, double share) {
-      this(minSteps, share, share);
+      this(minSteps, share, share, true, Double.POSITIVE_INFINITY);
     }
 
     @Override
@@ -346,7 +336,11 @@ public interface LocalSteps {
       public LocalSteps create(int count, OptionValues options) {
         double share = options.get(SHARE);
         return new ByCost(
-            count, share, options.get(SHARE_ALONE).orElse(share), options.get(USE_ALL));
+            count,
+            share,
+            options.get(SHARE_ALONE).orElse(share),
+            options.get(USE_ALL),
+            Double.POSITIVE_INFINITY);
       }
     }
   }

@@ -47,10 +47,6 @@ public interface ShardChoice {
    *     in ascending order; empty if it can do so anywhere
    */
   record InStretches(long passSteps, List<Long> ends, List<Long> entries) implements ShardChoice {
-    /** With passes alone. */
-    public InStretches(long passSteps) {
-      this(passSteps, List.of(), List.of());
-    }
 
     @Override
     public int choose(int slot, long[] sizes, long[] progress, double uniform) {

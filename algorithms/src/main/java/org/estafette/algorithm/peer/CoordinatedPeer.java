@@ -146,7 +146,8 @@ public final class CoordinatedPeer implements Peer {
           double share = lastOrder.share();
           trained.add(
               Optional.of(
-                  new RoundReceipt(dealtInTraining, sequence, Map.of(), sketch, fault, share)));
+                  new RoundReceipt(
+                      dealtInTraining, sequence, Map.of(), sketch, fault, share, null)));
           lastDealtDone = dealtInTraining;
           seconds = e.seconds();
           rate = e.result().rate();
@@ -411,7 +412,7 @@ public final class CoordinatedPeer implements Peer {
       if (decision instanceof Decision.Mixed round) {
         Optional<RoundReceipt> done =
             trained.isEmpty()
-                ? Optional.of(new RoundReceipt(0, sequence, Map.of(), new byte[0], null, 1))
+                ? Optional.of(new RoundReceipt(0, sequence, Map.of(), new byte[0], null, 1, null))
                 : trained.remove();
         if (done.isEmpty()) {
           return;

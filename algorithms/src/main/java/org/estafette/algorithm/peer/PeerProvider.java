@@ -34,7 +34,7 @@ public interface PeerProvider extends MethodProvider {
    * mean.
    */
   default GraphRequirements graphNeeds() {
-    return new GraphRequirements.Averaging();
+    return new GraphRequirements.Averaging(-1);
   }
 
   /**
@@ -94,10 +94,6 @@ public interface PeerProvider extends MethodProvider {
       double beta2,
       double weightDecay,
       OptionValues values) {
-    /** With default moments and no weight decay. */
-    public Request(PeerPlan plan, long seed, OptionValues values) {
-      this(plan, seed, 0.9, 0.999, 0, values);
-    }
 
     /** The value of an option that the method declares. */
     public <T> T get(Option<T> option) {

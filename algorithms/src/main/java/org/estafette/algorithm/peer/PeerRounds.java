@@ -252,7 +252,8 @@ final class PeerRounds {
             fresh,
             Math.max(0, sources - fresh),
             method.mass(),
-            method.spread()));
+            method.spread(),
+            1));
     context.exchange = 0;
     alone = false;
     if (plan.pace() != Pace.SYNCHRONOUS) {

@@ -14,14 +14,10 @@ import java.util.Locale;
  */
 public record RoundPace(
     int steps, double length, double stride, double share, double bits, boolean overlaps) {
-  /** For a method that does not compress. */
-  public RoundPace(int steps, double length, double stride, double share) {
-    this(steps, length, stride, share, 0, false);
-  }
 
   /** With whole batches. */
   public RoundPace(int steps, double length, double stride) {
-    this(steps, length, stride, 1);
+    this(steps, length, stride, 1, 0, false);
   }
 
   /**

@@ -26,16 +26,6 @@ public record RoundReceipt(
     @Nullable Refusal fault,
     double share,
     @Nullable Transfer transfer) {
-  /** Of a round that has not been exchanged yet. */
-  public RoundReceipt(
-      long dealt,
-      long sequence,
-      Map<Integer, Long> averaged,
-      byte[] sketch,
-      @Nullable Refusal fault,
-      double share) {
-    this(dealt, sequence, averaged, sketch, fault, share, null);
-  }
 
   /** Nobody vouches for a guest's receipt. */
   public RoundReceipt {

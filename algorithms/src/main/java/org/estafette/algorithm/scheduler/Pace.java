@@ -31,17 +31,6 @@ public record Pace(
   /** Keeps rounding errors from dropping a sample that fits exactly. */
   private static final double TIE = 1e-6;
 
-  /** A worker that counts only once its step is known. */
-  public Pace(
-      double step,
-      double fixedShare,
-      int parts,
-      double exchange,
-      boolean punctual,
-      boolean mayWait) {
-    this(step, fixedShare, parts, exchange, punctual, mayWait, Double.POSITIVE_INFINITY, 0, false);
-  }
-
   /** Whether the worker's speed has been measured or announced. */
   public boolean known() {
     return !Double.isNaN(step);

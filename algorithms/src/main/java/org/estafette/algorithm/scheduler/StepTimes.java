@@ -133,7 +133,10 @@ public final class StepTimes {
         parts,
         0,
         error < PUNCTUAL,
-        mayWait && provesSlow(whole * timeShare(1.0 / parts), rounds));
+        mayWait && provesSlow(whole * timeShare(1.0 / parts), rounds),
+        Double.POSITIVE_INFINITY,
+        0,
+        false);
   }
 
   /** Whether a step of so many seconds, after so many rounds, is proof that its worker is slow. */

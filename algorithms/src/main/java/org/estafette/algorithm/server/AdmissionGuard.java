@@ -102,7 +102,7 @@ final class AdmissionGuard {
                 plan,
                 Math.sqrt(model.shape().length()),
                 server.stepScale().peakRate(server.rate(), server.budget()))
-            : new NormHistory(plan);
+            : new NormHistory(plan, Double.NaN, 0);
     // Otherwise a worker's own data may be fitted perfectly.
     this.expectsMovement = honest.alwaysMove() && comparesNorms() && (normalized || sharedData);
     this.outliers = plan.outliers() ? new Outliers(model.shape().length(), server.seed()) : null;

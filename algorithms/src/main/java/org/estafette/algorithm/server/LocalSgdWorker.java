@@ -1,5 +1,6 @@
 package org.estafette.algorithm.server;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.Decision;
@@ -122,7 +123,15 @@ public final class LocalSgdWorker implements ServerWorker {
   @Override
   public WorkerState state() {
     return new WorkerState(
-        self.slot(), incarnation, generation, version, sequence, waiting, current, List.of());
+        self.slot(),
+        incarnation,
+        generation,
+        version,
+        sequence,
+        waiting,
+        current,
+        List.of(),
+        new LinkedHashMap<>());
   }
 
   @Override
@@ -240,7 +249,7 @@ public final class LocalSgdWorker implements ServerWorker {
     }
     TrainOrder overlapped = assignment.overlapped();
     if (e.overlaps() && overlapped != null) {
-      overlappedRound = new Assignment(e.round() + 1, overlapped, assignment.reason());
+      overlappedRound = new Assignment(e.round() + 1, overlapped, assignment.reason(), null, null);
     }
     current = null;
     if (e.result().steps() == 0) {

@@ -39,28 +39,6 @@ public record WorkerState(
     codec = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(codec));
   }
 
-  /** For a worker without a push codec. */
-  public WorkerState(
-      int slot,
-      int incarnation,
-      long epoch,
-      long version,
-      long sequence,
-      boolean waiting,
-      @Nullable Assignment current,
-      List<FlatVector> vectors) {
-    this(
-        slot,
-        incarnation,
-        epoch,
-        version,
-        sequence,
-        waiting,
-        current,
-        vectors,
-        new LinkedHashMap<>());
-  }
-
   /** This state with these vectors. */
   public WorkerState with(FlatVector... own) {
     return new WorkerState(

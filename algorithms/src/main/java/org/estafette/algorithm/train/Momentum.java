@@ -44,11 +44,6 @@ public record Momentum(
     this(momentum, nesterov, weightDecay, 1, 1);
   }
 
-  /** Steps along the running mean m ← μm + (1 − μ)d. */
-  public static Momentum dampened(double momentum, double weightDecay) {
-    return new Momentum(momentum, false, weightDecay, 1 - momentum, 1);
-  }
-
   /** m ← μm + d, with steps along m/(1 + μ). */
   public static Momentum normalised(double momentum, double weightDecay) {
     return new Momentum(momentum, false, weightDecay, 1, 1 / (1 + momentum));

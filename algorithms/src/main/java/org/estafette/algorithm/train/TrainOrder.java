@@ -22,16 +22,11 @@ public record TrainOrder(
     double scheduleStride,
     int stage,
     double share) {
-  /** With whole batches. */
-  public TrainOrder(
-      int steps, int shard, long shardStep, double scheduleStep, double scheduleStride, int stage) {
-    this(steps, shard, shardStep, scheduleStep, scheduleStride, stage, 1);
-  }
 
   /** A whole round, or the first exchange of one. */
   public TrainOrder(
       int steps, int shard, long shardStep, double scheduleStep, double scheduleStride) {
-    this(steps, shard, shardStep, scheduleStep, scheduleStride, 0);
+    this(steps, shard, shardStep, scheduleStep, scheduleStride, 0, 1);
   }
 
   /** The phase of its round, which is stored as {@link #stage}. */

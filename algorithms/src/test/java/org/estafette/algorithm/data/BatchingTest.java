@@ -49,7 +49,9 @@ final class BatchingTest {
             "runs",
             new Batching(order, 16));
     return new ExampleDataset(
-        new Examples(examples(50), examples(14), paired), new ByteTokenizer(), request);
+        new Examples(examples(50), examples(14), paired, 0, new Examples.Trace(List.of(), "", "")),
+        new ByteTokenizer(),
+        request);
   }
 
   /** The examples in each sequence of a batch. */

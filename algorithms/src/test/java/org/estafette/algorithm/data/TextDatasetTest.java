@@ -71,7 +71,9 @@ class TextDatasetTest {
     for (int i = 0; i < text.length; i++) {
       text[i] = (byte) i;
     }
-    TextDataset dataset = TextDataset.of(Corpus.of("t", text), split(TextSplit.TAIL, 1, 0.4));
+    TextDataset dataset =
+        TextDataset.of(
+            new Corpus(List.of(new Document("t", "t", text))), split(TextSplit.TAIL, 1, 0.4));
     Batch.Tokens batch = tokens(dataset, 1);
     Set<Integer> starts = new HashSet<>();
     for (int step = 0; step < 2000; step++) {
@@ -85,7 +87,8 @@ class TextDatasetTest {
   @Test
   void shouldTreatBytesAboveAsciiAsTokensUpTo255() {
     byte[] text = "größer als ß – sehr viel größer\n".repeat(50).getBytes(StandardCharsets.UTF_8);
-    TextDataset dataset = TextDataset.of(Corpus.of("t", text), TextOptions.iid(T, 1, 1));
+    TextDataset dataset =
+        TextDataset.of(new Corpus(List.of(new Document("t", "t", text))), TextOptions.iid(T, 1, 1));
     Batch.Tokens batch = tokens(dataset, 64);
     dataset.fill(batch, 0, 0);
     assertThat(IntStream.of(batch.inputs()).max().orElseThrow()).isBetween(128, 255);
@@ -145,7 +148,9 @@ class TextDatasetTest {
   @Test
   void shouldCutTheTailWhereALineBegins() {
     byte[] text = "0123456789\n".repeat(100).getBytes(StandardCharsets.US_ASCII);
-    TextDataset dataset = TextDataset.of(Corpus.of("t", text), split(TextSplit.TAIL, 1, 0.1));
+    TextDataset dataset =
+        TextDataset.of(
+            new Corpus(List.of(new Document("t", "t", text))), split(TextSplit.TAIL, 1, 0.1));
     assertThat(dataset.validationTokens() % 11).isEqualTo(1); // whole lines and a separator
     assertThat(dataset.validationTokens()).isBetween(100L, 111L);
     assertThat(dataset.shardTokens(0) % 11).isZero();
@@ -218,7 +223,9 @@ class TextDatasetTest {
     for (int i = 0; i < 3000; i++) {
       text.append("line ").append(i).append('\n');
     }
-    Corpus corpus = Corpus.of("t", text.toString().getBytes(StandardCharsets.US_ASCII));
+    Corpus corpus =
+        new Corpus(
+            List.of(new Document("t", "t", text.toString().getBytes(StandardCharsets.US_ASCII))));
     TextDataset dataset = TextDataset.of(corpus, TextOptions.iid(T, 4, 1));
     Batch.Tokens batch = tokens(dataset, 256);
     Set<String> lines = new HashSet<>();
@@ -386,6 +393,6 @@ class TextDatasetTest {
     for (int i = 0; i < size; i++) {
       bytes[i] = (byte) (' ' + CounterRandom.below(1, i, 90));
     }
-    return Corpus.of("noise", bytes);
+    return new Corpus(List.of(new Document("noise", "noise", bytes)));
   }
 }

@@ -104,7 +104,9 @@ class TokenDatasetTest {
         new int[blocks],
         List.of("all"),
         array,
-        3L * tokens.length);
+        3L * tokens.length,
+        List.of(),
+        "");
   }
 
   private static TokenArray array(int[] tokens, int width, int... cuts) {

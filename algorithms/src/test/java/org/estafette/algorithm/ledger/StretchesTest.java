@@ -22,7 +22,7 @@ final class StretchesTest {
 
   private final SampleQueue queue = new SampleQueue(BATCH);
   private final Stretches stretches =
-      new Stretches(queue, BATCH, new ShardChoice.InStretches(PASS));
+      new Stretches(queue, BATCH, new ShardChoice.InStretches(PASS, List.of(), List.of()));
   private final int[] uses = new int[2 * PASS * BATCH];
 
   private Samples take(int worker, int steps, int ofStep) {

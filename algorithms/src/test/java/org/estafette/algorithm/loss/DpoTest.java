@@ -62,7 +62,7 @@ class DpoTest {
 
   private static Dataset dataset(List<Example> pairs) {
     return new ExampleDataset(
-        new Examples(pairs, pairs, true),
+        new Examples(pairs, pairs, true, 0, new Examples.Trace(List.of(), "", "")),
         new ByteTokenizer(),
         DatasetRequests.of(Map.of(), 1, CONTEXT, 1));
   }

@@ -100,7 +100,9 @@ class DecoderStagesTest {
 
   private static Case some(DecoderConfig config, List<LowRank> lowRank, String... inFull) {
     return new Case(
-        config, new LoraLayout(config.layout(), lowRank, List.of(inFull)), WeightFormat.BFLOAT16);
+        config,
+        new LoraLayout(config.layout(), lowRank, List.of(inFull), List.of()),
+        WeightFormat.BFLOAT16);
   }
 
   private static Case rows(DecoderConfig config, String... matrices) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceArena;
@@ -168,11 +169,12 @@ class GptTest {
       device.upload(x, arena.all());
       Generator generator = new Generator(gpt, arena.all());
       List<Integer> heard = new ArrayList<>();
-      int[] text = generator.generate(new int[] {3}, 30, new Sampling(1, 5, 42), heard::add);
+      int[] text =
+          generator.generate(new int[] {3}, 30, new Sampling(1, 5, 42), Set.of(), heard::add);
       assertThat(text).hasSize(30).containsExactly(heard.stream().mapToInt(i -> i).toArray());
-      assertThat(generator.generate(new int[] {3}, 30, new Sampling(1, 5, 42), t -> {}))
+      assertThat(generator.generate(new int[] {3}, 30, new Sampling(1, 5, 42), Set.of(), t -> {}))
           .isEqualTo(text);
-      assertThat(generator.generate(new int[] {3}, 30, new Sampling(1, 5, 43), t -> {}))
+      assertThat(generator.generate(new int[] {3}, 30, new Sampling(1, 5, 43), Set.of(), t -> {}))
           .isNotEqualTo(text);
     }
   }
@@ -191,7 +193,8 @@ class GptTest {
       float[] logits = new float[31];
       TokenChoice choice = new TokenChoice(31);
       for (int token :
-          new Generator(gpt, arena.all()).generate(text, 37, Sampling.greedy(), t -> {})) {
+          new Generator(gpt, arena.all())
+              .generate(text, 37, Sampling.greedy(), Set.of(), t -> {})) {
         gpt.logits(text, 0, text.length, arena.all(), logits);
         assertThat(token).isEqualTo(chosen(choice, logits, Sampling.greedy(), 0));
         text = Arrays.copyOf(text, text.length + 1);

@@ -67,7 +67,8 @@ class PackTest {
 
   private static Model withAdaptedTable(Gpt base) {
     LowRank table = new LowRank("wte.weight", LowRank.Kind.EMBEDDING, 2, 1.5);
-    LoraLayout layout = new LoraLayout(base.layout(), List.of(table), List.of("wpe.weight"));
+    LoraLayout layout =
+        new LoraLayout(base.layout(), List.of(table), List.of("wpe.weight"), List.of());
     return new LoraModel(DEVICE, base, layout, values(base.layout()));
   }
 

@@ -45,7 +45,12 @@ class RouterTest {
     List<Example> all =
         IntStream.range(0, count + 21).mapToObj(i -> chat(topic.applyAsInt(i), random)).toList();
     return new ExampleDataset(
-        new Examples(all.subList(0, count), all.subList(count, all.size()), false),
+        new Examples(
+            all.subList(0, count),
+            all.subList(count, all.size()),
+            false,
+            0,
+            new Examples.Trace(List.of(), "", "")),
         new ByteTokenizer(),
         DatasetRequests.of(Map.of(), 1, 256, 1));
   }
@@ -80,7 +85,12 @@ class RouterTest {
     Example same = chat(0, new SplittableRandom(1));
     Dataset data =
         new ExampleDataset(
-            new Examples(List.of(same, same, same), List.of(same), false),
+            new Examples(
+                List.of(same, same, same),
+                List.of(same),
+                false,
+                0,
+                new Examples.Trace(List.of(), "", "")),
             new ByteTokenizer(),
             DatasetRequests.of(Map.of(), 1, 256, 1));
     assertThatThrownBy(() -> routed(data, RouterFit.fit(data, 2, 32, 256, 1)))

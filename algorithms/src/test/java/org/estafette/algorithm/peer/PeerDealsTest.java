@@ -40,7 +40,7 @@ final class PeerDealsTest implements PeerLedger.Workers {
 
   @Test
   void inStretches() throws IOException {
-    run("peers-in-stretches", new ShardChoice.InStretches(40), 8, 70);
+    run("peers-in-stretches", new ShardChoice.InStretches(40, List.of(), List.of()), 8, 70);
   }
 
   @Test
@@ -80,7 +80,7 @@ final class PeerDealsTest implements PeerLedger.Workers {
     KnownPeer member =
         new KnownPeer(
             id, new PeerMembership.Abilities(false, divides), false, new Link(new LinkTimes()));
-    member.pace = divides ? new RoundPace(3, 1, 1, random.nextInt(1, 9) / 8.0) : null;
+    member.pace = divides ? new RoundPace(3, 1, 1, random.nextInt(1, 9) / 8.0, 0, false) : null;
     return member;
   }
 
@@ -106,8 +106,8 @@ final class PeerDealsTest implements PeerLedger.Workers {
     int steps = Math.max(1, dealt.steps() - random.nextInt(4) / 3);
     reported.put(worker, (long) at);
     ledger.finished(
-        new Decision.Mixed(worker, new RoundReport(steps, 10, 1, 1, 0), at, 0, 0, 1, 0),
-        new RoundReceipt(dealt.number(), at, Map.of(), new byte[0], null, dealt.share()),
+        new Decision.Mixed(worker, new RoundReport(steps, 10, 1, 1, 0), at, 0, 0, 1, 0, 1),
+        new RoundReceipt(dealt.number(), at, Map.of(), new byte[0], null, dealt.share(), null),
         at);
     lines.add(worker + " reports " + steps + ", done " + ledger.samplesDone());
   }

@@ -56,8 +56,8 @@ final class PeerMembershipTest implements PeerLedger.Workers, PeerMembership.Wor
   private void report(PeerId worker, double seconds) {
     RoundReport report = new RoundReport(1, 100, seconds, 1, 0);
     membership.finished(
-        new Decision.Mixed(worker, report, rounds, neighboursHeard, 0, 1, 0),
-        new RoundReceipt(0, 0, Map.of(), new byte[0], null, 1),
+        new Decision.Mixed(worker, report, rounds, neighboursHeard, 0, 1, 0, 1),
+        new RoundReceipt(0, 0, Map.of(), new byte[0], null, 1, null),
         2 * rounds);
   }
 

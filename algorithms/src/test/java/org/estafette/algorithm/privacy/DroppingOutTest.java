@@ -218,7 +218,8 @@ class DroppingOutTest {
         Float64Vector delta = Float64Vector.zeros(LENGTH);
         delta.fill(0.001 * (slot + 1));
         TrainedRound result = new TrainedRound(due.order().steps(), 1, 1, 1, 1);
-        masking.on(new Event.RoundTrained(due.round(), result, 1, Lease.unpooled(delta), 0), out);
+        masking.on(
+            new Event.RoundTrained(due.round(), result, 1, Lease.unpooled(delta), false, 0), out);
         curious.sawPush(slot, "push of " + slot + " from step " + due.order().shardStep(), round);
         if (!out.sent.isEmpty()) {
           deliverOne();

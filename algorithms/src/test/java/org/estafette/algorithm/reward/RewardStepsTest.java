@@ -73,7 +73,7 @@ class RewardStepsTest {
     List<Example> problems = List.of(new Example(PROMPT, counted));
     Dataset data =
         new ExampleDataset(
-            new Examples(problems, problems, false),
+            new Examples(problems, problems, false, 0, new Examples.Trace(List.of(), "", "")),
             new ByteTokenizer(),
             DatasetRequests.of(Map.of(), 1, 8, 1));
     Grpo method = new Grpo(TEMPERATURE, 0.2, 0.28, beta);

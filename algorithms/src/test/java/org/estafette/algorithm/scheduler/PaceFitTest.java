@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** The work that fits into a time. */
 final class PaceFitTest {
   private static Pace pace(double step, double fixedShare, int parts) {
-    return new Pace(step, fixedShare, parts, 0, true, true);
+    return new Pace(step, fixedShare, parts, 0, true, true, Double.POSITIVE_INFINITY, 0, false);
   }
 
   @Test

@@ -21,7 +21,7 @@ final class RoundLengthTest {
   }
 
   private static Pace machine(double step, int parts) {
-    return new Pace(step, 0, parts, 0, true, true);
+    return new Pace(step, 0, parts, 0, true, true, Double.POSITIVE_INFINITY, 0, false);
   }
 
   /** A machine whose step takes a second, and so many others. */
@@ -69,7 +69,17 @@ final class RoundLengthTest {
       List<Pace> paces = crowd(1, machine(random.nextDouble(1, 2), 1 << random.nextInt(5)));
       for (int more = random.nextInt(10); more > 0; more--) {
         double step = Math.pow(100, random.nextDouble());
-        paces.add(new Pace(step, random.nextDouble(), 1 << random.nextInt(5), 0, true, true));
+        paces.add(
+            new Pace(
+                step,
+                random.nextDouble(),
+                1 << random.nextInt(5),
+                0,
+                true,
+                true,
+                Double.POSITIVE_INFINITY,
+                0,
+                false));
       }
 
       RoundPlan plan = plan(timing, paces);
@@ -96,7 +106,7 @@ final class RoundLengthTest {
 
   @Test
   void theOthersShouldKeepTrainingWhileAMachineThatMustNotWaitTakesItsStep() {
-    Pace needed = new Pace(30, 0, 1, 0, true, false);
+    Pace needed = new Pace(30, 0, 1, 0, true, false, Double.POSITIVE_INFINITY, 0, false);
 
     RoundPlan plan = plan(Timing.SYNCHRONOUS, crowd(1, needed));
 
@@ -108,7 +118,10 @@ final class RoundLengthTest {
   @ParameterizedTest
   @EnumSource(names = {"SYNCHRONOUS", "DEADLINE"})
   void exchangesShouldTakeNoMoreOfARoundThanTheScheduleAllows(Timing timing) {
-    RoundPlan plan = plan(timing, crowd(3, new Pace(1, 0, 8, 10, true, true)));
+    RoundPlan plan =
+        plan(
+            timing,
+            crowd(3, new Pace(1, 0, 8, 10, true, true, Double.POSITIVE_INFINITY, 0, false)));
 
     assertThat(10 / plan.seconds()).isBetween(0.1, 0.3);
   }
@@ -140,7 +153,7 @@ final class RoundLengthTest {
 
   @Test
   void thereShouldBeNoDeadlineThatNobodyCouldShareOrKeep() {
-    Pace erratic = new Pace(1, 0, 8, 0, false, true);
+    Pace erratic = new Pace(1, 0, 8, 0, false, true, Double.POSITIVE_INFINITY, 0, false);
 
     assertThat(plan(Timing.DEADLINE, List.of(machine(1, 8))).common()).isFalse();
     assertThat(plan(Timing.DEADLINE, crowd(3, machine(Double.NaN, 8))).common()).isFalse();

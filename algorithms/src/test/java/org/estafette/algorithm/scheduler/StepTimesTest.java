@@ -69,7 +69,7 @@ final class StepTimesTest {
 
   @Test
   void aMachineWhoseTimeIsMostlyFixedShouldNotBeCutDownToOneSample() {
-    Pace real = new Pace(1.2, 0.7, 32, 0, true, true);
+    Pace real = new Pace(1.2, 0.7, 32, 0, true, true, Double.POSITIVE_INFINITY, 0, false);
     Work work = Work.whole(1);
     for (int round = 0; round < 50; round++) {
       times.record(work, real.seconds(work));

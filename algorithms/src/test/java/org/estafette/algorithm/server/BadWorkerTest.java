@@ -182,7 +182,7 @@ class BadWorkerTest {
 
   @Test
   void theWorkerWithTheSmallestPushesShouldNotShutOutTheOthersUnderATightBound() {
-    GuardPlan tight = new GuardPlan(2, 128, 16, Clipping.NONE, 3, 20, 5, true);
+    GuardPlan tight = new GuardPlan(2, 128, 16, Clipping.NONE, 3, 20, 5, true, null);
     try (ServerRig rig = threeWorkers(tight)) {
       for (int i = 0; i < 90; i++) {
         rig.give(rig.push(i % 3, 2 + i, i < 30 || i % 3 == 0 ? 1 : 3));

@@ -12,6 +12,7 @@ import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.train.LearningRate;
 import org.estafette.algorithm.train.StepScale;
 import org.estafette.algorithm.train.TrainOrder;
+import org.estafette.memory.Coverage;
 import org.junit.jupiter.api.Test;
 
 /** The guard is fair to a slow worker, whose steps have an eighth of a batch. */
@@ -61,7 +62,14 @@ class GuardWithPartsTest {
   private static RoundReport report(TrainOrder order, double seconds, long tokens, long counted) {
     double loss = counted == 0 ? Double.NaN : 1;
     return new RoundReport(
-        order.steps(), tokens, order.steps() * order.share() * seconds, loss, 0, counted);
+        order.steps(),
+        tokens,
+        order.steps() * order.share() * seconds,
+        loss,
+        0,
+        counted,
+        Coverage.ALL,
+        0);
   }
 
   @Test

@@ -45,7 +45,8 @@ class LocalSgdWorkerTest {
   }
 
   private void answer(long run, long generation, long answers, long round, boolean work) {
-    Assignment a = work ? new Assignment(round, new TrainOrder(4, 0, 0, 0, 1), "test") : null;
+    Assignment a =
+        work ? new Assignment(round, new TrainOrder(4, 0, 0, 0, 1), "test", null, null) : null;
     worker.on(
         new Event.Received(
             new GlobalModel(
@@ -60,7 +61,8 @@ class LocalSgdWorkerTest {
 
   private void trained(long round, int steps) {
     worker.on(
-        new Event.RoundTrained(round, new TrainedRound(steps, 9, 1, 1, 0.1), 2, pool.lease(), 2),
+        new Event.RoundTrained(
+            round, new TrainedRound(steps, 9, 1, 1, 0.1), 2, pool.lease(), false, 2),
         effects);
   }
 
@@ -190,7 +192,8 @@ class LocalSgdWorkerTest {
     lease.vector().fill(0);
     lease.vector().set(1, delta);
     worker.on(
-        new Event.RoundTrained(round, new TrainedRound(4, 9, loss, 1, 0.1), 2, lease, 2), effects);
+        new Event.RoundTrained(round, new TrainedRound(4, 9, loss, 1, 0.1), 2, lease, false, 2),
+        effects);
   }
 
   @Test
@@ -227,7 +230,7 @@ class LocalSgdWorkerTest {
                 pool.lease(),
                 answers,
                 outcome,
-                new Assignment(round, order, "test", overlapped)),
+                new Assignment(round, order, "test", overlapped, null)),
             1),
         effects);
   }

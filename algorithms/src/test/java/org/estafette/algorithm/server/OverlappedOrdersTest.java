@@ -91,7 +91,10 @@ class OverlappedOrdersTest {
   @Test
   void aLoneWorkerShouldGetLongRoundsInsteadOfOverlapUntilASecondJoins() {
     ServerPlan plan =
-        ServerRig.bySpeed(1000, new LocalSteps.ByCost(1, 0.3, 0.03), GraceWindow.NONE);
+        ServerRig.bySpeed(
+            1000,
+            new LocalSteps.ByCost(1, 0.3, 0.03, true, Double.POSITIVE_INFINITY),
+            GraceWindow.NONE);
     try (ServerRig rig =
         new ServerRig(
             new ParameterServer(
@@ -211,7 +214,10 @@ class OverlappedOrdersTest {
   @Test
   void aNewcomerWhoseFirstPushIsLateShouldNotMeetALongRound() {
     ServerPlan plan =
-        ServerRig.bySpeed(100_000, new LocalSteps.ByCost(1, 0.3, 0.03, false), GraceWindow.NONE)
+        ServerRig.bySpeed(
+                100_000,
+                new LocalSteps.ByCost(1, 0.3, 0.03, false, Double.POSITIVE_INFINITY),
+                GraceWindow.NONE)
             .withShards(new ShardChoice.Shared());
     try (ServerRig rig =
         new ServerRig(

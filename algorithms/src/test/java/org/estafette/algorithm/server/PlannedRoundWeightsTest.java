@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class PlannedRoundWeightsTest {
   private final ServerPlan plan =
       ServerRig.bySteps(10, new LocalSteps.Fixed(1))
-          .with(new GuardPlan(20, 8, 3, new Clipping(2, 5), 2, 4, 2, false));
+          .with(new GuardPlan(20, 8, 3, new Clipping(2, 5), 2, 4, 2, false, null));
   private final Policies<?> policies = Policies.synchronous(plan, null);
   private final RoundWeights weights =
       new PlannedRoundWeights(

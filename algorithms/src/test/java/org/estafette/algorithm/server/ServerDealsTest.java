@@ -44,7 +44,7 @@ final class ServerDealsTest {
 
   @Test
   void inStretches() throws IOException {
-    run("server-in-stretches", new ShardChoice.InStretches(40), 8, 90);
+    run("server-in-stretches", new ShardChoice.InStretches(40, List.of(), List.of()), 8, 90);
   }
 
   @Test

@@ -13,6 +13,7 @@ import org.estafette.algorithm.outer.StalenessPolicy;
 import org.estafette.algorithm.pace.GraceWindow;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.pace.ShardChoice;
+import org.estafette.memory.Coverage;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Precision;
 import org.estafette.testing.ServerRig;
@@ -67,7 +68,9 @@ public final class TwoWorkers implements AutoCloseable {
     PseudoGradient push = rig.push(slot, ++sequence[slot], value);
     return give(
         new PseudoGradient(
-            push.header(), push.delta(), new RoundReport(1, 10, 1, Double.NaN, 0, counted)));
+            push.header(),
+            push.delta(),
+            new RoundReport(1, 10, 1, Double.NaN, 0, counted, Coverage.ALL, 0)));
   }
 
   /** The same with that report. */

@@ -27,7 +27,8 @@ import org.junit.jupiter.api.Test;
 /** One worker with the codec auto, in a run of 1,000 steps of a second. */
 final class WorkerCodecTest {
   private static final RoundPlan RUN =
-      RoundPlan.free(List.of(new Pace(1, 0, 1, 0, true, true)), 1000);
+      RoundPlan.free(
+          List.of(new Pace(1, 0, 1, 0, true, true, Double.POSITIVE_INFINITY, 0, false)), 1000);
   private static final Map<Double, CodecProvider> CODECS =
       Map.of(
           8.0,

@@ -25,6 +25,7 @@ import org.estafette.algorithm.server.RoundCoordinator.Averaging;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.device.Device;
 import org.estafette.device.Devices;
+import org.estafette.memory.Coverage;
 import org.estafette.memory.Float32Vector;
 import org.estafette.testing.DatasetRequests;
 import org.junit.jupiter.api.Test;
@@ -155,14 +156,14 @@ class CountedTokensTest {
 
   @Test
   void pushesShouldBeWeighedByTheTokensThatCounted() {
-    RoundReport report = new RoundReport(2, 1000, 1, 3, 0, 60);
+    RoundReport report = new RoundReport(2, 1000, 1, 3, 0, 60, Coverage.ALL, 0);
     assertThat(Averaging.TOKENS.weight(report)).isEqualTo(60);
     assertThat(Averaging.QUALITY.weight(report)).isEqualTo(60 * 30);
   }
 
   private static ExampleDataset packed(List<Example> validation) {
     return new ExampleDataset(
-        new Examples(List.of(), validation, false),
+        new Examples(List.of(), validation, false, 0, new Examples.Trace(List.of(), "", "")),
         new ByteTokenizer(),
         DatasetRequests.of(Map.of(), 1, LENGTH, 1));
   }

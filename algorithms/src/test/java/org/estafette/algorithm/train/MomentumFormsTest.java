@@ -25,7 +25,7 @@ class MomentumFormsTest {
     return Stream.of(
         new Momentum(0.9, false, 0.01),
         new Momentum(0.9, true, 0.01),
-        Momentum.dampened(0.8, 0.01),
+        new Momentum(0.8, false, 0.01, 1 - 0.8, 1),
         Momentum.normalised(0.8, 0.01));
   }
 

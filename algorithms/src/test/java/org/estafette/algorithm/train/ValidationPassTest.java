@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.Corpus;
 import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.Document;
 import org.estafette.algorithm.data.TextDataset;
 import org.estafette.algorithm.model.Gpt;
 import org.estafette.algorithm.model.GptConfig;
@@ -99,7 +101,7 @@ class ValidationPassTest {
     for (int i = 0; i < bytes.length; i++) {
       bytes[i] = (byte) tokens[i];
     }
-    return TextDataset.forValidation(Corpus.of("text", bytes), T);
+    return TextDataset.forValidation(new Corpus(List.of(new Document("text", "text", bytes))), T);
   }
 
   private DeviceTrainer trainer(Model model, Dataset data) {

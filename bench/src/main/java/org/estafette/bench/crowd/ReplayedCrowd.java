@@ -101,7 +101,7 @@ final class ReplayedCrowd implements AutoCloseable {
         ServerPlan.BY_AGREEMENT,
         new StalenessPolicy.Constant(),
         0,
-        new LocalSteps.ByCost(1, 0.3, 0.3, false),
+        new LocalSteps.ByCost(1, 0.3, 0.3, false, Double.POSITIVE_INFINITY),
         GraceWindow.ofRound(0.25),
         new ShardChoice.Shared(),
         new long[] {1},

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.algorithm.model.Sampling;
@@ -67,7 +68,8 @@ public final class GenerateBench {
       Generator generator = new Generator(model, parameters);
       for (int round = 0; round < ROUNDS; round++) {
         long start = THREADS.getCurrentThreadCpuTime();
-        generator.generate(new int[] {1}, TOKENS, new Sampling(0.8, 40, round), token -> {});
+        generator.generate(
+            new int[] {1}, TOKENS, new Sampling(0.8, 40, round), Set.of(), token -> {});
         long between = THREADS.getCurrentThreadCpuTime();
         for (int i = 0; i < 20; i++) {
           read += ReadBandwidth.sum(same.segment());

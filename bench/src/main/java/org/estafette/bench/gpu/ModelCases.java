@@ -170,7 +170,7 @@ final class ModelCases {
         new ArrayList<>(new LoraLayout(all, base, config instanceof GptConfig).lowRank());
     lowRank.removeIf(adapter -> adapter.matrix().equals(inFull));
     lowRank.add(new LowRank(base.tensors().getFirst().name(), LowRank.Kind.EMBEDDING, 2, 1.5));
-    LoraLayout layout = new LoraLayout(base, lowRank, List.of(inFull));
+    LoraLayout layout = new LoraLayout(base, lowRank, List.of(inFull), List.of());
     int[] inputs = numbers.below(2 * 41, config.vocabulary());
     Batch.Tokens batch =
         new Batch.Tokens(2, 41, inputs, numbers.below(2 * 41, config.vocabulary()));

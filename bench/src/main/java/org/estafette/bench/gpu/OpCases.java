@@ -55,7 +55,9 @@ final class OpCases {
           {1, 40, 2, 80},
           {1, 200, 1, 64}
         }) {
-      c.cases.add(attention(c.numbers, new AttentionShape(s[0], s[1], s[2], s[3])));
+      c.cases.add(
+          attention(
+              c.numbers, new AttentionShape(s[0], s[1], s[2], s[3], s[2], Integer.MAX_VALUE)));
     }
     return c.cases;
   }

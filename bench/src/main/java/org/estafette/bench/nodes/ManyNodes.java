@@ -37,7 +37,7 @@ final class ManyNodes {
 
       WorkerRole.Plan plan =
           new WorkerRole.Plan("the run", "auto", 0, key, 1, 0, own, screen)
-              .routed(new RouteRequest(RouteRequest.Mode.AUTO, invitation, true));
+              .routed(new RouteRequest(RouteRequest.Mode.AUTO, invitation, true, false));
       Thread.ofPlatform().name(key).start(() -> takePart(plan));
       var _ = loaded.await(5, TimeUnit.SECONDS); // Real nodes would not start on the same cores.
     }

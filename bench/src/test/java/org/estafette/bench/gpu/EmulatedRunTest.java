@@ -115,7 +115,8 @@ class EmulatedRunTest {
 
   private RunParts fitted(RunConfig config) throws IOException {
     Set<Saving> savings = Set.of(Saving.BATCH, Saving.RECOMPUTE);
-    Placement placement = new Placement(new WorkerChoice(1, ""), true, false, 0, savings, savings);
+    Placement placement =
+        new Placement(new WorkerChoice(1, ""), true, false, 0, savings, savings, false);
     try (FittedInputs fitted =
         OpenedRun.fresh(config, null, ConfigSource.SAME)
             .fit(placement, ReadProgress.NONE, Notices.asLines(notices::add))) {
@@ -298,7 +299,7 @@ class EmulatedRunTest {
 
   @Test
   void aNodeWithASmallGpuShouldStillFetchARunThatFitsItsCpu() throws IOException {
-    MemoryPlan.Machine machine = new MemoryPlan.Machine(4, 0, 32_000 * MIB, 1, 4_000 * MIB);
+    MemoryPlan.Machine machine = new MemoryPlan.Machine(4, 0, 32_000 * MIB, 1, 4_000 * MIB, false);
     WorkerNeed worker = new WorkerNeed(8_000 * MIB, 0, 1_000 * MIB);
     assertThat(new NodeMemory(config("auto"), machine).holds(worker)).isTrue();
     assertThat(new NodeMemory(config("cuda:0"), machine).holds(worker)).isFalse();

@@ -37,7 +37,9 @@ public final class Emulation {
             return "g++";
           }
         };
-    runtime = new CudaRuntime(driver, compiler, new EmulatedBlas(driver), this::busy);
+    runtime =
+        new CudaRuntime(
+            driver, compiler, new EmulatedBlas(driver), this::busy, new PinnedVectors(driver));
   }
 
   /** The second GPU is a MIG instance, whose load is unknown. */

@@ -72,7 +72,12 @@ class ThreadStreamTest {
         };
     GpuContext gpu =
         new GpuContext(
-            new CudaRuntime(runtime.driver(), runtime.compiler(), refusing, runtime.load()),
+            new CudaRuntime(
+                runtime.driver(),
+                runtime.compiler(),
+                refusing,
+                runtime.load(),
+                new PinnedVectors(runtime.driver())),
             0,
             ComputePrecision.FLOAT32);
     assertThatThrownBy(gpu::threadStream).isInstanceOf(CudaException.class);

@@ -61,7 +61,7 @@ final class InferenceOptions {
    */
   Processors processors(@Nullable ComputePrecision precision) {
     return new Processors(
-        device == null ? "auto" : device, precision, 0, 0, Processors.Engine.named(engine));
+        device == null ? "auto" : device, precision, 0, 0, Processors.Engine.named(engine), 1);
   }
 
   int threadCount() {

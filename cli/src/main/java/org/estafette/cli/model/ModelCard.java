@@ -175,7 +175,7 @@ final class ModelCard {
   private void describeScore(TaskScores scores, @Nullable TaskScore after) {
     // A function's name has a path, and a pattern may quote the data.
     String name = scores.name().matches("[a-z-]+") ? scores.name() : "a score of its own";
-    TaskScores shown = new TaskScores(name, scores.before(), after);
+    TaskScores shown = new TaskScores(name, scores.before(), after, List.of(), null);
     add(results, "Score: %s", shown);
     shown.warnings().forEach(warning -> add(results, "%s", warning));
   }

@@ -66,7 +66,7 @@ final class StoredCore implements AutoCloseable {
       Core core = ((CoreEngine) parts.engine()).slices();
       Float32Vector values = core.cutFrom(StateCheckpoints.parameters(checkpoint, parts.model()));
       return new ModelExport(
-          core.layout(), values::view, UnaryOperator.identity(), Map.of(), Map.of());
+          core.layout(), values::view, Map.of(), UnaryOperator.identity(), Map.of(), Map.of());
     }
   }
 
@@ -79,6 +79,7 @@ final class StoredCore implements AutoCloseable {
     new ModelExport(
             form.layout(),
             new Slices(full)::of,
+            Map.of(),
             Transformers.names(),
             form.content(),
             GenerationConfig.complete(tokenizer, form.content()))

@@ -24,16 +24,6 @@ public record RawRecord(
     String fault,
     Map<String, @Nullable Object> columns,
     boolean typed) {
-  /** A record without columns. */
-  public RawRecord(
-      String file,
-      String position,
-      List<String> fields,
-      Map<String, Object> values,
-      boolean cells,
-      String fault) {
-    this(file, position, fields, values, cells, fault, Map.of(), false);
-  }
 
   public RawRecord withColumns(Map<String, @Nullable Object> others, boolean areTyped) {
     return new RawRecord(file, position, fields, values, cells, fault, others, areTyped);

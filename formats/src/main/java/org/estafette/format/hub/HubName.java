@@ -42,11 +42,6 @@ public record HubName(String repository, String revision, boolean dataSet) {
     }
   }
 
-  /** The name of a model. */
-  public HubName(String repository, String revision) {
-    this(repository, revision, false);
-  }
-
   /** The name of a data set that a text spells; null if it spells none. */
   public static @Nullable HubName ofDataSet(String text) {
     HubName name = parse(text);
@@ -65,7 +60,7 @@ public record HubName(String repository, String revision, boolean dataSet) {
     String revision = at < 0 ? MAIN : text.substring(at + 1);
     boolean file = text.endsWith(".json") || text.endsWith(".safetensors");
     return !file && isRepository(repository) && isRevision(revision)
-        ? new HubName(repository, revision)
+        ? new HubName(repository, revision, false)
         : null;
   }
 

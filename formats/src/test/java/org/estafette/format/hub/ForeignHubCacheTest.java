@@ -23,7 +23,7 @@ final class ForeignHubCacheTest {
   @MethodSource("org.estafette.format.ForeignDisk#both")
   void aPathShouldSpellAName(ForeignDisk disk) {
     assertThat(HubName.of(disk.getPath("org/tiny@refs/pr/1")))
-        .isEqualTo(new HubName("org/tiny", "refs/pr/1"));
+        .isEqualTo(new HubName("org/tiny", "refs/pr/1", false));
     assertThat(HubName.of(disk.folder().resolve("tiny"))).isNull();
   }
 
@@ -33,7 +33,7 @@ final class ForeignHubCacheTest {
       throws IOException {
     Path published = Files.createDirectory(dir.resolve("published"));
     Files.writeString(published.resolve(WEIGHTS), "the weights");
-    HubName name = new HubName("org/tiny", "main");
+    HubName name = new HubName("org/tiny", "main", false);
     CachedRepository cache = new CachedRepository(disk.folder(), name);
     ProgressPrinter silent =
         new ProgressPrinter(new PrintStream(OutputStream.nullOutputStream()), true);

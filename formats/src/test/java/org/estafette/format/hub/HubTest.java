@@ -107,7 +107,7 @@ final class HubTest {
   @Test
   void onlyAPathThatDoesNotExistShouldBeAName() {
     assertThat(HubName.of(Path.of("org/a.b-c@refs/pr/1")))
-        .isEqualTo(new HubName("org/a.b-c", "refs/pr/1"));
+        .isEqualTo(new HubName("org/a.b-c", "refs/pr/1", false));
     assertThat(HubName.of(Path.of("gpt2")).qualified()).isEqualTo("openai-community/gpt2");
     String existing = Files.exists(Path.of("src/main")) ? "src/main" : "formats/src";
     assertThat(

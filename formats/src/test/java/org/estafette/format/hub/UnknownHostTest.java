@@ -41,7 +41,7 @@ final class UnknownHostTest {
       try (HubApi api = new HubApi(HubSettings.ofProcess(), HubPatience.LONG, _ -> {})) {
         assertThatThrownBy(() -> attempts(api.retries(), UNKNOWN)).isSameAs(UNKNOWN);
         assertThat(attempts(api.retries(), CLOSED)).isEqualTo(2);
-        api.list(new HubName("org/model", "main"), true);
+        api.list(new HubName("org/model", "main", false), true);
         assertThat(attempts(api.retries(), UNKNOWN)).isEqualTo(2);
       }
     }

@@ -103,7 +103,7 @@ class DpoStepsTest {
     }
     Batching unpackedInOrder = new Batching((samples, seed) -> (epoch, position) -> position, 1);
     return new ExampleDataset(
-        new Examples(answers, answers, true),
+        new Examples(answers, answers, true, 0, new Examples.Trace(List.of(), "", "")),
         folder.tokenizer(),
         new DatasetRequest(
             Map.of(),

@@ -233,9 +233,10 @@ class FamiliesTest {
     Generator generator = new Generator(model, upload(CPU, folder("phi3").parameters()));
     int[] text = Arrays.copyOf(TEXT, 20);
     for (int end = 5; end < text.length; end++) {
-      text[end] = generator.generate(Arrays.copyOf(text, end), 1, Sampling.greedy(), _ -> {})[0];
+      text[end] =
+          generator.generate(Arrays.copyOf(text, end), 1, Sampling.greedy(), Set.of(), _ -> {})[0];
     }
-    assertThat(generator.generate(Arrays.copyOf(text, 5), 15, Sampling.greedy(), _ -> {}))
+    assertThat(generator.generate(Arrays.copyOf(text, 5), 15, Sampling.greedy(), Set.of(), _ -> {}))
         .isEqualTo(Arrays.copyOfRange(text, 5, 20));
   }
 

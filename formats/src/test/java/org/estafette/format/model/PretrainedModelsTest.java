@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Set;
 import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.KeyValueCache;
 import org.estafette.algorithm.model.LanguageModel;
@@ -78,7 +79,8 @@ public class PretrainedModelsTest {
       device.upload(parameters, arena.all());
       int[] tokens =
           new Generator(model, arena.all())
-              .generate(new int[] {1, 403, 407, 261, 378}, 256, Sampling.greedy(), token -> {});
+              .generate(
+                  new int[] {1, 403, 407, 261, 378}, 256, Sampling.greedy(), Set.of(), token -> {});
       assertThat(tokens).isEqualTo(expected);
     }
   }

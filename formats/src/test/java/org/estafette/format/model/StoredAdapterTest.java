@@ -59,7 +59,7 @@ class StoredAdapterTest {
       ModelFolder model, BaseWeights weights, @Nullable StoredAdapter beside) throws IOException {
     LoraLayout layout =
         beside == null
-            ? new LoraLayout(model.form().layout(), List.of(), List.of())
+            ? new LoraLayout(model.form().layout(), List.of(), List.of(), List.of())
             : beside.layout();
     long length = layout.adapters().length();
     try (Device cpu = Devices.open("cpu");
@@ -72,7 +72,9 @@ class StoredAdapterTest {
       if (beside != null) {
         cpu.upload(beside.parameters(layout.adapters()), x);
       }
-      return adapted.generator(x).generate(new int[] {1, 7}, 8, new Sampling(1, 0, 1), _ -> {});
+      return adapted
+          .generator(x)
+          .generate(new int[] {1, 7}, 8, new Sampling(1, 0, 1), Set.of(), _ -> {});
     }
   }
 

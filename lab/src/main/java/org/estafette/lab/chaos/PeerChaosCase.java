@@ -67,7 +67,8 @@ record PeerChaosCase(
                             n, FAULTY_SECONDS, 0.7 + 3 * CounterRandom.uniform(key, 8), false, true)
                         .plan(seed),
                     n));
-    PeerProvider.Request request = new PeerProvider.Request(rounds, seed, kind.options());
+    PeerProvider.Request request =
+        new PeerProvider.Request(rounds, seed, 0.9, 0.999, 0, kind.options());
     GraphView graph = kind.graphs().over(n, key, request);
     PeerChaosCase all = new PeerChaosCase(seed, kind, graph, request, network);
     // Published push-sum is expected to diverge once lost messages make a weight small.

@@ -86,7 +86,7 @@ public final class ErrorFeedbackCheck {
     private final PushEncoder encoder;
 
     Watched(int slot, Account account, ServerWorker plain, PushEncoder encoder) {
-      super(new EncodingWorker(new Counting(plain, account), encoder));
+      super(new EncodingWorker(new Counting(plain, account), encoder, 1, null, true));
       this.slot = slot;
       this.account = account;
       this.encoder = encoder;

@@ -133,7 +133,7 @@ final class AllReduceRig {
     Peer peer =
         new AllReduceProvider()
             .create(
-                new PeerProvider.Request(plan, 0, OptionValues.none()),
+                new PeerProvider.Request(plan, 0, 0.9, 0.999, 0, OptionValues.none()),
                 GraphView.exponential(1),
                 Layout.of("x", length - padding),
                 x,

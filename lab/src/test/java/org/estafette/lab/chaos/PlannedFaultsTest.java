@@ -17,6 +17,7 @@ import org.estafette.fault.FaultEvent;
 import org.estafette.fault.FaultKind;
 import org.estafette.fault.FaultPlan;
 import org.estafette.fault.RandomFaultMix;
+import org.estafette.history.AssignedSteps;
 import org.estafette.history.History;
 import org.estafette.history.HistoryChecker;
 import org.estafette.lab.history.Replay;
@@ -73,7 +74,7 @@ final class PlannedFaultsTest {
     ChaosCase run = ChaosCase.of(seed);
     String again = "seed " + seed + " (" + getClass().getSimpleName() + ".run(" + seed + "))";
     VectorPool pool = VectorPool.unbounded("planned", Precision.FLOAT64, ChaosCase.DIMENSION);
-    History history = new History(true);
+    History history = new History(true, new AssignedSteps(false, 1));
     List<Server> servers = new ArrayList<>();
     List<LocalTrainer> trainers = new ArrayList<>();
     Map<Long, List<FaultEvent>> events = new HashMap<>();

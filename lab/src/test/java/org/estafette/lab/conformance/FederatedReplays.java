@@ -174,7 +174,7 @@ final class FederatedReplays {
       Float64Vector mean = Float64Vector.zeros(x.length());
       for (int k = 0; k < workers.size(); k++) {
         workers.get(k).load(server.question(x));
-        workers.get(k).train(new TrainOrder(1, k, 0, 0, 1, server.phase()), () -> false);
+        workers.get(k).train(new TrainOrder(1, k, 0, 0, 1, server.phase(), 1), () -> false);
         workers.get(k).pseudoGradient(answer);
         mean.axpy(1.0 / workers.size(), answer);
       }

@@ -34,7 +34,7 @@ final class GossipReplays {
     return chain(
         t,
         length -> new DpSgd(length, Precision.FLOAT64, overlap),
-        t.name().contains("dampened") ? Momentum.dampened(mu, 0) : local(mu));
+        t.name().contains("dampened") ? new Momentum(mu, false, 0, 1 - mu, 1) : local(mu));
   }
 
   static List<Check> d2(Trace t) {

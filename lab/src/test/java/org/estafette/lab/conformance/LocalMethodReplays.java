@@ -64,7 +64,7 @@ final class LocalMethodReplays {
         answers(workers, x, new TrainOrder(1, 0, batch++, 0, 1), phased, x);
       }
       FlatVector sent = global ? phased.question(x) : x;
-      TrainOrder order = new TrainOrder(localSteps, 0, batch, 0, 1, global ? 1 : 0);
+      TrainOrder order = new TrainOrder(localSteps, 0, batch, 0, 1, global ? 1 : 0, 1);
       Float64Vector start = Float64Vector.of(x.toArray());
       Float64Vector[] deltas = answers(workers, sent, order, global ? phased : mean, x);
       batch += localSteps;
@@ -95,7 +95,7 @@ final class LocalMethodReplays {
     for (int k = 0; k < workers.length; k++) {
       workers[k].load(sent);
       workers[k].train(
-          new TrainOrder(order.steps(), k, order.shardStep(), 0, 1, order.phase()), () -> false);
+          new TrainOrder(order.steps(), k, order.shardStep(), 0, 1, order.phase(), 1), () -> false);
       answers[k] = Float64Vector.zeros(x.length());
       workers[k].pseudoGradient(answers[k]);
       mean.axpy(1.0 / workers.length, answers[k]);

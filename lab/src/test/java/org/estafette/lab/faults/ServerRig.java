@@ -30,6 +30,7 @@ import org.estafette.algorithm.train.ReferenceTrainer;
 import org.estafette.fault.Fault;
 import org.estafette.fault.FaultEvent;
 import org.estafette.fault.FaultPlan;
+import org.estafette.history.AssignedSteps;
 import org.estafette.history.History;
 import org.estafette.history.HistoryChecker;
 import org.estafette.history.HistoryEvent;
@@ -63,7 +64,7 @@ final class ServerRig {
   private final boolean adaptive;
   private final double secondsPerUpdate;
   private final VectorPool pool = VectorPool.unbounded("rig", Precision.FLOAT64, DIMENSION);
-  private final History history = new History(true);
+  private final History history = new History(true, new AssignedSteps(false, 1));
   private final List<Server> servers = new ArrayList<>();
   private final List<LocalTrainer> trainers = new ArrayList<>();
   private final List<Decided> decisions = new ArrayList<>();

@@ -13,6 +13,7 @@ import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.outer.Rules;
+import org.estafette.history.AssignedSteps;
 import org.estafette.history.History;
 import org.estafette.history.HistoryChecker;
 import org.estafette.history.HistoryEvent;
@@ -31,7 +32,7 @@ class HistoryCheckerTest {
   private static final RoundReport REPORT = new RoundReport(1, 1, 1, 0, 0);
 
   private final VectorPool pool = VectorPool.unbounded("history", Precision.FLOAT64, 2);
-  private final History history = new History(true);
+  private final History history = new History(true, new AssignedSteps(false, 1));
 
   @AfterEach
   void everyVectorIsReleased() {

@@ -74,7 +74,8 @@ class PeerWorkerTest {
     Lease lease = pool.lease();
     lease.vector().fill(delta);
     w.on(
-        new Event.RoundTrained(w.round() + 1, new TrainedRound(1, 1, 0, 0, 0.1), 1, lease, 1),
+        new Event.RoundTrained(
+            w.round() + 1, new TrainedRound(1, 1, 0, 0, 0.1), 1, lease, false, 1),
         effects);
   }
 

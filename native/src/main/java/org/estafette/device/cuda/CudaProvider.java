@@ -211,7 +211,12 @@ public final class CudaProvider implements DeviceProvider {
       }
       CudaCache cache = new CudaCache(CudaCache.folder());
       CudaRuntime all =
-          new CudaRuntime(driver, new CachedCompiler(nvrtc, cache, driver.version()), blas, load);
+          new CudaRuntime(
+              driver,
+              new CachedCompiler(nvrtc, cache, driver.version()),
+              blas,
+              load,
+              new PinnedVectors(driver));
       List<Card> described = List.of();
       try {
         described = IntStream.range(0, count).mapToObj(i -> describe(all, i, "cuda:" + i)).toList();

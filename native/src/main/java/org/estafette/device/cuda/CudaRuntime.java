@@ -2,8 +2,8 @@ package org.estafette.device.cuda;
 
 /** The CUDA libraries, and the pinned vectors shared by all GPUs. */
 record CudaRuntime(
-    CudaDriver driver, KernelCompiler compiler, CudaBlas blas, GpuLoad load, PinnedVectors pinned) {
-  CudaRuntime(CudaDriver driver, KernelCompiler compiler, CudaBlas blas, GpuLoad load) {
-    this(driver, compiler, blas, load, new PinnedVectors(driver));
-  }
-}
+    CudaDriver driver,
+    KernelCompiler compiler,
+    CudaBlas blas,
+    GpuLoad load,
+    PinnedVectors pinned) {}

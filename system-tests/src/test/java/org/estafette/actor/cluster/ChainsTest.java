@@ -267,9 +267,9 @@ final class ChainsTest {
       RunConfig config = ConfigReader.read(null, TinyRuns.settings(TinyRuns.text(dir), all));
       int workers = config.workers().count();
       WorkerChoice here = new WorkerChoice(local ? workers : 0, "");
-      Placement placement = new Placement(here, true, false, 0, Set.of(), Set.of());
+      Placement placement = new Placement(here, true, false, 0, Set.of(), Set.of(), false);
       try (RunInputs inputs =
-          RunInputs.open(config, DataUse.of(config), ReadProgress.NONE, _ -> {})) {
+          RunInputs.open(config, DataUse.of(config), ReadProgress.NONE, _ -> {}, null)) {
         parts =
             RunBuilder.build(inputs, MachinePlanner.fit(inputs, placement, false), Settings.NONE);
       }

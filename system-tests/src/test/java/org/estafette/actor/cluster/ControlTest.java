@@ -486,7 +486,8 @@ final class ControlTest {
                       "test",
                       List.copyOf(metrics)::forEach,
                       new RunStatus.CheckpointStatus(saved.folder().toString(), 8, before),
-                      savedConfigs::add)))) {
+                      savedConfigs::add,
+                      null)))) {
         assertThat(coordinator.view().status().checkpoint()).isNotNull();
         assertThat(end(coordinator).finished()).isTrue();
         assertThat(coordinator.now().seconds()).isGreaterThan(before);

@@ -195,7 +195,7 @@ final class OtherProtocolTest {
                 ServerMessage.KEY,
                 new ServerMessage.DescribeRun(coordinator.deadLetters()),
                 description(0),
-                new ServerMessage.NodeFailed("", "", "")))
+                new ServerMessage.NodeFailed("", "", "", false)))
         .map(message -> Serializers.manifestFor(serialization.findSerializerFor(message), message))
         .containsExactly(
             "org.estafette.actor.node.ServerMessage",

@@ -214,7 +214,7 @@ final class WorkerMachinesTest {
     TestProbe<WorkerMessage> standIn = TestProbe.create(coordinator.system());
     Endpoint guest = coordinator.port().endpoint().withGuest(5);
     NodeFacts facts = new NodeFacts("lap\u001b[2Jtop", "8 cores\n", "TLS", true);
-    server.tell(new ServerMessage.Register("local-0", standIn.getRef(), guest, false, facts));
+    server.tell(new ServerMessage.Register("local-0", standIn.getRef(), guest, false, facts, null));
     standIn.expectMessage(TIMEOUT, new WorkerMessage.RunNamed("tiny-7"));
     WorkerMessage.Registered as =
         standIn.expectMessageClass(WorkerMessage.Registered.class, TIMEOUT);

@@ -63,8 +63,9 @@ final class GatewayTest {
               .withFallback(ConfigFactory.defaultReference()));
   private static final TensorPort PORT =
       new TensorPort(
-          ChannelSettings.own(
-              ConfigReader.read(null, Map.of("channel.term", "512KiB")), RUN, "gateway"),
+          ChannelSettings.driver(
+                  ConfigReader.read(null, Map.of("channel.term", "512KiB")), RUN, "gateway")
+              .build(),
           "",
           null,
           new Payloads(Layout.of("x", 128), List.of()),

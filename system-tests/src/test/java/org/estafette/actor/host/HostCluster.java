@@ -166,7 +166,7 @@ final class HostCluster implements AutoCloseable {
     String name = "hosts-" + run + "-" + ports.size();
     return keep(
         new TensorPort(
-            ChannelSettings.own(CONFIG, run, name),
+            ChannelSettings.driver(CONFIG, run, name).build(),
             "",
             nodeFaults(),
             MODEL,

@@ -22,7 +22,7 @@ public final class SavedFolders {
       String dtype,
       long maxBytes)
       throws IOException {
-    new ModelExport(layout, parameters::view, names, config, Map.of())
+    new ModelExport(layout, parameters::view, Map.of(), names, config, Map.of())
         .write(folder, new WeightWriter(Dtype.valueOf(dtype), maxBytes));
   }
 }

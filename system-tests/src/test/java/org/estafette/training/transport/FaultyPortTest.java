@@ -37,8 +37,11 @@ final class FaultyPortTest {
   private final NodeFaults activeFaults = new NodeFaults("test");
   private final TensorPort port =
       new TensorPort(
-          ChannelSettings.own(
-              ConfigReader.read(null, java.util.Map.of("channel.term", "512KiB")), RUN, "stormy"),
+          ChannelSettings.driver(
+                  ConfigReader.read(null, java.util.Map.of("channel.term", "512KiB")),
+                  RUN,
+                  "stormy")
+              .build(),
           "",
           activeFaults,
           new Payloads(Layout.of("x", 100), List.of()),

@@ -42,8 +42,9 @@ final class TensorPortTest {
 
   private final TensorPort port =
       new TensorPort(
-          ChannelSettings.own(
-              ConfigReader.read(null, java.util.Map.of("channel.term", "512KiB")), RUN, "port"),
+          ChannelSettings.driver(
+                  ConfigReader.read(null, java.util.Map.of("channel.term", "512KiB")), RUN, "port")
+              .build(),
           "",
           null,
           new Payloads(Layout.of("x", 100), List.of()),
@@ -142,8 +143,11 @@ final class TensorPortTest {
     Layout layout = Layout.of("x", 2_000_000);
     try (TensorPort large =
         new TensorPort(
-            ChannelSettings.own(
-                ConfigReader.read(null, java.util.Map.of("channel.term", "512KiB")), RUN, "large"),
+            ChannelSettings.driver(
+                    ConfigReader.read(null, java.util.Map.of("channel.term", "512KiB")),
+                    RUN,
+                    "large")
+                .build(),
             "",
             null,
             new Payloads(layout, List.of()),
@@ -187,8 +191,11 @@ final class TensorPortTest {
             .orElseThrow();
     try (TensorPort port =
         new TensorPort(
-            ChannelSettings.own(
-                ConfigReader.read(null, java.util.Map.of("channel.term", "512KiB")), RUN, "packed"),
+            ChannelSettings.driver(
+                    ConfigReader.read(null, java.util.Map.of("channel.term", "512KiB")),
+                    RUN,
+                    "packed")
+                .build(),
             "",
             null,
             new Payloads(layout, List.of(codec)),

@@ -34,10 +34,5 @@ public sealed interface GraphRequirements {
    * @param above exclusive lower bound on the eigenvalues of W: −1 for plain averaging, negative
    *     infinity for a method that uses (W + I) / 2 in place of W
    */
-  record Averaging(double above) implements GraphRequirements {
-    /** Plain averaging. */
-    public Averaging() {
-      this(-1);
-    }
-  }
+  record Averaging(double above) implements GraphRequirements {}
 }

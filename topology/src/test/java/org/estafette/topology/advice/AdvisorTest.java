@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class AdvisorTest {
-  private static final GraphRequirements GOSSIP = new GraphRequirements.Averaging();
+  private static final GraphRequirements GOSSIP = new GraphRequirements.Averaging(-1);
   private static final GraphRequirements D2 = new GraphRequirements.Averaging(-1.0 / 3);
   private static final GraphRequirements EXACT_DIFFUSION =
       new GraphRequirements.Averaging(Double.NEGATIVE_INFINITY);

@@ -89,11 +89,7 @@ public final class CheckpointStore {
    *     written
    */
   public CheckpointStore(Path folder, int keep) throws IOException {
-    this(folder, keep, null);
-  }
-
-  CheckpointStore(Path folder, int keep, @Nullable CrashPoints points) throws IOException {
-    this(folder, keep, points, UserCache::get);
+    this(folder, keep, null, UserCache::get);
   }
 
   CheckpointStore(Path folder, int keep, @Nullable CrashPoints points, Supplier<Cache> cache)

@@ -29,15 +29,6 @@ public record ModelExport(
     UnaryOperator<String> names,
     Map<String, Object> config,
     Map<String, byte[]> files) {
-  /** A model of which every tensor is converted. */
-  public ModelExport(
-      Layout layout,
-      SafetensorsWriter.Values parameters,
-      UnaryOperator<String> names,
-      Map<String, Object> config,
-      Map<String, byte[]> files) {
-    this(layout, parameters, Map.of(), names, config, files);
-  }
 
   /**
    * Writes the folder atomically.

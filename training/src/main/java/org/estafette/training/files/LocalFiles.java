@@ -25,9 +25,6 @@ record LocalFiles(Path root, List<File> files) {
    */
   record File(
       String name, Path path, FileVersion version, boolean settled, @Nullable DataPiece recorded) {
-    File(String name, Path path, FileVersion version) {
-      this(name, path, version, version.isSettled(), null);
-    }
 
     /** Reads the file only if the manifest does not know this version of it. */
     private String digest(LongConsumer progress) throws IOException {
@@ -70,7 +67,7 @@ record LocalFiles(Path root, List<File> files) {
       if (!Files.isRegularFile(path)) {
         throw new IOException(path + " is no ordinary file");
       }
-      files.add(new File(name, path, version));
+      files.add(new File(name, path, version, version.isSettled(), null));
     }
     return new LocalFiles(root, files);
   }

@@ -47,7 +47,7 @@ final class ServedExcerpts implements AutoCloseable {
         all.files().stream()
             .map(file ->
                 names.contains(file.name())
-                    ? new LocalFiles.File(file.name(), empty, version)
+                    ? new LocalFiles.File(file.name(), empty, version, version.isSettled(), null)
                     : file)
             .toList());
   }

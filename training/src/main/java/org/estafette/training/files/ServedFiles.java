@@ -106,11 +106,7 @@ public final class ServedFiles implements FileSource, AutoCloseable {
     return files;
   }
 
-  ServedFiles(RunConfig config, boolean reference, RunData data, Path folder) {
-    this(config, reference, data, "", folder, ServedStages.none(), ServedMemory.NONE);
-  }
-
-  private ServedFiles(
+  ServedFiles(
       RunConfig config,
       boolean reference,
       RunData data,

@@ -25,8 +25,6 @@ record ServedMemory(Supplier<Optional<LeastMemory>> least) {
   /** Named like a file, so that every route carries it. */
   static final String NAME = KnownDigests.ofLines(List.of("the least memory of a worker"));
 
-  static final ServedMemory NONE = new ServedMemory(Optional::empty);
-
   private static final Logger LOG = LoggerFactory.getLogger(ServedMemory.class);
   private static final int MAX_BYTES = 4096;
 

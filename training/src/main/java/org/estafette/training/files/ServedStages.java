@@ -65,11 +65,6 @@ final class ServedStages implements AutoCloseable {
     this.base = base;
   }
 
-  /** For a run that has no stages. */
-  static ServedStages none() {
-    return new ServedStages(Optional::empty, Optional::empty);
-  }
-
   /** As {@link FileSource#open}; null if the name is none of these. */
   @Nullable InputStream open(String name, long from) throws IOException {
     if (name.equals(FACTS)) {

@@ -21,9 +21,6 @@ import org.estafette.kernel.ComputeThreads;
  */
 public record DeviceTrial(
     String name, String title, DeviceProof proof, DoubleSupplier speed, Supplier<String> sampling) {
-  public DeviceTrial(String name, String title, DeviceProof proof, DoubleSupplier speed) {
-    this(name, title, proof, speed, () -> "");
-  }
 
   /** Those of the built-in engine, without GPUs that it is known to refuse. */
   public static List<DeviceTrial> builtIn() {
@@ -53,6 +50,7 @@ public record DeviceTrial(
               Device device = Devices.open(name, precision)) {
             return ProofModel.forSpeed(!name.equals("cpu")).tokensPerSecond(device);
           }
-        });
+        },
+        () -> "");
   }
 }

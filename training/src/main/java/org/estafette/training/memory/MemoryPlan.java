@@ -66,10 +66,6 @@ public final class MemoryPlan {
    */
   public record Machine(
       int processors, long held, long available, int gpus, long gpuFree, boolean shared) {
-    /** A machine whose GPUs have memory of their own. */
-    public Machine(int processors, long held, long available, int gpus, long gpuFree) {
-      this(processors, held, available, gpus, gpuFree, false);
-    }
 
     public static Machine here(WorkerDevices devices) {
       Device first = devices.of(0);
@@ -78,7 +74,8 @@ public final class MemoryPlan {
           ProcessMemory.held(),
           ProcessMemory.available(),
           first.name().equals("cpu") ? 0 : devices.count(),
-          first.freeBytes());
+          first.freeBytes(),
+          false);
     }
 
     /** What a run may use of it. */

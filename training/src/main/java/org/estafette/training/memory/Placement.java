@@ -24,16 +24,6 @@ public record Placement(
     Set<Saving> allowed,
     Set<Saving> possible,
     boolean validates) {
-  /** A machine that validates only if it hosts the run. */
-  public Placement(
-      WorkerChoice workers,
-      boolean server,
-      boolean processes,
-      int moreJvms,
-      Set<Saving> allowed,
-      Set<Saving> possible) {
-    this(workers, server, processes, moreJvms, allowed, possible, false);
-  }
 
   /** Savings that concern one machine, and leave the run as it is. */
   public static final Set<Saving> LOCAL = Set.of(Saving.WORKERS, Saving.BATCH, Saving.RECOMPUTE);

@@ -126,15 +126,12 @@ public final class DataSettings {
 
   /** Whether the run's data has validation or test files, on which any model can be measured. */
   public static boolean hasHeldOutFiles(RunConfig config) throws IOException {
-    return namesText(config) && DataFiles.hasHeldOutFiles(request(config, true));
+    return namesText(config)
+        && DataFiles.hasHeldOutFiles(request(config, true, ReadProgress.NONE, _ -> {}));
   }
 
   private static boolean namesText(RunConfig config) {
     return config.data().isText() && !config.data().path().isEmpty() && !config.model().external();
-  }
-
-  private static DatasetRequest request(RunConfig config, boolean measuring) {
-    return request(config, measuring, ReadProgress.NONE, _ -> {});
   }
 
   /** For a look at the data of a run, before it is divided into shards. */

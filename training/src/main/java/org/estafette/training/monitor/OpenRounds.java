@@ -51,7 +51,8 @@ final class OpenRounds {
   /** The loss with which a round ends. Ask before it is {@linkplain #decided counted}. */
   double finalLoss(PeerId worker, long round, RoundReport end, long budgetTokens) {
     UnpushedSteps all =
-        new UnpushedSteps(end.steps(), end.tokens(), end.meanLoss(), 0, end.counted());
+        new UnpushedSteps(
+            end.steps(), end.tokens(), end.meanLoss(), 0, end.counted(), (double) end.steps());
     return loss(worker, round, all, budgetTokens);
   }
 

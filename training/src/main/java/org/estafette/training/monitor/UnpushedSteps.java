@@ -10,14 +10,10 @@ package org.estafette.training.monitor;
  */
 public record UnpushedSteps(
     long steps, long tokens, double meanLoss, double at, long counted, double batches) {
-  /** Steps on whole batches. */
-  public UnpushedSteps(long steps, long tokens, double meanLoss, double at, long counted) {
-    this(steps, tokens, meanLoss, at, counted, (double) steps);
-  }
 
   /** Without the counted tokens. */
   public UnpushedSteps(long steps, long tokens, double meanLoss, double at) {
-    this(steps, tokens, meanLoss, at, 0);
+    this(steps, tokens, meanLoss, at, 0, (double) steps);
   }
 
   /** These steps, if each has that share of a whole batch. */

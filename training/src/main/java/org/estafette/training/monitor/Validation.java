@@ -59,9 +59,4 @@ public record Validation(
     return new Validation(
         score, sample, question, fineTune, core, heldOut, answers, compared, bySource);
   }
-
-  /** Without a question, for a run that is not a fine-tune. */
-  public Validation(Score score, @Nullable String sample) {
-    this(score, sample, null, null);
-  }
 }

@@ -112,11 +112,6 @@ record JoinRequest(
     return shape;
   }
 
-  /** The layout of a new run that begins with the process's own values. */
-  Layout layout() {
-    return layout(_ -> true);
-  }
-
   /**
    * The layout of a new run, in the order of the process.
    *

@@ -27,12 +27,6 @@ public record FolderContents(
     metrics = List.copyOf(metrics);
   }
 
-  /** With all events. */
-  public FolderContents(
-      String name, String config, @Nullable Summary summary, List<Metric> metrics) {
-    this(name, config, summary, metrics, 0);
-  }
-
   /**
    * Reads a run folder.
    *

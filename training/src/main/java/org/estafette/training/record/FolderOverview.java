@@ -137,7 +137,7 @@ public record FolderOverview(
     } catch (IOException | ConfigException | NumberFormatException e) {
       problems.add("cannot read " + folder.config() + ": " + e.getMessage());
     }
-    ReportTiles figures = new ReportTiles(new FolderContents(folder.name(), "", summary, last));
+    ReportTiles figures = new ReportTiles(new FolderContents(folder.name(), "", summary, last, 0));
     Path written = Files.exists(folder.metrics()) ? folder.metrics() : folder.config();
     return new FolderOverview(
         folder.name(),

@@ -70,7 +70,7 @@ public final class RunBuilder {
   public static RunParts open(
       RunConfig config, DataUse use, ReadProgress progress, Consumer<Notice> notices)
       throws UnreadableDataException {
-    try (RunInputs inputs = RunInputs.open(config, use, progress, notices)) {
+    try (RunInputs inputs = RunInputs.open(config, use, progress, notices, null)) {
       return build(inputs);
     }
   }

@@ -76,13 +76,6 @@ public final class RunInputs implements AutoCloseable {
     this.notices = notices;
   }
 
-  /** As the other {@code open}, for workers that train in this JVM. */
-  public static RunInputs open(
-      RunConfig config, DataUse use, ReadProgress progress, Consumer<Notice> notices)
-      throws UnreadableDataException {
-    return open(config, use, progress, notices, null);
-  }
-
   /**
    * Opens them, and plans the run.
    *

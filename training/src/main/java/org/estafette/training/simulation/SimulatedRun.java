@@ -134,16 +134,7 @@ public final class SimulatedRun implements AutoCloseable {
    * @throws ConfigException if this run cannot have its regions, its nodes or its lines
    */
   public SimulatedRun(RunParts parts, RunMonitor monitor) {
-    this(parts, monitor, null);
-  }
-
-  /**
-   * The same, but a fine-tune also validates the untrained model and keeps its best checkpoint.
-   *
-   * @param checkpoints of the run; null to validate as in a run from scratch
-   */
-  public SimulatedRun(RunParts parts, RunMonitor monitor, @Nullable StateCheckpoints checkpoints) {
-    this(parts, monitor, checkpoints, HistoryListener.NONE);
+    this(parts, monitor, null, HistoryListener.NONE);
   }
 
   /**

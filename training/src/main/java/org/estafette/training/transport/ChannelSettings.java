@@ -12,11 +12,6 @@ import org.estafette.training.wire.UpdateCodec;
 public final class ChannelSettings {
   private ChannelSettings() {}
 
-  /** A channel with its own media driver. */
-  public static ChannelConfig own(RunConfig config, long run, String name) {
-    return driver(config, run, name).build();
-  }
-
   /** A channel that uses the media driver in {@code directory}. */
   public static ChannelConfig sharing(RunConfig config, long run, String name, Path directory) {
     return driver(config, run, name)

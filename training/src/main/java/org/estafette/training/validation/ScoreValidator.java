@@ -140,7 +140,7 @@ final class ScoreValidator implements Validator {
         : validation.with(
             Trend.of(
                 result,
-                new TaskScores(all.name(), all.before(), score.score()),
+                new TaskScores(all.name(), all.before(), score.score(), List.of(), null),
                 new Trend.Chance(false, task.changeWithinChance(score))));
   }
 

@@ -12,6 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.estafette.cache.UserCache;
 import org.estafette.training.checkpoint.CrashPoints.Step;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -134,7 +135,8 @@ class CheckpointCrashTest {
         Path root = folder.resolve("best-" + version + "-" + crashAt);
         copy(old, root.resolve(old.getFileName()));
         try {
-          new CheckpointStore(root, 1, new Disk(crashAt)).replaceAll(checkpoint(version));
+          new CheckpointStore(root, 1, new Disk(crashAt), UserCache::get)
+              .replaceAll(checkpoint(version));
           finished = true;
           assertThat(root.toFile().list()).containsExactly(CheckpointStore.folderName(version));
         } catch (Crash e) {
@@ -168,7 +170,7 @@ class CheckpointCrashTest {
       Disk disk = new Disk(crashAt);
       boolean finished = true;
       try {
-        new CheckpointStore(root, 1, disk).write(checkpoint(2));
+        new CheckpointStore(root, 1, disk, UserCache::get).write(checkpoint(2));
       } catch (Crash e) {
         finished = false;
       }

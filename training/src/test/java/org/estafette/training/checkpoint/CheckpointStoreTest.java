@@ -18,6 +18,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.estafette.cache.Cache;
+import org.estafette.cache.UserCache;
 import org.estafette.format.model.Transformers;
 import org.estafette.format.safetensors.SafetensorsFile;
 import org.estafette.format.safetensors.StoredTensor;
@@ -325,7 +326,8 @@ class CheckpointStoreTest {
                   && path.toString().endsWith("version-00000001")) {
                 Files.writeString(path.resolve(".nfs0001"), "");
               }
-            });
+            },
+            UserCache::get);
     for (long version = 1; version <= 3; version++) {
       onNfs.write(checkpoint(version));
     }

@@ -103,7 +103,7 @@ final class ConfigReaderTest {
   void shouldReadWhatIsDoneAgainstBadPushes() {
     RunConfig plain = with();
     assertThat(plain.server().guard())
-        .isEqualTo(new GuardPlan(30, 128, 16, Clipping.NONE, 3, 20, 5, true));
+        .isEqualTo(new GuardPlan(30, 128, 16, Clipping.NONE, 3, 20, 5, true, null));
     assertThat(plain.server().outer().mean()).isTrue();
     assertThat(plain.server().outer().clip().active()).isFalse();
     RunConfig config =

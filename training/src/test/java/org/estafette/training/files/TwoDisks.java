@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
@@ -60,7 +61,15 @@ final class TwoDisks {
   Run run(String... settings) {
     RunConfig config = ConfigReader.read(null, settings(a, settings));
     return new Run(
-        config, new ServedFiles(config, false, new RunData(false, 100), a.resolve("out")));
+        config,
+        new ServedFiles(
+            config,
+            false,
+            new RunData(false, 100),
+            "",
+            a.resolve("out"),
+            new ServedStages(Optional::empty, Optional::empty),
+            new ServedMemory(Optional::empty)));
   }
 
   private static Map<String, String> settings(Path disk, String... pairs) {

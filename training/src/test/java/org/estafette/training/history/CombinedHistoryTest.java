@@ -290,7 +290,7 @@ class CombinedHistoryTest {
   private static void trains(
       HistoryRecorder server, TrainOrder order, long generation, long version) {
     Header h = header(0, 10 * generation + version, generation);
-    Assignment round = new Assignment(h.round(), order, "");
+    Assignment round = new Assignment(h.round(), order, "", null, null);
     server.decided(1, new Decision.Assigned(h.sender(), round, version - 1));
     applies(server, new PseudoGradient(h, Lease.unpooled(Float64Vector.of(1)), REPORT), version);
   }

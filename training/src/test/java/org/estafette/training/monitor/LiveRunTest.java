@@ -324,7 +324,9 @@ final class LiveRunTest {
     monitor.decided(
         2,
         new Decision.Assigned(
-            PeerId.worker(0), new Assignment(1, new TrainOrder(5, 0, 0, 0, 1), "H"), 0));
+            PeerId.worker(0),
+            new Assignment(1, new TrainOrder(5, 0, 0, 0, 1), "H", null, null),
+            0));
     assertThat(live.status().state()).isEqualTo(RunState.TRAINING);
     monitor.event(3, Metric.RunKind.PAUSED, "paused by ada");
     assertThat(live.status().state()).isEqualTo(RunState.PAUSED);
@@ -368,7 +370,9 @@ final class LiveRunTest {
     monitor.decided(
         103,
         new Decision.Assigned(
-            PeerId.worker(0), new Assignment(1, new TrainOrder(5, 0, 0, 0, 1), "H"), 0));
+            PeerId.worker(0),
+            new Assignment(1, new TrainOrder(5, 0, 0, 0, 1), "H", null, null),
+            0));
     at[0] = 110;
     assertThat(live.status().warnings()).isEmpty();
     at[0] = 162;

@@ -47,7 +47,7 @@ final class ModelHealthTest {
     FineTuneResult.Best best = new FineTuneResult.Best(3, 32, "best", null);
     Trend trend =
         new Trend(Trend.Start.RANDOM, 10.0, loss, best, null, false, "", Trend.Chance.UNTESTED);
-    monitor.validated(2, new Validation(Score.of(loss), null).with(trend), 0);
+    monitor.validated(2, new Validation(Score.of(loss), null, null, null).with(trend), 0);
   }
 
   private ModelHealth.Saved saved() {

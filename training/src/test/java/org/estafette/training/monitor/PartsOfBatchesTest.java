@@ -46,7 +46,8 @@ class PartsOfBatchesTest {
   }
 
   private void applyQuarters() {
-    monitor.decided(0, new Decision.Assigned(SLOW, new Assignment(1, order(0.25), ""), 0));
+    monitor.decided(
+        0, new Decision.Assigned(SLOW, new Assignment(1, order(0.25), "", null, null), 0));
     monitor.decided(
         1, new Decision.Applied(new Header(1, SLOW, 1, 1, 1, 0, 1), TWO_STEPS, 0, 1, 1, false));
   }
@@ -71,7 +72,7 @@ class PartsOfBatchesTest {
   @Test
   void openRoundsShouldCountWithTheirOwnShares() {
     monitor.decided(
-        0, new Decision.Assigned(SLOW, new Assignment(1, order(0.25), "", order(0.5)), 0));
+        0, new Decision.Assigned(SLOW, new Assignment(1, order(0.25), "", order(0.5), null), 0));
     monitor.stepped(SLOW, 1, new UnpushedSteps(2, 50, 0, 1));
     monitor.stepped(SLOW, 2, new UnpushedSteps(1, 50, 0, 2));
     assertThat(answers()).isEqualTo(16);

@@ -16,6 +16,7 @@ import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.model.Score;
 import org.estafette.device.DeviceUse;
+import org.estafette.memory.Coverage;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.RewardProgress;
 import org.estafette.training.record.RewardedAnswer;
@@ -162,13 +163,14 @@ final class RunMonitorTest {
   }
 
   private static Telemetry after(RunMonitor monitor) {
-    monitor.validated(5, new Validation(Score.of(1), null));
+    monitor.validated(5, new Validation(Score.of(1), null, null, null));
     return monitor.now().telemetry();
   }
 
   private static void push(RunMonitor monitor, long round, int steps, double meanLoss) {
     Header push = new Header(1, PeerId.worker(0), 1, 1, round, 0, round);
-    RoundReport report = new RoundReport(steps, 10L * steps, 1, meanLoss, 0, 4L * steps);
+    RoundReport report =
+        new RoundReport(steps, 10L * steps, 1, meanLoss, 0, 4L * steps, Coverage.ALL, 0);
     monitor.decided(round, new Decision.Applied(push, report, 0, 1, round, false));
   }
 

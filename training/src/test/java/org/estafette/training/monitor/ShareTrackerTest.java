@@ -45,7 +45,7 @@ final class ShareTrackerTest {
   }
 
   private Header assign(int slot, int steps) {
-    Assignment round = new Assignment(now, new TrainOrder(steps, 0, 0, 0, 1), "");
+    Assignment round = new Assignment(now, new TrainOrder(steps, 0, 0, 0, 1), "", null, null);
     monitor.decided(now, new Decision.Assigned(PeerId.worker(slot), round, 0));
     return new Header(1, PeerId.worker(slot), 1, now, 1, 0, now);
   }

@@ -18,7 +18,7 @@ final class JoinRequestTest {
   @ParameterizedTest
   @CsvSource({"module.a., a.", "module.a._checkpoint_wrapped_module., a."})
   void shouldMatchStoredNamesWhateverWrappedThem(String ofRun, String ofProcess) {
-    var layout = request(ofRun + "weight", ofRun + "bias").layout();
+    var layout = request(ofRun + "weight", ofRun + "bias").layout(_ -> true);
 
     assertThat(
             request(ofProcess + "bias", ofProcess + "weight")
@@ -30,7 +30,7 @@ final class JoinRequestTest {
   void aNewRunGetsTheOptionalTensorsForWhichItHasValues() {
     JoinRequest request = offer(List.of("weight"), List.of("mean", "variance"), List.of("base"));
 
-    assertThat(request.layout().tensors())
+    assertThat(request.layout(_ -> true).tensors())
         .extracting(TensorSpec::name)
         .containsExactly("weight", "mean", "variance");
     assertThat(request.layout("variance"::equals).tensors())
@@ -42,13 +42,14 @@ final class JoinRequestTest {
   void theRunsLayoutDecidesWhichOfTheOtherTensorsTakePart() {
     JoinRequest request = offer(List.of("weight"), List.of("mean"), List.of("base", "mask"));
 
-    assertThat(request.offsets(request("base", "weight").layout(), UnaryOperator.identity()))
+    assertThat(
+            request.offsets(request("base", "weight").layout(_ -> true), UnaryOperator.identity()))
         .containsExactly(Layout.ALIGNMENT, JoinRequest.ABSENT, 0, JoinRequest.ABSENT);
   }
 
   @Test
   void aClientThatOffersNoStatisticsIsToldWhyItCannotJoin() {
-    Layout layout = offer(List.of("weight", "bias"), List.of("mean"), List.of()).layout();
+    Layout layout = offer(List.of("weight", "bias"), List.of("mean"), List.of()).layout(_ -> true);
 
     assertThatThrownBy(() -> request("weight", "bias").offsets(layout, UnaryOperator.identity()))
         .hasMessageContainingAll("mean [3] of the run's model is missing", "the same buffers=");

@@ -67,7 +67,7 @@ final class Lines {
 
   /** The rows of the report's table of workers, and the bins of its staleness. */
   static List<?> totals(List<Metric> lines) {
-    FolderContents run = new FolderContents("run", "", null, lines);
+    FolderContents run = new FolderContents("run", "", null, lines, 0);
     Map<String, Long> refusals = new TreeMap<>();
     run.pushes()
         .filter(push -> push.outcome() == Metric.PushStatus.REFUSED)

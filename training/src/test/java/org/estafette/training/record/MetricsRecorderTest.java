@@ -119,7 +119,7 @@ class MetricsRecorderTest {
       assertThat(recorder.unwritten()).hasSize(PushSums.MAX_SUMS + 1);
       recorder.finish();
     }
-    FolderContents run = new FolderContents("", "", null, MetricsLog.read(log));
+    FolderContents run = new FolderContents("", "", null, MetricsLog.read(log), 0);
     assertThat(run.pushes().mapToLong(Metric.PushRecord::count).sum()).isEqualTo(20_000);
   }
 

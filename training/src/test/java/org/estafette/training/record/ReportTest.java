@@ -58,7 +58,7 @@ class ReportTest {
   @Test
   void shouldShowNoGainForWeightsByAgreement() {
     String config = RUN.config() + "estafette.outer.weight = by-agreement";
-    FolderContents crowd = new FolderContents("crowd", config, RUN.summary(), RUN.metrics());
+    FolderContents crowd = new FolderContents("crowd", config, RUN.summary(), RUN.metrics(), 0);
     assertThat(Report.html(List.of(RUN))).contains("Gain G");
     assertThat(Report.html(List.of(crowd))).doesNotContain("Gain G");
     assertThat(new ReportTiles(RUN).comparisonRow(0).getLast()).matches("[0-9.]+");
@@ -70,7 +70,7 @@ class ReportTest {
     List<Metric> lines = new ArrayList<>(RUN.metrics());
     WorkerMachine machine = new WorkerMachine("<b>pi", "4 cores", "TLS", true, false);
     lines.add(new Metric.WorkerEvent(1, "worker-1", Metric.Kind.JOINED, "").on(machine));
-    assertThat(Report.html(List.of(new FolderContents("m", RUN.config(), null, lines))))
+    assertThat(Report.html(List.of(new FolderContents("m", RUN.config(), null, lines, 0))))
         .contains("<h2>Machines</h2>", "&lt;b&gt;pi", "4 cores")
         .doesNotContain("<b>pi");
     assertThat(Report.html(List.of(RUN))).doesNotContain("<h2>Machines</h2>");
@@ -85,7 +85,7 @@ class ReportTest {
               1, "worker-0", 1, 1, 1, 1, 2, staleness, 1, Metric.PushStatus.ACCEPTED, null));
     }
     assertThat(
-            ReportData.of(List.of(new FolderContents("s", "", null, pushes)), PreviousRun.NONE)
+            ReportData.of(List.of(new FolderContents("s", "", null, pushes, 0)), PreviousRun.NONE)
                 .staleness())
         .containsExactly(
             new ReportData.Bin(0, 0, 1, false),
@@ -103,7 +103,8 @@ class ReportTest {
         new Metric.FaultRecord(
             4.5, 3, "fill-shm", null, "not-carried-out", "fill-shm is not carried out here", 0));
     lines.add(new Metric.FaultRecord(8, 1, "lose", null, "ended", "over: 7 messages lost", 7));
-    String page = Report.html(List.of(new FolderContents("f", RUN.config(), RUN.summary(), lines)));
+    String page =
+        Report.html(List.of(new FolderContents("f", RUN.config(), RUN.summary(), lines, 0)));
     assertThat(page)
         .contains("<h2>Faults</h2>", "20 % &lt;lost&gt; for 5 s", "over: 7 messages lost")
         .contains("still active when the run ended", "not carried out")
@@ -161,7 +162,7 @@ class ReportTest {
     }
     assertThat(MetricsLog.read(log)).containsExactly(point, round);
     String page =
-        Report.html(List.of(new FolderContents("relay", "", null, List.of(point, round))));
+        Report.html(List.of(new FolderContents("relay", "", null, List.of(point, round), 0)));
     assertThat(page)
         .contains("data-chart=consensus>", "Consensus distance", "0.125", "graph epoch 3")
         .doesNotContain("data-chart=staleness>", "Gain G");
@@ -206,7 +207,7 @@ class ReportTest {
               Staleness.NONE));
     }
     JsonNode curves =
-        data(Report.html(List.of(new FolderContents("long", "", null, metrics)))).at("/runs/0");
+        data(Report.html(List.of(new FolderContents("long", "", null, metrics, 0)))).at("/runs/0");
     int points = curves.get("tokens").size();
     assertThat(points).isBetween(1_000, 1_500);
     assertThat(curves.get("tokens").get(points - 1).asLong()).isEqualTo(100_000);
@@ -236,7 +237,7 @@ class ReportTest {
           new Metric.PushRecord(
               i, "w" + i % 100, i, 1, 1, 1, 1, i % 500, 1, Metric.PushStatus.ACCEPTED, null));
     }
-    String page = Report.html(List.of(new FolderContents("wide", "", null, metrics)));
+    String page = Report.html(List.of(new FolderContents("wide", "", null, metrics, 0)));
     JsonNode data = data(page);
     assertThat(data.at("/workers").size()).isEqualTo(ReportData.MAX_LANES);
     assertThat(data.at("/pushes").size()).isLessThanOrEqualTo(ReportData.MAX_BARS);
@@ -265,7 +266,7 @@ class ReportTest {
     for (int i = 0; i < 250; i++) {
       many.add(new Metric.WorkerEvent(100 + i, "worker-x", Metric.Kind.LOST, "loss no. " + i));
     }
-    String page = Report.html(List.of(new FolderContents("many", RUN.config(), null, many)));
+    String page = Report.html(List.of(new FolderContents("many", RUN.config(), null, many, 0)));
     assertThat(page).contains("The last 200; ", "loss no. 249<", "loss no. 50<");
     assertThat(page).doesNotContain("loss no. 49<");
   }
@@ -273,9 +274,9 @@ class ReportTest {
   @Test
   void shouldSayThatARunHasNotEnded() {
     List<Metric> some = RUN.metrics().subList(0, 60);
-    String page = Report.html(List.of(new FolderContents("running", RUN.config(), null, some)));
+    String page = Report.html(List.of(new FolderContents("running", RUN.config(), null, some, 0)));
     assertThat(page).contains(">unfinished<", "there is no summary yet");
-    assertThat(Report.html(List.of(new FolderContents("empty", "x = {", null, List.of()))))
+    assertThat(Report.html(List.of(new FolderContents("empty", "x = {", null, List.of(), 0))))
         .contains("none recorded", "x = {")
         .doesNotContain("data-chart=loss-tokens>");
   }
@@ -289,7 +290,7 @@ class ReportTest {
             new Metric.PushRecord(
                 1, evil, 1, 1, 1, 1, Double.NaN, 1, 0, Metric.PushStatus.REFUSED, evil));
     String page =
-        Report.html(List.of(new FolderContents(evil, "a = \"" + "<b>" + "\"", null, metrics)));
+        Report.html(List.of(new FolderContents(evil, "a = \"" + "<b>" + "\"", null, metrics, 0)));
     assertThat(page).doesNotContain("<script>alert", "<b>");
     assertThat(data(page).at("/workers/0").asText()).isEqualTo(evil);
     assertThat(Pattern.compile("</script>").matcher(page).results().count()).isEqualTo(3);
@@ -304,7 +305,7 @@ class ReportTest {
             new Metric.RunEvent(3, Metric.RunKind.CHECKPOINT_FAILED, "no space left"),
             new Metric.WorkerEvent(
                 4, "worker-3", Metric.Kind.LOST, "its node cannot be reached", 2, 17));
-    String page = Report.html(List.of(new FolderContents("run", "", null, metrics)));
+    String page = Report.html(List.of(new FolderContents("run", "", null, metrics, 0)));
     assertThat(page)
         .contains("the run", "paused by &lt;ada&gt;", "checkpoint-failed", "no space left")
         .contains("its node cannot be reached")

@@ -194,7 +194,7 @@ final class SampleRun {
             null,
             Map.of(),
             Map.of());
-    return new FolderContents(name, config(), summary, metrics);
+    return new FolderContents(name, config(), summary, metrics, 0);
   }
 
   private String config() {

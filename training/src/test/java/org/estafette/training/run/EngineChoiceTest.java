@@ -139,10 +139,11 @@ final class EngineChoiceTest {
             role == Role.PROCESSES,
             0,
             Saving.allowed(config, true, server),
-            Placement.possible(config, server));
+            Placement.possible(config, server),
+            false);
     Consumer<Notice> once = Notices.once(Notices.asLines(notices::add));
     FittedInputs.Opener opener =
-        on -> RunInputs.open(on.apply(config), DataUse.of(config), ReadProgress.NONE, once);
+        on -> RunInputs.open(on.apply(config), DataUse.of(config), ReadProgress.NONE, once, null);
     try (FittedInputs fitted = FittedInputs.open(opener, placement, !server);
         RunParts parts = RunBuilder.build(fitted.inputs(), fitted.machine(), Settings.NONE)) {
       return new Outcome(
@@ -465,7 +466,7 @@ final class EngineChoiceTest {
     assertThat(notices).singleElement().asString().contains("4060").doesNotContain(INSTALL);
     assertThatThrownBy(() -> choose(Role.TRAIN, "engine=java", "device=mps"))
         .hasMessageContainingAll("--engine java", "lacks the device mps");
-    Processors java = new Processors("auto", null, 0, 0, Processors.Engine.JAVA);
+    Processors java = new Processors("auto", null, 0, 0, Processors.Engine.JAVA, 1);
     assertThatThrownBy(() -> EngineChoice.of(java, foreign()))
         .hasMessageContainingAll("--engine java", "olmo3");
     assertThat(machine.starts()).isZero();

@@ -56,13 +56,14 @@ final class MemoryPlanTest {
         processes,
         0,
         Set.of(allowed),
-        Set.of(Saving.values()));
+        Set.of(Saving.values()),
+        false);
   }
 
   @Test
   void aNodeThatMayBeAskedToValidateShouldCountItsScorer() throws IOException {
     WorkerChoice two = new WorkerChoice(2, "");
-    Placement plain = new Placement(two, false, false, 0, Set.of(), Set.of());
+    Placement plain = new Placement(two, false, false, 0, Set.of(), Set.of(), false);
     Placement asked = new Placement(two, false, false, 0, Set.of(), Set.of(), true);
 
     long more =
@@ -83,7 +84,7 @@ final class MemoryPlanTest {
   }
 
   private static MemoryPlan.Machine cpu(long bytes) {
-    return new MemoryPlan.Machine(4, HELD, bytes - HELD, 0, PLENTY);
+    return new MemoryPlan.Machine(4, HELD, bytes - HELD, 0, PLENTY, false);
   }
 
   private MemoryEstimate estimate(Placement placement, MemoryPlan.Machine machine)
@@ -105,7 +106,7 @@ final class MemoryPlanTest {
   @Test
   void aRefusalSuggestsFewerThreadsWhereTheyAreWhatDoesNotFit() throws IOException {
     long onFour = estimate(placement(1, false), cpu(PLENTY)).bytes();
-    MemoryPlan.Machine large = new MemoryPlan.Machine(64, HELD, onFour - HELD, 0, PLENTY);
+    MemoryPlan.Machine large = new MemoryPlan.Machine(64, HELD, onFour - HELD, 0, PLENTY, false);
     assertThatThrownBy(() -> estimate(placement(1, false), large))
         .hasMessageContaining("it would fit with --threads 4");
   }
@@ -248,8 +249,9 @@ final class MemoryPlanTest {
   @Test
   void aGpuHoldsItsOwnWorkersOnlyAndIsCheckedByItself() throws IOException {
     MemoryNeed one =
-        estimate(placement(1, false), new MemoryPlan.Machine(4, HELD, PLENTY, 1, PLENTY)).need();
-    MemoryPlan.Machine two = new MemoryPlan.Machine(4, HELD, PLENTY, 2, one.gpu());
+        estimate(placement(1, false), new MemoryPlan.Machine(4, HELD, PLENTY, 1, PLENTY, false))
+            .need();
+    MemoryPlan.Machine two = new MemoryPlan.Machine(4, HELD, PLENTY, 2, one.gpu(), false);
     assertThat(one.host() + one.gpu())
         .isEqualTo(estimate(placement(1, false), cpu(PLENTY)).bytes());
     assertThat(estimate(placement(2, false), two).need().gpu()).isEqualTo(one.gpu());
@@ -260,7 +262,7 @@ final class MemoryPlanTest {
 
   @Test
   void eachChildProcessTakesRoomOnTheGpu() throws IOException {
-    MemoryPlan.Machine gpu = new MemoryPlan.Machine(4, HELD, PLENTY, 1, PLENTY);
+    MemoryPlan.Machine gpu = new MemoryPlan.Machine(4, HELD, PLENTY, 1, PLENTY, false);
     assertThat(estimate(placement(2, true), gpu).need().gpu())
         .isEqualTo(estimate(placement(2, false), gpu).need().gpu() + 2 * DeviceCosts.PROCESS);
   }
@@ -281,7 +283,8 @@ final class MemoryPlanTest {
   @Test
   void sharedMemoryIsNotOfferedTwice() throws IOException {
     MemoryNeed apart =
-        estimate(placement(1, false), new MemoryPlan.Machine(4, HELD, PLENTY, 1, PLENTY)).need();
+        estimate(placement(1, false), new MemoryPlan.Machine(4, HELD, PLENTY, 1, PLENTY, false))
+            .need();
     long both = apart.host() + apart.gpu() - HELD;
     assertThat(
             estimate(placement(1, false), new MemoryPlan.Machine(4, HELD, both, 1, PLENTY, true))

@@ -60,8 +60,14 @@ class StageMemoryPlanTest {
     return TinyRuns.fitted(
         parts.config(),
         new Placement(
-            new WorkerChoice(workers, ""), server, false, 0, Set.of(allowed), Set.of(allowed)),
-        new MemoryPlan.Machine(4, HELD, bytes == PLENTY ? PLENTY : bytes - HELD, 0, PLENTY),
+            new WorkerChoice(workers, ""),
+            server,
+            false,
+            0,
+            Set.of(allowed),
+            Set.of(allowed),
+            false),
+        new MemoryPlan.Machine(4, HELD, bytes == PLENTY ? PLENTY : bytes - HELD, 0, PLENTY, false),
         notices::add);
   }
 

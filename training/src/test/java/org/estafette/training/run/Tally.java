@@ -75,7 +75,9 @@ public final class Tally {
               .mapToObj(Data::example)
               .toList();
       return new ExampleDataset(
-          new Examples(all, all.subList(0, 4), false), new ByteTokenizer(), request);
+          new Examples(all, all.subList(0, 4), false, 0, new Examples.Trace(List.of(), "", "")),
+          new ByteTokenizer(),
+          request);
     }
 
     private static Example example(int number) {

@@ -76,7 +76,8 @@ public final class TinyRuns {
   public static RunParts fitted(
       RunConfig config, Placement placement, MemoryPlan.Machine machine, Consumer<String> notices) {
     try (RunInputs inputs =
-        RunInputs.open(config, DataUse.of(config), ReadProgress.NONE, Notices.asLines(notices))) {
+        RunInputs.open(
+            config, DataUse.of(config), ReadProgress.NONE, Notices.asLines(notices), null)) {
       return RunBuilder.build(
           inputs, new MachinePlanner(inputs, placement, machine).fit(false), Settings.NONE);
     } catch (UnreadableDataException e) {

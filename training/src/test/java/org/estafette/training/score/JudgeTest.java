@@ -205,14 +205,14 @@ final class JudgeTest {
     assertThat(share.value()).isEqualTo(0.25);
     assertThat(ScoreWarnings.of(share)).singleElement().asString().contains("-inf: 3 of 4");
     assertThat(score(-1, worst).value()).isLessThan(score(-1, -1000).value());
-    TaskScores both = new TaskScores("f", score(worst), share);
+    TaskScores both = new TaskScores("f", score(worst), share, List.of(), null);
     assertThat(Json.LINES.readValue(Json.line(both), TaskScores.class).toString())
         .startsWith("-inf before, 25.0 %");
   }
 
   @Test
   void aShareBesideAMeanShouldBeShownAsAMean() throws IOException {
-    assertThat(new TaskScores("f", score(0, 0.25), score(1, 1)).toString())
+    assertThat(new TaskScores("f", score(0, 0.25), score(1, 1), List.of(), null).toString())
         .startsWith("0.125 (")
         .contains("before, 1.000 (")
         .doesNotContain("%");

@@ -54,7 +54,7 @@ final class RunJudgeTest {
     FineTuneResult.Best best = new FineTuneResult.Best(2, 32, "best", null);
     Trend trend =
         new Trend(Trend.Start.RANDOM, 5.0, after, best, null, complete, "", Trend.Chance.UNTESTED);
-    monitor.validated(2, new Validation(Score.of(after), null).with(trend), tokens);
+    monitor.validated(2, new Validation(Score.of(after), null, null, null).with(trend), tokens);
   }
 
   /** The verdict on a run that has finished with a good validation. */
@@ -111,7 +111,7 @@ final class RunJudgeTest {
     monitor.decided(
         1,
         new Decision.Mixed(
-            PeerId.worker(0), new RoundReport(4, 128, 1, Double.NaN, 0), 1, 1, 0, 1, 0));
+            PeerId.worker(0), new RoundReport(4, 128, 1, Double.NaN, 0), 1, 1, 0, 1, 0, 1));
     push(1, 6, 2);
     monitor.gaps().saved(7);
 

@@ -22,6 +22,7 @@ import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.train.TrainOrder;
+import org.estafette.memory.Coverage;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
 import org.junit.jupiter.api.Test;
@@ -36,7 +37,8 @@ final class UpdateCodecTest {
     Header push = new Header(7, PeerId.worker(3), 2, 11, 5, 42, 9);
     Header model = new Header(Long.MAX_VALUE, PeerId.SERVER, 0, Long.MIN_VALUE, 5, 42, 9);
     Assignment work =
-        new Assignment(10, new TrainOrder(20, 1, 300, 4.5, 0.25), "local steps of the plan");
+        new Assignment(
+            10, new TrainOrder(20, 1, 300, 4.5, 0.25), "local steps of the plan", null, null);
     return Stream.of(
         new PseudoGradient(push, PAYLOAD, new RoundReport(20, 40_960, 1.25, 3.5, 1)),
         new PseudoGradient(
@@ -62,7 +64,8 @@ final class UpdateCodecTest {
             PAYLOAD,
             11,
             new Outcome.Welcome(),
-            new Assignment(10, work.order(), "with what follows", new TrainOrder(7, 2, 9, 1, 3))),
+            new Assignment(
+                10, work.order(), "with what follows", new TrainOrder(7, 2, 9, 1, 3), null)),
         new GlobalModel(model, PAYLOAD, 11, new Outcome.Welcome(), work.atStage(2)),
         new GlobalModel(model, PAYLOAD, 11, new Outcome.Applied(43, 2, 0.5), work),
         new GlobalModel(
@@ -70,7 +73,7 @@ final class UpdateCodecTest {
             PAYLOAD,
             11,
             new Outcome.Refused(Refusal.ONLY_ZEROS, ""),
-            new Assignment(10, work.order(), "bits 2, turn 3: only words")),
+            new Assignment(10, work.order(), "bits 2, turn 3: only words", null, null)),
         new GlobalModel(
             model,
             PAYLOAD,
@@ -113,7 +116,8 @@ final class UpdateCodecTest {
   void aPushShouldSayHowManyTokensCounted(long counted) throws Exception {
     Header header = new Header(7, PeerId.worker(3), 2, 11, 5, 42, 9);
     Update push =
-        new PseudoGradient(header, PAYLOAD, new RoundReport(2, 900, 1.25, -0.5, 1, counted));
+        new PseudoGradient(
+            header, PAYLOAD, new RoundReport(2, 900, 1.25, -0.5, 1, counted, Coverage.ALL, 0));
     assertThat(UpdateCodec.read(ByteBuffer.wrap(UpdateCodec.write(push)), PAYLOAD))
         .isEqualTo(new UpdateCodec.Read(push, null));
   }
@@ -181,7 +185,7 @@ final class UpdateCodecTest {
             PAYLOAD,
             1,
             new Outcome.Refused(Refusal.DUPLICATE, longText),
-            new Assignment(1, new TrainOrder(1, 0, 0, 0, 1), longText));
+            new Assignment(1, new TrainOrder(1, 0, 0, 0, 1), longText, null, null));
     byte[] head = UpdateCodec.write(update);
     assertThat(head).hasSizeLessThanOrEqualTo(UpdateCodec.MAX_BYTES);
     GlobalModel read = (GlobalModel) UpdateCodec.read(ByteBuffer.wrap(head), PAYLOAD).update();

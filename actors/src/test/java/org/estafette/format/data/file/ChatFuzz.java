@@ -42,7 +42,14 @@ public final class ChatFuzz {
         reader.encode(
             List.of(
                 new RawRecord(
-                    "f", records.position(), records.fields(), values, false, records.fault())));
+                    "f",
+                    records.position(),
+                    records.fields(),
+                    values,
+                    false,
+                    records.fault(),
+                    Map.of(),
+                    false)));
       }
       reader.checkRecords();
       reader.notices();

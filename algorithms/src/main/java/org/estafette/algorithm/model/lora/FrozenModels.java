@@ -41,6 +41,7 @@ public final class FrozenModels {
 
   /** A model without parameters, to generate and evaluate with: it takes a vector of length 0. */
   public static LoraModel plain(Device device, LanguageModel base, FrozenBase weights) {
-    return adapted(device, base, new LoraLayout(base.layout(), List.of(), List.of()), weights);
+    return adapted(
+        device, base, new LoraLayout(base.layout(), List.of(), List.of(), List.of()), weights);
   }
 }

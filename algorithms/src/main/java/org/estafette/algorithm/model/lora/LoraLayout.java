@@ -70,12 +70,7 @@ public final class LoraLayout {
    * @throws IllegalArgumentException if no matrix has such a name
    */
   public LoraLayout(LoraConfig config, Layout base, boolean transposed) {
-    this(base, select(config, base, transposed), List.of());
-  }
-
-  /** Adapters without the rows of tokens. */
-  public LoraLayout(Layout base, List<LowRank> lowRank, List<String> inFull) {
-    this(base, lowRank, inFull, List.of());
+    this(base, select(config, base, transposed), List.of(), List.of());
   }
 
   /**

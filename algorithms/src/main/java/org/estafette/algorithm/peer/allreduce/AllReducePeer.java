@@ -460,7 +460,14 @@ final class AllReducePeer implements Peer {
     if (report != null) {
       effects.decided(
           new Decision.Mixed(
-              self, report, round, fresh, neighbours.size() - fresh, workers.size(), Double.NaN));
+              self,
+              report,
+              round,
+              fresh,
+              neighbours.size() - fresh,
+              workers.size(),
+              Double.NaN,
+              1));
     }
   }
 

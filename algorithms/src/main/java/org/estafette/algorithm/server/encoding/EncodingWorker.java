@@ -154,26 +154,6 @@ public final class EncodingWorker extends ForwardingWorker {
   }
 
   /**
-   * Wraps a worker.
-   *
-   * @param encoder used by this worker only; the worker's next incarnation may take it over
-   */
-  public EncodingWorker(ServerWorker worker, PushEncoder encoder) {
-    this(worker, encoder, 1);
-  }
-
-  /**
-   * Wraps a worker that starts its rounds from x − γe. Its unsent error e estimates the mean error
-   * of all workers but includes its own noise, so with several workers γ below 1 is the better
-   * estimate.
-   *
-   * @param stepAhead γ, from 0 to 1
-   */
-  public EncodingWorker(ServerWorker worker, PushEncoder encoder, double stepAhead) {
-    this(worker, encoder, stepAhead, null, true);
-  }
-
-  /**
    * The same for a worker that offers the initial parameters if its link is slow.
    *
    * @param initial null if it cannot compute them

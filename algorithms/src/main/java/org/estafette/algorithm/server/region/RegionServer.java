@@ -298,7 +298,7 @@ public final class RegionServer implements ServerWorker {
     double seconds = at - countedFrom;
     countedFrom = at;
     toUpstream(
-        new Event.RoundTrained(round, progress.drain(assigned.steps()), seconds, update, at),
+        new Event.RoundTrained(round, progress.drain(assigned.steps()), seconds, update, false, at),
         effects);
   }
 
@@ -404,7 +404,8 @@ public final class RegionServer implements ServerWorker {
             assigned.round(),
             toGlobal(assigned.order()),
             assigned.reason(),
-            overlapped == null ? null : toGlobal(overlapped)),
+            overlapped == null ? null : toGlobal(overlapped),
+            null),
         model.base());
   }
 
@@ -418,7 +419,8 @@ public final class RegionServer implements ServerWorker {
             ? stepsBefore + own.scheduleStep()
             : scheduleStep + (own.scheduleStep() - stepsAtMerge) * scheduleStride,
         perShard ? own.scheduleStride() : own.scheduleStride() * scheduleStride,
-        own.phase());
+        own.phase(),
+        1);
   }
 
   /** The upstream worker's state; the region's own parameters are not part of it. */

@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -95,7 +96,8 @@ class FrozenModelsTest {
   private static Named<Case> of(
       String name, DecoderConfig config, List<LowRank> lowRank, String... inFull) {
     return Named.of(
-        name, new Case(config, new LoraLayout(config.layout(), lowRank, List.of(inFull))));
+        name,
+        new Case(config, new LoraLayout(config.layout(), lowRank, List.of(inFull), List.of())));
   }
 
   private static LowRank linear(String part, int rank, double scale) {
@@ -234,7 +236,7 @@ class FrozenModelsTest {
       DEVICE.upload(values(n), x.all());
       return model
           .generator(x.all().slice(0, n))
-          .generate(new int[] {3, 1, 4}, 30, new Sampling(1, 0, 5), _ -> {});
+          .generate(new int[] {3, 1, 4}, 30, new Sampling(1, 0, 5), Set.of(), _ -> {});
     }
   }
 
@@ -334,7 +336,8 @@ class FrozenModelsTest {
     for (String part : List.of("0.self_attn.v_proj", "1.self_attn.v_proj", "1.mlp.up_proj")) {
       List<String> calls = new ArrayList<>();
       Device device = watched(Device.class, DEVICE, calls::add);
-      LoraLayout layout = new LoraLayout(LLAMA.layout(), List.of(linear(part, 2, 1)), List.of());
+      LoraLayout layout =
+          new LoraLayout(LLAMA.layout(), List.of(linear(part, 2, 1)), List.of(), List.of());
       LanguageModel llama = LLAMA.create(device, TextLimits.of(3, 9));
       try (Model model = new LoraModel(device, llama, layout, values(llama.layout().length()))) {
         step(model, text());
@@ -400,7 +403,8 @@ class FrozenModelsTest {
       MemorySegment.copy(piece, 0, matrices, at, piece.byteSize());
     }
     LoraLayout layout =
-        new LoraLayout(config.layout(), List.of(linear("21.mlp.down_proj", 2, 1)), List.of());
+        new LoraLayout(
+            config.layout(), List.of(linear("21.mlp.down_proj", 2, 1)), List.of(), List.of());
     int n = (int) layout.adapters().length();
     try (FrozenBase base = new FrozenBase(DEVICE, aliased(config.layout(), matrices));
         Model model =

@@ -77,7 +77,8 @@ class LoraModelTest {
                 new LowRank("wte.weight", LowRank.Kind.EMBEDDING, 2, 1.5),
                 new LowRank("h.0.mlp.c_fc.weight", LowRank.Kind.TRANSPOSED, 3, 0.5),
                 new LowRank("lm_head.weight", LowRank.Kind.LINEAR, 4, 2)),
-            List.of("ln_f.weight", "h.1.attn.c_proj.weight"));
+            List.of("ln_f.weight", "h.1.attn.c_proj.weight"),
+            List.of());
     new GradientCheck(device, random)
         .check(
             new LoraModel(device, model, layout, weights(model)),
@@ -94,6 +95,7 @@ class LoraModelTest {
             List.of(
                 new LowRank("model.layers.0.self_attn.k_proj.weight", LowRank.Kind.LINEAR, 2, 1.5),
                 new LowRank("model.layers.1.mlp.up_proj.weight", LowRank.Kind.LINEAR, 5, 0.5)),
+            List.of(),
             List.of());
     new GradientCheck(device, random)
         .check(

@@ -268,7 +268,9 @@ class EncodingServerTest {
     long round = fromWorker.trained.getLast();
     Lease delta = pool.lease();
     delta.vector().fill(1);
-    worker.on(new Event.RoundTrained(round, new TrainedRound(1, 1, 1, 1, 1), 1, delta, 1), effects);
+    worker.on(
+        new Event.RoundTrained(round, new TrainedRound(1, 1, 1, 1, 1), 1, delta, false, 1),
+        effects);
   }
 
   private static List<Double> firstTwo(FlatVector v) {

@@ -49,7 +49,8 @@ class EncodingWorkerTest {
   private final PooledEffects effects = new PooledEffects(pool);
   private final LargestElement codec = new LargestElement();
   private final PushEncoder encoder = codec.encoder(LENGTH);
-  private final EncodingWorker worker = new EncodingWorker(new LocalSgdWorker(7, 3, 0.5), encoder);
+  private final EncodingWorker worker =
+      new EncodingWorker(new LocalSgdWorker(7, 3, 0.5), encoder, 1, null, true);
 
   @BeforeEach
   void start() {
@@ -83,7 +84,7 @@ class EncodingWorkerTest {
             pool.lease(),
             question,
             outcome,
-            new Assignment(1, new TrainOrder(4, 0, 0, 0, 1), "test")),
+            new Assignment(1, new TrainOrder(4, 0, 0, 0, 1), "test", null, null)),
         1);
   }
 
@@ -98,7 +99,7 @@ class EncodingWorkerTest {
     delta.vector().fill(0);
     delta.vector().set(0, first);
     delta.vector().set(1, second);
-    return new Event.RoundTrained(1, new TrainedRound(4, 9, 1, 1, 0.1), 2, delta, 2);
+    return new Event.RoundTrained(1, new TrainedRound(4, 9, 1, 1, 0.1), 2, delta, false, 2);
   }
 
   private static List<Double> firstTwo(FlatVector v) {
@@ -220,7 +221,8 @@ class EncodingWorkerTest {
     worker.close();
     assertThat(codec.outcomes).isEmpty();
     for (boolean applied : new boolean[] {true, false}) {
-      try (EncodingWorker next = new EncodingWorker(new LocalSgdWorker(7, 3, 0.5), encoder)) {
+      try (EncodingWorker next =
+          new EncodingWorker(new LocalSgdWorker(7, 3, 0.5), encoder, 1, null, true)) {
         next.on(
             new Event.Started(new View(PeerId.worker(0), applied ? 2 : 3, 1, new TreeSet<>()), 0),
             effects);
@@ -238,7 +240,8 @@ class EncodingWorkerTest {
     answer(1, new Outcome.Applied(6, 0, 1));
     codec.outcomes.clear();
     // A worker that does not look at its pushes: LocalSgdWorker reports this one as diverged.
-    try (EncodingWorker careless = new EncodingWorker(new UncheckedWorker(), encoder)) {
+    try (EncodingWorker careless =
+        new EncodingWorker(new UncheckedWorker(), encoder, 1, null, true)) {
       careless.on(round(Double.NaN, 1), effects);
       PseudoGradient push = (PseudoGradient) effects.sent.getLast().message();
       assertThat(EncodedVector.payload(push.delta())).isNull();
@@ -250,7 +253,8 @@ class EncodingWorkerTest {
 
   @Test
   void aPushThatALaterOneHasOvertakenShouldGoBackToTheCodec() {
-    try (EncodingWorker careless = new EncodingWorker(new UncheckedWorker(), encoder)) {
+    try (EncodingWorker careless =
+        new EncodingWorker(new UncheckedWorker(), encoder, 1, null, true)) {
       careless.on(round(3, -5), effects);
       careless.on(round(4, 0), effects);
       assertThat(error()).containsExactly(0.0, 0.0);
@@ -286,7 +290,7 @@ class EncodingWorkerTest {
 
     @Override
     public WorkerState state() {
-      return new WorkerState(0, 1, 1, 5, sequence, false, null, List.of());
+      return new WorkerState(0, 1, 1, 5, sequence, false, null, List.of(), new LinkedHashMap<>());
     }
 
     @Override
@@ -307,7 +311,7 @@ class EncodingWorkerTest {
     LargestElement other = new LargestElement();
     PushEncoder restored = other.encoder(LENGTH);
     WorkerState saved = worker.state();
-    try (EncodingWorker next = new EncodingWorker(new UncheckedWorker(), restored)) {
+    try (EncodingWorker next = new EncodingWorker(new UncheckedWorker(), restored, 1, null, true)) {
       next.restore(copied(saved));
       assertThat(next.state().codec().keySet()).isEqualTo(saved.codec().keySet()).hasSize(2);
       next.on(
@@ -339,7 +343,8 @@ class EncodingWorkerTest {
 
   @Test
   void aStateThatWasSavedWithoutACodecShouldBeRestored() {
-    WorkerState old = new WorkerState(0, 1, 1, 5, 9, false, null, new ArrayList<>());
+    WorkerState old =
+        new WorkerState(0, 1, 1, 5, 9, false, null, new ArrayList<>(), new LinkedHashMap<>());
     worker.restore(old);
     assertThat(worker.state().sequence()).isEqualTo(9);
     assertThat(error()).containsExactly(0.0, 0.0);
@@ -359,7 +364,8 @@ class EncodingWorkerTest {
             loaded.add(parameters.get(0));
           }
         };
-    try (EncodingWorker cautious = new EncodingWorker(new LocalSgdWorker(7, 3, 0.5), bits, 0.25)) {
+    try (EncodingWorker cautious =
+        new EncodingWorker(new LocalSgdWorker(7, 3, 0.5), bits, 0.25, null, true)) {
       cautious.on(new Event.Started(view(1), 0), watching);
       Event.Received answer = (Event.Received) received(1, 1, new Outcome.Welcome());
       ((GlobalModel) answer.message()).parameters().vector().fill(10);

@@ -194,7 +194,9 @@ final class ChatFiles {
             previous = position;
             boolean cells = records instanceof CsvRecords;
             String fault = records instanceof JsonRecords json ? json.fault() : "";
-            RawRecord record = new RawRecord(label, exact, records.fields(), values, cells, fault);
+            RawRecord record =
+                new RawRecord(
+                    label, exact, records.fields(), values, cells, fault, Map.of(), false);
             record = columns && fault.isEmpty() ? withColumns(record, records) : record;
             if (PythonRows.areIn(file.name())) {
               record = PythonRows.read(record);

@@ -32,7 +32,7 @@ public final class LabelledTable {
   public LabelledTable(Path path, TableOptions options, Consumer<Notice> notices)
       throws UnreadableDataException {
     TableCells all =
-        new TableReader(path, List.of(options.label()), notices).read(options.encoding());
+        new TableReader(path, List.of(options.label()), null, notices).read(options.encoding());
     this.options = options;
     this.notices = notices;
     this.label = TableCells.find(all.names(), options.label());

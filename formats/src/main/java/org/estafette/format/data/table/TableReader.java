@@ -68,13 +68,6 @@ final class TableReader {
   private final @Nullable Predicate<String> numeric;
 
   /**
-   * @param wanted names by which the header is recognised
-   */
-  TableReader(Path path, Collection<String> wanted, Consumer<Notice> notices) {
-    this(path, wanted, null, notices);
-  }
-
-  /**
    * @param numeric tells the columns of numbers by name. If it is given, a total or a note is left
    *     out only if it cannot be data, because it begins with a text in such a column.
    */

@@ -49,7 +49,7 @@ class RecordValuesTest extends ChatFolder {
         .containsEntry("n", 1)
         .containsEntry("completion", Map.of("estafette:date", "2020-01-03"));
     assertThat(marked(file).getFirst()).contains("[2020-01-03</s>]");
-    TableCells table = new TableReader(file, List.of("n"), _ -> {}).read(null);
+    TableCells table = new TableReader(file, List.of("n"), null, _ -> {}).read(null);
     assertThat(table.names()).containsExactly("prompt", "completion", "day", "n");
     assertThat(table.rows().getLast().get(3)).isEqualTo("2.5");
   }

@@ -97,7 +97,7 @@ final class Rounds {
     mean[0].fill(0);
     for (int k : participants) {
       workers[k].load(sent);
-      workers[k].train(new TrainOrder(count, k, steps[k], steps[k], 1, phase), () -> false);
+      workers[k].train(new TrainOrder(count, k, steps[k], steps[k], 1, phase, 1), () -> false);
       steps[k] += count;
       workers[k].pseudoGradient(delta);
       mean[0].axpy(1.0 / participants.length, delta);

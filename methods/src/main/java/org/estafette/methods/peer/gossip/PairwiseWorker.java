@@ -289,7 +289,8 @@ public final class PairwiseWorker implements Peer {
             averages,
             0,
             1,
-            averages == 0 ? Double.NaN : Math.sqrt(squares / averages)));
+            averages == 0 ? Double.NaN : Math.sqrt(squares / averages),
+            1));
     averages = 0;
     squares = 0;
     train(effects);

@@ -76,7 +76,7 @@ class PairwiseWorkerTest {
     Lease lease = pool.lease();
     lease.vector().set(0, delta);
     long round = effects.get(i).trained.getLast();
-    tell(i, new Event.RoundTrained(round, new TrainedRound(1, 1, 0, 0, 1), 1, lease, 0));
+    tell(i, new Event.RoundTrained(round, new TrainedRound(1, 1, 0, 0, 1), 1, lease, false, 0));
   }
 
   private void deliver(InFlight f) {

@@ -449,7 +449,7 @@ class DashboardTest {
     metrics.addAll(run.history(1500).progress());
     metrics.addAll(run.history(1500).pushes());
     Path file = profile.resolve("report.html");
-    Report.write(file, List.of(new FolderContents("scripted", run.config(), null, metrics)));
+    Report.write(file, List.of(new FolderContents("scripted", run.config(), null, metrics, 0)));
     browser.open(file.toUri().toString(), 1280, 900, false);
     browser.await("document.querySelectorAll('canvas').length >= 5");
     assertThat(browser.text("body")).contains("paused by ada", "worker-1");

@@ -116,12 +116,6 @@ public record Processors(
   public static final Keys KEYS =
       new Keys().add(ENGINE, DEVICE, PRECISION, THREADS, MEMORY, GPU_SHARE);
 
-  /** With all free memory of the GPUs. */
-  public Processors(
-      String names, @Nullable ComputePrecision precision, int threads, long memory, Engine engine) {
-    this(names, precision, threads, memory, engine, 1);
-  }
-
   /** What the run may plan with of so many free bytes of a GPU. */
   public long ofGpu(long freeBytes) {
     return gpuShare == 1 ? freeBytes : (long) (gpuShare * freeBytes);
@@ -129,7 +123,7 @@ public record Processors(
 
   /** These devices, with all of the machine's cores and memory. */
   public Processors(String names, @Nullable ComputePrecision precision) {
-    this(names, precision, 0, 0, Engine.AUTO);
+    this(names, precision, 0, 0, Engine.AUTO, 1);
   }
 
   public static Processors read(SectionReader v) {

@@ -245,7 +245,9 @@ final class FormerTokenFiles {
         new int[count],
         List.of("tokens"),
         validation,
-        textBytes(validation, tokenizer));
+        textBytes(validation, tokenizer),
+        List.of(),
+        "");
   }
 
   private static long textBytes(TokenArray tokens, Tokenizer tokenizer) {

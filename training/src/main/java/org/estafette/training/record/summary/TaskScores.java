@@ -29,11 +29,6 @@ public record TaskScores(
     output = Objects.requireNonNullElse(output, List.of());
   }
 
-  /** For a score that has neither printed anything nor failed. */
-  public TaskScores(String name, @Nullable TaskScore before, @Nullable TaskScore after) {
-    this(name, before, after, List.of(), null);
-  }
-
   /** Sentences on the answers that were cut off, empty or left out, and on a failure. */
   @JsonProperty(access = JsonProperty.Access.READ_ONLY)
   @JsonInclude(JsonInclude.Include.NON_EMPTY)

@@ -36,7 +36,7 @@ class ProcessorsTest {
     assertThat(run.device())
         .isEqualTo(
             new Processors(
-                "auto", run.device().precision(), 3, 6_000_000_000L, Processors.Engine.AUTO));
+                "auto", run.device().precision(), 3, 6_000_000_000L, Processors.Engine.AUTO, 1));
     String sent = ConfigWriter.renderForNodes(run);
     assertThat(sent).doesNotContain("threads", "memory");
     Processors node =

@@ -76,7 +76,7 @@ final class TrendTest {
             null,
             null,
             new FineTuneResult.Best(Double.NaN, 10, "best/1", share(best)),
-            new TaskScores("exact", share(0.69), share(after)),
+            new TaskScores("exact", share(0.69), share(after), List.of(), null),
             true,
             "60 problems",
             new Trend.Chance(false, chance));
@@ -93,7 +93,7 @@ final class TrendTest {
             2.0,
             1.0,
             new FineTuneResult.Best(1, 10, "best/1", null),
-            new TaskScores("exact", share(0.7), share(0.2)),
+            new TaskScores("exact", share(0.7), share(0.2), List.of(), null),
             true,
             "60 examples",
             Trend.Chance.UNTESTED);
