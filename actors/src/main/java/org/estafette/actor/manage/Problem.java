@@ -8,8 +8,7 @@ import akka.http.javadsl.model.MediaTypes;
 import akka.http.javadsl.model.StatusCodes;
 import akka.http.javadsl.model.headers.RawHeader;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import java.io.UncheckedIOException;
+import org.apache.commons.io.function.Uncheck;
 import org.estafette.training.text.Json;
 import org.jspecify.annotations.Nullable;
 
@@ -58,12 +57,7 @@ record Problem(
   }
 
   HttpResponse response() {
-    try {
-      return HttpResponse.create()
-          .withStatus(status)
-          .withEntity(HttpEntities.create(JSON, Json.LINES.writeValueAsBytes(this)));
-    } catch (JsonProcessingException e) {
-      throw new UncheckedIOException(e);
-    }
+    byte[] body = Uncheck.get(() -> Json.LINES.writeValueAsBytes(this));
+    return HttpResponse.create().withStatus(status).withEntity(HttpEntities.create(JSON, body));
   }
 }

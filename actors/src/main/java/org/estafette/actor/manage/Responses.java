@@ -5,9 +5,8 @@ import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpEntities;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import org.apache.commons.io.function.Uncheck;
 import org.estafette.training.text.Json;
 
 /** Creates successful answers and redirects. */
@@ -18,11 +17,8 @@ final class Responses {
 
   /** A record as JSON, with names in snake_case. */
   static HttpResponse json(Object value) {
-    try {
-      return bytes(ContentTypes.APPLICATION_JSON, Json.LINES.writeValueAsBytes(value));
-    } catch (JsonProcessingException e) {
-      throw new UncheckedIOException(e);
-    }
+    return bytes(
+        ContentTypes.APPLICATION_JSON, Uncheck.get(() -> Json.LINES.writeValueAsBytes(value)));
   }
 
   static HttpResponse text(ContentType type, String text) {

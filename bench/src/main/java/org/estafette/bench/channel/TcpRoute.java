@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import org.apache.commons.io.function.Uncheck;
 import org.estafette.memory.Float32Vector;
 
 /**
@@ -103,10 +104,6 @@ final class TcpRoute implements Route {
 
   @Override
   public void close() {
-    try {
-      socket.close();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Uncheck.run(socket::close);
   }
 }

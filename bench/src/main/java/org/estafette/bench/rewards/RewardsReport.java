@@ -7,14 +7,13 @@ import static org.estafette.bench.rewards.TaskRows.SHARE;
 import static org.estafette.bench.rewards.TaskRows.TIMES;
 import static org.estafette.bench.rewards.TaskRows.UNTRAINED;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.commons.io.function.Uncheck;
 import org.estafette.bench.finetune.Goal;
 import org.estafette.bench.finetune.Results;
 import org.estafette.bench.finetune.Tables;
@@ -118,10 +117,6 @@ record RewardsReport(Results results) {
             at,
             curves),
         ChartPage.Width.FULL);
-    try {
-      Files.writeString(file, page.html());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Uncheck.run(() -> Files.writeString(file, page.html()));
   }
 }

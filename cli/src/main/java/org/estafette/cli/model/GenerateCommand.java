@@ -4,7 +4,6 @@ import java.io.BufferedReader;
 import java.io.Console;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -16,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import org.apache.commons.io.function.Uncheck;
 import org.estafette.actor.session.StoredModel;
 import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.GrowingStreamer;
@@ -317,11 +317,7 @@ public final class GenerateCommand implements Callable<Integer> {
                 + " of "
                 + paths.count()
                 + (chosen != null ? "" : ", chosen by the router"));
-        try {
-          load(paths.open(number, base.folder));
-        } catch (IOException e) {
-          throw new UncheckedIOException(e);
-        }
+        Uncheck.run(() -> load(paths.open(number, base.folder)));
       }
       return Objects.requireNonNull(generator);
     }

@@ -1,12 +1,11 @@
 package org.estafette.cli.process;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.commons.io.function.Uncheck;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.ClusterSection.Survivors;
@@ -82,11 +81,9 @@ public final class ChildJvm {
   }
 
   private static List<String> classPath() {
-    try {
-      return Platform.current().processes().classPath(System.getProperty("java.class.path"));
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot write the class path for a child process", e);
-    }
+    return Uncheck.get(
+        () -> Platform.current().processes().classPath(System.getProperty("java.class.path")),
+        () -> "cannot write the class path for a child process");
   }
 
   /**

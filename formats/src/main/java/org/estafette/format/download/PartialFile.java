@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.util.HexFormat;
+import org.apache.commons.io.function.Uncheck;
 import org.estafette.platform.Platform;
 
 /**
@@ -93,11 +94,7 @@ public final class PartialFile implements AutoCloseable {
 
   /** Drops them, because the source cannot go on from there. */
   public void clear() {
-    try {
-      out.truncate(0);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Uncheck.run(() -> out.truncate(0));
     digest = transfer.newDigest();
     length = 0;
   }
@@ -155,10 +152,6 @@ public final class PartialFile implements AutoCloseable {
 
   @Override
   public void close() {
-    try {
-      out.close();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Uncheck.run(out::close);
   }
 }

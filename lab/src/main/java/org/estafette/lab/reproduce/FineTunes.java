@@ -16,6 +16,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
+import org.apache.commons.io.function.Uncheck;
 import org.estafette.kernel.ComputeThreads;
 import org.estafette.lab.experiment.Experiment.Progress;
 import org.estafette.notice.Notice;
@@ -121,11 +122,7 @@ final class FineTunes<O> implements AutoCloseable {
   }
 
   private RunParts open(List<String> arguments) {
-    try {
-      return request.planner().open(arguments, notices);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Uncheck.get(() -> request.planner().open(arguments, notices));
   }
 
   private FineTunePlan plan(RunParts parts) {

@@ -1,7 +1,5 @@
 package org.estafette.training.feed;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.apache.commons.io.function.Uncheck;
 import org.estafette.algorithm.data.Batching;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.Partition;
@@ -110,12 +109,7 @@ public final class TableSettings {
       throw new ConfigException(
           "there is no " + file + " (expected model.init in a checkpoint of a run on tables)");
     }
-    TableColumns columns;
-    try {
-      columns = TableColumns.parse(Files.readString(file));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    TableColumns columns = Uncheck.get(() -> TableColumns.parse(Files.readString(file)));
     try {
       TableProvider.checkFit(columns, config.data().kind().values());
     } catch (IllegalArgumentException e) {

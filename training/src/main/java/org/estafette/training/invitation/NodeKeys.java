@@ -3,13 +3,13 @@ package org.estafette.training.invitation;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.commons.io.function.Uncheck;
 import org.estafette.training.config.section.SecuritySection;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.security.KeyFolder;
@@ -126,10 +126,6 @@ public final class NodeKeys implements AutoCloseable {
   @Override
   public void close() {
     forget.run();
-    try {
-      SecretFiles.delete(temporary);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Uncheck.run(() -> SecretFiles.delete(temporary));
   }
 }

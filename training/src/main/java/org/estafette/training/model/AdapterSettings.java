@@ -1,7 +1,5 @@
 package org.estafette.training.model;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -11,6 +9,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.apache.commons.io.function.Uncheck;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.data.ExampleDataset;
@@ -199,11 +198,7 @@ public final class AdapterSettings {
       }
     }
     BaseWeights base = InitialModel.frozen(keys, form.layout(), form.savedNames(), Set.of());
-    try {
-      return UntrainedTokens.among(form, base.asStored(), read, written);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Uncheck.get(() -> UntrainedTokens.among(form, base.asStored(), read, written));
   }
 
   /**

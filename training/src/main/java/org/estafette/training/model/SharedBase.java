@@ -1,12 +1,11 @@
 package org.estafette.training.model;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.apache.commons.io.function.Uncheck;
 import org.estafette.algorithm.model.FrozenBase;
 import org.estafette.device.Device;
 import org.estafette.format.model.BaseWeights;
@@ -80,15 +79,7 @@ public final class SharedBase {
 
   /** The same in any format. */
   synchronized StoredWeights open(Optional<WeightFormat> in) {
-    return opened.computeIfAbsent(
-        in,
-        _ -> {
-          try {
-            return files.open(in, notices);
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        });
+    return opened.computeIfAbsent(in, _ -> Uncheck.get(() -> files.open(in, notices)));
   }
 
   /** The weights for models that compute. */
@@ -113,11 +104,7 @@ public final class SharedBase {
   }
 
   StoredWeights asStored() {
-    try {
-      return files.asStored();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Uncheck.get(files::asStored);
   }
 
   public synchronized void close() {

@@ -2,7 +2,6 @@ package org.estafette.training.process;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Files;
@@ -11,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.commons.io.function.Uncheck;
 import org.estafette.device.Cancellation;
 import org.estafette.notice.Notices;
 import org.estafette.platform.Platform;
@@ -60,12 +60,10 @@ public final class EngineProcess implements AutoCloseable {
    */
   public static EngineProcess start(
       String name, List<String> command, Map<String, String> environment) {
-    Path output;
-    try {
-      output = Files.createTempFile("estafette-engine-", ".log");
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot create a file for the output of " + name, e);
-    }
+    Path output =
+        Uncheck.get(
+            () -> Files.createTempFile("estafette-engine-", ".log"),
+            () -> "cannot create a file for the output of " + name);
     String transport = System.getenv().getOrDefault(Listener.TRANSPORT, "");
     try {
       return new EngineProcess(

@@ -1,11 +1,11 @@
 package org.estafette.training.process;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.commons.io.function.Uncheck;
 import org.estafette.platform.Platform;
 
 /** A process that was started and has not joined yet. */
@@ -32,12 +32,9 @@ final class StartingProcess {
       List<String> command,
       Map<String, String> environment,
       Path output) {
-    Listener listener;
-    try {
-      listener = Listener.open(platform, transport);
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot open a socket for the process", e);
-    }
+    Listener listener =
+        Uncheck.get(
+            () -> Listener.open(platform, transport), () -> "cannot open a socket for the process");
     Map<String, String> all = new LinkedHashMap<>(environment);
     all.put("ESTAFETTE_SOCKET", listener.address());
     try {

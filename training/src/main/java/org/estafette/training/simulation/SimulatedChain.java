@@ -1,7 +1,5 @@
 package org.estafette.training.simulation;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -9,6 +7,7 @@ import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.commons.io.function.Uncheck;
 import org.estafette.algorithm.PacketSender;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.codec.PushEncoder;
@@ -94,11 +93,7 @@ final class SimulatedChain implements AutoCloseable {
   private Stage stage(int index, PacketSender sender) {
     StageParts host = stages.newSimulatedHost();
     hosts.add(host);
-    try {
-      return host.stage(plan, index, false, sender);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Uncheck.get(() -> host.stage(plan, index, false, sender));
   }
 
   private Stage dryStage(int index, PacketSender sender) {

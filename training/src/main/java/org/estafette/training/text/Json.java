@@ -1,12 +1,11 @@
 package org.estafette.training.text;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import java.io.UncheckedIOException;
+import org.apache.commons.io.function.Uncheck;
 
 /**
  * How records are converted to JSON: names in snake_case; unknown properties are ignored, as a
@@ -34,10 +33,6 @@ public final class Json {
 
   /** A value as one line of JSON. */
   public static String line(Object value) {
-    try {
-      return LINES.writeValueAsString(value);
-    } catch (JsonProcessingException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Uncheck.get(() -> LINES.writeValueAsString(value));
   }
 }

@@ -1,6 +1,5 @@
 package org.estafette.format.data.corpus;
 
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
@@ -18,6 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.apache.commons.io.input.ProxyInputStream;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.data.UnicodeText;
 import org.estafette.format.data.file.CsvRecords;
@@ -568,7 +568,7 @@ public final class CorpusStream implements AutoCloseable {
   }
 
   private InputStream stream(DocumentCandidate file) throws IOException {
-    return DataFile.unpacked(() -> new CountingStream(file.stream().open()), formats != null);
+    return DataFile.unpacked(() -> counted(file.stream().open()), formats != null);
   }
 
   /** A file's name in messages. */
@@ -586,23 +586,12 @@ public final class CorpusStream implements AutoCloseable {
     }
   }
 
-  private final class CountingStream extends FilterInputStream {
-    CountingStream(InputStream in) {
-      super(in);
-    }
-
-    @Override
-    public int read() throws IOException {
-      int one = super.read();
-      read += one < 0 ? 0 : 1;
-      return one;
-    }
-
-    @Override
-    public int read(byte[] to, int from, int length) throws IOException {
-      int count = super.read(to, from, length);
-      read += Math.max(0, count);
-      return count;
-    }
+  private InputStream counted(InputStream in) {
+    return new ProxyInputStream(in) {
+      @Override
+      protected void afterRead(int count) {
+        read += Math.max(0, count);
+      }
+    };
   }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.HexFormat;
 import java.util.List;
+import org.apache.commons.io.input.BoundedInputStream;
 import org.estafette.format.model.KnownDigests;
 import org.jspecify.annotations.Nullable;
 
@@ -51,28 +52,10 @@ record BlockPart(String block, int number) {
    *
    * @param from the offset in the block at which the stream begins
    */
-  InputStream cut(InputStream block, long from) {
-    return new InputStream() {
-      private long left = Math.max(0, end() - from);
-
-      @Override
-      public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
-      }
-
-      @Override
-      public int read(byte[] into, int at, int length) throws IOException {
-        int count =
-            left == 0 && length > 0 ? -1 : block.read(into, at, (int) Math.min(length, left));
-        left -= Math.max(0, count);
-        return count;
-      }
-
-      @Override
-      public void close() throws IOException {
-        block.close();
-      }
-    };
+  InputStream cut(InputStream block, long from) throws IOException {
+    return BoundedInputStream.builder()
+        .setInputStream(block)
+        .setMaxCount(Math.max(0, end() - from))
+        .get();
   }
 }

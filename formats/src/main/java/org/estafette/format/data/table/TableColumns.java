@@ -7,11 +7,12 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.UncheckedIOException;
+import com.fasterxml.jackson.databind.ObjectWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.apache.commons.io.function.Uncheck;
 import org.estafette.algorithm.data.TableSchema;
 import org.estafette.format.IndentedJson;
 import org.estafette.format.chat.VisibleText;
@@ -127,12 +128,8 @@ public record TableColumns(
    * @param indented for people to read, or else in one line
    */
   public String json(boolean indented) {
-    try {
-      return (indented ? JSON.writer(IndentedJson.printer()) : JSON.writer())
-          .writeValueAsString(this);
-    } catch (JsonProcessingException e) {
-      throw new UncheckedIOException(e);
-    }
+    ObjectWriter writer = indented ? JSON.writer(IndentedJson.printer()) : JSON.writer();
+    return Uncheck.get(() -> writer.writeValueAsString(this));
   }
 
   public List<String> names() {

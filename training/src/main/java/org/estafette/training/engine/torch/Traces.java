@@ -1,17 +1,16 @@
 package org.estafette.training.engine.torch;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.apache.commons.io.function.Uncheck;
 import org.estafette.cache.CacheFiles;
 import org.estafette.training.machine.DeviceProof;
 
@@ -31,13 +30,9 @@ final class Traces {
    * @param engine answers the request, if that is new
    */
   synchronized MemoryTrace of(Map<String, Object> request, Supplier<JsonNode> engine) {
-    try {
-      return known.computeIfAbsent(
-          proof.noteOn(SORTED.writeValueAsString(request)),
-          note -> MemoryTrace.of(recall(note).orElseGet(() -> remember(note, engine.get()))));
-    } catch (JsonProcessingException e) {
-      throw new UncheckedIOException(e);
-    }
+    return known.computeIfAbsent(
+        proof.noteOn(Uncheck.get(() -> SORTED.writeValueAsString(request))),
+        note -> MemoryTrace.of(recall(note).orElseGet(() -> remember(note, engine.get()))));
   }
 
   private static Optional<JsonNode> recall(Path note) {
