@@ -18,7 +18,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,9 +103,7 @@ public final class PlatformFiles {
             .isOther()) {
       return List.of();
     }
-    try (Stream<Path> all = Files.list(path)) {
-      return all.toList();
-    }
+    return Folders.list(path);
   }
 
   /** Whether a failure to rename or delete may only mean that a file is open or mapped. */

@@ -7,13 +7,13 @@ import java.time.LocalDateTime;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.cache.UserCache;
 import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
+import org.estafette.platform.Folders;
 import org.estafette.platform.Platform;
 import org.estafette.training.checkpoint.CheckpointStore;
 import org.estafette.training.checkpoint.StoredCheckpoint;
@@ -310,9 +310,8 @@ public record OpenedRun(
 
   /** The folder of claimed epochs does not count: a server that failed to start has one, too. */
   private static boolean hasCheckpoint(RunFolder folder) throws IOException {
-    try (Stream<Path> content = Files.list(folder.checkpoints())) {
-      return content.anyMatch(p -> !p.getFileName().toString().equals("epochs"));
-    }
+    return Folders.list(folder.checkpoints()).stream()
+        .anyMatch(p -> !p.getFileName().toString().equals("epochs"));
   }
 
   private static long metricsBytes(RunFolder folder) throws IOException {

@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Optional;
-import java.util.stream.Stream;
+import org.estafette.platform.Folders;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.text.Json;
@@ -87,14 +87,9 @@ public record ManagementFile(
 
   /** The folder below {@code runs} with the newest file whose process is still running. */
   public static Optional<Path> newest(Path runs) throws IOException {
-    if (!Files.isDirectory(runs)) {
-      return Optional.empty();
-    }
-    try (Stream<Path> folders = Files.list(runs)) {
-      return folders
-          .filter(ManagementFile::isRunning)
-          .max(Comparator.comparing((Path f) -> in(f).toFile().lastModified()));
-    }
+    return Folders.listIfExists(runs).stream()
+        .filter(ManagementFile::isRunning)
+        .max(Comparator.comparing((Path f) -> in(f).toFile().lastModified()));
   }
 
   /**

@@ -3,10 +3,8 @@ package org.estafette.cli.model;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.estafette.actor.session.StoredModel;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.model.Core;
@@ -18,6 +16,7 @@ import org.estafette.format.safetensors.Dtype;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
+import org.estafette.platform.Folders;
 import org.estafette.platform.Platform;
 import org.estafette.training.checkpoint.ModelExport;
 import org.estafette.training.checkpoint.StoredCheckpoint;
@@ -84,7 +83,8 @@ final class StoredCore implements AutoCloseable {
             form.content(),
             GenerationConfig.complete(tokenizer, form.content()))
         .write(folder, Dtype.F32);
-    files(temporary).forEach(file -> file.toFile().deleteOnExit()); // A chat ends with Ctrl+C.
+    // A chat ends with Ctrl+C.
+    Folders.walk(temporary).forEach(file -> file.toFile().deleteOnExit());
     return ModelFolder.open(folder);
   }
 
@@ -121,17 +121,10 @@ final class StoredCore implements AutoCloseable {
     }
   }
 
-  /** Each folder comes before its files. */
-  private static List<Path> files(Path folder) throws IOException {
-    try (Stream<Path> files = Files.walk(folder)) {
-      return files.toList();
-    }
-  }
-
   @Override
   public void close() throws IOException {
     if (temporary != null) {
-      for (Path file : files(temporary).reversed()) {
+      for (Path file : Folders.walk(temporary).reversed()) {
         Platform.current().files().deleteUnlessInUse(file);
       }
     }

@@ -6,10 +6,10 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.estafette.actor.session.CheckpointLocator;
 import org.estafette.actor.session.StoredModel;
 import org.estafette.format.model.ModelFolder;
+import org.estafette.platform.Folders;
 import org.estafette.platform.Platform;
 import org.estafette.training.checkpoint.ModuleFiles;
 import org.estafette.training.checkpoint.StoredCheckpoint;
@@ -89,21 +89,15 @@ final class StoredPaths implements AutoCloseable {
       folders.put(path, folder);
       folder.toFile().deleteOnExit(); // A chat often ends with Ctrl+C.
       modules.writePath(path, folder);
-      files(folder).forEach(file -> file.toFile().deleteOnExit());
+      Folders.list(folder).forEach(file -> file.toFile().deleteOnExit());
     }
     return StoredModel.open(folder, base);
-  }
-
-  private static List<Path> files(Path folder) throws IOException {
-    try (Stream<Path> files = Files.list(folder)) {
-      return files.toList();
-    }
   }
 
   @Override
   public void close() throws IOException {
     for (Path folder : folders.values()) {
-      for (Path file : files(folder)) {
+      for (Path file : Folders.list(folder)) {
         Platform.current().files().deleteUnlessInUse(file);
       }
       Platform.current().files().deleteUnlessInUse(folder);

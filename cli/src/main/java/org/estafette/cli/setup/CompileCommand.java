@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.estafette.cli.process.ExitStatus;
+import org.estafette.platform.Folders;
 import org.estafette.training.config.key.OptionalLibraries;
 import org.estafette.training.config.setting.ConfigException;
 import picocli.CommandLine.Command;
@@ -94,9 +94,10 @@ public final class CompileCommand implements Callable<Integer> {
       if (!Files.exists(source)) {
         throw new ConfigException(source + ": no such file or folder");
       }
-      try (Stream<Path> all = Files.walk(source)) {
-        all.filter(f -> f.toString().endsWith(".java")).sorted().forEach(files::add);
-      }
+      Folders.walk(source).stream()
+          .filter(f -> f.toString().endsWith(".java"))
+          .sorted()
+          .forEach(files::add);
     }
     if (files.isEmpty()) {
       throw new ConfigException(sources + " (expected Java files, or folders that contain some)");

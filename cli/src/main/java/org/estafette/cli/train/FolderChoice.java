@@ -9,13 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Stack;
-import java.util.stream.Stream;
+import org.apache.commons.io.file.PathUtils;
 import org.estafette.actor.session.OpenedRun;
 import org.estafette.actor.session.RunStart;
 import org.estafette.cli.client.ManagementFile;
 import org.estafette.cli.job.JobLine;
 import org.estafette.cli.job.TaskSettings;
 import org.estafette.cli.print.SummaryPrinter;
+import org.estafette.platform.Folders;
 import org.estafette.training.checkpoint.HeartbeatFile;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.setting.ConfigException;
@@ -142,12 +143,7 @@ public final class FolderChoice {
   }
 
   static boolean isNewOrEmpty(Path out) throws IOException {
-    if (!Files.isDirectory(out)) {
-      return !Files.exists(out);
-    }
-    try (Stream<Path> content = Files.list(out)) {
-      return content.findAny().isEmpty();
-    }
+    return Files.isDirectory(out) ? PathUtils.isEmptyDirectory(out) : !Files.exists(out);
   }
 
   private static Path newest(Path runs) throws IOException {
@@ -162,13 +158,8 @@ public final class FolderChoice {
 
   /** The run below that folder which was started or resumed last. */
   public static Optional<Path> newestIn(Path runs) throws IOException {
-    if (!Files.isDirectory(runs)) {
-      return Optional.empty();
-    }
-    try (Stream<Path> folders = Files.list(runs)) {
-      return folders
-          .filter(f -> Files.isRegularFile(f.resolve("config.conf")))
-          .max(Comparator.comparing((Path f) -> f.resolve("config.conf").toFile().lastModified()));
-    }
+    return Folders.listIfExists(runs).stream()
+        .filter(f -> Files.isRegularFile(f.resolve("config.conf")))
+        .max(Comparator.comparing((Path f) -> f.resolve("config.conf").toFile().lastModified()));
   }
 }

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
+import org.estafette.platform.Folders;
 import org.estafette.platform.Platform;
 import org.estafette.training.checkpoint.CheckpointStore;
 import org.estafette.training.checkpoint.StoredCheckpoint;
@@ -52,8 +52,8 @@ final class RunBranch {
     Path target =
         Files.createDirectories(
             RunFolder.createAt(out).checkpoints().resolve(source.getFileName()));
-    try (Stream<Path> files = Files.walk(source)) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
+    for (Path file : Folders.walk(source)) {
+      if (Files.isRegularFile(file)) {
         Path copy = target.resolve(source.relativize(file));
         Files.createDirectories(copy.getParent());
         Platform.current().files().hardLinkOrCopy(copy, file);

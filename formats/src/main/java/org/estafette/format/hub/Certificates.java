@@ -24,6 +24,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 import okhttp3.OkHttpClient;
 import org.estafette.format.ModelFileException;
+import org.estafette.platform.Folders;
 import org.estafette.platform.Platform;
 
 /**
@@ -135,9 +136,9 @@ final class Certificates {
     if (!Files.isDirectory(path)) {
       return List.of(path);
     }
-    try (Stream<Path> all = Files.list(path)) {
-      return all.filter(f -> f.getFileName().toString().matches("[0-9a-f]{8}\\.[0-9]+")).toList();
-    }
+    return Folders.list(path).stream()
+        .filter(f -> f.getFileName().toString().matches("[0-9a-f]{8}\\.[0-9]+"))
+        .toList();
   }
 
   private static TrustManager[] withDefaults(Set<Certificate> given)

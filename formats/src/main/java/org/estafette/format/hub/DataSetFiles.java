@@ -20,9 +20,9 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.hub.Snapshot.NotCachedException;
+import org.estafette.platform.Folders;
 import org.estafette.platform.Platform;
 import org.estafette.platform.Sha256;
 
@@ -87,13 +87,11 @@ public final class DataSetFiles {
 
   private List<String> cached() throws IOException {
     Path folder = snapshot.folder();
-    try (Stream<Path> files = Files.walk(folder)) {
-      return files
-          .filter(Files::isRegularFile)
-          .map(file -> Platform.current().fileNames().withSlashes(folder.relativize(file)))
-          .sorted()
-          .toList();
-    }
+    return Folders.walk(folder).stream()
+        .filter(Files::isRegularFile)
+        .map(file -> Platform.current().fileNames().withSlashes(folder.relativize(file)))
+        .sorted()
+        .toList();
   }
 
   /**

@@ -1,15 +1,14 @@
 package org.estafette.lab.soak;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.estafette.channel.ShmCheck;
+import org.estafette.platform.Folders;
 
 /** Finds processes and shared memory that a run has left behind. */
 final class LeftoverCheck {
@@ -63,13 +62,11 @@ final class LeftoverCheck {
   }
 
   private static Set<String> sharedMemory() throws IOException {
-    try (Stream<Path> files = Files.list(ShmCheck.sharedMemory())) {
-      Set<String> names = new TreeSet<>();
-      files
-          .map(f -> f.getFileName().toString())
-          .filter(n -> n.startsWith("estafette-"))
-          .forEach(names::add);
-      return names;
-    }
+    Set<String> names = new TreeSet<>();
+    Folders.list(ShmCheck.sharedMemory()).stream()
+        .map(f -> f.getFileName().toString())
+        .filter(n -> n.startsWith("estafette-"))
+        .forEach(names::add);
+    return names;
   }
 }

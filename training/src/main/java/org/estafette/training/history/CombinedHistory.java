@@ -10,11 +10,11 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.estafette.history.HistoryChecker;
 import org.estafette.history.HistoryEvent;
 import org.estafette.history.PushId;
 import org.estafette.history.Violation;
+import org.estafette.platform.Folders;
 
 /**
  * The histories of all processes of a run, combined. The clocks of different processes are not
@@ -97,11 +97,10 @@ public final class CombinedHistory {
     for (Path folder : folders) {
       Path files =
           Files.isDirectory(folder.resolve("history")) ? folder.resolve("history") : folder;
-      try (Stream<Path> found = Files.list(files)) {
-        for (Path file : found.filter(f -> f.toString().endsWith(".jsonl")).sorted().toList()) {
-          if (!file.getFileName().toString().matches("(metrics|data-manifest|privacy)\\.jsonl")) {
-            all.add(ProcessHistory.read(file));
-          }
+      for (Path file : Folders.list(files).stream().sorted().toList()) {
+        String name = file.getFileName().toString();
+        if (name.endsWith(".jsonl") && !name.matches("(metrics|data-manifest|privacy)\\.jsonl")) {
+          all.add(ProcessHistory.read(file));
         }
       }
     }

@@ -9,7 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
+import org.estafette.platform.Folders;
 import org.estafette.training.checkpoint.Checkpoint;
 import org.estafette.training.checkpoint.ScriptWeights;
 import org.estafette.training.checkpoint.StoredCheckpoint;
@@ -41,12 +41,8 @@ public final class ScriptFiles {
   public static ScriptFiles beside(Path checkpoints) throws IOException {
     ScriptFiles found = new ScriptFiles();
     Path folder = in(checkpoints.toAbsolutePath().resolve("..").normalize());
-    if (Files.isDirectory(folder)) {
-      try (Stream<Path> listed = Files.list(folder)) {
-        for (Path file : listed.toList()) {
-          found.add(file);
-        }
-      }
+    for (Path file : Folders.listIfExists(folder)) {
+      found.add(file);
     }
     return found;
   }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
+import org.estafette.platform.Folders;
 import org.estafette.training.config.ChangedSetting;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.setting.ConfigException;
@@ -89,14 +89,10 @@ public record FolderOverview(
    */
   public static List<FolderOverview> in(Path runs, Predicate<Path> running) throws IOException {
     List<FolderOverview> found = new ArrayList<>();
-    if (Files.isDirectory(runs)) {
-      try (Stream<Path> folders = Files.list(runs)) {
-        for (Path path : folders.toList()) {
-          RunFolder folder = new RunFolder(path.toAbsolutePath().normalize());
-          if (Files.exists(folder.config()) || Files.exists(folder.metrics())) {
-            found.add(of(folder, running.test(path)));
-          }
-        }
+    for (Path path : Folders.listIfExists(runs)) {
+      RunFolder folder = new RunFolder(path.toAbsolutePath().normalize());
+      if (Files.exists(folder.config()) || Files.exists(folder.metrics())) {
+        found.add(of(folder, running.test(path)));
       }
     }
     return found;

@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.stream.Stream;
+import org.estafette.platform.Folders;
 
 /**
  * Keeps logs within a size by cutting out their middle. It works in place, because scripts and
@@ -41,12 +41,10 @@ public final class LogLimit {
     if (!Files.isDirectory(fileOrFolder)) {
       return Files.isRegularFile(fileOrFolder) ? List.of(fileOrFolder) : List.of();
     }
-    try (Stream<Path> files = Files.list(fileOrFolder)) {
-      return files
-          .filter(file -> file.toString().endsWith(".log") || file.toString().endsWith(".out"))
-          .filter(Files::isRegularFile)
-          .toList();
-    }
+    return Folders.list(fileOrFolder).stream()
+        .filter(file -> file.toString().endsWith(".log") || file.toString().endsWith(".out"))
+        .filter(Files::isRegularFile)
+        .toList();
   }
 
   /** Leaves a tenth of the limit at the beginning, and half of it at the end. */

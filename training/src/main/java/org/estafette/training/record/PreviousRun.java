@@ -11,7 +11,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
+import org.estafette.platform.Folders;
 import org.estafette.training.config.ConfigReader;
 
 /**
@@ -64,17 +64,15 @@ public record PreviousRun(String name, List<Metric.ProgressPoint> progress) {
   private static List<Candidate> endedBefore(FileTime time, Path own, Path runs)
       throws IOException {
     List<Candidate> candidates = new ArrayList<>();
-    try (Stream<Path> folders = Files.list(runs)) {
-      for (Path path : folders.toList()) {
-        RunFolder folder = new RunFolder(path);
-        // A resumed run would otherwise find itself.
-        if (!path.equals(own)
-            && Files.isRegularFile(folder.metrics())
-            && Files.isRegularFile(folder.config())) {
-          FileTime ended = Files.getLastModifiedTime(folder.metrics());
-          if (ended.compareTo(time) <= 0) {
-            candidates.add(new Candidate(folder, ended));
-          }
+    for (Path path : Folders.list(runs)) {
+      RunFolder folder = new RunFolder(path);
+      // A resumed run would otherwise find itself.
+      if (!path.equals(own)
+          && Files.isRegularFile(folder.metrics())
+          && Files.isRegularFile(folder.config())) {
+        FileTime ended = Files.getLastModifiedTime(folder.metrics());
+        if (ended.compareTo(time) <= 0) {
+          candidates.add(new Candidate(folder, ended));
         }
       }
     }

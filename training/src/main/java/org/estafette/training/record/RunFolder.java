@@ -9,7 +9,8 @@ import java.nio.file.StandardCopyOption;
 import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
-import java.util.stream.Stream;
+import org.apache.commons.io.file.PathUtils;
+import org.estafette.format.data.corpus.DataPaths;
 import org.estafette.platform.Platform;
 import org.estafette.training.migration.FolderFormat;
 import org.estafette.training.record.summary.Summary;
@@ -62,13 +63,11 @@ public record RunFolder(Path path) {
         throw new IOException(
             "cannot create a run folder at " + path + ": a file with that name exists");
       }
-      try (Stream<Path> content = Files.list(path)) {
-        if (content.findAny().isPresent()) {
-          throw new IOException(
-              "cannot create a run folder at "
-                  + path
-                  + ": it is not empty (to continue the run in it, resume it)");
-        }
+      if (!PathUtils.isEmptyDirectory(path)) {
+        throw new IOException(
+            "cannot create a run folder at "
+                + path
+                + ": it is not empty (to continue the run in it, resume it)");
       }
     }
     return at(path);
@@ -95,8 +94,7 @@ public record RunFolder(Path path) {
 
   /** The folder's name. */
   public String name() {
-    Path name = path.toAbsolutePath().normalize().getFileName();
-    return name == null ? path.toString() : name.toString();
+    return DataPaths.fileName(path);
   }
 
   /** The effective configuration. */

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
+import org.apache.commons.io.file.PathUtils;
 import org.estafette.platform.OwnerOnly;
 import org.estafette.platform.Platform;
 import org.estafette.platform.PlatformFiles;
@@ -80,15 +80,8 @@ final class KeyFolderWriter {
   }
 
   static boolean isFree(Path target) throws IOException {
-    if (!Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
-      return true;
-    }
-    if (!Files.isDirectory(target)) {
-      return false;
-    }
-    try (Stream<Path> inside = Files.list(target)) {
-      return inside.findAny().isEmpty();
-    }
+    return !Files.exists(target, LinkOption.NOFOLLOW_LINKS)
+        || (Files.isDirectory(target) && PathUtils.isEmptyDirectory(target));
   }
 
   static void write(Path file, String content) throws IOException {

@@ -18,8 +18,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.estafette.platform.Flock;
+import org.estafette.platform.Folders;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.record.RunFolder;
@@ -68,7 +68,7 @@ public final class SweepFolder implements AutoCloseable {
 
   /** The sweep below {@code runs} that was started or resumed last. */
   public static Optional<Path> newestIn(Path runs) throws IOException {
-    return content(runs).stream()
+    return Folders.listIfExists(runs).stream()
         .filter(SweepFolder::exists)
         .max(Comparator.comparingLong(folder -> folder.resolve(PLAN).toFile().lastModified()));
   }
@@ -110,7 +110,7 @@ public final class SweepFolder implements AutoCloseable {
   }
 
   private static void checkEmpty(Path path) throws IOException {
-    List<String> names = content(path).stream().map(SweepFolder::name).toList();
+    List<String> names = Folders.listIfExists(path).stream().map(SweepFolder::name).toList();
     // Without our lock file, a base.conf is the user's own.
     boolean ours = names.isEmpty() || (names.contains(LOCK) && BEFORE_PLAN.containsAll(names));
     if (Files.isRegularFile(path) || !ours) {
@@ -196,7 +196,7 @@ public final class SweepFolder implements AutoCloseable {
 
   /** Deletes the models and other large files of a trial. */
   public void shrink(int trial) throws IOException {
-    for (Path file : content(run(trial).path())) {
+    for (Path file : Folders.listIfExists(run(trial).path())) {
       if (!KEPT.contains(name(file))) {
         Platform.current().files().deleteTree(file);
       }
@@ -217,7 +217,7 @@ public final class SweepFolder implements AutoCloseable {
     for (String name : List.of(PLAN, BASE, LOCK)) {
       Platform.current().files().deleteTree(path.resolve(name));
     }
-    if (name(path).startsWith(PREFIX) && content(path).isEmpty()) {
+    if (name(path).startsWith(PREFIX) && Folders.listIfExists(path).isEmpty()) {
       Platform.current().files().deleteTree(path);
     }
   }
@@ -251,15 +251,6 @@ public final class SweepFolder implements AutoCloseable {
       written.force(true);
     }
     Platform.current().files().replace(part, file);
-  }
-
-  private static List<Path> content(Path folder) throws IOException {
-    if (!Files.isDirectory(folder)) {
-      return List.of();
-    }
-    try (Stream<Path> files = Files.list(folder)) {
-      return files.toList();
-    }
   }
 
   private static String name(Path file) {
