@@ -26,6 +26,7 @@ import org.estafette.cli.process.ExitStatus;
 import org.estafette.device.DeviceProvider;
 import org.estafette.device.Devices;
 import org.estafette.format.data.corpus.DataPaths;
+import org.estafette.format.data.file.Phrases;
 import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.format.hub.HubName;
 import org.estafette.format.hub.Snapshot;
@@ -193,8 +194,7 @@ final class DoctorCommand implements Callable<Integer> {
       int workers = Objects.requireNonNullElse(machine.workers, 0);
       new JoinDiagnostics(host, port, workers, route.mode, this::report).diagnose(target, request);
     }
-    System.out.println(
-        problems == 0 ? "all well" : problems + (problems == 1 ? " problem" : " problems"));
+    System.out.println(problems == 0 ? "all well" : Phrases.count(problems, "problem"));
     return problems == 0 ? ExitStatus.OK.code() : ExitStatus.UNEXPECTED.code();
   }
 

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.estafette.cli.process.ExitStatus;
 import org.estafette.format.chat.VisibleText;
+import org.estafette.format.data.file.Phrases;
 import org.estafette.kernel.KernelCheck.Verdict;
 import org.estafette.training.config.setting.Secrets;
 
@@ -45,10 +46,7 @@ final class SelfTestReport {
       return ExitStatus.OK;
     }
     out.println(
-        problems
-            + (problems == 1 ? " problem" : " problems")
-            + "; the logs are in "
-            + anonymous(logs.toString()));
+        Phrases.count(problems, "problem") + "; the logs are in " + anonymous(logs.toString()));
     return ExitStatus.UNEXPECTED;
   }
 

@@ -17,7 +17,7 @@ public final class RowDataset implements CountedValidation, IndexedDataset {
   private final int validationRows;
   private final RowShards shards;
 
-  private RowDataset(RowTable training, RowTable validation, int validationRows, RowShards shards) {
+  RowDataset(RowTable training, RowTable validation, int validationRows, RowShards shards) {
     this.training = training;
     this.validation = validation;
     this.validationRows = validationRows;

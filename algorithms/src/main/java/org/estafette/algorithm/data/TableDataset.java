@@ -14,8 +14,8 @@ import java.util.Locale;
 public final class TableDataset implements CountedValidation, IndexedDataset {
   private final TableSchema schema;
   private final RowTable training;
-  private final RowTable validation;
   private final RowShards shards;
+  private final RowDataset rows;
   private final List<BitSet> present = new ArrayList<>();
 
   private TableDataset(
@@ -35,8 +35,8 @@ public final class TableDataset implements CountedValidation, IndexedDataset {
     }
     this.schema = schema;
     this.training = training;
-    this.validation = validation;
     this.shards = shards;
+    this.rows = new RowDataset(training, validation, validation.rows(), shards);
     for (int shard = 0; shard < shards.count(); shard++) {
       present.add(filledColumns(shard));
     }
@@ -108,15 +108,12 @@ public final class TableDataset implements CountedValidation, IndexedDataset {
 
   @Override
   public Batch newBatch(int size) {
-    return Batch.Rows.of(size, schema.width());
+    return rows.newBatch(size);
   }
 
   @Override
   public void fill(Batch batch, int shard, long step) {
-    Batch.Rows rows = RowDataset.checkWidth(batch, schema.width());
-    for (int i = 0; i < rows.size(); i++) {
-      training.copyRow(shards.row(shard, step * rows.size() + i), rows, i);
-    }
+    rows.fill(batch, shard, step);
   }
 
   @Override
@@ -126,26 +123,22 @@ public final class TableDataset implements CountedValidation, IndexedDataset {
 
   @Override
   public void copySample(int shard, long sample, long position, Batch into, int row) {
-    training.copyRow(shards.own(shard, sample), RowDataset.checkWidth(into, schema.width()), row);
+    rows.copySample(shard, sample, position, into, row);
   }
 
   @Override
   public void fillValidation(Batch batch, long step) {
-    Batch.Rows rows = RowDataset.checkWidth(batch, schema.width());
-    for (int i = 0; i < rows.size(); i++) {
-      long position = (step * rows.size() + i) % validation.rows();
-      validation.copyRow(RowShards.validationRow(validation.rows(), position), rows, i);
-    }
+    rows.fillValidation(batch, step);
   }
 
   @Override
   public long validationSamples() {
-    return validation.rows();
+    return rows.validationSamples();
   }
 
   @Override
   public long validationBatches(int batchSize) {
-    return Math.max(1, validation.rows() / batchSize);
+    return rows.validationBatches(batchSize);
   }
 
   @Override
@@ -155,7 +148,7 @@ public final class TableDataset implements CountedValidation, IndexedDataset {
         Locale.ROOT,
         "%,d rows, and %,d for validation; columns: %d numeric, %d categorical; %d classes",
         training.rows(),
-        validation.rows(),
+        validationSamples(),
         numeric,
         schema.columns().size() - numeric,
         schema.classes().size());

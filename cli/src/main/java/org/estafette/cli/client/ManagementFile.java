@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Optional;
 import org.estafette.platform.Folders;
-import org.estafette.platform.Platform;
 import org.estafette.training.config.setting.ConfigException;
+import org.estafette.training.record.RunFolder;
 import org.estafette.training.text.Json;
 import org.jspecify.annotations.Nullable;
 
@@ -45,9 +45,7 @@ public record ManagementFile(
    * @throws IOException if that fails
    */
   public void write(Path folder) throws IOException {
-    Path part = folder.resolve(NAME + ".part");
-    Files.writeString(part, Json.LINES.writeValueAsString(this) + "\n");
-    Platform.current().files().replace(part, in(folder));
+    RunFolder.replace(in(folder), Json.LINES.writeValueAsString(this) + "\n");
   }
 
   /**

@@ -54,6 +54,7 @@ import org.estafette.training.model.ChatSettings;
 import org.estafette.training.model.DataSettings;
 import org.estafette.training.model.TrainedTemplate;
 import org.estafette.training.plan.EngineKind;
+import org.estafette.training.record.RunFolder;
 import org.estafette.training.run.RunBuilder;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.run.StateCheckpoints;
@@ -171,7 +172,8 @@ public final class EvaluateCommand implements Callable<Integer> {
     if (heldOut != null) {
       if (!StoredModel.isExternal(location)
           && !Files.isSameFile(
-              configOf(CheckpointLocator.open(location)).getParent(), heldOut.folder())) {
+              configOf(CheckpointLocator.open(location), "evaluate").getParent(),
+              heldOut.folder())) {
         throw heldOut.refusal(location);
       }
       data = null;
@@ -186,7 +188,7 @@ public final class EvaluateCommand implements Callable<Integer> {
       return evaluateFolder();
     }
     StoredCheckpoint checkpoint = CheckpointLocator.open(location);
-    Path conf = configOf(checkpoint);
+    Path conf = configOf(checkpoint, "evaluate");
     RunConfig config = ConfigReader.recorded(conf, settingsOfRun(ConfigReader.recorded(conf)));
     if (core && !EngineKind.of(config).hasCore()) {
       throw StoredCore.none(location);
@@ -253,7 +255,9 @@ public final class EvaluateCommand implements Callable<Integer> {
       return false;
     }
     List<String> scores =
-        ConfigReader.recorded(configOf(CheckpointLocator.open(location))).rewards().scores();
+        ConfigReader.recorded(configOf(CheckpointLocator.open(location), "evaluate"))
+            .rewards()
+            .scores();
     // The folder may be somebody else's, so only the command line can name code.
     List<String> functions = scores.stream().filter(EvaluationSection::isReward).toList();
     if (!functions.isEmpty()) {
@@ -327,12 +331,16 @@ public final class EvaluateCommand implements Callable<Integer> {
     }
   }
 
-  private static Path configOf(StoredCheckpoint checkpoint) {
-    Path conf =
-        checkpoint.folder().toAbsolutePath().normalize().resolve("../../config.conf").normalize();
+  /** The configuration of a checkpoint's run, without which the command cannot work. */
+  static Path configOf(StoredCheckpoint checkpoint, String command) {
+    Path conf = RunFolder.ofCheckpoint(checkpoint.folder()).config();
     if (!Files.isRegularFile(conf)) {
       throw new ConfigException(
-          "there is no " + conf + ": evaluate needs the run folder that the checkpoint belongs to");
+          "there is no "
+              + conf
+              + ": "
+              + command
+              + " needs the run folder that the checkpoint belongs to");
     }
     return conf;
   }
@@ -373,7 +381,8 @@ public final class EvaluateCommand implements Callable<Integer> {
   private static StoredCheckpoint ofOwnModel(Path run) throws IOException {
     StoredCheckpoint checkpoint = StoredModel.isExternal(run) ? null : CheckpointLocator.open(run);
     if (checkpoint == null
-        || EngineKind.of(ConfigReader.recorded(configOf(checkpoint))) == EngineKind.SCRIPT) {
+        || EngineKind.of(ConfigReader.recorded(configOf(checkpoint, "evaluate")))
+            == EngineKind.SCRIPT) {
       throw new ConfigException(
           "--diagnostic with "
               + run
@@ -387,7 +396,7 @@ public final class EvaluateCommand implements Callable<Integer> {
   }
 
   private RunParts partsOf(StoredCheckpoint checkpoint) throws IOException {
-    Path conf = configOf(checkpoint);
+    Path conf = configOf(checkpoint, "evaluate");
     RunConfig trained = ConfigReader.recorded(conf);
     RunConfig config = ConfigReader.recorded(conf, settingsOfRun(trained));
     boolean other = !config.data().path().equals(trained.data().path());

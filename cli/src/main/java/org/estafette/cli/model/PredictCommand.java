@@ -100,12 +100,7 @@ public final class PredictCommand implements Callable<Integer> {
   }
 
   private RunConfig config(StoredCheckpoint checkpoint) {
-    Path conf =
-        checkpoint.folder().toAbsolutePath().normalize().resolve("../../config.conf").normalize();
-    if (!Files.isRegularFile(conf)) {
-      throw new ConfigException(
-          "there is no " + conf + ": predict needs the run folder that the checkpoint belongs to");
-    }
+    Path conf = EvaluateCommand.configOf(checkpoint, "predict");
     return ConfigReader.recorded(
         conf, TableSettings.forOtherFile(ConfigReader.set(TypedValues.parse(set))));
   }

@@ -26,6 +26,7 @@ import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.feature.core.CoreEngine;
 import org.estafette.training.feed.DataUse;
 import org.estafette.training.plan.EngineKind;
+import org.estafette.training.record.RunFolder;
 import org.estafette.training.run.RunBuilder;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.run.StateCheckpoints;
@@ -46,7 +47,7 @@ final class StoredCore implements AutoCloseable {
 
   /** The configuration of a checkpoint's run, which must have a core. */
   private static RunConfig runOf(Path checkpoint) {
-    Path conf = checkpoint.toAbsolutePath().normalize().resolve("../../config.conf").normalize();
+    Path conf = RunFolder.ofCheckpoint(checkpoint).config();
     if (StoredModel.isExternal(checkpoint) || !Files.isRegularFile(conf)) {
       throw none(checkpoint);
     }

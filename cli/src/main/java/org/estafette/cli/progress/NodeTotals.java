@@ -7,6 +7,7 @@ import java.util.Map;
 import org.estafette.algorithm.Outcome;
 import org.estafette.cache.Sizes;
 import org.estafette.cli.progress.ProgressLine.Piece;
+import org.estafette.format.data.file.Phrases;
 import org.estafette.training.record.NumberFormats;
 import org.estafette.training.record.RewardText;
 
@@ -79,8 +80,8 @@ final class NodeTotals {
   String terminal(String waiting, int columns, boolean colour) {
     List<Piece> pieces = new ArrayList<>();
     if (steps > 0) {
-      pieces.add(new Piece(counted(rounds, "round"), 4, ""));
-      pieces.add(new Piece(counted(steps, "step"), 5, ""));
+      pieces.add(new Piece(Phrases.count(rounds, "round"), 4, ""));
+      pieces.add(new Piece(Phrases.count(steps, "step"), 5, ""));
       if (rewards.isEmpty()) {
         pieces.add(new Piece("loss " + NumberFormats.loss(loss), 6, "1"));
         pieces.add(new Piece(NumberFormats.count(tokensPerSecond) + " tok/s", 3, ""));
@@ -141,9 +142,9 @@ final class NodeTotals {
 
   String summary() {
     return "  trained   "
-        + counted(rounds, "round")
+        + Phrases.count(rounds, "round")
         + ", "
-        + counted(steps, "step")
+        + Phrases.count(steps, "step")
         + (rewards.isEmpty() ? " and " + NumberFormats.count(tokens) + " tokens" : "")
         + " in "
         + NumberFormats.duration(seconds)
@@ -151,14 +152,10 @@ final class NodeTotals {
         + Sizes.bytes(sent)
         + ", received "
         + Sizes.bytes(received)
-        + (refused == 0 ? "" : "; the server refused " + counted(refused, "round"));
+        + (refused == 0 ? "" : "; the server refused " + Phrases.count(refused, "round"));
   }
 
   private String bytes() {
     return Sizes.bytes(sent) + " up, " + Sizes.bytes(received) + " down";
-  }
-
-  private static String counted(long count, String noun) {
-    return String.format(Locale.ROOT, "%,d %s%s", count, noun, count == 1 ? "" : "s");
   }
 }

@@ -3,6 +3,7 @@ package org.estafette.lab.quadratic;
 import java.util.Locale;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.random.RandomStream;
+import org.hipparchus.util.MathArrays;
 
 /**
  * The specification of a random instance. The start is x = 0.
@@ -61,7 +62,7 @@ public record QuadraticsSpec(
   public RandomQuadratics generate() {
     int d = dimension;
     double[] optimum = normal(CounterRandom.stream(CounterRandom.key(seed, 1)), d);
-    scale(optimum, distance / Math.sqrt(squaredNorm(optimum)));
+    MathArrays.scaleInPlace(distance / Math.sqrt(squaredNorm(optimum)), optimum);
     double[][] gradients = gradientsAtOptimum();
     double[][][] a = new double[workers][][];
     double[][] b = new double[workers][];
@@ -108,7 +109,7 @@ public record QuadraticsSpec(
     }
     double factor = squares > 0 ? Math.sqrt(zeta2 / squares) : 0;
     for (double[] one : g) {
-      scale(one, factor);
+      MathArrays.scaleInPlace(factor, one);
     }
     return g;
   }
@@ -125,7 +126,7 @@ public record QuadraticsSpec(
             rows[k][c] -= along * rows[l][c];
           }
         }
-        scale(rows[k], 1 / Math.sqrt(squaredNorm(rows[k])));
+        MathArrays.scaleInPlace(1 / Math.sqrt(squaredNorm(rows[k])), rows[k]);
       }
     }
     return rows;
@@ -149,11 +150,5 @@ public record QuadraticsSpec(
 
   private static double squaredNorm(double[] v) {
     return dot(v, v);
-  }
-
-  private static void scale(double[] v, double by) {
-    for (int k = 0; k < v.length; k++) {
-      v[k] *= by;
-    }
   }
 }

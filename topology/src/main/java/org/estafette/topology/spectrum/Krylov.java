@@ -1,6 +1,7 @@
 package org.estafette.topology.spectrum;
 
 import java.util.SplittableRandom;
+import org.hipparchus.util.MathArrays;
 
 /**
  * The largest absolute eigenvalue of a matrix given as a linear operator: Arnoldi's projection onto
@@ -38,7 +39,7 @@ final class Krylov {
     for (int i = 0; i < dimension; i++) {
       start[i] = random.nextDouble() - 0.5;
     }
-    scale(start, 1 / norm(start));
+    MathArrays.scaleInPlace(1 / norm(start), start);
     basis[0] = start;
     double before = Double.NaN;
     int settled = 0;
@@ -78,7 +79,7 @@ final class Krylov {
     column[k] = residual;
     columns[k - 1] = column;
     if (residual > 0) {
-      scale(next, 1 / residual);
+      MathArrays.scaleInPlace(1 / residual, next);
     }
     basis[k] = next;
     return residual;
@@ -109,7 +110,7 @@ final class Krylov {
       }
       log += weight * Math.log(size);
       for (double[] row : power) {
-        scale(row, 1 / size);
+        MathArrays.scaleInPlace(1 / size, row);
       }
       power = squared(power);
       weight /= 2;
@@ -153,11 +154,5 @@ final class Krylov {
 
   private static double norm(double[] a) {
     return Math.sqrt(dot(a, a));
-  }
-
-  private static void scale(double[] a, double by) {
-    for (int i = 0; i < a.length; i++) {
-      a[i] *= by;
-    }
   }
 }

@@ -11,6 +11,7 @@ import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.DatasetProvider;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.ExampleDataset;
+import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.Reading;
 import org.estafette.format.data.file.UnreadableDataException;
@@ -46,6 +47,24 @@ public record Datasets(Facts facts, ReadProgress progress, Consumer<Notice> noti
   /** The same for data of which the user need not hear. */
   public Datasets quiet() {
     return new Datasets(facts, progress, _ -> {});
+  }
+
+  /** For a look at the data of a run, before it is divided into shards. */
+  public static DatasetRequest request(
+      RunConfig config, boolean measuring, ReadProgress progress, Consumer<Notice> notices) {
+    DataSection data = config.data();
+    return new DatasetRequest(
+        Map.of("path", data.path()),
+        1,
+        config.model().context(),
+        config.seed(),
+        new Partition.Iid(),
+        MethodKind.DATA.values(data.kind(), MethodKind.DATA.provider(data.kind())),
+        progress,
+        Notices.fromLines(notices),
+        measuring,
+        config.output().runFolder(),
+        Batching.DEFAULT);
   }
 
   /** The plan of a configuration whose epochs may still give way. */

@@ -8,15 +8,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.commons.io.function.Uncheck;
-import org.estafette.algorithm.data.Batching;
-import org.estafette.algorithm.data.DatasetRequest;
-import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.data.TableProvider;
 import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.format.data.table.TableColumns;
 import org.estafette.notice.Notice;
-import org.estafette.notice.Notices;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
@@ -92,7 +88,7 @@ public final class TableSettings {
     }
     TableColumns columns =
         config.model().init().isEmpty()
-            ? TableProvider.ofRun(request(config, notices))
+            ? TableProvider.ofRun(Datasets.request(config, false, ReadProgress.NONE, notices))
             : ofInitialModel(config);
     return Settings.NONE.withDerived(
         SCHEMA, columns.json(false), "the columns that the model is made for");
@@ -121,21 +117,6 @@ public final class TableSettings {
           e);
     }
     return columns;
-  }
-
-  private static DatasetRequest request(RunConfig config, Consumer<Notice> notices) {
-    return new DatasetRequest(
-        Map.of("path", config.data().path()),
-        1,
-        config.model().context(),
-        config.seed(),
-        new Partition.Iid(),
-        config.data().kind().values(),
-        ReadProgress.NONE,
-        Notices.fromLines(notices),
-        false,
-        config.output().runFolder(),
-        Batching.DEFAULT);
   }
 
   /** What a checkpoint holds beside the parameters; nothing for other data. */

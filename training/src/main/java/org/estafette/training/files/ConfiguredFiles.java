@@ -5,12 +5,9 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import org.estafette.algorithm.data.Batching;
 import org.estafette.algorithm.data.DatasetProvider;
 import org.estafette.algorithm.data.DatasetRequest;
-import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.data.DataFiles;
 import org.estafette.format.data.ZipExcerpt;
@@ -24,6 +21,7 @@ import org.estafette.format.tokenizer.TokenizerFolder;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.StreamSection;
 import org.estafette.training.config.key.MethodKind;
+import org.estafette.training.feed.Datasets;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the parts of a configuration on this disk. It never uses the network. */
@@ -156,17 +154,6 @@ final class ConfiguredFiles {
   }
 
   DatasetRequest request() {
-    return new DatasetRequest(
-        Map.of("path", config.data().path()),
-        1,
-        config.model().context(),
-        config.seed(),
-        new Partition.Iid(),
-        MethodKind.DATA.values(config.data().kind(), provider()),
-        ReadProgress.NONE,
-        _ -> {},
-        false,
-        config.output().runFolder(),
-        Batching.DEFAULT);
+    return Datasets.request(config, false, ReadProgress.NONE, _ -> {});
   }
 }

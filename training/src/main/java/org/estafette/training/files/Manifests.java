@@ -3,6 +3,8 @@ package org.estafette.training.files;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
+import org.apache.commons.io.function.IOSupplier;
 import org.estafette.cache.Sizes;
 import org.estafette.format.download.Retries;
 import org.estafette.notice.Label;
@@ -17,19 +19,29 @@ final class Manifests {
 
   static FileManifest await(FileSource source, Retries retries, Consumer<Notice> notices)
       throws IOException {
+    return awaitDigests(
+        () -> ask(source, retries), FileManifest::unread, "its files for their digests", notices);
+  }
+
+  /**
+   * Asks for a list until the coordinator has read all that is on it.
+   *
+   * @param unread the bytes that the coordinator has still to read, by its answer
+   * @param what completes "the coordinator reads"
+   */
+  static <T> T awaitDigests(
+      IOSupplier<T> ask, ToLongFunction<T> unread, String what, Consumer<Notice> notices)
+      throws IOException {
     Pace pace = new Pace(System::nanoTime);
     while (true) {
-      FileManifest manifest = ask(source, retries);
-      if (manifest.unread() == 0) {
-        return manifest;
+      T list = ask.get();
+      long left = unread.applyAsLong(list);
+      if (left == 0) {
+        return list;
       }
       if (pace.isDue()) {
-        notices.accept(
-            Notice.of(
-                Label.FILES,
-                "the coordinator reads its files for their digests, once: "
-                    + Sizes.bytes(manifest.unread())
-                    + " left"));
+        String text = "the coordinator reads " + what + ", once: " + Sizes.bytes(left) + " left";
+        notices.accept(Notice.of(Label.FILES, text));
       }
       Retries.sleep(POLL);
     }

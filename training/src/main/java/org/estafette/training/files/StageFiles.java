@@ -7,7 +7,6 @@ import java.lang.foreign.Arena;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -17,7 +16,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.estafette.cache.Sizes;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.download.Retries;
 import org.estafette.memory.Layout;
@@ -39,8 +37,6 @@ import org.estafette.training.files.ListedPart.Offer;
 public final class StageFiles implements StageSource {
   /** The name of the part that a layer is. */
   static final String LAYER = "tensors";
-
-  private static final Duration POLL = Duration.ofMillis(200);
 
   private final RunConfig config;
   private final FileSource source;
@@ -177,23 +173,12 @@ public final class StageFiles implements StageSource {
   }
 
   private TensorList awaitList() throws IOException {
-    Pace pace = new Pace(System::nanoTime);
     try {
-      while (true) {
-        TensorList list = get(ServedStages.TENSORS, TensorList.class);
-        if (list.unread() == 0) {
-          return list;
-        }
-        if (pace.isDue()) {
-          notices.accept(
-              Notice.of(
-                  Label.FILES,
-                  "the coordinator reads the model for its digests, once: "
-                      + Sizes.bytes(list.unread())
-                      + " left"));
-        }
-        Retries.sleep(POLL);
-      }
+      return Manifests.awaitDigests(
+          () -> get(ServedStages.TENSORS, TensorList.class),
+          TensorList::unread,
+          "the model for its digests",
+          notices);
     } catch (FileNotFoundException e) {
       throw new ConfigException(
           "cannot fetch the run's model: "

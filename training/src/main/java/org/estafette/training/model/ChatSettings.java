@@ -15,6 +15,7 @@ import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.config.section.EvaluationSection;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
+import org.estafette.training.feed.Datasets;
 
 /**
  * The settings that a new run takes from its chats. Being part of the configuration, they reach
@@ -184,6 +185,6 @@ public final class ChatSettings {
     if (!hasText(config)) {
       return Optional.empty();
     }
-    return TextProvider.chats(DataSettings.request(config, measuring, progress, notices));
+    return TextProvider.chats(Datasets.request(config, measuring, progress, notices));
   }
 }

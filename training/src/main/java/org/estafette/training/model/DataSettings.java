@@ -4,13 +4,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.estafette.algorithm.data.Batching;
-import org.estafette.algorithm.data.DatasetRequest;
-import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.Reading;
 import org.estafette.format.data.DataFiles;
@@ -24,9 +19,9 @@ import org.estafette.notice.Notices;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.StreamSection;
-import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.config.section.DataSection;
 import org.estafette.training.config.setting.Settings;
+import org.estafette.training.feed.Datasets;
 import org.estafette.training.plan.Circumstance;
 import org.estafette.training.plan.Facts;
 import org.estafette.training.plan.Planner;
@@ -105,7 +100,7 @@ public final class DataSettings {
     return config.tuned()
         && Planner.refusals(streamed, Facts.of(Circumstance.OPEN_LENGTH)).isEmpty()
         && StreamedCorpus.suits(
-            request(streamed, false, ReadProgress.NONE, DataSettings::showWait), bytes);
+            Datasets.request(streamed, false, ReadProgress.NONE, DataSettings::showWait), bytes);
   }
 
   /** The run has no screen yet. All else that a look at its data finds is said when it opens it. */
@@ -127,29 +122,11 @@ public final class DataSettings {
   /** Whether the run's data has validation or test files, on which any model can be measured. */
   public static boolean hasHeldOutFiles(RunConfig config) throws IOException {
     return namesText(config)
-        && DataFiles.hasHeldOutFiles(request(config, true, ReadProgress.NONE, _ -> {}));
+        && DataFiles.hasHeldOutFiles(Datasets.request(config, true, ReadProgress.NONE, _ -> {}));
   }
 
   private static boolean namesText(RunConfig config) {
     return config.data().isText() && !config.data().path().isEmpty() && !config.model().external();
-  }
-
-  /** For a look at the data of a run, before it is divided into shards. */
-  static DatasetRequest request(
-      RunConfig config, boolean measuring, ReadProgress progress, Consumer<Notice> notices) {
-    DataSection data = config.data();
-    return new DatasetRequest(
-        Map.of("path", data.path()),
-        1,
-        config.model().context(),
-        config.seed(),
-        new Partition.Iid(),
-        MethodKind.DATA.values(data.kind(), MethodKind.DATA.provider(data.kind())),
-        progress,
-        Notices.fromLines(notices),
-        measuring,
-        config.output().runFolder(),
-        Batching.DEFAULT);
   }
 
   /** The commits that a resumed run keeps, where it is given the same names without a revision. */

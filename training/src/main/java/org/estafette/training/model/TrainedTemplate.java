@@ -14,6 +14,7 @@ import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
+import org.estafette.training.record.RunFolder;
 import org.jspecify.annotations.Nullable;
 
 /** Has a run's model asked in the form that it was trained on, unless the user names a template. */
@@ -76,7 +77,7 @@ public final class TrainedTemplate {
   }
 
   private static Optional<RunConfig> runOf(Path checkpoint) {
-    Path conf = checkpoint.toAbsolutePath().resolve("../../config.conf").normalize();
+    Path conf = RunFolder.ofCheckpoint(checkpoint).config();
     try {
       return Files.isRegularFile(conf) && Files.exists(checkpoint.resolve("manifest.json"))
           ? Optional.of(ConfigReader.recorded(conf))

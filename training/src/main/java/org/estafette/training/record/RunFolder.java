@@ -92,6 +92,11 @@ public record RunFolder(Path path) {
     return Files.isWritable(path) ? folder.withSubfolders() : folder;
   }
 
+  /** Where the run of a checkpoint would be. A checkpoint that was copied elsewhere has none. */
+  public static RunFolder ofCheckpoint(Path checkpoint) {
+    return new RunFolder(checkpoint.toAbsolutePath().resolve("../..").normalize());
+  }
+
   /** The folder's name. */
   public String name() {
     return DataPaths.fileName(path);

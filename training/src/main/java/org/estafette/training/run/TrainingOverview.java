@@ -15,6 +15,7 @@ import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.data.TokenDataset;
 import org.estafette.algorithm.model.lora.LoraConfig;
 import org.estafette.algorithm.reward.RewardTask;
+import org.estafette.format.data.file.Phrases;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.rule.Tuning;
 import org.estafette.training.config.section.RewardsSection;
@@ -169,9 +170,8 @@ public final class TrainingOverview {
     String step =
         String.format(
             Locale.ROOT,
-            "%,d %s with a context of %,d tokens",
-            sequences,
-            sequences == 1 ? "sequence" : "sequences",
+            "%s with a context of %,d tokens",
+            Phrases.count(sequences, "sequence"),
             config.model().context());
     if (!(dataset instanceof ExampleDataset packed)) {
       return step;
@@ -193,9 +193,8 @@ public final class TrainingOverview {
   private String step(RewardTask.Size size) {
     return String.format(
         Locale.ROOT,
-        "%,d %s × %,d answers of at most %,d tokens, at temperature %s",
-        size.problems(),
-        size.problems() == 1 ? "problem" : "problems",
+        "%s × %,d answers of at most %,d tokens, at temperature %s",
+        Phrases.count(size.problems(), "problem"),
         size.group(),
         size.answerTokens(),
         plain(BigDecimal.valueOf(config.rewards().method().temperature())));

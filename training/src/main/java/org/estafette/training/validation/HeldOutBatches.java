@@ -9,6 +9,7 @@ import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.train.Scorer;
+import org.estafette.format.data.file.Phrases;
 
 /** What the validation batches of a dataset contain. Thread-safe. */
 public final class HeldOutBatches {
@@ -68,13 +69,8 @@ public final class HeldOutBatches {
     for (int i = 0; i < batches; i++) {
       examples += contents(i).examples() / sides;
     }
-    return String.format(
-        Locale.ROOT,
-        "%s%,d held-out %s%s",
-        examples == all ? "" : String.format(Locale.ROOT, "%,d of ", examples),
-        all,
-        sides == 2 ? "pair" : "example",
-        all == 1 ? "" : "s");
+    return (examples == all ? "" : String.format(Locale.ROOT, "%,d of ", examples))
+        + Phrases.count(all, sides == 2 ? "held-out pair" : "held-out example");
   }
 
   /** A hash of the shorter last window, if that is measured; the {@link #checksum} may lack it. */

@@ -15,6 +15,7 @@ import org.estafette.algorithm.path.PathModel;
 import org.estafette.algorithm.path.PathPlan;
 import org.estafette.algorithm.path.PathShape;
 import org.estafette.algorithm.path.Router;
+import org.estafette.format.data.file.Phrases;
 import org.estafette.memory.Precision;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
@@ -60,8 +61,7 @@ public final class ConfiguredPaths {
       throw refusal(
           config,
           "a model of "
-              + blocks
-              + (blocks == 1 ? " layer" : " layers")
+              + Phrases.count(blocks, "layer")
               + " (expected a built-in language model with at least one layer for each of the "
               + shape.levels()
               + " levels)");

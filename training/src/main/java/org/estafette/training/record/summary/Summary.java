@@ -107,23 +107,18 @@ public record Summary(
   public Summary {
     privacy = exchanges == null ? privacy : null;
     doubts = doubts == null ? List.of() : List.copyOf(doubts);
-    workerSteps =
-        workerSteps == null
-            ? Map.of()
-            : Collections.unmodifiableMap(new LinkedHashMap<>(workerSteps));
-    workerBatches =
-        workerBatches == null
-            ? Map.of()
-            : Collections.unmodifiableMap(new LinkedHashMap<>(workerBatches));
-    sourceLosses =
-        sourceLosses == null
-            ? Map.of()
-            : Collections.unmodifiableMap(new LinkedHashMap<>(sourceLosses));
+    workerSteps = copyInOrder(workerSteps);
+    workerBatches = copyInOrder(workerBatches);
+    sourceLosses = copyInOrder(sourceLosses);
     otherDataSteps =
         otherDataSteps == null
             ? Map.of()
             : Collections.unmodifiableMap(new TreeMap<>(otherDataSteps));
     versions = Collections.unmodifiableSortedMap(new TreeMap<>(versions));
+  }
+
+  private static <V> Map<String, V> copyInOrder(@Nullable Map<String, V> map) {
+    return map == null ? Map.of() : Collections.unmodifiableMap(new LinkedHashMap<>(map));
   }
 
   /** The current JVM, in the format of {@link #jdk}. */

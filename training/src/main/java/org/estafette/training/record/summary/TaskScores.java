@@ -3,9 +3,9 @@ package org.estafette.training.record.summary;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.estafette.format.data.file.Phrases;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,13 +45,7 @@ public record TaskScores(
         + shown(after, before)
         + " after, by "
         + name
-        + (any == null
-            ? ""
-            : String.format(
-                Locale.ROOT,
-                " on %,d held-out answer%s",
-                any.answers(),
-                any.answers() == 1 ? "" : "s"));
+        + (any == null ? "" : " on " + Phrases.count(any.answers(), "held-out answer"));
   }
 
   static String shown(@Nullable TaskScore score, @Nullable TaskScore other) {

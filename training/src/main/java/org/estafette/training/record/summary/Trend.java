@@ -5,6 +5,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.estafette.format.data.file.Phrases;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -296,11 +297,10 @@ public record Trend(
         ? FindingKind.WITHIN_CHANCE.of(
             String.format(
                 Locale.ROOT,
-                "The change of the score%s is within chance on %,d held-out answer%s. Hold out"
-                    + " more, up to evaluation.questions, or train for longer.",
+                "The change of the score%s is within chance on %s. Hold out more, up to"
+                    + " evaluation.questions, or train for longer.",
                 change,
-                last.answers(),
-                last.answers() == 1 ? "" : "s"))
+                Phrases.count(last.answers(), "held-out answer")))
         : null;
   }
 
