@@ -3,7 +3,6 @@ package org.estafette.actor.cluster;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -12,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.function.LongFunction;
 import org.estafette.actor.protocol.FileMessage;
+import org.estafette.format.download.Retries;
 
 /**
  * Reads a file with a window of requests in flight. Pieces share their connection with control
@@ -91,8 +91,7 @@ final class PieceStream extends InputStream {
     } catch (ExecutionException e) {
       throw new IOException("the coordinator does not answer", e);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted");
+      throw Retries.interrupted();
     }
   }
 }

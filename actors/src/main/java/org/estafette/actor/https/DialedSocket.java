@@ -13,6 +13,7 @@ import okhttp3.Response;
 import okhttp3.WebSocket;
 import okhttp3.WebSocketListener;
 import okio.ByteString;
+import org.estafette.format.download.Retries;
 import org.jspecify.annotations.Nullable;
 
 /** A node's end of a WebSocket. It reads at most two messages ahead of its receiver. */
@@ -44,7 +45,7 @@ final class DialedSocket implements MessageSocket {
         throw receiver.failure();
       }
       if (Thread.currentThread().isInterrupted()) {
-        throw Waits.interrupted();
+        throw Retries.interrupted();
       }
       LockSupport.parkNanos(
           Math.clamp((System.nanoTime() - began) / 4, SHORTEST_PAUSE, LONGEST_PAUSE));
@@ -88,7 +89,7 @@ final class DialedSocket implements MessageSocket {
           wait();
         }
       } catch (InterruptedException e) {
-        throw Waits.interrupted();
+        throw Retries.interrupted();
       }
       ByteString message = arrived;
       if (message == null) {
@@ -136,7 +137,7 @@ final class DialedSocket implements MessageSocket {
           wait();
         }
       } catch (InterruptedException e) {
-        refuse(socket, Waits.interrupted());
+        refuse(socket, Retries.interrupted());
       }
       if (ended == null) {
         arrived = message;

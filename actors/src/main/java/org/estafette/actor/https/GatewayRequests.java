@@ -25,6 +25,7 @@ import okhttp3.Request;
 import okhttp3.RequestBody;
 import okhttp3.Response;
 import okhttp3.WebSocket;
+import org.estafette.format.download.Retries;
 import org.estafette.format.hub.Exchange;
 import org.estafette.format.hub.NetworkSettings;
 import org.estafette.format.hub.ResponseInput;
@@ -79,7 +80,7 @@ final class GatewayRequests implements AutoCloseable {
       end(call);
       checkOpen();
       throw Thread.currentThread().isInterrupted()
-          ? Waits.interrupted()
+          ? Retries.interrupted()
           : DialException.of(e, proxy);
     }
     InputStream in =
@@ -118,7 +119,7 @@ final class GatewayRequests implements AutoCloseable {
       receiver.opened.get(timeout.toMillis() * 4 / 3, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       receiver.abandon(opening);
-      throw Waits.interrupted();
+      throw Retries.interrupted();
     } catch (TimeoutException e) {
       receiver.abandon(opening);
       throw DialException.of(new HttpTimeoutException("no answer"), proxy);

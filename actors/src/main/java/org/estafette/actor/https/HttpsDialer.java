@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.estafette.actor.discovery.MulticastDns;
 import org.estafette.actor.https.DialException.Kind;
+import org.estafette.format.download.Retries;
 import org.estafette.format.hub.NetworkSettings;
 import org.estafette.training.config.section.GatewaySection;
 import org.estafette.training.files.FileManifest;
@@ -214,7 +215,7 @@ public final class HttpsDialer implements Dialer {
               .map(at -> GatewayAddress.of(at.getAddress().getHostAddress(), at.getPort()))
               .toList();
     } catch (InterruptedException e) {
-      throw Waits.interrupted();
+      throw Retries.interrupted();
     }
   }
 
@@ -250,7 +251,7 @@ public final class HttpsDialer implements Dialer {
       }
       return null;
     } catch (InterruptedException e) {
-      throw Waits.interrupted();
+      throw Retries.interrupted();
     } finally {
       threads.forEach(Thread::interrupt);
     }

@@ -1,7 +1,6 @@
 package org.estafette.actor.https;
 
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -9,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.estafette.format.download.Retries;
 import org.jspecify.annotations.Nullable;
 
 /** The blocked calls of a socket, which all fail when it ends. Thread-safe. */
@@ -45,7 +45,7 @@ final class Waits {
     } catch (InterruptedException e) {
       // The operation goes on, so a later one would miss a message.
       end("a thread was interrupted while it used the connection");
-      throw interrupted();
+      throw Retries.interrupted();
     } finally {
       blocked.remove(result);
     }
@@ -55,10 +55,5 @@ final class Waits {
   void end(String why) {
     reason.compareAndSet(null, why);
     blocked.forEach(call -> call.completeExceptionally(new IOException(why)));
-  }
-
-  static InterruptedIOException interrupted() {
-    Thread.currentThread().interrupt();
-    return new InterruptedIOException("interrupted");
   }
 }

@@ -42,6 +42,7 @@ import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.machine.ConfiguredThreads;
 import org.estafette.training.record.PlainText;
+import org.estafette.training.record.RunFolder;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -295,7 +296,7 @@ public final class ExportCommand implements Callable<Integer> {
 
   /** The configuration of the run in whose folder a checkpoint is. */
   private static Optional<RunConfig> runOf(ModelFolder folder) {
-    Path conf = folder.path().toAbsolutePath().normalize().resolve("../../config.conf").normalize();
+    Path conf = RunFolder.ofCheckpoint(folder.path()).config();
     return !StoredModel.isExternal(folder.path()) && Files.isRegularFile(conf)
         ? Optional.of(ConfigReader.recorded(conf))
         : Optional.empty();

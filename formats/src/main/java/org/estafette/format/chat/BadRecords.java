@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
-import org.estafette.format.data.file.Phrases;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Topic;
@@ -45,9 +44,10 @@ final class BadRecords {
     public String in(Places places) {
       return String.format(
           Locale.ROOT,
-          "%s is empty in %s (expected a value): %s%s",
+          "%s is empty in %,d %s (expected a value): %s%s",
           VisibleText.of(field),
-          Phrases.count(places.count, "row"),
+          places.count,
+          places.count == 1 ? "row" : "rows",
           String.join(", ", places.first),
           places.count > places.first.size() ? ", …" : "");
     }

@@ -202,8 +202,7 @@ final class Download {
         threads.shutdownNow();
       }
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted");
+      throw Retries.interrupted();
     } catch (ExecutionException e) {
       switch (e.getCause()) {
         case IOException io -> throw io;

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.apache.commons.io.function.Uncheck;
 import org.estafette.format.model.AdapterConfig;
 import org.estafette.format.model.BaseWeights;
 import org.estafette.format.model.FileDigests;
@@ -230,11 +231,7 @@ public final class InitialModel {
    * @throws UncheckedIOException naming the file that differs
    */
   static void checkModel(ModelSection m) {
-    try {
-      FileDigests.parse(m.digest()).checkModel(HubModel.folder(Path.of(m.init())));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Uncheck.run(() -> FileDigests.parse(m.digest()).checkModel(HubModel.folder(Path.of(m.init()))));
   }
 
   /**
@@ -243,12 +240,9 @@ public final class InitialModel {
    * @throws UncheckedIOException naming the file that differs
    */
   static void checkTokenizer(RunConfig config) {
-    try {
-      FileDigests.parse(config.model().digest())
-          .checkTokenizer(HubTokenizer.folder(Path.of(BaseSettings.tokenizer(config))));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Uncheck.run(() ->
+        FileDigests.parse(config.model().digest())
+            .checkTokenizer(HubTokenizer.folder(Path.of(BaseSettings.tokenizer(config)))));
   }
 
   /** The config.json next to a model's file; empty if there is none. */
