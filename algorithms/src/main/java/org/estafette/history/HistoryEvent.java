@@ -8,28 +8,22 @@ public sealed interface HistoryEvent {
   /** The time of the event. */
   double at();
 
-  /** An event that concerns one push. */
-  sealed interface OfPush extends HistoryEvent {
-    /** The push concerned. */
-    PushId name();
-  }
-
   /**
    * A worker passed the push to the channel; recorded again for each retransmission.
    *
    * @param base version that its round began from
    * @param digest of its vector
    */
-  record Sent(double at, PushId name, long base, long digest) implements OfPush {}
+  record Sent(double at, PushId name, long base, long digest) implements HistoryEvent {}
 
   /** The network duplicated the push. */
-  record Duplicated(double at, PushId name) implements OfPush {}
+  record Duplicated(double at, PushId name) implements HistoryEvent {}
 
   /** The push was lost in transit, or the server died before processing it. */
-  record Lost(double at, PushId name, String why) implements OfPush {}
+  record Lost(double at, PushId name, String why) implements HistoryEvent {}
 
   /** The push reached the server's mailbox. */
-  record Received(double at, PushId name, long digest) implements OfPush {}
+  record Received(double at, PushId name, long digest) implements HistoryEvent {}
 
   /**
    * The server applied the push.
@@ -42,7 +36,7 @@ public sealed interface HistoryEvent {
    */
   record Applied(
       double at, PushId name, long generation, long version, double weight, long turn, Steps steps)
-      implements OfPush {}
+      implements HistoryEvent {}
 
   /**
    * Consecutive steps of a run by epochs, each of which stands for certain samples.
@@ -58,7 +52,7 @@ public sealed interface HistoryEvent {
   }
 
   /** The server refused the push. */
-  record Refused(double at, PushId name, Refusal reason) implements OfPush {}
+  record Refused(double at, PushId name, Refusal reason) implements HistoryEvent {}
 
   /** A server starts accepting pushes, at that version. */
   record Serving(double at, long generation, long version) implements HistoryEvent {}

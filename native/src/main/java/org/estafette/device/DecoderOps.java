@@ -111,10 +111,7 @@ public interface DecoderOps {
   void swiGlu(DeviceVector out, DeviceVector x, int rows, int width);
 
   /** GeGLU: as {@link #swiGlu}, with the tanh approximation of GELU in place of silu. */
-  default void geGlu(DeviceVector out, DeviceVector x, int rows, int width) {
-    throw new UnsupportedOperationException(
-        getClass().getName() + " has no geGlu, which this model needs; use another device");
-  }
+  void geGlu(DeviceVector out, DeviceVector x, int rows, int width);
 
   /**
    * Gradient of {@link #swiGlu} or {@link #geGlu}: the derivatives in x become the gradient of the
@@ -153,7 +150,7 @@ public interface DecoderOps {
    * @param lengths one for each row
    * @param scratch (2 × keyWidth + heads) × the largest length
    */
-  default void attendPaged(
+  void attendPaged(
       DeviceVector out,
       DeviceVector qkv,
       DeviceVector keys,
@@ -162,20 +159,5 @@ public interface DecoderOps {
       int[] starts,
       int[] lengths,
       DeviceVector scratch,
-      AttentionShape s) {
-    for (int r = 0; r < lengths.length; r++) {
-      int seen = lengths[r];
-      if (seen > 0) {
-        long size = (long) seen * s.keyWidth();
-        DeviceVector ownKeys = scratch.slice(0, size);
-        DeviceVector ownValues = scratch.slice(size, size);
-        lookup(ownKeys, places.slice(starts[r], seen), keys, seen, s.keyWidth());
-        lookup(ownValues, places.slice(starts[r], seen), values, seen, s.keyWidth());
-        DeviceVector result = out.slice((long) r * s.width(), s.width());
-        DeviceVector queries = qkv.slice((long) r * s.inputWidth(), s.width());
-        DeviceVector scores = scratch.slice(2 * size, (long) s.heads() * seen);
-        attendLast(result, queries, ownKeys, ownValues, scores, seen, s);
-      }
-    }
-  }
+      AttentionShape s);
 }

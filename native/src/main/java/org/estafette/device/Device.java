@@ -71,10 +71,7 @@ public interface Device extends AutoCloseable {
   ImageOps images();
 
   /** The operations of decoders like Llama: RMS norm, rotary positions, SwiGLU. */
-  default DecoderOps decoder() {
-    throw new UnsupportedOperationException(
-        getClass().getName() + " has no decoder(), which this model needs; use another device");
-  }
+  DecoderOps decoder();
 
   /** The compression kernels; by default the CPU's. */
   default CodecOps codecs() {
@@ -190,7 +187,7 @@ public interface Device extends AutoCloseable {
    * As {@link #multiply} without accumulation, but in float32 even if the device computes in mixed
    * precision.
    */
-  default void multiplyInFloat32(
+  void multiplyInFloat32(
       boolean transA,
       boolean transB,
       int m,
@@ -198,19 +195,17 @@ public interface Device extends AutoCloseable {
       int k,
       DeviceVector a,
       DeviceVector b,
-      DeviceVector c) {
-    multiply(transA, transB, m, n, k, a, b, false, c);
-  }
+      DeviceVector c);
 
   /**
    * As {@link #multiply}, for matrices that are blocks of wider ones. Each vector begins with its
-   * block's first element. The default implementation copies the blocks, and allocates.
+   * block's first element.
    *
    * @param aWidth elements from one stored row of A to the next
    * @param bWidth the same for B
    * @param cWidth the same for C
    */
-  default void multiplyBlocks(
+  void multiplyBlocks(
       boolean transA,
       boolean transB,
       int m,
@@ -222,29 +217,15 @@ public interface Device extends AutoCloseable {
       int bWidth,
       boolean accumulate,
       DeviceVector c,
-      int cWidth) {
-    try (DeviceArena left = allocate("a block", (long) m * k);
-        DeviceArena right = allocate("a block", (long) k * n);
-        DeviceArena product = allocate("a block", (long) m * n)) {
-      copyBlock(a, aWidth, left.all(), transA ? m : k, transA ? k : m, transA ? m : k);
-      copyBlock(b, bWidth, right.all(), transB ? k : n, transB ? n : k, transB ? k : n);
-      copyBlock(c, cWidth, product.all(), n, m, n);
-      multiply(transA, transB, m, n, k, left.all(), right.all(), accumulate, product.all());
-      copyBlock(product.all(), n, c, cWidth, m, n);
-      synchronize();
-    }
-  }
+      int cWidth);
 
   /**
-   * Makes matrices available as one, the rows of each below those of the one before. The default
-   * implementation copies them in float32.
+   * Makes matrices available as one, the rows of each below those of the one before.
    *
    * @param parts have the same number of columns, and are not written afterwards
    * @throws DeviceMemoryException if the device has too little memory
    */
-  default FrozenMatrix freeze(List<StoredMatrix> parts) {
-    return WidenedMatrix.of(this, parts);
-  }
+  FrozenMatrix freeze(List<StoredMatrix> parts);
 
   /**
    * As {@link #freeze}, but the matrix takes memory only during an operation, if its parts are
@@ -264,19 +245,14 @@ public interface Device extends AutoCloseable {
   }
 
   /**
-   * Rounds {@code count} floats to bfloat16, to keep them in half the memory. The default
-   * implementation does so on the host, and allocates.
+   * Rounds {@code count} floats to bfloat16, to keep them in half the memory.
    *
    * @param to receives two of them in each element; only {@link #fromBfloat16} can read it
    */
-  default void toBfloat16(DeviceVector from, DeviceVector to, long count) {
-    HostBfloat16.narrow(this, from, to, count);
-  }
+  void toBfloat16(DeviceVector from, DeviceVector to, long count);
 
   /** Restores {@code count} floats from the result of {@link #toBfloat16}. */
-  default void fromBfloat16(DeviceVector from, DeviceVector to, long count) {
-    HostBfloat16.widen(this, from, to, count);
-  }
+  void fromBfloat16(DeviceVector from, DeviceVector to, long count);
 
   /**
    * Copies a block of {@code rows} × {@code columns} elements between matrices with rows of
@@ -285,12 +261,8 @@ public interface Device extends AutoCloseable {
    * @param fromWidth elements from one row of {@code from} to the next
    * @param toWidth elements from one row of {@code to} to the next
    */
-  default void copyBlock(
-      DeviceVector from, int fromWidth, DeviceVector to, int toWidth, int rows, int columns) {
-    for (int r = 0; r < rows; r++) {
-      copy(from.slice((long) r * fromWidth, columns), to.slice((long) r * toWidth, columns));
-    }
-  }
+  void copyBlock(
+      DeviceVector from, int fromWidth, DeviceVector to, int toWidth, int rows, int columns);
 
   /** x = x / (‖x‖ + epsilon), with the Euclidean norm. */
   default void normalize(DeviceVector x, float epsilon) {

@@ -158,14 +158,6 @@ public final class Coverage {
       return this;
     }
 
-    /** Adds the elements of another coverage. */
-    public Builder add(Coverage other) {
-      for (int r = 0; r < other.ranges(); r++) {
-        range(other.from(r), other.to(r));
-      }
-      return this;
-    }
-
     /** Adds a tensor with its padding, so that neighbouring tensors make one range. */
     public Builder tensor(TensorSpec tensor) {
       long padded = Math.ceilDiv(tensor.size(), Layout.ALIGNMENT) * Layout.ALIGNMENT;

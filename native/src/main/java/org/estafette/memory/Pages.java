@@ -43,24 +43,11 @@ public final class Pages {
   }
 
   /** Frees the vector's memory if it is large. Its values are undefined afterwards. */
-  public static void release(FlatVector vector) {
-    release(vector, MIN_BYTES);
-  }
-
-  /**
-   * The same for a smaller one that will not be used again. The collector may take minutes to find
-   * it.
-   */
-  public static void discard(FlatVector vector) {
-    release(vector, 4 * BOUNDARY);
-  }
-
   // No finally block is needed around the fence: if the call throws, nothing uses the memory.
   @SuppressWarnings("ReachabilityFenceUsage")
-  private static void release(FlatVector vector, long leastBytes) {
+  public static void release(FlatVector vector) {
     if (vector instanceof Float32Vector f
-        && SYSTEM.releases()
-        && f.segment().byteSize() >= leastBytes
+        && releases(f.segment().byteSize())
         && !PINNED.contains(f)) {
       // The pages at both ends may hold something else, too.
       long from = Math.ceilDiv(f.address(), BOUNDARY) * BOUNDARY;

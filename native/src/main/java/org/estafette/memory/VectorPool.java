@@ -166,11 +166,6 @@ public final class VectorPool {
     }
   }
 
-  /** The pool's name in error messages. */
-  public String name() {
-    return name;
-  }
-
   /** Maximum number of vectors; {@link Integer#MAX_VALUE} if unbounded. */
   public int capacity() {
     return capacity;

@@ -238,22 +238,6 @@ public final class RelayTree {
     return Collections.unmodifiableSortedMap(parentOf);
   }
 
-  /** Hops between two nodes. */
-  public int distance(int i, int j) {
-    int a = i;
-    int b = j;
-    int hops = 0;
-    while (a != b) {
-      if (depth(a) >= depth(b)) {
-        a = parent(a);
-      } else {
-        b = parent(b);
-      }
-      hops++;
-    }
-    return hops;
-  }
-
   /** τ_max: after that many rounds every node's sum includes all others. */
   public int maxDelay(RelayTiming timing) {
     return timing.delay(diameter());

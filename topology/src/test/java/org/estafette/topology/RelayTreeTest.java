@@ -70,8 +70,8 @@ final class RelayTreeTest {
         for (int j = 0; j < n; j++) {
           assertThat(delay - rounds[i][j])
               .as("seed " + seed + " " + timing + " τ from " + j + " to " + i)
-              .isEqualTo(timing.delay(tree.distance(i, j)));
-          sum += timing.delay(tree.distance(i, j));
+              .isEqualTo(timing.delay(distance(tree, i, j)));
+          sum += timing.delay(distance(tree, i, j));
         }
       }
       assertThat(tree.correction(timing)).isCloseTo(1 + sum / n / n, within(1e-12));
@@ -93,7 +93,7 @@ final class RelayTreeTest {
     for (int i = 0; i < 17; i++) {
       assertThat(tree.neighbours(i)).containsExactly(graph.neighbours(i));
       for (int j = 0; j < 17; j++) {
-        assertThat(tree.distance(i, j)).isEqualTo(distances[i][j]);
+        assertThat(distance(tree, i, j)).isEqualTo(distances[i][j]);
       }
     }
   }
@@ -105,7 +105,7 @@ final class RelayTreeTest {
     assertThat(tree.root()).isEqualTo(9);
     assertThat(tree.neighbours(2)).containsExactly(5, 9);
     assertThat(tree.children(2)).containsExactly(5);
-    assertThat(tree.distance(5, 9)).isEqualTo(2);
+    assertThat(distance(tree, 5, 9)).isEqualTo(2);
     assertThat(tree.generation()).isEqualTo(4);
     assertThat(tree.graph().edges()).containsExactly(new Edge(0, 1), new Edge(0, 2));
     assertThat(tree).isEqualTo(RelayTree.of(4, tree.parents()));
@@ -133,5 +133,16 @@ final class RelayTreeTest {
     assertThat(chain.maxDelay(RelayTiming.SYNCHRONOUS)).isEqualTo(998);
     // Mean distance of a chain, including self-pairs: (n² − 1) / 3n.
     assertThat(chain.meanDistance()).isCloseTo((1e6 - 1) / 3e3, within(1e-9));
+  }
+
+  /** Hops between two nodes, by way of their parents. */
+  private static int distance(RelayTree tree, int i, int j) {
+    if (i == j) {
+      return 0;
+    }
+    return 1
+        + (tree.depth(i) >= tree.depth(j)
+            ? distance(tree, tree.parent(i), j)
+            : distance(tree, i, tree.parent(j)));
   }
 }

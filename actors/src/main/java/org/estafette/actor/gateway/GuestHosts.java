@@ -69,7 +69,6 @@ final class GuestHosts {
             m.facts(),
             m.offer(),
             m.number(),
-            m.sentBytes(),
             host.actor.narrow(),
             endpoint));
     return true;

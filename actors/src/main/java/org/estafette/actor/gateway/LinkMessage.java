@@ -43,8 +43,7 @@ sealed interface LinkMessage {
   record Enrol(String key, boolean wantsModel, NodeFacts facts) implements FromGuest {}
 
   /** {@link HostMessage.RegisterHost} without the addresses, which the gateway supplies. */
-  record EnrolHost(
-      String key, HostPurpose purpose, NodeFacts facts, HostOffer offer, int number, long sentBytes)
+  record EnrolHost(String key, HostPurpose purpose, NodeFacts facts, HostOffer offer, int number)
       implements FromGuest {}
 
   /** The actor of a worker or of a host has stopped. */

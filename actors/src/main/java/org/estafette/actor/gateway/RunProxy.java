@@ -156,8 +156,7 @@ final class RunProxy implements SocketLink.Side {
     link.tell(
         new Envelope(
             number,
-            new LinkMessage.EnrolHost(
-                m.key(), m.purpose(), m.facts(), m.offer(), m.number(), m.sentBytes())));
+            new LinkMessage.EnrolHost(m.key(), m.purpose(), m.facts(), m.offer(), m.number())));
   }
 
   private void toHost(Envelope envelope) {

@@ -179,7 +179,6 @@ final class HostActor extends AbstractBehavior<Object> {
             setup.facts(),
             setup.offer(),
             packets == null ? 0 : number,
-            packets == null ? 0 : packets.sentBytes(),
             self.narrow(),
             port.endpoint()));
   }

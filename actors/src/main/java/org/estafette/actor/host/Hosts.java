@@ -104,7 +104,6 @@ public final class Hosts implements PacketSender {
     final Endpoint endpoint;
     final Listener listener;
     boolean joined;
-    long sentBytes;
     @Nullable Integer worker;
 
     Entry(HostInfo info, HostMessage.RegisterHost m, Listener listener) {
@@ -173,12 +172,6 @@ public final class Hosts implements PacketSender {
 
   private static IllegalStateException noLink(int from, int to) {
     return new IllegalStateException("host " + from + " or host " + to + " is lost");
-  }
-
-  /** Bytes of the packets that a host has sent, as of a few seconds ago; 0 if it is lost. */
-  synchronized long sentBytes(int host) {
-    Entry entry = live.get(host);
-    return host == COORDINATOR ? packets.sentBytes() : entry == null ? 0 : entry.sentBytes;
   }
 
   /** Takes a host's number away. If it still runs, it registers again. */
@@ -301,9 +294,6 @@ public final class Hosts implements PacketSender {
     }
     Entry known = find(m.actor());
     if (known != null) {
-      if (m.number() == known.info.number()) {
-        known.sentBytes = Math.clamp(m.sentBytes(), 0, MAX_BYTES);
-      }
       welcome(known);
     } else if (dismissed.contains(m.actor())) {
       m.actor().tell(new HostMessage.HostDropped(m.number(), "it was sent away", false));

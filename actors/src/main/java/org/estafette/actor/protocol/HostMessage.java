@@ -33,7 +33,6 @@ public sealed interface HostMessage extends ControlMessage {
    *
    * @param key identifies it across restarts
    * @param number that it believes to have; 0 for none
-   * @param sentBytes of its packets under that number
    */
   record RegisterHost(
       String key,
@@ -41,7 +40,6 @@ public sealed interface HostMessage extends ControlMessage {
       NodeFacts facts,
       HostOffer offer,
       int number,
-      long sentBytes,
       ActorRef<ToHost> actor,
       Endpoint endpoint)
       implements ToCoordinator {}

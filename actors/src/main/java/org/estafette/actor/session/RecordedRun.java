@@ -331,7 +331,7 @@ public final class RecordedRun implements AutoCloseable {
             end.updates().exchanges(),
             end.updates().wasted(),
             monitor.trainingLoss().byWorker(),
-            privacy(config, end),
+            privacy(end),
             Summary.versions(SoftwareVersions.all()),
             Summary.runningJdk(),
             MachineInfo.here(),
@@ -387,8 +387,7 @@ public final class RecordedRun implements AutoCloseable {
     return earlier == null ? null : relative(folder, earlier);
   }
 
-  private @Nullable PrivacySpent privacy(RunConfig config, RunMonitor.Snapshot end) {
-
+  private @Nullable PrivacySpent privacy(RunMonitor.Snapshot end) {
     return end.epsilon() == null ? null : parts.privacy().spent(end.epsilon());
   }
 

@@ -18,8 +18,6 @@ import org.estafette.algorithm.random.CounterRandom;
  */
 @API(status = API.Status.STABLE)
 public final class TextDataset extends WindowDataset {
-  /** Vocabulary size. */
-  public static final int VOCABULARY = 256;
 
   /**
    * Ends a document. The zero byte occurs in no text, so a model learns it as "the end" and
@@ -28,20 +26,11 @@ public final class TextDataset extends WindowDataset {
   public static final byte SEPARATOR = 0;
 
   private final byte[][] shards;
-  private final List<Map<String, Long>> sources;
   private final byte[] validation;
-  private final TextSplit split;
 
-  private TextDataset(
-      TextOptions options,
-      TextSplit split,
-      byte[][] shards,
-      List<Map<String, Long>> sources,
-      byte[] validation) {
+  private TextDataset(TextOptions options, byte[][] shards, byte[] validation) {
     super(options.sequenceLength(), options.seed());
-    this.split = split;
     this.shards = shards;
-    this.sources = sources;
     this.validation = validation;
   }
 
@@ -73,46 +62,14 @@ public final class TextDataset extends WindowDataset {
     Optional<int[]> shardOf = assign(training, options, balanced);
     requireValidation(validation.length);
     byte[][] shards = new byte[options.shards()][];
-    List<Map<String, Long>> sources = new ArrayList<>();
     for (int shard = 0; shard < shards.length; shard++) {
       List<TextChunk> own =
           shardOf.isPresent()
               ? assigned(training, shardOf.get(), shard)
               : equalPart(training, shard, shards.length);
       shards[shard] = TextChunk.join(own, SEPARATOR);
-      sources.add(sources(own));
     }
-    return new TextDataset(options, split, shards, List.copyOf(sources), validation);
-  }
-
-  /**
-   * Uses a whole corpus for validation only.
-   *
-   * @throws IllegalArgumentException if there is too little text, or too much for one array
-   */
-  public static TextDataset forValidation(Corpus corpus, int sequenceLength) {
-    List<TextChunk> all = new ArrayList<>();
-    for (Document document : corpus.documents()) {
-      TextChunk.cut(document, 0, document.size(), Integer.MAX_VALUE / 2, all);
-    }
-    byte[] text = TextChunk.join(all, SEPARATOR);
-    requireValidation(text.length);
-    return new TextDataset(
-        TextOptions.iid(sequenceLength, 1, 0),
-        TextSplit.BY_DOCUMENT,
-        new byte[1][0],
-        List.of(Map.of()),
-        text);
-  }
-
-  /** How the text was split: {@link TextSplit#AUTO} resolved. */
-  public TextSplit split() {
-    return split;
-  }
-
-  /** The number of bytes from each source in a shard. */
-  public Map<String, Long> sources(int shard) {
-    return sources.get(shard);
+    return new TextDataset(options, shards, validation);
   }
 
   @Override
@@ -247,13 +204,5 @@ public final class TextDataset extends WindowDataset {
       at += piece.size();
     }
     return own;
-  }
-
-  private static Map<String, Long> sources(List<TextChunk> pieces) {
-    Map<String, Long> sizes = new LinkedHashMap<>();
-    for (TextChunk piece : pieces) {
-      sizes.merge(piece.document().source(), (long) piece.size(), Long::sum);
-    }
-    return Map.copyOf(sizes);
   }
 }

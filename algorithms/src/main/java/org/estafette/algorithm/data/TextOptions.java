@@ -35,15 +35,4 @@ public record TextOptions(
           "validationFraction=" + validationFraction + " (expected above 0 and below 1)");
     }
   }
-
-  /** Iid shards, the split chosen by the corpus, a tenth for validation. */
-  public static TextOptions iid(int sequenceLength, int shards, long seed) {
-    return new TextOptions(
-        sequenceLength,
-        shards,
-        new Partition.Iid(),
-        TextSplit.AUTO,
-        DEFAULT_VALIDATION_FRACTION,
-        seed);
-  }
 }

@@ -197,23 +197,6 @@ public abstract class Decoder implements LanguageModel, HasCore, Generator.Batch
     return passes;
   }
 
-  /**
-   * The logits that follow a text.
-   *
-   * @param tokens the text
-   * @param from first token that the model sees
-   * @param count tokens that it sees, 1 … context
-   * @param into one logit per token of the vocabulary
-   */
-  public final void logits(
-      int[] tokens, int from, int count, DeviceVector parameters, float[] into) {
-    if (count < 1 || count > limits.length()) {
-      throw new IllegalArgumentException(
-          String.format(Locale.ROOT, "count=%d (expected 1 … context=%d)", count, limits.length()));
-    }
-    reading(parameters).logits(tokens, from, shape(1, count), null, into);
-  }
-
   @Override
   public final long cacheElements() {
     return cacheElements(1, limits.length());

@@ -34,10 +34,7 @@ public interface DecoderConfig {
    *
    * @throws IllegalArgumentException if there is none of that size
    */
-  default DecoderConfig core(CoreSize size) {
-    throw new IllegalArgumentException(
-        "a core model of " + getClass().getName() + " (expected a decoder that overrides core)");
-  }
+  DecoderConfig core(CoreSize size);
 
   /** The matrices that lie one below the other in a tensor, each of which a core slices. */
   default int stacked(String tensor) {

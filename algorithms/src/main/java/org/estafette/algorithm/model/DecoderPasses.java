@@ -131,7 +131,7 @@ public abstract class DecoderPasses {
    * From {@link #inputs}, or else {@link Ends#in}, to {@link #norm}. Without an output layer, that
    * gets the residual stream after the range.
    *
-   * @param cache of the tokens before; null if there are none
+   * @param cache of the tokens before
    */
   protected abstract void forward(PassShape shape, @Nullable KeyValueCache cache);
 
@@ -321,10 +321,9 @@ public abstract class DecoderPasses {
   /**
    * The logits after the last token of one sequence of the shape's tokens.
    *
-   * @param cache of the tokens before; null if there are none
+   * @param cache of the tokens before
    */
-  final void logits(
-      int[] tokens, int from, PassShape shape, @Nullable KeyValueCache cache, float[] into) {
+  final void logits(int[] tokens, int from, PassShape shape, KeyValueCache cache, float[] into) {
     int count = shape.tokens();
     upload(tokens, from, count, inputs);
     selected = count > 1 ? 1 : 0;

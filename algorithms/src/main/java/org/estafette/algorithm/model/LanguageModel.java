@@ -25,9 +25,7 @@ public interface LanguageModel extends Model {
   KeyValueCache newCache();
 
   /** The most elements of device memory that writing one text takes; 0 if that is unknown. */
-  default long cacheElements() {
-    return 0;
-  }
+  long cacheElements();
 
   /**
    * The logits that follow a text.

@@ -30,11 +30,6 @@ public final class Tunability {
     this.sorted = Arrays.stream(errors).map(e -> Double.isFinite(e) ? e : worst).sorted().toArray();
   }
 
-  /** The number of trials, n. */
-  public int trials() {
-    return sorted.length;
-  }
-
   /** E_k, for 1 ≤ k ≤ n. E₁ is the mean and E_n the least error. */
   public double expectedBest(int k) {
     int n = sorted.length;
@@ -47,16 +42,6 @@ public final class Tunability {
     for (int i = 1; i <= n - k; i++) {
       chance *= (double) (n - i - k + 1) / (n - i);
       sum += chance * sorted[i];
-    }
-    return sum;
-  }
-
-  /** The same if a trial may be drawn twice: Σ e_i (((n−i)/n)^k − ((n−i−1)/n)^k), for any k ≥ 1. */
-  public double expectedBestWithReplacement(int k) {
-    double n = sorted.length;
-    double sum = 0;
-    for (int i = 0; i < sorted.length; i++) {
-      sum += sorted[i] * (Math.pow((n - i) / n, k) - Math.pow((n - i - 1) / n, k));
     }
     return sum;
   }

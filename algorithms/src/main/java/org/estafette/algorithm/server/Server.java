@@ -22,39 +22,31 @@ public interface Server extends Participant {
    * only read them. From then on, {@link #parameters} may be another vector after each event, and
    * is undefined after {@link #close}.
    */
-  default void shareParameters() {}
+  void shareParameters();
 
   /**
    * A lease on a vector of {@link #state}, which does not change until the lease is closed; null if
    * the caller must copy it.
    */
-  default @Nullable Lease lend(FlatVector vector) {
-    return null;
-  }
+  @Nullable Lease lend(FlatVector vector);
 
   /** Whether rounds on these two shards get and train the same parameters. */
-  default boolean sameParameters(int shard, int other) {
-    return true;
-  }
+  boolean sameParameters(int shard, int other);
 
   /** Says whether a worker has data of its own, so that no other can train in its place. */
-  default void ownData(PeerId worker, boolean own) {}
+  void ownData(PeerId worker, boolean own);
 
   /** Says whether a worker trains on any samples that an order names, or only on whole steps. */
-  default void dividesSteps(PeerId worker, boolean divides) {}
+  void dividesSteps(PeerId worker, boolean divides);
 
   /** Names a worker on the run's own machine, which is believed if only one other opposes it. */
-  default void startedByCoordinator(PeerId worker) {}
+  void startedByCoordinator(PeerId worker);
 
   /** Why the run goes on without that worker, and what would help; empty if it is of use. */
-  default String whyUnused(PeerId worker) {
-    return "";
-  }
+  String whyUnused(PeerId worker);
 
   /** What its workers' exchanges take, as far as it measures that. */
-  default ExchangeTimes exchangeTimes() {
-    return ExchangeTimes.NONE;
-  }
+  ExchangeTimes exchangeTimes();
 
   /** Number of versions published so far. */
   long version();
@@ -72,9 +64,7 @@ public interface Server extends Participant {
    * The state from which a simulation continues bit for bit. It may hold more than {@link #state},
    * from which another server takes over.
    */
-  default ServerState exactState() {
-    return state();
-  }
+  ServerState exactState();
 
   /**
    * Whether {@link #state} is complete at this moment. A synchronous coordinator that holds pushes
@@ -114,7 +104,5 @@ public interface Server extends Participant {
    *
    * @return false if this server has no quarantine, or does not know the worker
    */
-  default boolean quarantine(PeerId worker, Refusal reason, String detail, Effects effects) {
-    return false;
-  }
+  boolean quarantine(PeerId worker, Refusal reason, String detail, Effects effects);
 }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.random.CounterRandom;
 import org.junit.jupiter.api.Test;
@@ -21,8 +22,8 @@ class TextDatasetTest {
 
   @Test
   void shouldDetermineABatchByShardAndStepAlone() {
-    TextDataset one = TextDataset.of(modules(300, 5), TextOptions.iid(T, 3, 7));
-    TextDataset other = TextDataset.of(modules(300, 5), TextOptions.iid(T, 3, 7));
+    TextDataset one = TextDataset.of(modules(300, 5), iid(3, 7));
+    TextDataset other = TextDataset.of(modules(300, 5), iid(3, 7));
     Batch.Tokens a = tokens(one, 4);
     Batch.Tokens b = tokens(other, 4);
     for (int step = 9; step >= 0; step--) {
@@ -38,7 +39,7 @@ class TextDatasetTest {
   void shouldGiveOtherBatchesForOtherSeedsShardsStepsAndRows() {
     Set<String> rows = new HashSet<>();
     for (int seed = 0; seed < 3; seed++) {
-      TextDataset dataset = TextDataset.of(noise(200_000), TextOptions.iid(T, 2, seed));
+      TextDataset dataset = TextDataset.of(noise(200_000), iid(2, seed));
       Batch.Tokens batch = tokens(dataset, 8);
       for (int shard = 0; shard < 2; shard++) {
         for (int step = 0; step < 10; step++) {
@@ -55,7 +56,7 @@ class TextDatasetTest {
 
   @Test
   void shouldMakeTargetsTheSuccessorsOfInputs() {
-    TextDataset dataset = TextDataset.of(noise(10_000), TextOptions.iid(T, 1, 1));
+    TextDataset dataset = TextDataset.of(noise(10_000), iid(1, 1));
     Batch.Tokens batch = tokens(dataset, 5);
     dataset.fill(batch, 0, 3);
     for (int row = 0; row < 5; row++) {
@@ -88,7 +89,7 @@ class TextDatasetTest {
   void shouldTreatBytesAboveAsciiAsTokensUpTo255() {
     byte[] text = "größer als ß – sehr viel größer\n".repeat(50).getBytes(StandardCharsets.UTF_8);
     TextDataset dataset =
-        TextDataset.of(new Corpus(List.of(new Document("t", "t", text))), TextOptions.iid(T, 1, 1));
+        TextDataset.of(new Corpus(List.of(new Document("t", "t", text))), iid(1, 1));
     Batch.Tokens batch = tokens(dataset, 64);
     dataset.fill(batch, 0, 0);
     assertThat(IntStream.of(batch.inputs()).max().orElseThrow()).isBetween(128, 255);
@@ -124,10 +125,8 @@ class TextDatasetTest {
 
   @Test
   void shouldSplitManyDocumentsByDocumentAndFewByTheirTails() {
-    assertThat(TextDataset.of(numbered(50), split(TextSplit.AUTO, 1, 0.2)).split())
-        .isEqualTo(TextSplit.BY_DOCUMENT);
-    assertThat(TextDataset.of(numbered(49), split(TextSplit.AUTO, 1, 0.2)).split())
-        .isEqualTo(TextSplit.TAIL);
+    assertThat(TextSplit.AUTO.resolve(numbered(50).documents())).isEqualTo(TextSplit.BY_DOCUMENT);
+    assertThat(TextSplit.AUTO.resolve(numbered(49).documents())).isEqualTo(TextSplit.TAIL);
   }
 
   @Test
@@ -170,7 +169,7 @@ class TextDatasetTest {
         }
         Map<String, Long> dealt = new TreeMap<>();
         for (int shard = 0; shard < shards; shard++) {
-          dataset.sources(shard).forEach((source, size) -> dealt.merge(source, size, Long::sum));
+          sources(dataset, shard).forEach((source, size) -> dealt.merge(source, size, Long::sum));
           assertThat(dataset.shardTokens(shard)).isGreaterThan(T);
         }
         assertThat(dealt).as("%s over %d", partition, shards).isEqualTo(expected);
@@ -186,7 +185,7 @@ class TextDatasetTest {
     for (int shard = 0; shard < 4; shard++) {
       largest = Math.max(largest, dataset.shardTokens(shard));
       smallest = Math.min(smallest, dataset.shardTokens(shard));
-      assertThat(dataset.sources(shard)).containsKeys("m0", "m1", "m2");
+      assertThat(sources(dataset, shard)).containsKeys("m0", "m1", "m2");
     }
     assertThat((double) largest / smallest).isLessThan(1.1);
   }
@@ -196,7 +195,7 @@ class TextDatasetTest {
     TextDataset dataset = TextDataset.of(modules(400, 7), options(new Partition.BySource(), 3, 3));
     Set<String> seen = new HashSet<>();
     for (int shard = 0; shard < 3; shard++) {
-      Set<String> sources = dataset.sources(shard).keySet();
+      Set<String> sources = sources(dataset, shard).keySet();
       assertThat(seen).doesNotContainAnyElementsOf(sources);
       seen.addAll(sources);
     }
@@ -207,7 +206,7 @@ class TextDatasetTest {
   void shouldShareALargeSourceWhenThereAreMoreShardsThanSources() {
     TextDataset dataset = TextDataset.of(modules(400, 2), options(new Partition.BySource(), 5, 3));
     for (int shard = 0; shard < 5; shard++) {
-      assertThat(dataset.sources(shard)).as("shard %d", shard).hasSize(1);
+      assertThat(sources(dataset, shard)).as("shard %d", shard).hasSize(1);
     }
   }
 
@@ -226,7 +225,7 @@ class TextDatasetTest {
     Corpus corpus =
         new Corpus(
             List.of(new Document("t", "t", text.toString().getBytes(StandardCharsets.US_ASCII))));
-    TextDataset dataset = TextDataset.of(corpus, TextOptions.iid(T, 4, 1));
+    TextDataset dataset = TextDataset.of(corpus, iid(4, 1));
     Batch.Tokens batch = tokens(dataset, 256);
     Set<String> lines = new HashSet<>();
     for (int shard = 0; shard < 4; shard++) {
@@ -246,8 +245,8 @@ class TextDatasetTest {
   @Test
   void shouldGoThroughAllValidationTextOnceInAFixedOrder() {
     Corpus corpus = noise(50_000);
-    TextDataset one = TextDataset.of(corpus, TextOptions.iid(T, 1, 1));
-    TextDataset other = TextDataset.of(corpus, TextOptions.iid(T, 3, 2));
+    TextDataset one = TextDataset.of(corpus, iid(1, 1));
+    TextDataset other = TextDataset.of(corpus, iid(3, 2));
     int windows = (int) ((one.validationTokens() - 1) / T);
     assertThat(one.validationBatches(1)).isEqualTo(windows);
     assertThat(one.validationBatches(8)).isEqualTo(windows / 8);
@@ -266,7 +265,7 @@ class TextDatasetTest {
 
   @Test
   void shouldAllocateNothingWhenFilling() {
-    TextDataset dataset = TextDataset.of(modules(200, 4), TextOptions.iid(T, 2, 7));
+    TextDataset dataset = TextDataset.of(modules(200, 4), iid(2, 7));
     Batch batch = dataset.newBatch(16);
     var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
     fillMany(dataset, batch);
@@ -279,20 +278,20 @@ class TextDatasetTest {
   @Test
   void shouldSayWhatIsMissingWhenTextIsTooShort() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> TextDataset.forValidation(new Corpus(List.of()), T))
+        .isThrownBy(() -> TextDataset.of(noise(1000), split(TextSplit.BY_DOCUMENT, 1, 1e-9)))
         .withMessageContaining("validation text=0 tokens (expected at least 2");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> TextDataset.of(noise(1000), TextOptions.iid(T, 100, 1)))
+        .isThrownBy(() -> TextDataset.of(noise(1000), iid(100, 1)))
         .withMessageContaining("expected at least 1700")
         .withMessageContaining("use more text, fewer workers");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> TextDataset.of(new Corpus(List.of()), TextOptions.iid(T, 1, 1)))
+        .isThrownBy(() -> TextDataset.of(new Corpus(List.of()), iid(1, 1)))
         .withMessageContaining("training text=0 tokens");
   }
 
   @Test
   void shouldRefuseABatchOfAnotherShape() {
-    TextDataset dataset = TextDataset.of(noise(1000), TextOptions.iid(T, 1, 1));
+    TextDataset dataset = TextDataset.of(noise(1000), iid(1, 1));
     assertThatIllegalArgumentException()
         .isThrownBy(() -> dataset.fill(Batch.Rows.of(1, 1), 0, 0))
         .withMessage("batch=Rows (expected Tokens of length 16, as created by newBatch)");
@@ -313,11 +312,11 @@ class TextDatasetTest {
     double sum = 0;
     Corpus corpus = modules(600, 6);
     TextDataset dataset = TextDataset.of(corpus, options(new Partition.Dirichlet(alpha), 4, 3));
-    for (String source : corpus.sources().keySet()) {
+    for (String source : corpus.documents().stream().map(Document::source).distinct().toList()) {
       long total = 0;
       double squares = 0;
       for (int shard = 0; shard < 4; shard++) {
-        long part = dataset.sources(shard).getOrDefault(source, 0L);
+        long part = sources(dataset, shard).getOrDefault(source, 0L);
         total += part;
         squares += (double) part * part;
       }
@@ -394,5 +393,19 @@ class TextDatasetTest {
       bytes[i] = (byte) (' ' + CounterRandom.below(1, i, 90));
     }
     return new Corpus(List.of(new Document("noise", "noise", bytes)));
+  }
+
+  private static TextOptions iid(int shards, long seed) {
+    return new TextOptions(T, shards, new Partition.Iid(), TextSplit.AUTO, 0.1, seed);
+  }
+
+  /** The bytes of each source in a shard of {@link #modules}, whose letters tell them apart. */
+  private static Map<String, Long> sources(TextDataset dataset, int shard) {
+    int[] tokens = new int[(int) dataset.shardTokens(shard)];
+    dataset.readTraining(shard, 0, tokens.length, tokens, 0);
+    return Arrays.stream(tokens)
+        .filter(token -> token != TextDataset.SEPARATOR)
+        .boxed()
+        .collect(Collectors.groupingBy(token -> "m" + (token - 'a'), Collectors.counting()));
   }
 }

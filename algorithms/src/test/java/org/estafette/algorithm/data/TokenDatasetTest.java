@@ -41,7 +41,10 @@ class TokenDatasetTest {
     int blocks = 200;
     int[] tokens = IntStream.range(0, blocks * BLOCK).toArray();
     TokenDataset dataset =
-        TokenDataset.of(corpus(tokens, 4), many(tokens.length), TextOptions.iid(T, 3, 5));
+        TokenDataset.of(
+            corpus(tokens, 4),
+            many(tokens.length),
+            new TextOptions(T, 3, new Partition.Iid(), TextSplit.AUTO, 0.1, 5));
     Batch.Tokens batch = (Batch.Tokens) dataset.newBatch(16);
     List<Set<Integer>> seen = new ArrayList<>();
     for (int shard = 0; shard < 3; shard++) {
@@ -88,7 +91,10 @@ class TokenDatasetTest {
   void tokensOutsideTheVocabularyShouldBeRefused() {
     int[] tokens = IntStream.range(0, 10 * BLOCK).toArray();
     TokenDataset dataset =
-        TokenDataset.of(corpus(tokens, 2), new ByteTokenizer(), TextOptions.iid(T, 1, 5));
+        TokenDataset.of(
+            corpus(tokens, 2),
+            new ByteTokenizer(),
+            new TextOptions(T, 1, new Partition.Iid(), TextSplit.AUTO, 0.1, 5));
     assertThatThrownBy(() -> dataset.fill(dataset.newBatch(64), 0, 0))
         .hasMessageContaining("expected below 256")
         .hasMessageContaining("data.tokenizer");

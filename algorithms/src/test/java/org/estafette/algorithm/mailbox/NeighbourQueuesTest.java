@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import org.estafette.algorithm.ExchangeTag;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.NeighbourModel;
@@ -103,50 +102,16 @@ class NeighbourQueuesTest {
   }
 
   @Test
-  void shouldDeliverARoundWhenEachNeighboursMessageHasArrived() {
-    relay.follow(1, Set.of(ONE, TWO));
-    relay.offer(model(ONE, 1, 2));
-    relay.offer(model(ONE, 1, 1));
-    assertThat(relay.ready()).isFalse();
-    relay.offer(model(TWO, 1, 1));
-    assertThat(drain(relay)).containsExactly("1:1.1", "2:1.1");
-    assertThat(relay.size()).as("the next round's first message waits").isEqualTo(1);
-    relay.offer(model(TWO, 1, 2));
-    assertThat(drain(relay)).containsExactly("1:1.2", "2:1.2");
-  }
-
-  @Test
-  void shouldDeliverAnIncompleteRoundWhenTimeoutIsOverAndWhatComesLateAtOnce() {
-    relay.follow(1, Set.of(ONE, TWO));
-    relay.offer(share(ONE, 1));
-    assertThat(drain(relay)).isEmpty();
-    relay.release();
-    assertThat(drain(relay)).containsExactly("1:1.1");
-    relay.offer(share(ONE, 2));
-    relay.offer(share(TWO, 1));
-    relay.offer(share(TWO, 2));
-    assertThat(drain(relay)).containsExactly("2:1.1", "1:1.2", "2:1.2");
-    relay.offer(share(ONE, 3));
-    assertThat(relay.ready()).as("released once, not for ever").isFalse();
-  }
-
-  @Test
-  void shouldFenceTheGenerationsOfTheTree() {
-    relay.follow(1, Set.of(ONE, TWO));
-    relay.offer(model(ONE, 1, 7));
+  void shouldDeliverMessagesInTheOrderOfTheirGenerationsAndRounds() {
     relay.offer(model(ONE, 2, 1));
-    relay.offer(model(TWO, 2, 1));
-    assertThat(relay.ready()).as("the tree of generation 2 is not known yet").isFalse();
-    assertThat(relay.follow(2, Set.of(ONE, TWO)))
-        .extracting(Header::generation)
-        .containsExactly(1L);
-    assertThat(relay.offer(model(TWO, 1, 7))).isEqualTo(new Admission.Refused(Refusal.OLD_EPOCH));
-    assertThat(drain(relay)).containsExactly("1:2.1", "2:2.1");
+    relay.offer(model(ONE, 1, 3));
+    relay.offer(model(ONE, 1, 2));
+    relay.offer(share(TWO, 2));
+    assertThat(drain(relay)).containsExactly("1:1.2", "2:1.2", "1:1.3", "1:2.1");
   }
 
   @Test
   void shouldBoundTheRelaysLookAheadAndNameADuplicate() {
-    relay.follow(1, Set.of(ONE, TWO));
     for (int round = 1; round <= 6; round++) {
       relay.offer(model(ONE, 1, round));
     }
@@ -156,12 +121,11 @@ class NeighbourQueuesTest {
 
   @Test
   void shouldDeliverAnAnswerAtOnce() {
-    relay.follow(1, Set.of(ONE, TWO));
     relay.offer(model(ONE, 1, 1));
     relay.offer(
         new NeighbourModel(
             new Header(1, TWO, 1, 9, 0, 4, 4), ExchangeTag.PARAMETERS, pool.lease()));
-    assertThat(drain(relay)).containsExactly("2:0.4");
+    assertThat(drain(relay)).containsExactly("2:0.4", "1:1.1");
   }
 
   @Test

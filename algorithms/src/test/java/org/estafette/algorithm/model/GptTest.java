@@ -92,13 +92,13 @@ class GptTest {
       x.scale(10);
       device.upload(x, arena.all());
       float[] logits = new float[11];
-      gpt.logits(new int[] {1, 2, 3}, 0, 3, arena.all(), logits);
+      logits(gpt, new int[] {1, 2, 3}, 0, 3, arena.all(), logits);
       float[] other = new float[11];
-      gpt.logits(new int[] {9, 1, 2, 3, 7}, 1, 3, arena.all(), other);
+      logits(gpt, new int[] {9, 1, 2, 3, 7}, 1, 3, arena.all(), other);
       assertThat(other).isEqualTo(logits);
       // The loss of a text is made of the same logits.
       Batch.Tokens batch = new Batch.Tokens(1, 1, new int[] {4}, new int[] {6});
-      gpt.logits(new int[] {4}, 0, 1, arena.all(), logits);
+      logits(gpt, new int[] {4}, 0, 1, arena.all(), logits);
       double sum = 0;
       for (float logit : logits) {
         sum += Math.exp(logit);
@@ -195,7 +195,7 @@ class GptTest {
       for (int token :
           new Generator(gpt, arena.all())
               .generate(text, 37, Sampling.greedy(), Set.of(), t -> {})) {
-        gpt.logits(text, 0, text.length, arena.all(), logits);
+        logits(gpt, text, 0, text.length, arena.all(), logits);
         assertThat(token).isEqualTo(chosen(choice, logits, Sampling.greedy(), 0));
         text = Arrays.copyOf(text, text.length + 1);
         text[text.length - 1] = token;
@@ -219,5 +219,13 @@ class GptTest {
   private static int chosen(TokenChoice choice, float[] logits, Sampling sampling, double uniform) {
     choice.weigh(logits.clone(), sampling);
     return choice.token(uniform);
+  }
+
+  /** The logits that follow a text, from one pass over all of it. */
+  private static void logits(
+      Gpt gpt, int[] tokens, int from, int count, DeviceVector parameters, float[] into) {
+    try (KeyValueCache cache = gpt.newCache()) {
+      gpt.logits(tokens, from, count, parameters, cache, into);
+    }
   }
 }

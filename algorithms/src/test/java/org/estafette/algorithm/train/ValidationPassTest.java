@@ -11,9 +11,13 @@ import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.Corpus;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.Document;
+import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.TextDataset;
+import org.estafette.algorithm.data.TextOptions;
+import org.estafette.algorithm.data.TextSplit;
 import org.estafette.algorithm.model.Gpt;
 import org.estafette.algorithm.model.GptConfig;
+import org.estafette.algorithm.model.KeyValueCache;
 import org.estafette.algorithm.model.Model;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
@@ -83,7 +87,7 @@ class ValidationPassTest {
     float[] logits = new float[256];
     double sum = 0;
     for (int i = 0; i + 1 < count; i++) {
-      gpt.logits(tokens, i / T * T, i % T + 1, parameters, logits);
+      logits(gpt, tokens, i / T * T, i % T + 1, parameters, logits);
       sum += Math.log(IntStream.range(0, 256).mapToDouble(k -> Math.exp(logits[k])).sum());
       sum -= logits[tokens[i + 1]];
     }
@@ -97,11 +101,18 @@ class ValidationPassTest {
 
   private static Dataset text(int count) {
     int[] tokens = tokens(count);
-    byte[] bytes = new byte[count - 1];
-    for (int i = 0; i < bytes.length; i++) {
-      bytes[i] = (byte) tokens[i];
+    // The tail begins where the line of training text ends.
+    int line = 1000;
+    byte[] bytes = new byte[line + count - 1];
+    Arrays.fill(bytes, (byte) 'x');
+    bytes[line - 1] = '\n';
+    for (int i = 0; i < count - 1; i++) {
+      bytes[line + i] = (byte) tokens[i];
     }
-    return TextDataset.forValidation(new Corpus(List.of(new Document("text", "text", bytes))), T);
+    double tail = (count + 10.0) / bytes.length;
+    return TextDataset.of(
+        new Corpus(List.of(new Document("text", "text", bytes))),
+        new TextOptions(T, 1, new Partition.Iid(), TextSplit.TAIL, tail, 0));
   }
 
   private DeviceTrainer trainer(Model model, Dataset data) {
@@ -135,5 +146,13 @@ class ValidationPassTest {
 
     @Override
     public void close() {}
+  }
+
+  /** The logits that follow a text, from one pass over all of it. */
+  private static void logits(
+      Gpt gpt, int[] tokens, int from, int count, DeviceVector parameters, float[] into) {
+    try (KeyValueCache cache = gpt.newCache()) {
+      gpt.logits(tokens, from, count, parameters, cache, into);
+    }
   }
 }

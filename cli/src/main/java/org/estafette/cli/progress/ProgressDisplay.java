@@ -32,9 +32,7 @@ public interface ProgressDisplay extends AutoCloseable {
   }
 
   /** Prints a line about a worker, unless there have been too many of late: those are counted. */
-  default void event(String line) {
-    message(line);
-  }
+  void event(String line);
 
   /** Shows the last point and leaves the cursor at the beginning of a line. */
   @Override

@@ -39,7 +39,5 @@ interface Family {
    *
    * @throws IllegalArgumentException if there is none
    */
-  default GgufArchitecture gguf(LlamaConfig config) {
-    throw new IllegalArgumentException("no architecture of llama.cpp is known for " + type());
-  }
+  GgufArchitecture gguf(LlamaConfig config);
 }

@@ -94,11 +94,6 @@ final class HostsTest {
         .extracting(HostInfo::key)
         .containsExactly("guest-0", "guest-1", "other");
     assertThat(cluster.hosts.all()).allMatch(h -> h.offer().equals(new HostOffer(1 << 30, 2.5, 3)));
-    await()
-        .atMost(PATIENCE)
-        .until(() ->
-            cluster.hosts.all().stream()
-                .allMatch(h -> cluster.hosts.sentBytes(h.number()) > 6 * 900_000));
   }
 
   @Test

@@ -159,12 +159,12 @@ public class JavaEngine implements Engine {
     Device device = devices.of(index);
     DeviceTrainer trainer;
     try {
-      trainer = newTrainer(of, device, index, encoder, asyncCopies);
+      trainer = newTrainer(of, device, encoder, asyncCopies);
     } catch (DeviceMemoryException e) {
       if (!of.beginRecomputing()) {
         throw e;
       }
-      trainer = newTrainer(of, device, index, encoder, asyncCopies);
+      trainer = newTrainer(of, device, encoder, asyncCopies);
     }
     trainer.trainOn(feed.batches(index), feed.transform(), config.seed());
     if (setup.rewards().isPresent()) {
@@ -174,7 +174,7 @@ public class JavaEngine implements Engine {
   }
 
   private DeviceTrainer newTrainer(
-      JavaModels of, Device device, int index, @Nullable PushEncoder encoder, boolean asyncCopies) {
+      JavaModels of, Device device, @Nullable PushEncoder encoder, boolean asyncCopies) {
     return new DeviceTrainer(
         device,
         of.create(device),

@@ -239,13 +239,9 @@ public final class Feed {
   }
 
   /**
-   * The numbers of the examples in a whole step of that worker, for data that consists of examples.
+   * The numbers of the examples in a step of that worker, from {@code from} to just before {@code
+   * to}, for data that consists of examples.
    */
-  public int[] examples(int index, int shard, long step) {
-    return examples(index, shard, step, 0, config.model().stepBatch());
-  }
-
-  /** The same for that step's samples from {@code from} to just before {@code to}. */
   public int[] examples(int index, int shard, long step, int from, int to) {
     return ((ExampleDataset) dataset)
         .samples(

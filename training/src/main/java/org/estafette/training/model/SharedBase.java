@@ -58,11 +58,6 @@ public final class SharedBase {
     return files.formatOf(tensor, format);
   }
 
-  /** The size of all tensors in a format. */
-  long bytes(Optional<WeightFormat> in) {
-    return files.bytes(in);
-  }
-
   /** The weights for models that only validate or generate, where they need not fit in memory. */
   public synchronized FrozenBase streamedOn(Device device) {
     return streamed.computeIfAbsent(device, d -> FrozenBase.streamed(d, open()));

@@ -128,12 +128,6 @@ public final class Forecast {
     ofUntrained = false;
   }
 
-  /** What a worker adds to the run's speed, with its waits; 0 if unknown, or if it has stopped. */
-  public synchronized double tokensPerSecond(PeerId worker) {
-    WorkerPace pace = paces.get(worker);
-    return pace == null ? 0 : pace.tokensPerSecond(now);
-  }
-
   /**
    * The seconds until the final model is validated; empty until the speed has settled, while nobody
    * trains, and when no step is left.

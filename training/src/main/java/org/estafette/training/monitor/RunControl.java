@@ -1,7 +1,6 @@
 package org.estafette.training.monitor;
 
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Commands to a running run. Every method may be called from any thread. */
@@ -43,9 +42,7 @@ public interface RunControl {
    * @param fault HOCON: a fault as in a plan, {@code {"kind": "lose", …}}, or {@code {"plan":
    *     NAME}} for a bundled plan
    */
-  default CompletionStage<Reply> fault(String fault, String by) {
-    return CompletableFuture.completedFuture(new Reply.Conflict("faults cannot be injected here"));
-  }
+  CompletionStage<Reply> fault(String fault, String by);
 
   /** The result of a command. */
   sealed interface Reply {

@@ -27,9 +27,7 @@ public interface RunView {
    *
    * @param points maximum number of progress points, at least 2
    */
-  default PreviousRun previous(int points) {
-    return PreviousRun.NONE;
-  }
+  PreviousRun previous(int points);
 
   /** The newest 1000 injected faults, in the order in which they began. */
   List<FaultStatus> faults();

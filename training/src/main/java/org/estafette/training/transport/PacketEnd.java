@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import org.estafette.algorithm.Packet;
 import org.estafette.algorithm.PacketSender;
@@ -28,7 +27,6 @@ public final class PacketEnd implements PacketSender, AutoCloseable {
   private final Endpoint coordinator;
   private final Executor calls;
   private final Receiver receiver;
-  private final LongAdder sentBytes = new LongAdder();
   private final Map<Integer, Peer> peers = new HashMap<>();
   private volatile Roster roster = new Roster(0, Map.of());
   private volatile boolean closed;
@@ -138,7 +136,6 @@ public final class PacketEnd implements PacketSender, AutoCloseable {
       packet.close();
       return;
     }
-    sentBytes.add(packet.head().length + packet.bytes());
     if (to.beside != null) {
       to.beside.deliver(number, packet, () -> {});
     } else {
@@ -162,11 +159,6 @@ public final class PacketEnd implements PacketSender, AutoCloseable {
     }
     long capacity = payload == null ? 0 : Float.BYTES * payload.vector().length();
     checkLength(packet.bytes(), Math.min(capacity, PacketFrames.MAX_PACKET_BYTES));
-  }
-
-  /** Bytes of the heads and payloads that this host has sent. */
-  public long sentBytes() {
-    return sentBytes.sum();
   }
 
   /** Probes the link to a host. It fails if that host is lost, or this one. */

@@ -118,7 +118,6 @@ final class ForecastTest {
     assertLeft(stepsLeft());
     train(2, 1, HERE, THERE);
     assertLeft(stepsLeft() / 2);
-    assertThat(forecast.tokensPerSecond(THERE)).isEqualTo(100);
     monitor.decided(now, new Decision.Left(THERE, 1, 0));
     assertLeft(stepsLeft());
     monitor.decided(now, new Decision.Left(HERE, 1, 0));

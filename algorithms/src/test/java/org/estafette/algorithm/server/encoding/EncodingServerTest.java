@@ -19,6 +19,7 @@ import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.PushFormat;
+import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.View;
 import org.estafette.algorithm.codec.CodecProvider;
 import org.estafette.algorithm.codec.EncodedVector;
@@ -27,6 +28,7 @@ import org.estafette.algorithm.codec.FourBitProvider;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.method.Methods;
 import org.estafette.algorithm.method.OptionValues;
+import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.algorithm.server.InitialParameters;
 import org.estafette.algorithm.server.LocalSgdWorker;
 import org.estafette.algorithm.server.Release;
@@ -195,6 +197,43 @@ class EncodingServerTest {
 
     @Override
     public void close() {}
+
+    @Override
+    public void shareParameters() {}
+
+    @Override
+    public @Nullable Lease lend(FlatVector vector) {
+      return null;
+    }
+
+    @Override
+    public void ownData(PeerId who, boolean own) {}
+
+    @Override
+    public void dividesSteps(PeerId who, boolean divides) {}
+
+    @Override
+    public void startedByCoordinator(PeerId who) {}
+
+    @Override
+    public String whyUnused(PeerId who) {
+      return "";
+    }
+
+    @Override
+    public ExchangeTimes exchangeTimes() {
+      return ExchangeTimes.NONE;
+    }
+
+    @Override
+    public ServerState exactState() {
+      return state();
+    }
+
+    @Override
+    public boolean quarantine(PeerId who, Refusal reason, String detail, Effects effects) {
+      return false;
+    }
   }
 
   @AfterEach

@@ -17,7 +17,6 @@ public final class UnreadableDataException extends IOException {
   public static final String LABEL_ADVICE = "; to predict a column, name it with --label";
 
   private final String file;
-  private final long offset;
 
   public UnreadableDataException(
       String file, long offset, String reason, @Nullable Throwable cause) {
@@ -25,7 +24,6 @@ public final class UnreadableDataException extends IOException {
         "cannot read data " + file + (offset > 0 ? " at byte " + offset : "") + ": " + reason,
         cause);
     this.file = file;
-    this.offset = offset;
   }
 
   public UnreadableDataException(String file, String reason) {
@@ -80,10 +78,5 @@ public final class UnreadableDataException extends IOException {
   /** The file, or {@code zip!entry} for an entry of a zip. */
   public String file() {
     return file;
-  }
-
-  /** Number of bytes read before the failure. */
-  public long offset() {
-    return offset;
   }
 }

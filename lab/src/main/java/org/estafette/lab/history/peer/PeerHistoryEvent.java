@@ -16,12 +16,6 @@ public sealed interface PeerHistoryEvent {
   /** The time of the event. */
   double at();
 
-  /** An event that concerns one message. */
-  sealed interface OfMessage extends PeerHistoryEvent {
-    /** The message concerned. */
-    MessageId messageId();
-  }
-
   /** An event that concerns one worker. */
   sealed interface OfWorker extends PeerHistoryEvent {
     /** The worker and its incarnation. */
@@ -40,7 +34,7 @@ public sealed interface PeerHistoryEvent {
       ExchangeTag tag,
       boolean conflatable,
       FlatVector vector)
-      implements OfMessage {
+      implements PeerHistoryEvent {
     /** The worker that sent it. */
     public WorkerIncarnation who() {
       return new WorkerIncarnation(header.sender(), header.incarnation());
@@ -48,22 +42,22 @@ public sealed interface PeerHistoryEvent {
   }
 
   /** The network duplicated the message. */
-  record Duplicated(double at, MessageId messageId) implements OfMessage {}
+  record Duplicated(double at, MessageId messageId) implements PeerHistoryEvent {}
 
   /** The message was lost. */
-  record Lost(double at, MessageId messageId, String why) implements OfMessage {}
+  record Lost(double at, MessageId messageId, String why) implements PeerHistoryEvent {}
 
   /** The message reached a worker's mailbox. */
   record Received(double at, MessageId messageId, WorkerIncarnation by, long digest)
-      implements OfMessage {}
+      implements PeerHistoryEvent {}
 
   /** The recipient refused the message. */
   record Refused(double at, MessageId messageId, WorkerIncarnation by, Refusal reason)
-      implements OfMessage {}
+      implements PeerHistoryEvent {}
 
   /** The recipient has finished with a message that was neither refused nor lost. */
   record Ended(double at, MessageId messageId, WorkerIncarnation by, Ending ending)
-      implements OfMessage {}
+      implements PeerHistoryEvent {}
 
   /** The method begins from these parameters. */
   record Began(double at, WorkerIncarnation who, FlatVector x) implements OfWorker {}
