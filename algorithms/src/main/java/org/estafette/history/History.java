@@ -27,7 +27,11 @@ public final class History implements HistoryListener {
   private final AssignedSteps assigned;
   private long turn;
 
-  /** The same for a run whose workers may share their steps. */
+  /**
+   * An empty history of a run whose workers may share their steps.
+   *
+   * @param keepVectors whether each pseudo-gradient is kept, which a replay needs
+   */
   public History(boolean keepVectors, AssignedSteps assigned) {
     this.keepVectors = keepVectors;
     this.assigned = assigned;

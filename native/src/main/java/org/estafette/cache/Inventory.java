@@ -23,12 +23,8 @@ record Inventory(Path folder) {
   /** Tokens lie beside the runs. This folder has a note with the path of each such place. */
   private static final String TOKEN_FOLDERS = "token-folders";
 
-  /**
-   * An entry of which a folder has the name, a part or the notes.
-   *
-   * @param named whether there is something with its very name
-   */
-  record Found(CacheEntry entry, boolean named, List<Path> parts) {
+  /** An entry of which a folder has the name, a part or the notes. */
+  record Found(CacheEntry entry, List<Path> parts) {
     /** Nothing if it is not ours after all. */
     Stream<Measured> measure() {
       return CacheFiles.isLink(entry.path())
@@ -86,18 +82,17 @@ record Inventory(Path folder) {
 
   /** Also finds an entry of which there are only parts or notes. */
   private static List<Found> in(Path place, CacheKind... kinds) {
-    Set<String> named = new HashSet<>();
+    Set<String> names = new HashSet<>();
     Map<String, List<Path>> parts = new HashMap<>();
     for (Path child : CacheFiles.unsorted(place)) {
       String name = CacheFiles.name(child);
       int end = name.indexOf(CacheFiles.PART);
       if (end < 0) {
-        named.add(name);
+        names.add(name);
       } else if (CacheFiles.isPartOfOurs(child)) {
         parts.computeIfAbsent(name.substring(0, end), _ -> new ArrayList<>()).add(child);
       }
     }
-    Set<String> names = new HashSet<>(named);
     names.addAll(parts.keySet());
     Path notes = place.resolve(EntryNotes.FOLDER);
     if (!CacheFiles.isLink(notes)) {
@@ -110,7 +105,6 @@ record Inventory(Path folder) {
           found.add(
               new Found(
                   new CacheEntry(kind, place.resolve(name)),
-                  named.contains(name),
                   kind.isMadeOnce() ? parts.getOrDefault(name, List.of()) : List.of()));
         }
       }

@@ -20,7 +20,7 @@ import org.agrona.IoUtil;
 import org.estafette.training.checkpoint.CheckpointStore;
 import org.estafette.training.fault.CrashInjection;
 import org.estafette.training.record.Metric;
-import org.estafette.training.record.MetricsLog;
+import org.estafette.training.record.TestMetrics;
 import org.estafette.training.run.TinyRuns;
 import org.estafette.training.security.KeyFolderGenerator;
 import org.jspecify.annotations.Nullable;
@@ -147,7 +147,7 @@ final class ServerDeathTest {
   /** Compares the state that each successor logged with the checkpoint's manifest. */
   private Map<Long, Long> assertRestoredAsSaved() throws IOException {
     Map<Long, Long> versions = new TreeMap<>();
-    for (Metric metric : MetricsLog.read(run().resolve("metrics.jsonl"))) {
+    for (Metric metric : TestMetrics.read(run().resolve("metrics.jsonl"))) {
       Matcher m = GOES_ON.matcher(metric instanceof Metric.RunEvent e ? e.text() : "");
       if (m.matches()) {
         long version = Long.parseLong(m.group(2));
@@ -171,7 +171,7 @@ final class ServerDeathTest {
   /** Since the last takeover, each accepted push made one version: none was lost. */
   private void assertEachPushMadeAVersion() throws IOException {
     long version = 0;
-    for (Metric metric : MetricsLog.read(run().resolve("metrics.jsonl"))) {
+    for (Metric metric : TestMetrics.read(run().resolve("metrics.jsonl"))) {
       if (metric instanceof Metric.RunEvent e && e.text().startsWith("server of epoch ")) {
         Matcher m = GOES_ON.matcher(e.text());
         version = m.matches() ? Long.parseLong(m.group(2)) : 0;

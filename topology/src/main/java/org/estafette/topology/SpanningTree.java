@@ -6,30 +6,21 @@ import java.util.List;
 
 /** Spanning trees, which let a relay run on any connected graph. */
 public final class SpanningTree {
-  /** The traversal order. */
-  public enum Search {
-    /**
-     * Breadth first: every node by the shortest path from the root, the smallest one in
-     * lexicographic order; short delays.
-     */
-    BFS,
-    /** Depth first, smaller nodes first: few children for each node, long delays. */
-    DFS
-  }
 
   private SpanningTree() {}
 
   /**
-   * The tree over all nodes of the graph.
+   * The breadth-first tree over all nodes of the graph, whose delays are short. It reaches every
+   * node by the shortest path from the root, the smallest one in lexicographic order.
    *
    * @throws IllegalArgumentException for a disconnected graph or an unknown root
    */
-  public static Graph of(Graph graph, int root, Search search) {
+  public static Graph of(Graph graph, int root) {
     if (root < 0 || root >= graph.size()) {
       throw new IllegalArgumentException(
           "root=" + root + " (expected a node 0 … " + (graph.size() - 1) + ")");
     }
-    List<Edge> edges = search == Search.BFS ? breadthFirst(graph, root) : depthFirst(graph, root);
+    List<Edge> edges = breadthFirst(graph, root);
     if (edges.size() != graph.size() - 1) {
       throw new IllegalArgumentException(
           "root "
@@ -58,29 +49,6 @@ public final class SpanningTree {
           edges.add(new Edge(from, to));
           queue.add(to);
         }
-      }
-    }
-    return edges;
-  }
-
-  /** Iterative, so that a chain of 100,000 nodes does not overflow the call stack. */
-  private static List<Edge> depthFirst(Graph graph, int root) {
-    boolean[] seen = new boolean[graph.size()];
-    int[] next = new int[graph.size()];
-    seen[root] = true;
-    ArrayDeque<Integer> path = new ArrayDeque<>(List.of(root));
-    List<Edge> edges = new ArrayList<>();
-    while (!path.isEmpty()) {
-      int from = path.getLast();
-      if (next[from] == graph.degree(from)) {
-        path.removeLast();
-        continue;
-      }
-      int to = graph.neighbour(from, next[from]++);
-      if (!seen[to]) {
-        seen[to] = true;
-        edges.add(new Edge(from, to));
-        path.addLast(to);
       }
     }
     return edges;

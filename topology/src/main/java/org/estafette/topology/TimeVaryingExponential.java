@@ -24,19 +24,4 @@ public record TimeVaryingExponential(int n) {
   public int period() {
     return Integer.numberOfTrailingZeros(n);
   }
-
-  /** The offset of the k-th averaging: 2^(k mod log₂ n). */
-  public int offset(long averaging) {
-    return 1 << Math.floorMod(averaging, period());
-  }
-
-  /** x_i ← (x_i + x_{i−offset}) / 2 as a matrix. Doubly stochastic, not symmetric. */
-  public MixingMatrix matrix(int offset) {
-    double[] weights = new double[n * n];
-    for (int i = 0; i < n; i++) {
-      weights[i * n + i] += 0.5;
-      weights[i * n + Math.floorMod(i - offset, n)] += 0.5;
-    }
-    return MixingMatrix.of(n, weights);
-  }
 }

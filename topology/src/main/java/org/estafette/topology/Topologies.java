@@ -42,9 +42,7 @@ public final class Topologies {
     KINDS.put("exponential", (n, o) -> StandardGraphs.exponential(n));
     KINDS.put("elastic", (n, o) -> StandardGraphs.exponential(n));
     KINDS.put("social", (n, o) -> SocialNetwork.graph(n));
-    KINDS.put(
-        "social-tree",
-        (n, o) -> SpanningTree.of(SocialNetwork.graph(n), o.root(), SpanningTree.Search.BFS));
+    KINDS.put("social-tree", (n, o) -> SpanningTree.of(SocialNetwork.graph(n), o.root()));
     KINDS.put("random-regular", (n, o) -> RandomGraphs.regular(n, o.degree(), o.seed()));
     KINDS.put("erdos-renyi", (n, o) -> RandomGraphs.erdosRenyi(n, o.probability(), o.seed()));
     KINDS.put("edges", (n, o) -> Graph.of(n, o.edges()));

@@ -115,13 +115,11 @@ final class TopologiesTest {
   @Test
   void shouldSpanAGraphByShortestPaths() {
     Graph torus = named("torus", 16);
-    Graph tree = SpanningTree.of(torus, 5, SpanningTree.Search.BFS);
+    Graph tree = SpanningTree.of(torus, 5);
     assertThat(tree.isTree()).isTrue();
     assertThat(tree.distancesFrom(5)).containsExactly(torus.distancesFrom(5));
-    Graph deep = SpanningTree.of(named("complete", 9), 0, SpanningTree.Search.DFS);
-    assertThat(deep).isEqualTo(named("chain", 9));
     Graph parts = Graph.of(4, List.of(new Edge(0, 1)));
-    assertThatThrownBy(() -> SpanningTree.of(parts, 0, SpanningTree.Search.BFS))
+    assertThatThrownBy(() -> SpanningTree.of(parts, 0))
         .hasMessageContaining("reaches 2 of n=4")
         .hasMessageContaining("3 parts");
   }
@@ -138,10 +136,8 @@ final class TopologiesTest {
   }
 
   @Test
-  void shouldUseEveryOffsetInTurn() {
-    TimeVaryingExponential graph = new TimeVaryingExponential(8);
-    assertThat(List.of(graph.offset(0), graph.offset(1), graph.offset(2), graph.offset(3)))
-        .containsExactly(1, 2, 4, 1);
+  void theOnePeerGraphShouldNeedAPowerOfTwo() {
+    assertThat(new TimeVaryingExponential(8).period()).isEqualTo(3);
     assertThatThrownBy(() -> new TimeVaryingExponential(12)).hasMessageContaining("power of two");
   }
 }

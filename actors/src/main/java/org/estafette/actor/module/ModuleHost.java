@@ -42,7 +42,7 @@ public final class ModuleHost {
   /** Starts one, which registers with the run. */
   public static ModuleHost start(ActorSystem<?> system, TensorPort port, Setup setup) {
     ModuleHost started = new ModuleHost(setup);
-    HostOffer offer = new HostOffer(setup.memoryBytes(), 0, 1);
+    HostOffer offer = new HostOffer(setup.memoryBytes(), 0);
     Host.Setup who =
         port.isGuest()
             ? new Host.Setup(

@@ -6,15 +6,13 @@ package org.estafette.actor.protocol;
  *
  * @param memoryBytes that it may use
  * @param speed in a unit that all hosts of one purpose share; higher is faster, and 0 is unknown
- * @param threads that compute
  */
-public record HostOffer(long memoryBytes, double speed, int threads) {
+public record HostOffer(long memoryBytes, double speed) {
   /** A petabyte: far from what a sum of many could overflow with. */
   private static final long MAX_BYTES = 1L << 50;
 
   public HostOffer {
     memoryBytes = Math.clamp(memoryBytes, 0, MAX_BYTES);
     speed = speed > 0 ? Math.min(speed, 1e30) : 0;
-    threads = Math.clamp(threads, 1, 1 << 16);
   }
 }

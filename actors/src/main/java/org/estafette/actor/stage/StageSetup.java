@@ -32,7 +32,7 @@ public record StageSetup(
     WorkerListener listener) {
   /** A guest's host outlasts its link, whereas a member starts a new one when it rejoins. */
   Host.Setup host() {
-    HostOffer offer = new HostOffer(parts.memory(), parts.speed(), parts.threads());
+    HostOffer offer = new HostOffer(parts.memory(), parts.speed());
     Host.Setup usual = new Host.Setup(key, HostPurpose.STAGE, facts, offer);
     Duration rejoin = parts.config().network().cluster().rejoinWithin();
     return port.isGuest() && rejoin.compareTo(usual.patience()) > 0

@@ -8,6 +8,7 @@ import java.util.List;
 import org.estafette.training.checkpoint.ServerGenerations;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.MetricsLog;
+import org.estafette.training.record.TestMetrics;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,7 +46,7 @@ final class FencedMetricsTest {
         successor.append(note("last"));
       }
     }
-    assertThat(MetricsLog.read(file))
+    assertThat(TestMetrics.read(file))
         .containsExactly(
             note("former"),
             note("of the successor, and longer than what comes"),

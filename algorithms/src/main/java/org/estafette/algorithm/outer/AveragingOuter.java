@@ -15,53 +15,16 @@ public final class AveragingOuter implements OuterOptimizer {
   /** The mean's name among the vectors to save. */
   public static final String AVERAGE = "average";
 
-  /** How the average is initialized. */
-  public enum Start {
-    /** With the first parameters, whose influence fades slowly. */
-    FIRST {
-      @Override
-      public double decay(double decay, long t) {
-        return t == 0 ? 0 : decay;
-      }
-    },
-    /** Like {@link #FIRST}, but the decay ramps up. */
-    RAMP {
-      @Override
-      public double decay(double decay, long t) {
-        return t == 0 ? 0 : Math.min(decay, (t + 1.0) / (t + 10.0));
-      }
-    },
-    /** From 0, with bias correction. */
-    DEBIASED {
-      @Override
-      public double decay(double decay, long t) {
-        double rest = Math.pow(decay, t + 1);
-        return (decay - rest) / (1 - rest);
-      }
-    };
-
-    /**
-     * βₜ.
-     *
-     * @param decay its limit
-     * @param t number of earlier pushes
-     */
-    public abstract double decay(double decay, long t);
-  }
-
   private final OuterOptimizer delegate;
   private final double decay;
-  private final Start start;
   private final FlatVector average;
   private final FlatVector[] one = new FlatVector[1];
   private final double[] weight = new double[1];
 
   /** Wraps an optimizer; the average starts with the first push. */
-  public AveragingOuter(
-      OuterOptimizer delegate, double decay, Start start, long length, Precision precision) {
+  public AveragingOuter(OuterOptimizer delegate, double decay, long length, Precision precision) {
     this.delegate = delegate;
     this.decay = decay;
-    this.start = start;
     this.average = precision.zeros(length);
   }
 
@@ -92,7 +55,8 @@ public final class AveragingOuter implements OuterOptimizer {
   }
 
   private void updateAverage(FlatVector parameters, long t) {
-    double kept = start.decay(decay, t);
+    // The decay ramps up, or the first parameters would fade slowly.
+    double kept = t == 0 ? 0 : Math.min(decay, (t + 1.0) / (t + 10.0));
     average.scale(kept);
     average.axpy(1 - kept, parameters);
   }

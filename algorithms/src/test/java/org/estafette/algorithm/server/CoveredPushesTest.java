@@ -96,13 +96,11 @@ class CoveredPushesTest {
 
   @Test
   void theRunningMeanShouldHoldWhatNobodyEverCovered() {
-    OuterOptimizer outer =
-        new AveragingOuter(
-            outer(new Rules.Sgd(1)), 0.5, AveragingOuter.Start.FIRST, 3, Precision.FLOAT64);
+    OuterOptimizer outer = new AveragingOuter(outer(new Rules.Sgd(1)), 0.125, 3, Precision.FLOAT64);
     try (ServerRig rig = rounds(outer, new Mean(), 8)) {
       round(rig, 2, LEFT, LEFT);
       assertThat(ServerRig.numbers(outer.vectors().get(AveragingOuter.AVERAGE)))
-          .containsExactly(6, 6, 8);
+          .containsExactly(4.5, 4.5, 8);
     }
   }
 

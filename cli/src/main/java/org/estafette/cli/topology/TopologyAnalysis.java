@@ -150,7 +150,7 @@ final class TopologyAnalysis {
       relays.add(relay("tree B, odd coordinates", RelayTree.of(trees.b(), trees.b().centre())));
     } else if (graph.connected() && !request.isOnePeer()) {
       int root = graph.centre();
-      Graph tree = graph.isTree() ? graph : SpanningTree.of(graph, root, SpanningTree.Search.BFS);
+      Graph tree = graph.isTree() ? graph : SpanningTree.of(graph, root);
       relays.add(
           relay(
               graph.isTree() ? "this tree" : "a spanning tree from node " + root,

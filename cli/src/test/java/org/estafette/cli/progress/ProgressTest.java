@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
 import org.estafette.training.record.Metric;
+import org.estafette.training.record.TestMetrics;
 import org.estafette.training.record.summary.Exchanges;
 import org.estafette.training.record.summary.Pushes;
 import org.estafette.training.record.summary.Staleness;
@@ -177,8 +178,7 @@ class ProgressTest {
   void aValidationBeforeTheFirstPushShouldBeInTheFirstPlainLine() {
     ProgressDisplay display = ProgressDisplay.plain(out, VERBOSE, 6_000_000, nanos::get);
     display.update(
-        new Metric.ProgressPoint(
-            1, 0, 0, Double.NaN, 2.5, null, 0, 0, 4, Pushes.NONE, Staleness.NONE));
+        TestMetrics.progress(1, 0, 0, Double.NaN, 2.5, null, 0, 0, 4, Pushes.NONE, Staleness.NONE));
     display.update(point(100_000, null));
     assertThat(text().lines()).singleElement().asString().contains("validation 2.5000");
   }
@@ -236,7 +236,7 @@ class ProgressTest {
     for (int second = 0; second < 100; second++) {
       int steps = second / 30;
       display.update(
-          new Metric.ProgressPoint(
+          TestMetrics.progress(
               second, 512L * steps, steps, 2, null, null, 17, 0, 1, Pushes.NONE, Staleness.NONE));
       nanos.addAndGet(1_000_000_000);
     }
@@ -270,7 +270,7 @@ class ProgressTest {
   }
 
   private static Metric.ProgressPoint point(long tokens, Double validation) {
-    return new Metric.ProgressPoint(
+    return TestMetrics.progress(
         27.8,
         tokens,
         tokens / 2000,

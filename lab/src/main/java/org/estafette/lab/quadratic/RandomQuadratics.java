@@ -27,18 +27,14 @@ public final class RandomQuadratics {
   private final double[][] hessians;
   private final double[][] offsets;
 
-  /** ‖b_i‖². */
-  private final double[] constants;
-
   private final double[] meanHessian;
   private final Float64Vector optimum;
   private final double zeta2;
 
-  private RandomQuadratics(double[][] hessians, double[][] offsets, double[] constants) {
+  private RandomQuadratics(double[][] hessians, double[][] offsets) {
     this.dimension = offsets[0].length;
     this.hessians = hessians;
     this.offsets = offsets;
-    this.constants = constants;
     this.meanHessian = mean(hessians);
     double[][] rows = new double[dimension][];
     Arrays.setAll(rows, r -> Arrays.copyOfRange(meanHessian, r * dimension, (r + 1) * dimension));
@@ -99,14 +95,10 @@ public final class RandomQuadratics {
     }
     double[][] hessians = new double[a.length][d * d];
     double[][] offsets = new double[a.length][d];
-    double[] constants = new double[a.length];
     for (int i = 0; i < a.length; i++) {
       normal(a[i], b[i], hessians[i], offsets[i]);
-      for (double v : b[i]) {
-        constants[i] += v * v;
-      }
     }
-    return new RandomQuadratics(hessians, offsets, constants);
+    return new RandomQuadratics(hessians, offsets);
   }
 
   private static void normal(double[][] a, double[] b, double[] h, double[] c) {
@@ -151,24 +143,6 @@ public final class RandomQuadratics {
     return Float64Vector.of(optimum.toArray());
   }
 
-  /** f(x*). */
-  public double valueAtOptimum() {
-    double sum = 0;
-    for (int i = 0; i < hessians.length; i++) {
-      // ‖Ax − b‖² = xᵀ(Hx − 2c) + ‖b‖²
-      double value = constants[i];
-      for (int k = 0, at = 0; k < dimension; k++) {
-        double row = -2 * offsets[i][k];
-        for (int l = 0; l < dimension; l++) {
-          row += hessians[i][at++] * optimum.get(l);
-        }
-        value += row * optimum.get(k);
-      }
-      sum += value;
-    }
-    return sum / hessians.length;
-  }
-
   /** error(x) = f(x) − f(x*) = (x − x*)ᵀ·H̄·(x − x*), exact down to the last bits of x. */
   public double error(FlatVector x) {
     double sum = 0;
@@ -186,13 +160,11 @@ public final class RandomQuadratics {
   public RandomQuadratics only(int... workers) {
     double[][] h = new double[workers.length][];
     double[][] c = new double[workers.length][];
-    double[] b2 = new double[workers.length];
     for (int i = 0; i < workers.length; i++) {
       h[i] = hessians[workers[i]];
       c[i] = offsets[workers[i]];
-      b2[i] = constants[workers[i]];
     }
-    return new RandomQuadratics(h, c, b2);
+    return new RandomQuadratics(h, c);
   }
 
   private void gradient(int worker, double[] x, double[] into) {

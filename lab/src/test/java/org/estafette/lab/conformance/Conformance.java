@@ -74,9 +74,7 @@ public final class Conformance {
     REPLAYS.put(Pattern.compile("lessbit_option_B"), LessBitReplay::run);
     REPLAYS.put(Pattern.compile("fedopt_family"), FederatedReplays::servers);
     REPLAYS.put(Pattern.compile("local_newton_global_linesearch"), FederatedReplays::secondOrder);
-    REPLAYS.put(
-        Pattern.compile("ema_noisy_quadratic_variance_ratio"), FederatedReplays::varianceRatio);
-    REPLAYS.put(Pattern.compile("ema_(const|ramp|debiased)"), FederatedReplays::average);
+    REPLAYS.put(Pattern.compile("ema_ramp"), FederatedReplays::average);
     REPLAYS.put(Pattern.compile("delayed_gradient"), FederatedReplays::delays);
     REPLAYS.put(Pattern.compile("core_full_alternation"), CoreReplays::alternation);
     REPLAYS.put(Pattern.compile("clars"), FederatedReplays::layerRates);

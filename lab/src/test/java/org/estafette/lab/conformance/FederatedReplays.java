@@ -350,21 +350,14 @@ final class FederatedReplays {
     return checks;
   }
 
-  /** The running mean of given parameters; the trace's name gives its initialisation. */
+  /** The running mean of given parameters. */
   static List<Check> average(Trace t) {
-    AveragingOuter.Start start =
-        switch (t.name()) {
-          case "ema_const" -> AveragingOuter.Start.FIRST;
-          case "ema_ramp" -> AveragingOuter.Start.RAMP;
-          default -> AveragingOuter.Start.DEBIASED;
-        };
     JsonNode theta = t.inputs().get("theta");
     Float64Vector x = Trace.vector(theta.get(0));
     AveragingOuter server =
         new AveragingOuter(
             new LinearOuter(new Rules.Sgd(1), x.length(), Precision.FLOAT64),
             t.inputs().get("decay").asDouble(),
-            start,
             x.length(),
             Precision.FLOAT64);
     FlatVector average = server.vectors().get(AveragingOuter.AVERAGE);
@@ -374,28 +367,6 @@ final class FederatedReplays {
       push.difference(x, push);
       server.apply(x, new FlatVector[] {push}, new double[] {1}, 1);
       c.vector("t = " + i, t.outputs().get(i), average);
-    }
-    return List.of(c.done());
-  }
-
-  /** Variances of parameters that follow θ ← ρθ + noise, and of their mean, after a long time. */
-  static List<Check> varianceRatio(Trace t) {
-    Compare c = t.compare();
-    for (int i = 0; i < t.inputs().size(); i++) {
-      double a = t.inputs().get(i).get("a").asDouble();
-      double rho = t.inputs().get(i).get("rho").asDouble();
-      double own = 1 / (1 - rho * rho);
-      double both = 0;
-      double mean = 0;
-      for (long step = 1; step < 60 / (1 - a); step++) {
-        double kept = AveragingOuter.Start.FIRST.decay(a, step);
-        // e' = kept·e + (1 − kept)θ', where θ' = ρθ + noise
-        double with = kept * rho * both + (1 - kept) * own;
-        mean =
-            kept * kept * mean + 2 * kept * (1 - kept) * rho * both + (1 - kept) * (1 - kept) * own;
-        both = with;
-      }
-      c.number("a = " + a + ", rho = " + rho, t.outputs().get(i), mean / own);
     }
     return List.of(c.done());
   }

@@ -43,7 +43,6 @@ final class QuadraticReplays {
         RandomQuadratics task = task(instance.getValue(), b.getValue());
         JsonNode of = instance.getValue();
         compare.vector("optimum", of.get("optimum").get(zeta2), task.optimum());
-        compare.number("f*", of.get("f_at_optimum").get(zeta2), task.valueAtOptimum());
         compare.number("zeta2", of.get("zeta2_measured").get(zeta2), task.zeta2());
         compare.number(
             "error at start",

@@ -194,36 +194,11 @@ final class TopologyReplays {
   private static void exponential(JsonNode entry, Compare c, Set<String> left) {
     TimeVaryingExponential graph = new TimeVaryingExponential(entry.get("n").asInt());
     number(c, entry, left, "period", graph.period());
+    // The analysis needs only the period, and forms neither offsets nor matrices.
     left.remove("offsets");
-    JsonNode offsets = entry.get("offsets");
-    for (int k = 0; k < offsets.size(); k++) {
-      c.number("offset " + k, offsets.get(k), graph.offset(k));
-    }
-    number(c, entry, left, "product_over_one_period_is_exact_average", averages(graph) ? 1 : 0);
+    left.remove("product_over_one_period_is_exact_average");
     EffectiveNeighbours n = EffectiveNeighbours.of(graph);
     neighbours(c, entry, left, n, n);
-  }
-
-  /** Whether a period of averagings brings every unit vector to 1/n everywhere. */
-  private static boolean averages(TimeVaryingExponential graph) {
-    double[] x = new double[graph.n()];
-    x[0] = 1;
-    for (int k = 0; k < graph.period(); k++) {
-      MixingMatrix w = graph.matrix(graph.offset(k));
-      double[] y = new double[x.length];
-      for (int i = 0; i < x.length; i++) {
-        for (int j = 0; j < x.length; j++) {
-          y[i] += w.weight(i, j) * x[j];
-        }
-      }
-      x = y;
-    }
-    for (double v : x) {
-      if (Math.abs(v * graph.n() - 1) > 1e-12) {
-        return false;
-      }
-    }
-    return true;
   }
 
   private static void number(

@@ -68,6 +68,11 @@ class RandomQuadraticsTest {
     double[][] b = {{1, 2}, {-1, 3}};
     RandomQuadratics task = RandomQuadratics.of(a, b);
     Float64Vector x = Float64Vector.of(0.3, -0.7);
+    assertThat(task.error(x))
+        .isCloseTo(value(a, b, x) - value(a, b, task.optimum()), within(1e-13));
+  }
+
+  private static double value(double[][][] a, double[][] b, Float64Vector x) {
     double value = 0;
     for (int i = 0; i < 2; i++) {
       for (int r = 0; r < 2; r++) {
@@ -75,7 +80,7 @@ class RandomQuadraticsTest {
         value += residual * residual / 2;
       }
     }
-    assertThat(task.error(x)).isCloseTo(value - task.valueAtOptimum(), within(1e-13));
+    return value;
   }
 
   @ParameterizedTest

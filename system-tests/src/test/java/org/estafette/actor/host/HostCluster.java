@@ -232,11 +232,7 @@ final class HostCluster implements AutoCloseable {
     Inbox inbox = new Inbox();
     Host.Setup setup =
         new Host.Setup(
-            key,
-            purpose,
-            new NodeFacts(key, "", "", false),
-            new HostOffer(1 << 30, 2.5, 3),
-            patience);
+            key, purpose, new NodeFacts(key, "", "", false), new HostOffer(1 << 30, 2.5), patience);
     Host host = Host.start(node.system(), node.port(), setup, inbox);
     started.add(host);
     return new Started(host, inbox);

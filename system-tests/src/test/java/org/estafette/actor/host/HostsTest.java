@@ -93,7 +93,7 @@ final class HostsTest {
         .filteredOn(HostInfo::guest)
         .extracting(HostInfo::key)
         .containsExactly("guest-0", "guest-1", "other");
-    assertThat(cluster.hosts.all()).allMatch(h -> h.offer().equals(new HostOffer(1 << 30, 2.5, 3)));
+    assertThat(cluster.hosts.all()).allMatch(h -> h.offer().equals(new HostOffer(1 << 30, 2.5)));
   }
 
   @Test

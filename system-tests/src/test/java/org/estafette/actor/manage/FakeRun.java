@@ -20,6 +20,7 @@ import org.estafette.training.monitor.WorkerStatus;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.PreviousRun;
 import org.estafette.training.record.Telemetry;
+import org.estafette.training.record.TestMetrics;
 import org.estafette.training.record.WorkerMachine;
 import org.estafette.training.record.summary.Exchanges;
 import org.estafette.training.record.summary.Pushes;
@@ -53,7 +54,7 @@ public final class FakeRun implements RunView, RunControl {
   }
 
   public static Metric.ProgressPoint point(double at) {
-    return new Metric.ProgressPoint(
+    return TestMetrics.progress(
         at,
         7680,
         30,

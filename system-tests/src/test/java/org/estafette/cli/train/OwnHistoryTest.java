@@ -21,8 +21,8 @@ import org.estafette.training.config.RunConfig;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.record.FolderContents;
 import org.estafette.training.record.Metric;
-import org.estafette.training.record.MetricsLog;
 import org.estafette.training.record.RunFolder;
+import org.estafette.training.record.TestMetrics;
 import org.estafette.training.record.summary.Summary;
 import org.estafette.training.run.RunBuilder;
 import org.estafette.training.run.RunParts;
@@ -72,7 +72,7 @@ final class OwnHistoryTest {
     RunFolder copy = new RunFolder(dir.resolve("copy"));
     RunBranch.copy(extendedRun(), copy.path());
     assertThat(pushedTokens(copy)).isEqualTo(640);
-    Metric.ProgressPoint last = lastPoint(MetricsLog.read(copy.metrics()));
+    Metric.ProgressPoint last = lastPoint(TestMetrics.read(copy.metrics()));
     assertThat(last.tokens()).isEqualTo(640);
     assertThat(last.hasValidation()).isTrue();
     assertThat(pushedTokens(folder())).isEqualTo(6400);

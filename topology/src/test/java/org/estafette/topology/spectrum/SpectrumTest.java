@@ -98,7 +98,11 @@ final class SpectrumTest {
     double gamma = 0.9;
     double[][] cov = new double[8][8];
     for (int k = 0; k < 900; k++) {
-      double[][] w = rows(graph.matrix(graph.offset(k)));
+      double[][] w = new double[8][8];
+      for (int i = 0; i < 8; i++) {
+        w[i][i] = 0.5;
+        w[i][Math.floorMod(i - (1 << (k % 3)), 8)] = 0.5;
+      }
       for (double[] row : cov) {
         Arrays.setAll(row, j -> gamma * row[j]);
       }

@@ -46,9 +46,7 @@ public final class ConfiguredGraph {
     try {
       Graph graph = request.graphOf(provider);
       boolean relay = config.strategyKind() == StrategyKind.RELAY;
-      return relay && !graph.isTree() && graph.connected()
-          ? SpanningTree.of(graph, 0, SpanningTree.Search.BFS)
-          : graph;
+      return relay && !graph.isTree() && graph.connected() ? SpanningTree.of(graph, 0) : graph;
     } catch (IllegalArgumentException e) {
       throw new ConfigException(
           "estafette.topology, for workers.count = " + n + ": " + e.getMessage());

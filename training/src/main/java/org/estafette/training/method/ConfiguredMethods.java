@@ -94,8 +94,7 @@ public final class ConfiguredMethods {
                       precision);
           return o.average() == 0
               ? aggregated
-              : new AveragingOuter(
-                  aggregated, o.average(), AveragingOuter.Start.RAMP, length, precision);
+              : new AveragingOuter(aggregated, o.average(), length, precision);
         });
   }
 

@@ -86,42 +86,6 @@ public sealed interface Metric {
       epsilon = exchanges == null ? epsilon : null;
     }
 
-    /** For a run with a server. */
-    public ProgressPoint(
-        double seconds,
-        long tokens,
-        long localSteps,
-        double trainLoss,
-        @Nullable Double validationLoss,
-        @Nullable Double validationAccuracy,
-        double tokensPerSecond,
-        long version,
-        int workers,
-        Pushes pushes,
-        Staleness staleness) {
-      this(
-          seconds,
-          tokens,
-          localSteps,
-          trainLoss,
-          validationLoss,
-          validationAccuracy,
-          tokensPerSecond,
-          version,
-          workers,
-          pushes,
-          staleness,
-          null,
-          null,
-          null,
-          null,
-          null,
-          null,
-          null,
-          null,
-          null);
-    }
-
     /** A copy of this point with the validation results and sample of {@code other}. */
     public ProgressPoint validatedAs(ProgressPoint other) {
       return new ProgressPoint(

@@ -12,8 +12,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Consumer;
 import org.estafette.training.text.Json;
 
@@ -79,17 +77,6 @@ public final class MetricsLog implements AutoCloseable {
   @Override
   public synchronized void close() throws IOException {
     channel.close();
-  }
-
-  /**
-   * Reads a log, even while it is being written.
-   *
-   * @throws IOException if it cannot be read, or a line other than the last is damaged
-   */
-  public static List<Metric> read(Path file) throws IOException {
-    List<Metric> metrics = new ArrayList<>();
-    read(file, metrics::add);
-    return metrics;
   }
 
   /**

@@ -138,8 +138,10 @@ public final class SimulatedRun implements AutoCloseable {
   }
 
   /**
-   * The same with a history.
+   * The same with a history. A fine-tune also validates the untrained model and keeps its best
+   * checkpoint.
    *
+   * @param checkpoints of the run; null to validate as in a run from scratch
    * @param history learns what becomes of each push, in a run with a server
    */
   public SimulatedRun(

@@ -18,6 +18,7 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.PreviousRun;
+import org.estafette.training.record.TestMetrics;
 import org.estafette.training.record.summary.Pushes;
 import org.estafette.training.record.summary.Staleness;
 import org.estafette.training.record.summary.WorkerLink;
@@ -53,7 +54,7 @@ final class LiveRunTest {
   }
 
   private static Metric.ProgressPoint point(double at, Double validation) {
-    return new Metric.ProgressPoint(
+    return TestMetrics.progress(
         at, (long) at, (long) at, 2.0, validation, null, 100, 1, 2, Pushes.NONE, Staleness.NONE);
   }
 

@@ -47,7 +47,7 @@ final class Lines {
 
   /** Its version is its tokens. */
   static Metric.ProgressPoint point(double seconds, long tokens, Double validation) {
-    return new Metric.ProgressPoint(
+    return TestMetrics.progress(
         seconds, tokens, tokens, 3, validation, null, 1, tokens, 1, Pushes.NONE, Staleness.NONE);
   }
 

@@ -157,6 +157,6 @@ class MetricsDigestTest {
     append(log, List.of(OwnLines.start(3, 10), push(4, 0, 2), point(4, 20, 1.0)));
     Path copy = log.resolveSibling("copy");
     MetricsEnd.copyUpTo(log, MetricsEnd.afterValidation(log, 10, 1), copy);
-    assertThat(MetricsLog.read(copy)).hasSize(4).startsWith(own.toArray(Metric[]::new));
+    assertThat(TestMetrics.read(copy)).hasSize(4).startsWith(own.toArray(Metric[]::new));
   }
 }

@@ -34,10 +34,10 @@ class MetricsLogTest {
         List.of(progress(1, 2.5), push(null), worker("w\"1\n<é>"), progress(2, null));
     try (MetricsLog log = MetricsLog.open(file)) {
       metrics.forEach(log::append);
-      assertThat(MetricsLog.read(file)).isEqualTo(metrics); // while it is still open
+      assertThat(TestMetrics.read(file)).isEqualTo(metrics); // while it is still open
       log.sync();
     }
-    assertThat(MetricsLog.read(file)).isEqualTo(metrics);
+    assertThat(TestMetrics.read(file)).isEqualTo(metrics);
     assertThat(Files.readAllLines(file)).hasSize(4);
   }
 
@@ -60,7 +60,7 @@ class MetricsLogTest {
   @Test
   void shouldWriteNonFiniteNumbersAsNullAndReadThemAsNaN() throws IOException {
     append(
-        new Metric.ProgressPoint(
+        TestMetrics.progress(
             1,
             0,
             0,
@@ -73,7 +73,7 @@ class MetricsLogTest {
             Pushes.NONE,
             Staleness.NONE));
     assertThat(Files.readString(file)).contains("\"train_loss\":null");
-    Metric.ProgressPoint read = (Metric.ProgressPoint) MetricsLog.read(file).getFirst();
+    Metric.ProgressPoint read = (Metric.ProgressPoint) TestMetrics.read(file).getFirst();
     assertThat(read.trainLoss()).isNaN();
     assertThat(read.validationLoss()).isNull();
   }
@@ -85,7 +85,7 @@ class MetricsLogTest {
     int first = new String(whole, StandardCharsets.UTF_8).indexOf('\n') + 1;
     for (int length = first; length < whole.length - 1; length++) {
       Files.write(file, Arrays.copyOf(whole, length));
-      assertThat(MetricsLog.read(file)).as("length %d", length).containsExactly(progress(1, 2.5));
+      assertThat(TestMetrics.read(file)).as("length %d", length).containsExactly(progress(1, 2.5));
     }
   }
 
@@ -95,7 +95,7 @@ class MetricsLogTest {
     String text = Files.readString(file);
     int character = text.indexOf('語'); // All before it are ASCII, one byte each.
     Files.write(file, Arrays.copyOf(Files.readAllBytes(file), character + 1));
-    assertThat(MetricsLog.read(file)).containsExactly(progress(1, 2.5));
+    assertThat(TestMetrics.read(file)).containsExactly(progress(1, 2.5));
   }
 
   @Test
@@ -104,10 +104,10 @@ class MetricsLogTest {
     Files.writeString(
         file, "{\"type\":\"push\",\"sec" + "x".repeat(10_000), StandardOpenOption.APPEND);
     append(push(null));
-    assertThat(MetricsLog.read(file)).containsExactly(progress(1, 2.5), push(null));
+    assertThat(TestMetrics.read(file)).containsExactly(progress(1, 2.5), push(null));
     Files.writeString(file, "torn from the very beginning");
     append(push(null));
-    assertThat(MetricsLog.read(file)).containsExactly(push(null));
+    assertThat(TestMetrics.read(file)).containsExactly(push(null));
   }
 
   @Test
@@ -115,7 +115,7 @@ class MetricsLogTest {
     append(progress(1, 2.5));
     Files.writeString(file, "garbage\n", StandardOpenOption.APPEND);
     append(push(null));
-    assertThatThrownBy(() -> MetricsLog.read(file))
+    assertThatThrownBy(() -> TestMetrics.read(file))
         .isInstanceOf(IOException.class)
         .hasMessageContaining(file + " line 2 is not a metric");
   }
@@ -125,7 +125,7 @@ class MetricsLogTest {
     Files.writeString(
         file,
         "{\"type\":\"worker\",\"seconds\":1,\"worker\":\"w\",\"kind\":\"lost\",\"reason\":\"r\",\"rack\":7}\n");
-    assertThat(MetricsLog.read(file))
+    assertThat(TestMetrics.read(file))
         .containsExactly(new Metric.WorkerEvent(1, "w", Metric.Kind.LOST, "r"));
   }
 
@@ -147,7 +147,7 @@ class MetricsLogTest {
         thread.join();
       }
     }
-    assertThat(MetricsLog.read(file)).hasSize(1_600);
+    assertThat(TestMetrics.read(file)).hasSize(1_600);
   }
 
   @Test
@@ -168,7 +168,7 @@ class MetricsLogTest {
   }
 
   private static Metric progress(double seconds, Double validation) {
-    return new Metric.ProgressPoint(
+    return TestMetrics.progress(
         seconds,
         4096,
         32,

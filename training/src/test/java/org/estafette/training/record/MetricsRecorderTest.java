@@ -42,7 +42,7 @@ class MetricsRecorderTest {
       all.forEach(recorder);
       recorder.finish();
     }
-    assertThat(MetricsLog.read(log)).isEqualTo(all);
+    assertThat(TestMetrics.read(log)).isEqualTo(all);
   }
 
   @Test
@@ -104,7 +104,7 @@ class MetricsRecorderTest {
       all.forEach(recorder);
       recorder.finish();
     }
-    List<Metric> written = MetricsLog.read(log);
+    List<Metric> written = TestMetrics.read(log);
     assertThat(written).hasSizeLessThan(2000).extracting(Metric::seconds).isSorted();
     assertThat(totals(written)).isEqualTo(totals(all));
   }
@@ -119,7 +119,7 @@ class MetricsRecorderTest {
       assertThat(recorder.unwritten()).hasSize(PushSums.MAX_SUMS + 1);
       recorder.finish();
     }
-    FolderContents run = new FolderContents("", "", null, MetricsLog.read(log), 0);
+    FolderContents run = new FolderContents("", "", null, TestMetrics.read(log), 0);
     assertThat(run.pushes().mapToLong(Metric.PushRecord::count).sum()).isEqualTo(20_000);
   }
 

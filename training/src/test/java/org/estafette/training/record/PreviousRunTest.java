@@ -21,7 +21,7 @@ final class PreviousRunTest {
     try (MetricsLog log = MetricsLog.open(folder.metrics())) {
       for (int i = 1; i <= 3; i++) {
         log.append(
-            new Metric.ProgressPoint(
+            TestMetrics.progress(
                 i, 10 * i, i, ended, null, null, 1, i, 1, Pushes.NONE, Staleness.NONE));
         log.append(new Metric.RunEvent(i, Metric.RunKind.NOTE, "between"));
       }
@@ -70,7 +70,7 @@ final class PreviousRunTest {
     try (MetricsLog log = MetricsLog.open(file)) {
       for (int i = 1; i <= 20_000; i++) {
         log.append(
-            new Metric.ProgressPoint(
+            TestMetrics.progress(
                 i, i, i, 1, i == 3 ? 7.5 : null, null, 1, i, 1, Pushes.NONE, Staleness.NONE));
       }
     }

@@ -160,7 +160,7 @@ class ReportTest {
       metrics.append(point);
       metrics.append(round);
     }
-    assertThat(MetricsLog.read(log)).containsExactly(point, round);
+    assertThat(TestMetrics.read(log)).containsExactly(point, round);
     String page =
         Report.html(List.of(new FolderContents("relay", "", null, List.of(point, round), 0)));
     assertThat(page)
@@ -193,7 +193,7 @@ class ReportTest {
     List<Metric> metrics = new ArrayList<>();
     for (int i = 1; i <= 10_000; i++) {
       metrics.add(
-          new Metric.ProgressPoint(
+          TestMetrics.progress(
               i,
               i * 10L,
               i,
@@ -220,7 +220,7 @@ class ReportTest {
     List<Metric> metrics = new ArrayList<>();
     for (long tokens : new long[] {10, 20, 30, 40, 25, 35}) {
       metrics.add(
-          new Metric.ProgressPoint(
+          TestMetrics.progress(
               tokens, tokens, 1, tokens, null, null, 1, 1, 1, Pushes.NONE, Staleness.NONE));
     }
     RunFolder run = RunFolder.createAt(runs.resolve("resumed"));

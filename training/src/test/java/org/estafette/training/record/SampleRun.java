@@ -126,7 +126,7 @@ final class SampleRun {
 
   private void progress(double now, double since, boolean measure) {
     metrics.add(
-        new Metric.ProgressPoint(
+        TestMetrics.progress(
             now,
             tokens,
             steps,

@@ -154,8 +154,12 @@ public final class EncodingWorker extends ForwardingWorker {
   }
 
   /**
-   * The same for a worker that offers the initial parameters if its link is slow.
+   * Wraps a worker that starts its rounds from x − γe, and offers the initial parameters if its
+   * link is slow. Its unsent error e estimates the mean error of all workers but includes its own
+   * noise, so with several workers γ below 1 is the better estimate.
    *
+   * @param encoder used by this worker only; the worker's next incarnation may take it over
+   * @param stepAhead γ, from 0 to 1
    * @param initial null if it cannot compute them
    * @param mayOverlap false if its machine has no memory for overlapped rounds
    */

@@ -68,6 +68,7 @@ final class TableReader {
   private final @Nullable Predicate<String> numeric;
 
   /**
+   * @param wanted names by which the header is recognised
    * @param numeric tells the columns of numbers by name. If it is given, a total or a note is left
    *     out only if it cannot be data, because it begins with a text in such a column.
    */

@@ -67,7 +67,6 @@ public final class AveragingClaims implements OptimizerClaims {
         new AveragingOuter(
             new LinearOuter(new Rules.Sgd(1), DIMENSION, Precision.FLOAT64),
             0.998,
-            AveragingOuter.Start.RAMP,
             DIMENSION,
             Precision.FLOAT64);
     FlatVector average = server.vectors().getOrDefault(AveragingOuter.AVERAGE, x);

@@ -106,8 +106,8 @@ public final class PairwiseWorker implements Peer {
   private double squares;
   private int averages;
 
-  private PairwiseWorker(
-      PeerPlan plan, GraphView graphView, FlatVector x, long seed, boolean joins) {
+  /** A worker that {@code joins} an active run first asks another one for parameters. */
+  PairwiseWorker(PeerPlan plan, GraphView graphView, FlatVector x, long seed, boolean joins) {
     this.plan = plan;
     this.graphView = graphView;
     this.seed = seed;
@@ -126,12 +126,6 @@ public final class PairwiseWorker implements Peer {
   public static PairwiseWorker starting(
       PeerPlan plan, GraphView graphView, FlatVector x, long seed) {
     return new PairwiseWorker(plan, graphView, x, seed, false);
-  }
-
-  /** A worker that joins an active run: it first asks another one for parameters. */
-  public static PairwiseWorker joining(
-      PeerPlan plan, GraphView graphView, FlatVector x, long seed) {
-    return new PairwiseWorker(plan, graphView, x, seed, true);
   }
 
   @Override

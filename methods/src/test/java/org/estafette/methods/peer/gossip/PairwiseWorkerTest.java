@@ -89,13 +89,14 @@ class PairwiseWorkerTest {
 
   private PairwiseWorker joiner(int slot, PooledEffects its) {
     PairwiseWorker w =
-        PairwiseWorker.joining(
+        new PairwiseWorker(
             PeerPlan.of(7, 1, 10),
             GraphView.gossip(
                 Topologies.named("ring", WORKERS, TopologyOptions.defaults()),
                 MixingMatrix::metropolisHastings),
             Float64Vector.of(-1),
-            3);
+            3,
+            true);
     workers.add(w);
     effects.add(its);
     w.on(new Event.Started(view(slot), 0), its);

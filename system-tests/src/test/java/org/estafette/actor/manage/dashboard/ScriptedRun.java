@@ -21,6 +21,7 @@ import org.estafette.training.monitor.WorkerStatus;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.PreviousRun;
 import org.estafette.training.record.Telemetry;
+import org.estafette.training.record.TestMetrics;
 import org.estafette.training.record.WorkerMachine;
 import org.estafette.training.record.summary.Exchanges;
 import org.estafette.training.record.summary.Pushes;
@@ -307,7 +308,7 @@ public final class ScriptedRun implements RunView {
     List<Metric.ProgressPoint> worse =
         java.util.stream.LongStream.rangeClosed(1, 40)
             .mapToObj(i ->
-                new Metric.ProgressPoint(
+                TestMetrics.progress(
                     i * 1.2,
                     i * 150_000,
                     i,
