@@ -30,7 +30,7 @@ public record RoundReport(
     this(steps, tokens, seconds, meanLoss, shard, tokens, Coverage.ALL, 0);
   }
 
-  /** Of a round that began so many seconds before the server's answer arrived. */
+  /** The same for a round that began so many seconds before the server's answer arrived. */
   public RoundReport withHeadStart(double other) {
     return new RoundReport(steps, tokens, seconds, meanLoss, shard, counted, coverage, other);
   }

@@ -10,29 +10,9 @@ public final class MixingMatrix {
   private final int size;
   private final double[] weights;
 
-  private MixingMatrix(int size, double[] weights) {
+  MixingMatrix(int size, double[] weights) {
     this.size = size;
     this.weights = weights;
-  }
-
-  /**
-   * A matrix with the given weights.
-   *
-   * @param weights row by row, size × size
-   * @throws IllegalArgumentException if the length is wrong or a weight is not finite
-   */
-  public static MixingMatrix of(int size, double[] weights) {
-    if (size < 1 || weights.length != (long) size * size) {
-      throw new IllegalArgumentException(
-          "weights=" + weights.length + " (expected size × size for size=" + size + ")");
-    }
-    for (int k = 0; k < weights.length; k++) {
-      if (!Double.isFinite(weights[k])) {
-        throw new IllegalArgumentException(
-            "W[" + k / size + "][" + k % size + "]=" + weights[k] + " (expected a number)");
-      }
-    }
-    return new MixingMatrix(size, weights.clone());
   }
 
   /**

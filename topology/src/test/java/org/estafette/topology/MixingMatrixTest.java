@@ -74,12 +74,4 @@ final class MixingMatrixTest {
         .hasMessageContaining("edge weight=0.6")
         .hasMessageContaining("1/2");
   }
-
-  @Test
-  void shouldRefuseInvalidWeights() {
-    assertThatThrownBy(() -> MixingMatrix.of(2, new double[] {1, 0, 0}))
-        .hasMessageContaining("weights=3");
-    assertThatThrownBy(() -> MixingMatrix.of(2, new double[] {1, 0, Double.NaN, 1}))
-        .hasMessageContaining("W[1][0]=NaN");
-  }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import org.estafette.topology.Edge;
 import org.estafette.topology.Graph;
 import org.estafette.topology.MixingMatrix;
+import org.estafette.topology.TestMatrices;
 import org.estafette.topology.Topologies;
 import org.estafette.topology.TopologyOptions;
 import org.junit.jupiter.api.Test;
@@ -97,9 +98,7 @@ final class AdvisorTest {
   @Test
   void shouldCheckTheWeightsOfGossip() {
     Graph star = graph("star", 5);
-    Plan drifting =
-        new Plan(
-            GOSSIP, graph("chain", 2), MixingMatrix.of(2, new double[] {0.5, 0.5, 0.25, 0.75}));
+    Plan drifting = new Plan(GOSSIP, graph("chain", 2), TestMatrices.pair(0.5, 0.5, 0.25, 0.75));
     assertThat(Advisor.judge(drifting)).isInstanceOf(Advice.Warning.class);
     Plan losing =
         new Plan(
@@ -108,7 +107,7 @@ final class AdvisorTest {
             MixingMatrix.columnStochastic(org.estafette.topology.DirectedGraph.of(star)));
     assertThat(Advisor.judge(losing)).isInstanceOf(Advice.Refused.class);
     Graph pair = graph("chain", 2);
-    Plan swapping = new Plan(GOSSIP, pair, MixingMatrix.of(2, new double[] {0, 1, 1, 0}));
+    Plan swapping = new Plan(GOSSIP, pair, TestMatrices.pair(0, 1, 1, 0));
     assertThat(Advisor.judge(swapping).toString()).contains("never reaches consensus");
     assertThatThrownBy(() -> new Plan(GOSSIP, star, swapping.mixing()))
         .hasMessageContaining("expected n=5");

@@ -10,6 +10,7 @@ import org.estafette.topology.Graph;
 import org.estafette.topology.MixingMatrix;
 import org.estafette.topology.RandomCases;
 import org.estafette.topology.RelayTree;
+import org.estafette.topology.TestMatrices;
 import org.estafette.topology.TimeVaryingExponential;
 import org.estafette.topology.Topologies;
 import org.estafette.topology.TopologyOptions;
@@ -117,7 +118,7 @@ final class SpectrumTest {
 
   @Test
   void shouldRefuseWhatIsNotSymmetric() {
-    MixingMatrix asymmetric = MixingMatrix.of(2, new double[] {0.5, 0.5, 0.25, 0.75});
+    MixingMatrix asymmetric = TestMatrices.pair(0.5, 0.5, 0.25, 0.75);
     assertThatThrownBy(() -> Spectrum.of(asymmetric))
         .hasMessageContaining("differs from its transpose");
   }
