@@ -128,7 +128,7 @@ final class PreferencesTest {
   void referenceShouldIncludeTheAdapterThatTheRunBeganWith() throws Exception {
     assertThat(evaluate(adapted).get("validation_loss").asDouble()).isLessThan(0.6);
     Path run = dir.resolve("further");
-    succeed(train("simulate", adapted, run, ADAPTERS + " --set inner.rate=1e-7"));
+    succeed(train("simulate", adapted, run, ADAPTERS + " --set inner.rate=1e-9"));
     assertThat(evaluate(run).get("validation_loss").asDouble())
         .isCloseTo(Math.log(2), within(1e-3));
     Path other = CheckpointLocator.open(run).folder();

@@ -126,7 +126,14 @@ final class PretrainedCommandsTest {
   @Test
   void shouldSaveOnlyAdaptersAndMergeThemOnExport() throws Exception {
     String[] settings = {
-      "--set", "model.lora.rank=4", "--set", "inner.rate=0.01", "--set", "tuning=on"
+      "--rank",
+      "4",
+      "--set",
+      "model.lora.targets=\"q_proj,v_proj\"",
+      "--set",
+      "model.lora.alpha=8",
+      "--lr",
+      "0.01"
     };
     Path checkpoint = newest(train("adapters", settings));
     assertThat(checkpoint.resolve("model.safetensors")).doesNotExist();

@@ -82,7 +82,6 @@ public record PretrainedModel(ModelFolder folder, String tokenizer) {
             new Known.Model(
                 form.width(),
                 form.positions(),
-                form.whyNotBuiltIn().isEmpty(),
                 adapter == null ? 0 : adapter.config().rank(),
                 BaseFormat.of(folder).map(Object::toString).orElse(null),
                 form.layout().parameters()));

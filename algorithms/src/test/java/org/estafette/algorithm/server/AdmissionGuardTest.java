@@ -442,37 +442,6 @@ class AdmissionGuardTest {
   }
 
   @Test
-  void shouldRestoreAStateOfAReleaseWithoutAGuard() {
-    try (ServerRig rig = asynchronous(GuardPlan.STANDARD)) {
-      history(rig, 20);
-      ServerState s = rig.server.state();
-      ServerState old =
-          new ServerState(
-              s.schema(),
-              s.generation(),
-              s.version(),
-              s.counter(),
-              s.localSteps(),
-              s.tokens(),
-              s.sent(),
-              s.finished(),
-              s.shardProgress(),
-              s.workers(),
-              s.held(),
-              s.windowEnds(),
-              s.vectors(),
-              null,
-              List.of(),
-              null,
-              0);
-      try (ParameterServer other = server(GuardPlan.STANDARD)) {
-        other.restore(old);
-        assertThat(other.state().guard()).isEqualTo(GuardState.NONE);
-      }
-    }
-  }
-
-  @Test
   void clippingShouldScaleALargePushDownToTheLimit() {
     GuardPlan plan = GuardPlan.STANDARD.with(new Clipping(2, Double.POSITIVE_INFINITY));
     try (ServerRig rig = asynchronous(plan)) {

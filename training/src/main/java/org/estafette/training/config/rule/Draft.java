@@ -54,11 +54,6 @@ final class Draft {
     return situation;
   }
 
-  /** The settings before any rule. */
-  Settings given() {
-    return given;
-  }
-
   boolean isNew() {
     return situation.begun() == null;
   }

@@ -13,17 +13,11 @@ public record Known(@Nullable Model model, @Nullable Data data, @Nullable Machin
    * The stored model that a fine-tune starts from.
    *
    * @param positions the longest context that it was made for
-   * @param builtIn whether the built-in engine knows its family
    * @param adapterRank 0 unless the model is an adapter
    * @param baseFormat the format of the base that the adapter was trained on; null if not recorded
    */
   public record Model(
-      int width,
-      int positions,
-      boolean builtIn,
-      int adapterRank,
-      @Nullable String baseFormat,
-      long parameters) {}
+      int width, int positions, int adapterRank, @Nullable String baseFormat, long parameters) {}
 
   /**
    * The training data of a new run.
