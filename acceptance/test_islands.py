@@ -154,6 +154,7 @@ def test_the_islands_of_a_library_train_each_sample_once(
     samples.save_model(folder / "base")
     estafette.run(
         "train", "--plain", "--out", run.path, "--workers", 2, "--set", "local-steps.count=5",
+        "--set", "local-steps.schedule=auto",
         *torchrun(2, Path(__file__).with_name("fine_tune.py"), library, "base", 1),
     )
     seen = [int(word) for file in folder.glob("seen-*") for word in file.read_text().split()]

@@ -38,6 +38,7 @@ def rounds_and_bytes(node: Command) -> tuple[int, float]:
 def train(method: str, coordinator: Machine, member: Machine, guest: Machine) -> Received:
     keys: dict[str, object] = {
         "strategy": "gossip", "gossip.method": method, "local-steps.count": 1,
+        "local-steps.schedule": "auto",
         "model.batch": 1, "model.context": CONTEXT, "evaluation.every": 1,
         "evaluation.batches": 1, "evaluation.sample": 0, "management.port": 0,
         "workers.timeout": "5m",  # Or the first worker would start alone on a busy machine.

@@ -129,6 +129,7 @@ def test_a_week_loses_nothing(
             "--lr", 0.003, *settings({
                 "data.weights": "[4, 1]", "data.transform": "TrainedWindows",
                 "data.validation": 0.01, "local-steps.count": 1, "checkpoint.every": "3s",
+                "local-steps.schedule": "auto",
                 "evaluation.batches": 8, "evaluation.sample": 0, "management.port": 0}))
         week.until(0.11)
         week.visit(0.17, signal.SIGINT)

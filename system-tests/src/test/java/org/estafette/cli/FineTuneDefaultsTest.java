@@ -91,6 +91,8 @@ final class FineTuneDefaultsTest {
             "--set",
             "local-steps.count=" + steps,
             "--set",
+            "local-steps.schedule=auto",
+            "--set",
             "data.pack-tokens=64");
     List<JsonNode> pushes = new ArrayList<>();
     for (String line : Files.readAllLines(run.resolve("metrics.jsonl"))) {

@@ -211,6 +211,8 @@ final class TrainingProgramTest {
             "--set",
             "local-steps.count=1",
             "--set",
+            "local-steps.schedule=auto",
+            "--set",
             "exchange.overlap=false");
     assertThat(train.status()).as(train.err()).isZero();
     assertThat(Files.readAllLines(dir.resolve("seen"))).hasSize(202).doesNotHaveDuplicates();

@@ -121,7 +121,7 @@ final class MachineSetupTest {
   @Test
   void aWorkerThatIsAloneKeepsTheRoundsThatTheUserHasSetToTheirDefault() throws IOException {
     assertThat(planned(DRY + " --set compute.memory=1000GB --set local-steps.count=20"))
-        .contains("20 local steps (dylu)");
+        .contains("20 local steps (by-cost)");
   }
 
   @Test
