@@ -36,19 +36,6 @@ public final class PeerSimulator extends Simulator<Peer> {
    * Creates a simulation; {@link #start} starts it.
    *
    * @param leases supplies vectors of the model's length and precision
-   */
-  public PeerSimulator(
-      SimulationPlan plan,
-      WorkerFactory<Peer> factory,
-      Supplier<Lease> leases,
-      SimulationListener listener) {
-    this(plan, factory, leases, listener, HistoryListener.NONE, FaultEvent.Listener.NONE);
-  }
-
-  /**
-   * Creates a simulation; {@link #start} starts it.
-   *
-   * @param leases supplies vectors of the model's length and precision
    * @param history records each message
    * @param faultListener is notified of each fault
    * @throws IllegalArgumentException if a fault names the server

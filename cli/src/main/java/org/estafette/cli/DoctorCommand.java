@@ -287,7 +287,7 @@ final class DoctorCommand implements Callable<Integer> {
                 check.freeBytes() >> 20,
                 check.neededBytes() >> 20)
             : check.message());
-    List<Path> stale = StaleDirectories.find();
+    List<Path> stale = StaleDirectories.find(ShmCheck.sharedMemory());
     if (!stale.isEmpty()) {
       long bytes = stale.stream().mapToLong(StaleDirectories::bytes).sum();
       report(

@@ -57,7 +57,9 @@ import org.estafette.algorithm.server.ServerWorker;
 import org.estafette.algorithm.train.LearningRate;
 import org.estafette.algorithm.train.ReferenceTrainer;
 import org.estafette.algorithm.train.StepScale;
+import org.estafette.fault.FaultEvent;
 import org.estafette.fault.FaultPlan;
+import org.estafette.history.HistoryListener;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Precision;
@@ -383,7 +385,14 @@ final class StableCrowdsTest {
               GuardPlan.STANDARD.withoutComparing(),
               this);
       // If all were gone, the run would go back to its last mean.
-      simulator = new PeerSimulator(plan(1), (slot, _) -> worker(slot), pool::lease, this);
+      simulator =
+          new PeerSimulator(
+              plan(1),
+              (slot, _) -> worker(slot),
+              pool::lease,
+              this,
+              HistoryListener.NONE,
+              FaultEvent.Listener.NONE);
       try (simulator) {
         simulator.start();
         started = true;

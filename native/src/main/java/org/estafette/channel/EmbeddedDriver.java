@@ -37,8 +37,10 @@ final class EmbeddedDriver implements AutoCloseable {
    */
   static EmbeddedDriver launch(
       ChannelConfig config, ChannelHooks hooks, EpochClock clock, ErrorHandler onError) {
-    StaleDirectories.sweep();
-    ShmCheck space = ShmCheck.of(config);
+    StaleDirectories.sweep(ShmCheck.sharedMemory());
+    ShmCheck space =
+        ShmCheck.of(
+            config.directory(), ShmCheck.needed(config.expectedLinks(), config.termLength()));
     if (!space.enough()) {
       throw new ChannelException(space.message(), null);
     }

@@ -22,11 +22,6 @@ public record ShmCheck(Path place, long freeBytes, long neededBytes) {
   /** Metadata page of a stream's log buffer. */
   private static final long LOG_METADATA_BYTES = 4096;
 
-  /** Checks the file system that contains, or will contain, {@code config.directory()}. */
-  public static ShmCheck of(ChannelConfig config) {
-    return of(config.directory(), needed(config.expectedLinks(), config.termLength()));
-  }
-
   /** Checks the file system that contains, or will contain, {@code directory}. */
   public static ShmCheck of(Path directory, long neededBytes) {
     Path place = directory.toAbsolutePath();

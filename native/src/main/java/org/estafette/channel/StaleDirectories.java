@@ -27,19 +27,8 @@ public final class StaleDirectories {
 
   private StaleDirectories() {}
 
-  /**
-   * The stale directories in shared memory, including those of which only the lock file is left.
-   */
-  public static List<Path> find() {
-    return find(ShmCheck.sharedMemory());
-  }
-
-  /** Deletes the stale directories in shared memory; returns them. */
-  static List<Path> sweep() {
-    return sweep(ShmCheck.sharedMemory());
-  }
-
-  static List<Path> find(Path parent) {
+  /** The stale directories in a folder, including those of which only the lock file is left. */
+  public static List<Path> find(Path parent) {
     String ours = ChannelConfig.directoryFor("").getFileName().toString();
     List<Path> stale = new ArrayList<>();
     try (DirectoryStream<Path> all = Files.newDirectoryStream(parent, ours + "*")) {
@@ -103,6 +92,7 @@ public final class StaleDirectories {
     }
   }
 
+  /** Deletes the stale directories in a folder; returns them. */
   static List<Path> sweep(Path parent) {
     List<Path> deleted = new ArrayList<>();
     for (Path directory : find(parent)) {

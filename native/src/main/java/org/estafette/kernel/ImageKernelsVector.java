@@ -52,24 +52,14 @@ final class ImageKernelsVector implements ImageKernels {
     long at = to;
     for (int wy = 0; wy < w.windowHeight(); wy++) {
       if (top + wy < 0 || top + wy >= w.height()) {
-        zero(at, run);
+        RowKernelsVector.zero(at, run);
       } else {
-        zero(at, before);
+        RowKernelsVector.zero(at, before);
         copy(at + 4L * before, row + 4L * before, end - before);
-        zero(at + 4L * end, run - end);
+        RowKernelsVector.zero(at + 4L * end, run - end);
       }
       row += 4L * w.width() * channels;
       at += 4L * run;
-    }
-  }
-
-  private static void zero(long to, int count) {
-    int bound = Lanes.bound(count);
-    for (int i = 0; i < bound; i += Lanes.L) {
-      Lanes.store(Lanes.zero(), to + 4L * i);
-    }
-    if (bound < count) {
-      Lanes.store(Lanes.zero(), to + 4L * bound, Lanes.first(count - bound));
     }
   }
 

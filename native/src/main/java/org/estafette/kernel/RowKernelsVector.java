@@ -731,7 +731,7 @@ final class RowKernelsVector implements RowKernels {
     return Lanes.sum(Lanes.zero().blend(e, tail));
   }
 
-  private static void zero(long x, int count) {
+  static void zero(long x, int count) {
     int bound = Lanes.bound(count);
     for (int i = 0; i < bound; i += Lanes.L) {
       Lanes.store(Lanes.zero(), x + 4L * i);

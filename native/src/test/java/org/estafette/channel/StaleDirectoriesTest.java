@@ -74,8 +74,8 @@ class StaleDirectoriesTest {
     try (TestNode node = TestNode.open(TestNode.config())) {
       // Not its lock file: Java opens a file to set its time, and closing it would drop the lock.
       aged(node.directory());
-      assertThat(StaleDirectories.find()).doesNotContain(node.directory());
-      StaleDirectories.sweep();
+      assertThat(StaleDirectories.find(ShmCheck.sharedMemory())).doesNotContain(node.directory());
+      StaleDirectories.sweep(ShmCheck.sharedMemory());
       assertThat(node.directory()).isDirectory();
       node.send(node, TestNode.header(1, 0), new byte[0], new byte[10]);
       node.awaitArrivals(1);

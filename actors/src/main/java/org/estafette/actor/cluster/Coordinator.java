@@ -87,25 +87,6 @@ public final class Coordinator extends Role implements AutoCloseable {
       int localWorkers,
       int moreWorkers,
       Origin origin) {
-    /** A run that writes no configuration. */
-    public Plan(
-        long run,
-        RunParts parts,
-        RunMonitor monitor,
-        StateCheckpoints checkpoints,
-        @Nullable ServerState resume,
-        int localWorkers,
-        int moreWorkers) {
-      this(
-          run,
-          parts,
-          monitor,
-          checkpoints,
-          resume,
-          localWorkers,
-          moreWorkers,
-          Origin.none(parts.config().name()));
-    }
 
     private Optional<LocalStages> stages() {
       return parts.localStages().filter(_ -> localWorkers > 0);

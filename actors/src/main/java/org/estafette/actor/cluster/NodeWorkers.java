@@ -36,11 +36,7 @@ final class NodeWorkers implements NodeWork {
     this(parts, new TrainingThreads(), parts.threads().workers(), asked);
   }
 
-  NodeWorkers(RunParts parts, TrainingThreads threads, int count) {
-    this(parts, threads, count, false);
-  }
-
-  private NodeWorkers(RunParts parts, TrainingThreads threads, int count, boolean asked) {
+  NodeWorkers(RunParts parts, TrainingThreads threads, int count, boolean asked) {
     this.asked = asked;
     this.parts = parts;
     this.threads = threads;

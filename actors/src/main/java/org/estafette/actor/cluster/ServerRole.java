@@ -260,7 +260,7 @@ final class ServerRole extends Role {
   @Nullable String manage(
       Node node, RunView view, RunControl control, TrainingThreads threads, int workers) {
     NodeResources resources =
-        new NodeResources(run, new NodeWorkers(parts, threads, workers), port);
+        new NodeResources(run, new NodeWorkers(parts, threads, workers, false), port);
     String url =
         node.manage(() -> resources, checks -> ManagedNode.run(checks, checks, view, control));
     if (url != null) {

@@ -57,9 +57,6 @@ public final class Host {
     /** The host has lost its number, and with it all other hosts. It registers again. */
     void coordinatorLost(String why);
 
-    /** Another host is lost; no packet of it follows. */
-    default void hostLost(int host) {}
-
     /**
      * A fault was {@linkplain Hosts#inject injected}. The port's {@link TensorPort#activeFaults}
      * have it already, so this has to act only on a {@link Fault.Kill}.

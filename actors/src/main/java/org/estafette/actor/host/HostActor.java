@@ -10,7 +10,6 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.actor.typed.receptionist.Receptionist;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.protocol.HostMessage;
@@ -19,7 +18,6 @@ import org.estafette.fault.Fault;
 import org.estafette.training.config.faultplan.FaultFormat;
 import org.estafette.training.fault.NodeFaults;
 import org.estafette.training.transport.PacketEnd;
-import org.estafette.training.transport.PacketPeer;
 import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
 
@@ -41,8 +39,6 @@ final class HostActor extends AbstractBehavior<Object> {
 
   /** The latest number, even if it is lost. */
   private int number;
-
-  private List<Integer> others = List.of();
 
   /** Counted in ticks, so that the time in which this machine sleeps does not count. */
   private Duration alone = Duration.ZERO;
@@ -197,16 +193,7 @@ final class HostActor extends AbstractBehavior<Object> {
       });
     } else if (m.host() == number && packets != null) {
       packets.update(m.last(), m.live());
-    } else {
-      return;
     }
-    List<Integer> live = m.live().stream().map(PacketPeer::host).toList();
-    for (int other : others) {
-      if (!live.contains(other)) {
-        calls.execute(() -> listener.hostLost(other));
-      }
-    }
-    others = live;
   }
 
   private void dropped(HostMessage.HostDropped m) {
@@ -223,7 +210,6 @@ final class HostActor extends AbstractBehavior<Object> {
     if (packets != null) {
       packets.close();
       packets = null;
-      others = List.of();
       calls.execute(() -> listener.coordinatorLost(why));
     }
   }

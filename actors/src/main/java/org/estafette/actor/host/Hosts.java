@@ -176,12 +176,12 @@ public final class Hosts implements PacketSender {
 
   /** Takes a host's number away. If it still runs, it registers again. */
   public synchronized void drop(int host, String why) {
-    remove(live.get(host), why, false, true);
+    remove(live.get(host), why, true);
   }
 
   /** Sends a host away for good; it ends with this reason. */
   public synchronized void refuse(int host, String why) {
-    remove(live.get(host), why, false, false);
+    remove(live.get(host), why, false);
   }
 
   /** Records that the worker with this key is a chain, whose stages compute its steps. */
@@ -226,7 +226,7 @@ public final class Hosts implements PacketSender {
   public synchronized void died(String key, int status) {
     for (Entry entry : List.copyOf(live.values())) {
       if (entry.info.key().equals(key)) {
-        remove(entry, "its process died (status " + status + ")", false, false);
+        remove(entry, "its process died (status " + status + ")", false);
       }
     }
   }
@@ -309,7 +309,7 @@ public final class Hosts implements PacketSender {
     for (Entry other : List.copyOf(live.values())) {
       if (other.info.key().equals(key) && other.info.purpose() == m.purpose()) {
         String why = "another host registered with its key; " + WorkerMessage.Replaced.REMEDY;
-        remove(other, why, false, false);
+        remove(other, why, false);
       }
     }
     if (live.size() >= MAX_HOSTS || last == limit) {
@@ -341,7 +341,7 @@ public final class Hosts implements PacketSender {
         Entry to = live.get(m.to());
         if (to != null || m.to() == COORDINATOR) {
           String whom = to == null ? "the coordinator" : to.info.key();
-          remove(from, "its packets do not reach " + whom, false, true);
+          remove(from, "its packets do not reach " + whom, true);
         }
       }
       case HostMessage.HostLinkMeasured m -> {
@@ -370,13 +370,13 @@ public final class Hosts implements PacketSender {
     return live.values().stream().filter(e -> e.actor.equals(host)).findFirst().orElse(null);
   }
 
-  private void remove(@Nullable Entry entry, String why, boolean orderly, boolean again) {
+  private void remove(@Nullable Entry entry, String why, boolean again) {
     if (entry != null) {
       if (!again) {
         dismissed.add(entry.actor);
       }
       entry.actor.tell(new HostMessage.HostDropped(entry.info.number(), why, again));
-      forget(entry, why, orderly);
+      forget(entry, why, false);
     }
   }
 

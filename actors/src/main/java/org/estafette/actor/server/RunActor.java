@@ -346,7 +346,14 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
           scorer::runValidation);
     }
     return parts.engine().scores()
-        ? new Evaluator(Validator.of(parts, setup.checkpoints(), true, monitor.activity()::set), io)
+        ? new Evaluator(
+            Validator.of(
+                parts,
+                parts.engine()::newScorer,
+                setup.checkpoints(),
+                true,
+                monitor.activity()::set),
+            io)
         : new WorkerEvaluator(
             requests, workers, setup.checkpoints(), parts, slowLines, setup.log().clock(), io);
   }

@@ -182,7 +182,10 @@ public final class MachineSetup {
                   machine,
                   digest ? BaseSettings.digest(inputs.plan().config()) : Settings.NONE);
           stages = machine.stages().orElse(null);
-          run = digest || !start.request().isNew() ? checked(parts, once) : run.with(parts);
+          run =
+              digest || !start.request().isNew()
+                  ? checked(parts, once)
+                  : run.with(parts.config(), run.existing());
           return parts;
         }
         choice = machine.workers();

@@ -207,11 +207,6 @@ public record OpenedRun(
         null);
   }
 
-  /** A copy with the configuration of its parts. */
-  public OpenedRun with(RunParts parts) {
-    return with(parts.config(), existing);
-  }
-
   /**
    * A copy with the configuration of its parts and the manifest of their data.
    *

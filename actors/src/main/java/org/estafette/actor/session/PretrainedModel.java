@@ -117,7 +117,7 @@ public record PretrainedModel(ModelFolder folder, String tokenizer) {
   public void checkTokenizer(RunConfig config) throws IOException {
     String used = BaseSettings.tokenizer(config);
     if (used.equals(tokenizer)) {
-      folder.checkTokenizer();
+      folder.checkTokenizer(folder.tokenizerFolder());
     } else if (!used.isEmpty() && Files.isDirectory(Path.of(used))) {
       folder.checkTokenizer(Path.of(used));
     }

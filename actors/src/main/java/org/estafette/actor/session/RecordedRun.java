@@ -352,7 +352,7 @@ public final class RecordedRun implements AutoCloseable {
             monitor.sourceLosses());
     makeRoom();
     folder.writeSummary(summary);
-    Report.write(folder);
+    Report.write(folder.report(), folder);
     return summary;
   }
 

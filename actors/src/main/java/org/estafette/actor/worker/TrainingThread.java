@@ -19,8 +19,8 @@ import org.estafette.device.Cancellation;
 import org.estafette.memory.Lease;
 import org.estafette.training.exchange.OptimizerSnapshot;
 import org.estafette.training.monitor.ComputingTime;
-import org.estafette.training.process.ExternalTrainer;
 import org.estafette.training.process.LoopContact;
+import org.estafette.training.process.ProcessTrainer;
 import org.jspecify.annotations.Nullable;
 
 /** The thread that takes a worker's local steps. The trainer is used by this thread only. */
@@ -315,7 +315,7 @@ final class TrainingThread extends Thread {
   public void run() {
     try (LocalTrainer t = trainer.get()) {
       loaded = true;
-      if (t instanceof ExternalTrainer script) {
+      if (t instanceof ProcessTrainer script) {
         script.connect(loops);
         wantsModel = script.wantsModel();
         ofScript = asksScript ? script.ownParameters() : null;
@@ -331,7 +331,7 @@ final class TrainingThread extends Thread {
           }
         } else if (task instanceof Evaluate e) {
           evaluateNow(t, e);
-        } else if (task instanceof Release r && t instanceof ExternalTrainer script) {
+        } else if (task instanceof Release r && t instanceof ProcessTrainer script) {
           releaseNow(script, r);
         } else {
           task.close(); // It was for an overlapped round that is already over.
@@ -341,7 +341,7 @@ final class TrainingThread extends Thread {
         snapshot.get().finish(t);
       }
       Lease last = finalModel;
-      if (last != null && t instanceof ExternalTrainer script) {
+      if (last != null && t instanceof ProcessTrainer script) {
         script.finish(last.vector(), interrupted);
         tell.accept(new WorkerMessage.ScriptEnded());
       }
@@ -372,7 +372,7 @@ final class TrainingThread extends Thread {
     }
   }
 
-  private void releaseNow(ExternalTrainer script, Release task) {
+  private void releaseNow(ProcessTrainer script, Release task) {
     released = true;
     try (Lease model = task.model()) {
       script.release(model.vector());
@@ -385,7 +385,7 @@ final class TrainingThread extends Thread {
 
   /** Tells the actor if the trainer's script is out of data. */
   private boolean reportsOutOfData(LocalTrainer t) {
-    if (t instanceof ExternalTrainer script && script.outOfData().isPresent()) {
+    if (t instanceof ProcessTrainer script && script.outOfData().isPresent()) {
       tell.accept(new WorkerMessage.OutOfData(script.outOfData().getAsLong(), script.stopsRun()));
       return true;
     }

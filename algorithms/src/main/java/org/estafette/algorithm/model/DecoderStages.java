@@ -126,7 +126,7 @@ public final class DecoderStages {
     int count = range.end() == layers() ? 1 : slots;
     Function<SliceAllocator, DecoderPasses[]> passes =
         allocator -> passes(range, own, trainsBefore, largest, count, allocator);
-    return new DecoderStage(device, config, range, own, trainsBefore, largest, passes);
+    return new StageModel(device, config, range, own, trainsBefore, largest, passes);
   }
 
   /** The tensors of a range, trained or frozen. */

@@ -118,18 +118,10 @@ public final class Gpt extends Decoder {
     }
 
     private static GptConfig config(Request request) {
-      return config(
-          request.dataset().tokenizer().vocabulary(), request.context(), request.values());
-    }
-
-    private static GptConfig config(int vocabulary, int context, OptionValues o) {
+      OptionValues o = request.values();
+      int vocabulary = request.dataset().tokenizer().vocabulary();
       return new GptConfig(
-          vocabulary, context, o.get(LAYERS), o.get(HEADS), o.get(WIDTH), o.get(TIED));
-    }
-
-    @Override
-    public Map<String, Object> transformersConfig(int context, OptionValues options) {
-      return config(GptConfig.BYTES, context, options).forTransformers();
+          vocabulary, request.context(), o.get(LAYERS), o.get(HEADS), o.get(WIDTH), o.get(TIED));
     }
 
     @Override

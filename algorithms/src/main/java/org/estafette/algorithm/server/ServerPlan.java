@@ -109,28 +109,12 @@ public record ServerPlan(
 
   /** This plan with another guard. */
   public ServerPlan with(GuardPlan other) {
-    return with(other, overlapAbove, rate, stepScale);
+    return with(shards, other, overlapAbove, rate, stepScale);
   }
 
   /** This plan with another choice of shards. */
   public ServerPlan withShards(ShardChoice other) {
-    return new ServerPlan(
-        run,
-        weight,
-        staleness,
-        compensation,
-        localSteps,
-        grace,
-        other,
-        shardSizes,
-        budget,
-        schedule,
-        seed,
-        guard,
-        overlapAbove,
-        rate,
-        stepScale,
-        batch);
+    return with(other, guard, overlapAbove, rate, stepScale);
   }
 
   /** This plan for workers with that learning rate. */
@@ -140,7 +124,7 @@ public record ServerPlan(
 
   /** This plan for workers with that learning rate, whose steps depend on it like that. */
   public ServerPlan with(LearningRate other, StepScale scale) {
-    return with(guard, overlapAbove, other, scale);
+    return with(shards, guard, overlapAbove, other, scale);
   }
 
   /** This plan with all rounds overlapped, or none. */
@@ -150,7 +134,7 @@ public record ServerPlan(
 
   /** This plan with rounds overlapped if exchanges take more than this share of a round. */
   public ServerPlan withOverlap(double share) {
-    return with(guard, share, rate, stepScale);
+    return with(shards, guard, share, rate, stepScale);
   }
 
   /** Whether each worker stays on data that the others do not see. */
@@ -173,7 +157,8 @@ public record ServerPlan(
     return Double.isFinite(overlapAbove);
   }
 
-  private ServerPlan with(GuardPlan other, double given, LearningRate followed, StepScale scale) {
+  private ServerPlan with(
+      ShardChoice choice, GuardPlan other, double given, LearningRate followed, StepScale scale) {
     return new ServerPlan(
         run,
         weight,
@@ -181,7 +166,7 @@ public record ServerPlan(
         compensation,
         localSteps,
         grace,
-        shards,
+        choice,
         shardSizes,
         budget,
         schedule,

@@ -78,7 +78,7 @@ public record ServerState(
 
   /** This state with copied vectors, which stay valid while the server continues. */
   public ServerState with(SequencedMap<String, FlatVector> copies) {
-    return copy(finished, shardProgress.clone(), workers, copies);
+    return copy(finished, shardProgress.clone(), workers, copies, open, model, samples);
   }
 
   /** This state with its {@link #model} as it is now, which the caller closes if there is one. */
@@ -88,29 +88,12 @@ public record ServerState(
 
   /** This state with another {@link #model}. */
   public ServerState withModel(@Nullable ModelState other) {
-    return new ServerState(
-        schema,
-        epoch,
-        version,
-        counter,
-        localSteps,
-        tokens,
-        sent,
-        finished,
-        shardProgress,
-        workers,
-        held,
-        windowEnds,
-        vectors,
-        guard,
-        open,
-        other,
-        samples);
+    return copy(finished, shardProgress, workers, vectors, open, other, samples);
   }
 
   /** This state, marked as finished or not. */
   public ServerState finished(boolean ended) {
-    return copy(ended, shardProgress.clone(), workers, vectors);
+    return copy(ended, shardProgress.clone(), workers, vectors, open, model, samples);
   }
 
   /**
@@ -123,7 +106,7 @@ public record ServerState(
     }
     long[] progress = new long[shards];
     Arrays.fill(progress, localSteps / shards);
-    return copy(finished, progress, workers.stream().map(WorkerRecord::gone).toList(), vectors);
+    return copy(finished, progress, gone(), vectors, open, model, samples);
   }
 
   /**
@@ -131,31 +114,21 @@ public record ServerState(
    * count as done. Rounds in progress are dropped.
    */
   public ServerState renumbered(long done) {
-    return new ServerState(
-        schema,
-        epoch,
-        version,
-        counter,
-        localSteps,
-        tokens,
-        sent,
-        finished,
-        shardProgress,
-        workers.stream().map(WorkerRecord::gone).toList(),
-        held,
-        windowEnds,
-        vectors,
-        guard,
-        List.of(),
-        model,
-        done);
+    return copy(finished, shardProgress, gone(), vectors, List.of(), model, done);
+  }
+
+  private List<WorkerRecord> gone() {
+    return workers.stream().map(WorkerRecord::gone).toList();
   }
 
   private ServerState copy(
       boolean ended,
       long[] progress,
       List<WorkerRecord> known,
-      SequencedMap<String, FlatVector> other) {
+      SequencedMap<String, FlatVector> other,
+      List<OpenSteps> handedOut,
+      @Nullable ModelState otherModel,
+      long done) {
     return new ServerState(
         schema,
         epoch,
@@ -171,9 +144,9 @@ public record ServerState(
         windowEnds,
         other,
         guard,
-        open,
-        model,
-        samples);
+        handedOut,
+        otherModel,
+        done);
   }
 
   /** The generation of the server or graph, which is stored as {@link #epoch}. */

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>With the global model's scores, the batches depend only on the round's order and parameters,
  * so a resumed run needs no state.
  */
-public final class CurriculumBatches implements AdaptiveBatches {
+public final class CurriculumBatches implements BatchSource, AutoCloseable {
   private final Curriculum curriculum;
   private final ChosenSamples samples;
   private final SampleLosses losses;
@@ -78,8 +78,12 @@ public final class CurriculumBatches implements AdaptiveBatches {
     this.key = CounterRandom.key(CounterRandom.key("curriculum"), seed);
   }
 
-  @Override
-  public void beginRound(
+  /**
+   * Chooses the round's batches, unless it is interrupted.
+   *
+   * @param parameters from which the round starts; only read
+   */
+  void beginRound(
       TrainOrder order,
       Device device,
       Model model,
@@ -159,8 +163,8 @@ public final class CurriculumBatches implements AdaptiveBatches {
     }
   }
 
-  @Override
-  public void endRound(Device device, DeviceVector parameters) {
+  /** Sees the parameters after the round's steps. */
+  void endRound(Device device, DeviceVector parameters) {
     if (chosen != null && curriculum.scoring().keepsLocalModel()) {
       if (local == null) {
         local = device.allocate("the local model of a curriculum", parameters.length());

@@ -57,7 +57,7 @@ public final class DeviceTrainer implements LocalTrainer {
   /** Buffer for asynchronous copies: first Δ to the host, then x to the device. */
   private final @Nullable DeviceVector transfer;
 
-  private @Nullable AdaptiveBatches adaptive;
+  private @Nullable CurriculumBatches adaptive;
 
   /** Null if the steps are taken on batches. */
   private @Nullable StepSource<StepLoss> source;
@@ -166,7 +166,7 @@ public final class DeviceTrainer implements LocalTrainer {
    */
   public void trainOn(BatchSource batches, DataTransform transform, long seed) {
     long key = CounterRandom.key(CounterRandom.key("data transform"), seed);
-    adaptive = batches instanceof AdaptiveBatches chosen ? chosen : null;
+    adaptive = batches instanceof CurriculumBatches chosen ? chosen : null;
     losses.readFrom((into, ofShard, number) -> {
       batches.fill(into, ofShard, number);
       transform.apply(into, CounterRandom.key(key, ofShard, number), model, parameters);

@@ -65,40 +65,20 @@ public record TrainedRound(
 
   /** This result for a round that trained only these parameters. */
   public TrainedRound covering(Coverage trained) {
-    return new TrainedRound(
-        steps,
-        tokens,
-        meanLoss,
-        lastLoss,
-        rate,
-        learningRate,
-        gradientNorm,
-        lossUnknown,
-        counted,
-        trained,
-        figures);
+    return copy(tokens, counted, trained, figures);
   }
 
   /** This result with these figures. */
   public TrainedRound withFigures(Map<String, Double> named) {
-    return named.equals(figures)
-        ? this
-        : new TrainedRound(
-            steps,
-            tokens,
-            meanLoss,
-            lastLoss,
-            rate,
-            learningRate,
-            gradientNorm,
-            lossUnknown,
-            counted,
-            coverage,
-            named);
+    return named.equals(figures) ? this : copy(tokens, counted, coverage, named);
   }
 
   /** This result with other numbers of tokens. */
   TrainedRound withTokens(long seen, long terms) {
+    return copy(seen, terms, coverage, figures);
+  }
+
+  private TrainedRound copy(long seen, long terms, Coverage trained, Map<String, Double> named) {
     return new TrainedRound(
         steps,
         seen,
@@ -109,7 +89,7 @@ public record TrainedRound(
         gradientNorm,
         lossUnknown,
         terms,
-        coverage,
-        figures);
+        trained,
+        named);
   }
 }

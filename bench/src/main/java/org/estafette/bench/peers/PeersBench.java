@@ -19,6 +19,8 @@ import org.estafette.algorithm.peer.relay.RelaySgd;
 import org.estafette.algorithm.train.ReferenceTrainer;
 import org.estafette.bench.Benchmarks;
 import org.estafette.bench.Machine;
+import org.estafette.fault.FaultEvent;
+import org.estafette.history.HistoryListener;
 import org.estafette.lab.quadratic.QuadraticsSpec;
 import org.estafette.lab.quadratic.RandomQuadratics;
 import org.estafette.memory.Float64Vector;
@@ -135,7 +137,9 @@ public final class PeersBench {
                     trainer,
                     StepTime.constant(1 + (slot * 7919L % 1000) * 1e-3)),
             pool::lease,
-            (at, who, decision) -> {})) {
+            (at, who, decision) -> {},
+            HistoryListener.NONE,
+            FaultEvent.Listener.NONE)) {
       simulator.start();
       simulator.run(Double.POSITIVE_INFINITY, () -> false);
       double seconds = (System.nanoTime() - start) * 1e-9;

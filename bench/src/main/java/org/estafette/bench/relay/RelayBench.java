@@ -13,6 +13,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.agrona.IoUtil;
 import org.estafette.actor.cluster.Coordinator;
+import org.estafette.actor.control.Origin;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.train.TrainOrder;
@@ -121,7 +122,8 @@ public final class RelayBench {
               parts.checkpoints(folder.resolve("checkpoints"), 1, "whole"),
               null,
               workers,
-              0);
+              0,
+              Origin.none(parts.config().name()));
       try (Coordinator coordinator = Coordinator.start(plan)) {
         double[] atLastPush = new double[1];
         while (!coordinator.result().isDone()) {

@@ -14,6 +14,7 @@ import java.util.concurrent.Future;
 import java.util.function.ToDoubleFunction;
 import org.agrona.IoUtil;
 import org.estafette.actor.cluster.Coordinator;
+import org.estafette.actor.control.Origin;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.train.TrainOrder;
@@ -285,7 +286,8 @@ public final class WholeBench implements Callable<Integer> {
               parts.checkpoints(folder.resolve("checkpoints"), 1, "whole"),
               null,
               workers,
-              0);
+              0,
+              Origin.none(parts.config().name()));
       try (Coordinator coordinator = Coordinator.start(plan)) {
         double firstRoundsEnd = 0;
         long firstRoundsTokens = 0;

@@ -241,7 +241,8 @@ public final class EvaluateCommand implements Callable<Integer> {
         refuseFormat();
       }
       Float32Vector parameters = StateCheckpoints.parameters(checkpoint, parts.model());
-      measure(parts, limit(other), parameters, average, checkpoint.folder());
+      measure(
+          parts.engine()::newScorer, parts, limit(other), parameters, average, checkpoint.folder());
       if (gradients) {
         GradientAdvice.print(json ? System.err : System.out, config, gradients(parts, parameters));
       }
@@ -504,7 +505,13 @@ public final class EvaluateCommand implements Callable<Integer> {
         measureMapped(parts, limit(all), model.folder(), location);
       } else {
         refuseFormat();
-        measure(parts, limit(all), parts.model().initialParameters(), null, location);
+        measure(
+            parts.engine()::newScorer,
+            parts,
+            limit(all),
+            parts.model().initialParameters(),
+            null,
+            location);
       }
     }
     return ExitStatus.OK.code();
@@ -613,15 +620,6 @@ public final class EvaluateCommand implements Callable<Integer> {
       Supplier<LocalScorer> validator = () -> parts.engine().newScorer(weights);
       measure(validator, parts, limit, weights.parameters(), null, of);
     }
-  }
-
-  private void measure(
-      RunParts parts,
-      long limit,
-      Float32Vector parameters,
-      @Nullable Float32Vector average,
-      Path of) {
-    measure(parts.engine()::newScorer, parts, limit, parameters, average, of);
   }
 
   /**

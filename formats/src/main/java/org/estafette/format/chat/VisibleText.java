@@ -40,7 +40,7 @@ public final class VisibleText {
   }
 
   /** The beginning of a text, in quotes. */
-  static String quoted(String text) {
+  public static String quoted(String text) {
     return '"'
         + of(text.length() > MAX_QUOTED ? text.substring(0, MAX_QUOTED) + "..." : text)
         + '"';

@@ -343,15 +343,10 @@ public record ModelFolder(
   }
 
   /**
-   * Refuses a model whose tokenizer is missing or was not downloaded.
+   * Refuses the model if its tokenizer is missing from that folder or was not downloaded.
    *
    * @throws ModelFileException with the reason
    */
-  public void checkTokenizer() throws IOException {
-    checkTokenizer(tokenizerFolder());
-  }
-
-  /** As {@link #checkTokenizer()}, for a tokenizer in another folder. */
   public void checkTokenizer(Path folder) throws IOException {
     if (vocabularyFile(folder) == null && form.vocabulary() != GptConfig.BYTES) {
       throw new ModelFileException(
@@ -382,7 +377,7 @@ public record ModelFolder(
    * @throws ModelFileException as {@link #checkTokenizer}
    */
   public Tokenizer tokenizer() throws IOException {
-    checkTokenizer();
+    checkTokenizer(tokenizerFolder());
     try {
       return TokenizerFolder.open(tokenizerFolder());
     } catch (IllegalArgumentException e) {

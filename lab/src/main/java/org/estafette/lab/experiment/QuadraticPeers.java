@@ -10,6 +10,8 @@ import org.estafette.algorithm.peer.PeerMethod;
 import org.estafette.algorithm.peer.PeerPlan;
 import org.estafette.algorithm.peer.PeerWorker;
 import org.estafette.algorithm.train.ReferenceTrainer;
+import org.estafette.fault.FaultEvent;
+import org.estafette.history.HistoryListener;
 import org.estafette.lab.quadratic.RandomQuadratics;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
@@ -90,6 +92,8 @@ record QuadraticPeers(
               StepTime.constant(secondsPerStep.get(slot)));
         },
         pool::lease,
-        (at, who, decision) -> {});
+        (at, who, decision) -> {},
+        HistoryListener.NONE,
+        FaultEvent.Listener.NONE);
   }
 }

@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.estafette.actor.control.Origin;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.protocol.RunEnd;
@@ -88,7 +89,8 @@ final class ClusterTest {
         checkpoints,
         resume,
         local,
-        more);
+        more,
+        Origin.none(parts.config().name()));
   }
 
   private StateCheckpoints checkpoints(RunParts parts) throws Exception {

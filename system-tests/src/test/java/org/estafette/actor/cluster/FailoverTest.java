@@ -71,7 +71,8 @@ final class FailoverTest {
         checkpoints,
         null,
         1,
-        0);
+        0,
+        Origin.none(parts.config().name()));
   }
 
   private long events(Metric.RunKind kind) {

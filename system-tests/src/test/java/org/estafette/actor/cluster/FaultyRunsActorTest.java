@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import org.estafette.actor.control.Origin;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.record.Metric;
 import org.estafette.training.run.FaultyRuns;
@@ -30,7 +31,8 @@ final class FaultyRunsActorTest extends FaultyRuns {
                 parts.checkpoints(dir.resolve("checkpoints"), 3, "tiny"),
                 null,
                 2,
-                0));
+                0,
+                Origin.none(parts.config().name())));
     boolean finished;
     try (coordinator) {
       finished = coordinator.result().get(45, TimeUnit.SECONDS).finished();

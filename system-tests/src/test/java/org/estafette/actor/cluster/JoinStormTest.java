@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.estafette.actor.control.Origin;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.server.RunResult;
@@ -149,7 +150,8 @@ final class JoinStormTest {
         checkpoints,
         resume,
         0,
-        NODES);
+        NODES,
+        Origin.none(parts.config().name()));
   }
 
   private StateCheckpoints checkpoints(String folder, RunParts parts) throws Exception {

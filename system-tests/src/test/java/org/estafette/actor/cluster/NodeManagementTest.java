@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import org.estafette.actor.control.Origin;
 import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.notice.Notices;
 import org.estafette.training.config.ConfigReader;
@@ -46,7 +47,8 @@ final class NodeManagementTest {
             parts.checkpoints(dir.resolve("checkpoints"), 3, "tiny"),
             null,
             1,
-            more));
+            more,
+            Origin.none(parts.config().name())));
   }
 
   private HttpResponse<String> ask(String method, String url) throws Exception {

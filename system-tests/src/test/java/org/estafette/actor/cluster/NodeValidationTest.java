@@ -105,7 +105,7 @@ final class NodeValidationTest {
       StateCheckpoints saved = parts.checkpoints(dir.resolve("run/checkpoints"), 3, "tiny");
       StateCheckpoints own = parts.checkpoints(dir.resolve("local/checkpoints"), 3, "tiny");
       own.claim("test", 1);
-      try (Validator local = Validator.of(parts, own, false, _ -> {})) {
+      try (Validator local = Validator.of(parts, parts.engine()::newScorer, own, false, _ -> {})) {
         Validation untrained = local.validateUntrained(parts.config(), _ -> {});
         local.validate(model(saved.best(), parts), parts.config(), false, false);
         Validation last =

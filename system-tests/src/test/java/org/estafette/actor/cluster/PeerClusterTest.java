@@ -11,6 +11,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.estafette.actor.control.Origin;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.server.RunResult;
 import org.estafette.algorithm.server.ServerState;
@@ -73,7 +74,8 @@ final class PeerClusterTest {
         parts.checkpoints(dir.resolve("checkpoints"), 3, "tiny"),
         resume,
         local,
-        more);
+        more,
+        Origin.none(parts.config().name()));
   }
 
   private static RunResult end(Coordinator coordinator) throws Exception {

@@ -10,6 +10,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.estafette.actor.control.Origin;
 import org.estafette.training.monitor.RunControl.Reply;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.record.Metric;
@@ -75,7 +76,8 @@ final class QuarantineReleaseTest {
                   parts.checkpoints(dir.resolve("checkpoints"), 3, "tiny"),
                   null,
                   3,
-                  0));
+                  0,
+                  Origin.none(parts.config().name())));
       try (coordinator) {
         if (served) {
           released(coordinator);

@@ -25,6 +25,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import org.estafette.actor.control.Origin;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.notice.Notices;
@@ -98,7 +99,8 @@ final class RejoinTest {
             checkpoints,
             saved == null ? null : checkpoints.read(saved),
             0,
-            2));
+            2,
+            Origin.none(parts.config().name())));
   }
 
   private Joiner join(Coordinator coordinator, String key, String rejoinWithin) {

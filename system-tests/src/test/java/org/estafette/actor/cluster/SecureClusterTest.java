@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import org.estafette.actor.control.Origin;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.setting.ConfigException;
@@ -69,7 +70,8 @@ final class SecureClusterTest {
             parts.checkpoints(dir.resolve("checkpoints"), 3, "tiny"),
             null,
             1,
-            1));
+            1,
+            Origin.none(parts.config().name())));
   }
 
   private static Node join(Coordinator coordinator, @Nullable Path folder) {

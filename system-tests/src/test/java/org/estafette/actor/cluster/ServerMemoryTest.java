@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.estafette.actor.control.Origin;
 import org.estafette.actor.server.RunResult;
 import org.estafette.memory.Footprint;
 import org.estafette.training.checkpoint.CheckpointStore;
@@ -97,7 +98,8 @@ final class ServerMemoryTest {
                     parts.checkpoints(dir.resolve("checkpoints"), 1, "memory"),
                     null,
                     0,
-                    workers));
+                    workers,
+                    Origin.none(parts.config().name())));
         Node _ =
             WorkerRole.start(
                 new WorkerRole.Plan(

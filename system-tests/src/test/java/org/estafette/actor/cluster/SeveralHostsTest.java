@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import org.estafette.actor.control.Origin;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.server.RunResult;
@@ -108,7 +109,8 @@ final class SeveralHostsTest {
         checkpoints,
         resume,
         0,
-        more);
+        more,
+        Origin.none(parts.config().name()));
   }
 
   private RejoinLoop node(String join, String host, String key) {

@@ -84,8 +84,6 @@ final class HostCluster implements AutoCloseable {
 
   record CoordinatorLost(String why) {}
 
-  record HostLost(int host) {}
-
   record Lost(HostInfo host, String why, boolean orderly) {}
 
   /**
@@ -318,11 +316,6 @@ final class HostCluster implements AutoCloseable {
     @Override
     public void coordinatorLost(String why) {
       add(new CoordinatorLost(why));
-    }
-
-    @Override
-    public void hostLost(int host) {
-      add(new HostLost(host));
     }
 
     @Override

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.host.HostCluster.CoordinatorLost;
-import org.estafette.actor.host.HostCluster.HostLost;
 import org.estafette.actor.host.HostCluster.Lost;
 import org.estafette.actor.host.HostCluster.Node;
 import org.estafette.actor.host.HostCluster.Started;
@@ -161,20 +160,17 @@ final class HostsTest {
   }
 
   @Test
-  void everybodyShouldHearWhyAHostIsGone() throws Exception {
-    Started witness = cluster.join(guest, "guest-0");
+  void theCoordinatorShouldHearWhyAHostIsGone() throws Exception {
 
     Started leaving = cluster.join(member, "leaving");
     leaving.host.leave();
     assertThat(cluster.heard.next(Lost.class).orderly()).isTrue();
-    assertThat(witness.heard.next(HostLost.class).host()).isEqualTo(leaving.number);
     assertThat(leaving.host.ended().get()).contains("left");
 
     Started failing = cluster.join(guest, "guest-1");
     failing.host.fail("out of \033[2Jmemory");
     assertThat(cluster.heard.next(Lost.class))
         .matches(lost -> !lost.orderly() && lost.why().matches("out of [^\033]*memory"));
-    assertThat(witness.heard.next(HostLost.class).host()).isEqualTo(failing.number);
 
     cluster.join(member, "process-3");
     cluster.hosts.died("process-3", 137);

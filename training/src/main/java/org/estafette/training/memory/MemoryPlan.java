@@ -123,11 +123,6 @@ public final class MemoryPlan {
    * @param holders of the run at a size
    */
   public MemoryPlan(
-      RunConfig config, Placement placement, Machine machine, Function<RunSize, Holders> holders) {
-    this(config, config.device(), placement, machine, holders);
-  }
-
-  private MemoryPlan(
       RunConfig config,
       Processors processors,
       Placement placement,

@@ -50,7 +50,10 @@ public record SavedCounters(
 
   /** A copy with what is saved apart. */
   public SavedCounters with(
-      Map<String, Long> steps, WorkGaps.Lasting lasting, ScriptProgress.@Nullable Saved loop) {
+      Map<String, Long> steps,
+      WorkGaps.Lasting lasting,
+      ScriptProgress.@Nullable Saved loop,
+      List<Metric.PushRecord> sums) {
     return new SavedCounters(
         seconds,
         trainingSeconds,
@@ -63,23 +66,6 @@ public record SavedCounters(
         steps,
         lasting,
         loop,
-        unwritten);
-  }
-
-  /** A copy with these sums of pushes. */
-  public SavedCounters withUnwritten(List<Metric.PushRecord> sums) {
-    return new SavedCounters(
-        seconds,
-        trainingSeconds,
-        pushes,
-        staleness,
-        restarts,
-        exchanges,
-        wasted,
-        doubts,
-        otherDataSteps,
-        gaps,
-        scripts,
         sums);
   }
 

@@ -16,6 +16,7 @@ import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.scheduler.Work;
 import org.estafette.algorithm.server.InitialParameters;
 import org.estafette.algorithm.train.LearningRate;
+import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.RoundBase;
 import org.estafette.algorithm.train.RoundStart;
 import org.estafette.algorithm.train.RoundTally;
@@ -41,9 +42,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Delegates a worker's local steps to a process, one at a time, so that pauses, faults and
  * slowdowns apply to it as to any other worker. Work on vectors that can wait is done while the
- * process is in a step.
+ * process is in a step. A user's script has code after its loop, which needs the run's model rather
+ * than its own.
  */
-final class ProcessTrainer implements ExternalTrainer {
+public final class ProcessTrainer implements LocalTrainer {
   /** The only logger whose warnings also reach the screen; see estafette-logback.xml. */
   private static final Logger WARNINGS = LoggerFactory.getLogger("org.estafette.script");
 
@@ -279,28 +281,28 @@ final class ProcessTrainer implements ExternalTrainer {
             : OptionalLong.empty();
   }
 
-  @Override
+  /** Says whom to tell of the script's loops. Call it before the first round. */
   public void connect(LoopContact contact) {
     run = contact;
   }
 
-  @Override
+  /** Whether a script that is out of data has asked to end the whole run. */
   public boolean stopsRun() {
     return stopsRun;
   }
 
-  @Override
+  /** Whether the script asks for the run's model at the end of its loop. */
   public boolean wantsModel() {
     return process.request().wantsModel();
   }
 
-  @Override
+  /** Asks the script for the parameters that it has made. Any thread may use the result. */
   public InitialParameters ownParameters() {
     process.ask("write", WRITE);
     return own.areIn(out);
   }
 
-  @Override
+  /** How many epochs the script has ended, if it is out of data and waits for the model. */
   public OptionalLong outOfData() {
     return outOfData;
   }
@@ -310,7 +312,11 @@ final class ProcessTrainer implements ExternalTrainer {
     return last && outOfData.isEmpty();
   }
 
-  @Override
+  /**
+   * Gives the model to a script whose loop is over, and waits until it begins another loop.
+   *
+   * @throws ProcessFailure an orderly one if the script ends instead
+   */
   public void release(FlatVector model) {
     if (!exiting()) {
       deferred = null;
@@ -345,7 +351,12 @@ final class ProcessTrainer implements ExternalTrainer {
     }
   }
 
-  @Override
+  /**
+   * Gives the script the run's final model, and waits for its end; only {@link #close} may follow.
+   *
+   * @param interrupted whether the run was stopped before it had finished
+   * @throws ProcessFailure if the code after the script's loop fails
+   */
   public void finish(FlatVector model, boolean interrupted) {
     if (exiting()) {
       throw finished();
@@ -488,7 +499,7 @@ final class ProcessTrainer implements ExternalTrainer {
       awaitExitIfOver();
       return base.difference(out, null, leases);
     }
-    Lease delta = ExternalTrainer.super.finishRound(leases);
+    Lease delta = LocalTrainer.super.finishRound(leases);
     base.close();
     return delta;
   }

@@ -207,26 +207,15 @@ public sealed interface Metric {
 
     /** A copy for a run whose loss says nothing about its model. */
     public PushRecord withoutLoss() {
-      return new PushRecord(
-          seconds,
-          worker,
-          round,
-          roundSeconds,
-          steps,
-          tokens,
-          Double.NaN,
-          staleness,
-          weight,
-          outcome,
-          reason,
-          mix,
-          batchShare,
-          answers,
-          sum);
+      return copy(Double.NaN, batchShare, answers);
     }
 
     /** A copy whose steps had that share of a batch each, and so many answers together. */
     public PushRecord withSize(double share, @Nullable Long ofRound) {
+      return copy(loss, share == 1 ? null : (Double) share, ofRound);
+    }
+
+    private PushRecord copy(double otherLoss, @Nullable Double share, @Nullable Long ofRound) {
       return new PushRecord(
           seconds,
           worker,
@@ -234,13 +223,13 @@ public sealed interface Metric {
           roundSeconds,
           steps,
           tokens,
-          loss,
+          otherLoss,
           staleness,
           weight,
           outcome,
           reason,
           mix,
-          share == 1 ? null : (Double) share,
+          share,
           ofRound,
           sum);
     }

@@ -45,15 +45,6 @@ public final class Report {
   }
 
   /**
-   * Writes a run's report into its folder.
-   *
-   * @throws IOException if the folder cannot be read or the report cannot be written
-   */
-  public static void write(RunFolder folder) throws IOException {
-    write(folder.report(), folder);
-  }
-
-  /**
    * Writes a run's report, with links to its files and the previous run's curve as a baseline.
    *
    * @throws IOException if the folder cannot be read or the report cannot be written

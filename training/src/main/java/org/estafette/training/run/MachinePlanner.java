@@ -126,7 +126,8 @@ public final class MachinePlanner {
   }
 
   private MemoryPlan whole(boolean remote) {
-    return new MemoryPlan(plan.config(), placement, machine, size -> holders(size, remote));
+    return new MemoryPlan(
+        plan.config(), plan.config().device(), placement, machine, size -> holders(size, remote));
   }
 
   /** Whether this machine can host the run, but cannot compute its model. */

@@ -270,8 +270,8 @@ public final class StateCheckpoints {
                     checkpoint.attributes().getOrDefault(GAPS, WorkGaps.Lasting.NONE),
                     WorkGaps.Lasting.class),
                 Json.LINES.convertValue(
-                    checkpoint.attributes().get(SCRIPTS), ScriptProgress.Saved.class))
-            .withUnwritten(unwritten(checkpoint))
+                    checkpoint.attributes().get(SCRIPTS), ScriptProgress.Saved.class),
+                unwritten(checkpoint))
         : null;
   }
 

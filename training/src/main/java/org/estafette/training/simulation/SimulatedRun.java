@@ -190,7 +190,8 @@ public final class SimulatedRun implements AutoCloseable {
     checkLines(config, places);
     this.pool =
         VectorPool.unbounded("simulation", Precision.FLOAT32, parts.model().layout().length());
-    this.validator = Validator.of(parts, checkpoints, false, monitor.activity()::set);
+    this.validator =
+        Validator.of(parts, parts.engine()::newScorer, checkpoints, false, monitor.activity()::set);
     this.trainers = new LocalTrainer[config.workers().count() + nodes.size()];
     this.encoders = new PushEncoder[servers + trainers.length];
     this.nextValidation = validationTokens();

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * current one, because its keys may change during a run.
  */
 public interface Validator extends AutoCloseable {
+
   /**
    * The validator that suits a run.
    *
@@ -26,15 +27,6 @@ public interface Validator extends AutoCloseable {
    * @param activity receives "validating" or "sampling" when that begins, and "" at the end; on any
    *     thread
    */
-  static Validator of(
-      RunParts parts,
-      @Nullable StateCheckpoints checkpoints,
-      boolean timed,
-      Consumer<String> activity) {
-    return of(parts, parts.engine()::newScorer, checkpoints, timed, activity);
-  }
-
-  /** The same with another scorer than the engine's. */
   static Validator of(
       RunParts parts,
       Supplier<Scorer> scorers,

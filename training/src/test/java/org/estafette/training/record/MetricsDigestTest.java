@@ -71,7 +71,7 @@ class MetricsDigestTest {
     for (Metric start : List.of(OwnLines.start(1, 10), formerNote)) {
       Files.deleteIfExists(log);
       append(log, List.of(point(1, 10, 2.5), point(2, 20, 1.25), start, point(6, 30, 1.75)));
-      Report.write(run);
+      Report.write(run.report(), run);
       assertThat(run.report()).content().contains("best 1.7500").doesNotContain("1.25,");
     }
   }

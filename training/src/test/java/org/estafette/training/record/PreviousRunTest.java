@@ -54,7 +54,7 @@ final class PreviousRunTest {
   void shouldBeTheBaselineInTheReport() throws IOException {
     run("former <i>", "a.txt", 10, 20);
     RunFolder now = run("now", "a.txt", 70, 80);
-    Report.write(now);
+    Report.write(now.report(), now);
     String page = Files.readString(now.report());
     assertThat(page)
         .contains("Dashed: the last run, former &lt;i&gt;.", "\"previous\":{\"name\":\"former ")

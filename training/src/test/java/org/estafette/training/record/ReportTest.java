@@ -35,7 +35,7 @@ class ReportTest {
     try (MetricsLog log = MetricsLog.open(run.metrics())) {
       RUN.metrics().forEach(log::append);
     }
-    Report.write(run);
+    Report.write(run.report(), run);
     String page = Files.readString(run.report());
     assertThat(page).startsWith("<!doctype html>").doesNotContain("{{");
     assertThat(page).doesNotContainPattern("(src|href)=[\"']?(https?:|//)");

@@ -35,7 +35,8 @@ final class GuessingTest {
   private RunMonitor begin(RunParts parts) throws IOException {
     RunMonitor monitor = monitor(parts);
     var checkpoints = parts.checkpoints(dir.resolve("checkpoints"), 1, "tiny");
-    try (Validator validator = Validator.of(parts, checkpoints, false, _ -> {})) {
+    try (Validator validator =
+        Validator.of(parts, parts.engine()::newScorer, checkpoints, false, _ -> {})) {
       monitor.untrained(
           2, validator.validateUntrained(parts.config(), early -> monitor.untrained(1, early)));
     }

@@ -42,7 +42,9 @@ final class ResumedValidationTest {
   /** Starts a run, and validates its initial parameters with that number added to some. */
   private Validation start(String run, RunParts opened, double change) throws IOException {
     try (RunParts parts = opened;
-        Validator validator = Validator.of(parts, checkpoints(parts, run), false, _ -> {})) {
+        Validator validator =
+            Validator.of(
+                parts, parts.engine()::newScorer, checkpoints(parts, run), false, _ -> {})) {
       if (validator.fineTunes()) {
         validator.validateUntrained(parts.config(), _ -> {});
       }

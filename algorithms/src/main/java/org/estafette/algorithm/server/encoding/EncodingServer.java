@@ -115,24 +115,13 @@ public final class EncodingServer extends ForwardingServer {
    *     encoding; empty if answers cannot be encoded like this
    */
   public EncodingServer(Server server, Function<Encoding, Optional<PushEncoder>> encoders) {
-    this(server, encoders, null);
-  }
-
-  /**
-   * Wraps the server of a run whose workers can compute its initial parameters.
-   *
-   * @param initial null if they cannot
-   */
-  public EncodingServer(
-      Server server,
-      Function<Encoding, Optional<PushEncoder>> encoders,
-      @Nullable InitialParameters initial) {
-    this(server, encoders, initial, MOST_KNOWN_BYTES);
+    this(server, encoders, null, MOST_KNOWN_BYTES, false, null);
   }
 
   /**
    * The same for a model of a known size.
    *
+   * @param initial null if the workers cannot compute the initial parameters
    * @param parameters of the model, or of the one that a simulation stands for
    * @param direct null unless workers may exchange directly, which needs a server that only adds up
    *     pushes
@@ -147,14 +136,6 @@ public final class EncodingServer extends ForwardingServer {
   }
 
   EncodingServer(
-      Server server,
-      Function<Encoding, Optional<PushEncoder>> encoders,
-      @Nullable InitialParameters initial,
-      long mostKnownBytes) {
-    this(server, encoders, initial, mostKnownBytes, false, null);
-  }
-
-  private EncodingServer(
       Server server,
       Function<Encoding, Optional<PushEncoder>> encoders,
       @Nullable InitialParameters initial,

@@ -91,7 +91,9 @@ class EncodingServerTest {
             encoding.codec().equals("largest")
                 ? Optional.of(codec.answerEncoder(LENGTH))
                 : Optional.of(fourBits()),
-        initial);
+        initial,
+        0,
+        null);
   }
 
   private EncodingWorker worker(InitialParameters initial) {

@@ -60,7 +60,9 @@ final class SharedAnswersTest {
               PushEncoder.ofAnswers(
                   CODEC, new CodecProvider.Request(LAYOUT, 1, OptionValues.none())),
           null,
-          Float.BYTES * LENGTH);
+          Float.BYTES * LENGTH,
+          false,
+          null);
 
   /** Answers all who have asked when a timer fires. */
   private final class InRounds extends ForwardingServer {

@@ -159,7 +159,7 @@ final class ChatFiles {
       return true;
     }
     String label = corpus.label(file);
-    UnsupportedFormats.checkDownloaded(label, file);
+    UnsupportedFormats.checkDownloaded(label, file.size(), file.stream());
     return corpus.records(
         file,
         wanted,

@@ -412,7 +412,7 @@ public final class CorpusStream implements AutoCloseable {
             });
       } catch (UnreadableDataException e) {
         if (found[0] || isMostlyRecords()) {
-          UnsupportedFormats.checkDownloaded(label(file), file);
+          UnsupportedFormats.checkDownloaded(label(file), file.size(), file.stream());
           throw e;
         }
         // A stray file among texts, such as test data in a source tree: read it as text.

@@ -110,12 +110,7 @@ public final class SkippedData {
   }
 
   /** Refuses a path if those of these files that cannot be read have more bytes than are used. */
-  public static void refuseIfLarger(Path path, List<DocumentCandidate> files, long used)
-      throws UnreadableDataException {
-    refuseIfLarger(path, files, used, StandardCharsets.UTF_8);
-  }
-
-  private static void refuseIfLarger(
+  public static void refuseIfLarger(
       Path path, List<DocumentCandidate> files, long used, Charset encoding)
       throws UnreadableDataException {
     List<DocumentCandidate> unread =

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.estafette.format.chat.VisibleText;
 
 /**
  * How a CSV file is laid out, as its beginning shows.
@@ -177,7 +178,8 @@ public record CsvForm(int above, String title, char separator, boolean padded, b
   public String layout() {
     List<String> parts = new ArrayList<>();
     if (!title.isEmpty()) {
-      parts.add(Phrases.count(above, "line") + " above the header (" + Phrases.quoted(title) + ")");
+      parts.add(
+          Phrases.count(above, "line") + " above the header (" + VisibleText.quoted(title) + ")");
     }
     if (padded) {
       parts.add("the spaces around cells that are not in quotes");

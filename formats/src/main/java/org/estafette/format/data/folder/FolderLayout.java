@@ -100,7 +100,7 @@ public final class FolderLayout {
 
   /** What the files are for. */
   public SplitFiles splits() {
-    List<String> names = names(all);
+    List<String> names = DocumentCandidate.names(all);
     if (!dataSet) {
       return new SplitFiles(names, List.of(), List.of(), List.of());
     }
@@ -111,7 +111,7 @@ public final class FolderLayout {
             || files.stream()
                 .allMatch(file -> holds(file, Content.OTHER_RECORDS, Content.SETTINGS));
     List<String> data =
-        names(
+        DocumentCandidate.names(
             files.stream()
                 .filter(file -> wrongField || !isStray(file))
                 .filter(file ->
@@ -142,7 +142,7 @@ public final class FolderLayout {
   private boolean hasSplitsOfText() {
     Map<String, Split> splits =
         Split.of(
-            names(
+            DocumentCandidate.names(
                 files.stream().filter(f -> holds(f, Content.TEXT) || isInSplitFolder(f)).toList()));
     return splits.containsValue(Split.TRAINING) && isMost(file -> splits.containsKey(file.name()));
   }
@@ -162,10 +162,6 @@ public final class FolderLayout {
 
   private long size(Predicate<DocumentCandidate> which) {
     return files.stream().filter(which).mapToLong(DocumentCandidate::size).sum();
-  }
-
-  private static List<String> names(List<DocumentCandidate> files) {
-    return files.stream().map(DocumentCandidate::name).toList();
   }
 
   private static boolean mayBeData(DocumentCandidate file) {

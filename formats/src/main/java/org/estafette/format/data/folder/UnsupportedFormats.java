@@ -74,12 +74,6 @@ public final class UnsupportedFormats {
    *
    * @param label names the file in the message
    */
-  public static void checkDownloaded(String label, DocumentCandidate file)
-      throws UnreadableDataException {
-    checkDownloaded(label, file.size(), file.stream());
-  }
-
-  /** The same for a file of this size. */
   public static void checkDownloaded(String label, long size, StreamReader.Opener file)
       throws UnreadableDataException {
     if (size >= GitLfs.MAX_BYTES) {

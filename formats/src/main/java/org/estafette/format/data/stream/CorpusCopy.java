@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 import org.estafette.algorithm.data.DatasetRequest;
+import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.data.corpus.TextRequest;
@@ -159,7 +160,7 @@ final class CorpusCopy {
       return false;
     }
     try {
-      OwnCorpus.write(now, block, file);
+      OwnCorpus.write(now, block, file, ReadProgress.NONE);
       succeeded();
       return true;
     } catch (IOException e) {

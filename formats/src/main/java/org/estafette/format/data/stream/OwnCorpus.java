@@ -169,11 +169,7 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
     write(sources.get(id.source()), id.block(), file, progress);
   }
 
-  static void write(SourceBlocks source, int block, Path file) throws IOException {
-    write(source, block, file, ReadProgress.NONE);
-  }
-
-  private static void write(SourceBlocks source, int block, Path file, ReadProgress progress)
+  static void write(SourceBlocks source, int block, Path file, ReadProgress progress)
       throws IOException {
     try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {
       source.write(block, out, progress);

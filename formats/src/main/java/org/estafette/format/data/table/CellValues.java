@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.estafette.format.data.file.Phrases;
+import org.estafette.format.chat.VisibleText;
 import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.format.data.table.TableCells.Row;
 import org.jspecify.annotations.Nullable;
@@ -112,7 +112,7 @@ final class CellValues {
           ", but "
               + table.position(point)
               + " has "
-              + Phrases.quoted(point.get(column))
+              + VisibleText.quoted(point.get(column))
               + " (expected either decimal commas or decimal points)");
     }
     if (!own.isEmpty()) {

@@ -1,7 +1,7 @@
 package org.estafette.format.data.table;
 
+import static org.estafette.format.chat.VisibleText.quoted;
 import static org.estafette.format.data.file.Phrases.count;
-import static org.estafette.format.data.file.Phrases.quoted;
 import static org.estafette.format.data.table.TableCells.listed;
 
 import java.text.Normalizer;

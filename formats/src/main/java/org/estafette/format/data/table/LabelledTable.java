@@ -1,7 +1,7 @@
 package org.estafette.format.data.table;
 
+import static org.estafette.format.chat.VisibleText.quoted;
 import static org.estafette.format.data.file.Phrases.count;
-import static org.estafette.format.data.file.Phrases.quoted;
 
 import java.nio.file.Path;
 import java.util.ArrayList;

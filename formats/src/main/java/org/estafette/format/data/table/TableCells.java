@@ -10,7 +10,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.estafette.format.chat.VisibleText;
-import org.estafette.format.data.file.Phrases;
 import org.estafette.format.data.file.UnreadableDataException;
 
 /**
@@ -102,15 +101,18 @@ public record TableCells(String file, List<String> names, List<Row> rows, char s
         file,
         position(row)
             + " has "
-            + Phrases.quoted(row.get(column))
+            + VisibleText.quoted(row.get(column))
             + " in "
-            + Phrases.quoted(nameOf(column))
+            + VisibleText.quoted(nameOf(column))
             + reason);
   }
 
   /** The first of several such texts. */
   public static String listed(Collection<String> texts) {
-    return texts.stream().limit(MAX_LISTED).map(Phrases::quoted).collect(Collectors.joining(", "))
+    return texts.stream()
+            .limit(MAX_LISTED)
+            .map(VisibleText::quoted)
+            .collect(Collectors.joining(", "))
         + (texts.size() > MAX_LISTED ? " and " + (texts.size() - MAX_LISTED) + " more" : "");
   }
 }

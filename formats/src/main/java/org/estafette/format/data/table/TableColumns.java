@@ -1,6 +1,6 @@
 package org.estafette.format.data.table;
 
-import static org.estafette.format.data.file.Phrases.quoted;
+import static org.estafette.format.chat.VisibleText.quoted;
 import static org.estafette.format.data.table.TableCells.listed;
 
 import com.fasterxml.jackson.annotation.JsonInclude;

@@ -2,6 +2,7 @@ package org.estafette.format.data.token;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -186,7 +187,8 @@ public final class TokenLayout {
                 file -> !TokenFileNames.isNamed(file.name()) && !file.name().endsWith(".ds.loss"))
             .filter(file -> is(Split.TRAINING, file) || (!named && split(file).isEmpty()))
             .toList(),
-        trained);
+        trained,
+        StandardCharsets.UTF_8);
     if (training.isEmpty()) {
       throw new UnreadableDataException(
           folder.toString(),

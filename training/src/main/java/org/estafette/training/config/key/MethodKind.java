@@ -291,7 +291,8 @@ public final class MethodKind<P extends MethodProvider> {
         Stream.concat(alternatives.stream().map(Alternative::type), Stream.of(type))
             .toArray(Class<?>[]::new);
     Object made =
-        UserClasses.instantiate(className, key, String.join(", ", methods.names()), types);
+        UserClasses.instantiate(
+            className, key, String.join(", ", methods.names()), types, new Class<?>[0]);
     return alternatives.stream()
         .filter(a -> a.type().isInstance(made) && !type.isInstance(made))
         .findFirst()

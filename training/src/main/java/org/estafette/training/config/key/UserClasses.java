@@ -24,12 +24,8 @@ public final class UserClasses {
    * @throws ConfigException saying which key named the class and what is wrong with it
    */
   public static <T> T instantiate(String className, Class<T> type, String key, String otherwise) {
-    return type.cast(instantiate(className, key, otherwise, new Class<?>[] {type}));
-  }
-
-  /** An instance of the named class, which must implement one of the types. */
-  static Object instantiate(String className, String key, String otherwise, Class<?>[] types) {
-    return instantiate(className, key, otherwise, types, new Class<?>[0]);
+    return type.cast(
+        instantiate(className, key, otherwise, new Class<?>[] {type}, new Class<?>[0]));
   }
 
   /** An instance of the named class, made by its constructor with these parameters. */

@@ -1,6 +1,7 @@
 package org.estafette.training.record.summary;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,16 +10,15 @@ import org.jspecify.annotations.Nullable;
  * @param fresh neighbours' messages that were used in their own round
  * @param held times that an older message, or none, was used instead
  * @param superseded messages that mailboxes replaced by newer ones of the same neighbour
- * @param epoch of the graph; increases with each change of the live workers
+ * @param generation of the graph; increases with each change of the live workers
  * @param repairs times that the graph was repaired after a worker was lost
  * @param consensus Ξ = √((1/n) Σ ‖x̄ − x_i‖²), as last measured; null before that
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Exchanges(
-    long fresh, long held, long superseded, long epoch, int repairs, @Nullable Double consensus) {
-
-  /** The generation of the server or graph, which is stored as {@link #epoch}. */
-  public long generation() {
-    return epoch;
-  }
-}
+    long fresh,
+    long held,
+    long superseded,
+    @JsonProperty("epoch") long generation,
+    int repairs,
+    @Nullable Double consensus) {}
