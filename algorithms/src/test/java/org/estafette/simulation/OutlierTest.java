@@ -11,6 +11,7 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.server.Server;
 import org.estafette.simulation.PoisonedRegression.Attack;
+import org.estafette.testing.Guards;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -47,7 +48,7 @@ class OutlierTest {
   }
 
   private static List<Server> servers(PoisonedRegression rig) {
-    return List.of(rig.oneByOne(GuardPlan.LENIENT), rig.rounds(GuardPlan.LENIENT));
+    return List.of(rig.oneByOne(Guards.LENIENT), rig.rounds(Guards.LENIENT));
   }
 
   @ParameterizedTest

@@ -17,6 +17,7 @@ import org.estafette.methods.robust.CoordinateMedian;
 import org.estafette.methods.robust.Krum;
 import org.estafette.methods.robust.TrimmedMean;
 import org.estafette.simulation.PoisonedRegression.Attack;
+import org.estafette.testing.Guards;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -31,7 +32,7 @@ class AttackTest {
   private static final long[] SEEDS = {1, 2, 3, 4, 5};
 
   private static final GuardPlan CLIPPING =
-      GuardPlan.LENIENT.with(new Clipping(2, Double.POSITIVE_INFINITY));
+      Guards.clipped(Guards.LENIENT, new Clipping(2, Double.POSITIVE_INFINITY));
 
   private static Server rounds(Aggregation rule, GuardPlan guard) {
     return RIG.rounds(rule, guard);
@@ -71,7 +72,7 @@ class AttackTest {
     double honest =
         HONEST.computeIfAbsent(
             seed + " " + attack,
-            k -> loss(seed, rounds(new Mean(), GuardPlan.LENIENT), attack, Double.NaN));
+            k -> loss(seed, rounds(new Mean(), Guards.LENIENT), attack, Double.NaN));
     return loss(seed, server, attack, from) / honest;
   }
 
@@ -81,11 +82,11 @@ class AttackTest {
     for (long seed : SEEDS) {
       for (Aggregation rule :
           List.of(new CoordinateMedian(), new TrimmedMean(0.125), new Krum(1, 1), new Krum(1, 0))) {
-        assertThat(ratio(seed, attack, rounds(rule, GuardPlan.LENIENT)))
+        assertThat(ratio(seed, attack, rounds(rule, Guards.LENIENT)))
             .as("%s, rounds of %s, seed %d", attack, rule, seed)
             .isLessThan(1.1);
       }
-      assertThat(ratio(seed, attack, buffered(new CoordinateMedian(), GuardPlan.LENIENT)))
+      assertThat(ratio(seed, attack, buffered(new CoordinateMedian(), Guards.LENIENT)))
           .as("%s, buffered median, seed %d", attack, seed)
           .isLessThan(1.1);
     }
@@ -95,7 +96,7 @@ class AttackTest {
   @EnumSource(names = {"SIGN", "SCALE"})
   void theMeanShouldNotTolerateOneOfEight(Attack attack) {
     for (long seed : SEEDS) {
-      assertThat(ratio(seed, attack, rounds(new Mean(), GuardPlan.LENIENT)))
+      assertThat(ratio(seed, attack, rounds(new Mean(), Guards.LENIENT)))
           .as("%s, seed %d", attack, seed)
           .isGreaterThan(1.1);
     }
@@ -110,7 +111,7 @@ class AttackTest {
       assertThat(ratio(seed, Attack.SCALE, oneByOne(CLIPPING)))
           .as("one by one, seed %d", seed)
           .isLessThan(1.1);
-      assertThat(ratio(seed, Attack.SCALE, oneByOne(GuardPlan.LENIENT)))
+      assertThat(ratio(seed, Attack.SCALE, oneByOne(Guards.LENIENT)))
           .as("one by one without clipping, seed %d", seed)
           .isGreaterThan(1.1);
     }
@@ -125,7 +126,7 @@ class AttackTest {
             .as("%s, seed %d", server.getClass().getSimpleName(), seed)
             .isLessThan(1.1);
       }
-      assertThat(ratio(seed, Attack.SCALE, oneByOne(GuardPlan.LENIENT), 30))
+      assertThat(ratio(seed, Attack.SCALE, oneByOne(Guards.LENIENT), 30))
           .as("without it, seed %d", seed)
           .isGreaterThan(1.1);
     }

@@ -22,18 +22,11 @@ public final class LauncherRole extends Role {
   private LauncherRole() {}
 
   /**
-   * Starts a node that forms a cluster.
-   *
-   * @throws PortInUseException if the control port is taken
-   */
-  public static Node start(RunConfig config) {
-    return start(config, config.network().cluster().port());
-  }
-
-  /**
-   * The same for a run that may have been started before, whose port it takes if it can.
+   * Starts a node that forms a cluster. If the run was started before, the node takes the same port
+   * if it can.
    *
    * @param checkpoints folder of the run's checkpoints
+   * @throws PortInUseException if the control port is taken
    */
   public static Node start(RunConfig config, Path checkpoints) {
     Node node = start(config, FormerPort.choose(config.network().cluster(), checkpoints));
@@ -41,7 +34,7 @@ public final class LauncherRole extends Role {
     return node;
   }
 
-  private static Node start(RunConfig config, int port) {
+  static Node start(RunConfig config, int port) {
     return Node.start(
         config,
         config.network().cluster().host(),

@@ -85,10 +85,6 @@ public record GuardPlan(
   /** The default. */
   public static final GuardPlan STANDARD = read(Option::defaultValue);
 
-  /** Refuses only what cannot be applied, never quarantines, and marks outliers. */
-  public static final GuardPlan LENIENT =
-      new GuardPlan(Double.POSITIVE_INFINITY, 128, 16, Clipping.NONE, 0, 20, 5, true, null);
-
   /** Checks the numbers. */
   public GuardPlan {
     if (!(normFactor > 1)) {
@@ -151,11 +147,5 @@ public record GuardPlan(
   public GuardPlan withRewards(Rewards honest) {
     return new GuardPlan(
         normFactor, window, warmup, clip, refusals, within, probation, outliers, honest);
-  }
-
-  /** This plan with other clipping. */
-  public GuardPlan with(Clipping other) {
-    return new GuardPlan(
-        normFactor, window, warmup, other, refusals, within, probation, outliers, rewards);
   }
 }

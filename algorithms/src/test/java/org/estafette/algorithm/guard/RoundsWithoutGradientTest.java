@@ -11,6 +11,7 @@ import org.estafette.algorithm.server.ServerPlan;
 import org.estafette.algorithm.server.TwoWorkers;
 import org.estafette.algorithm.train.LearningRate;
 import org.estafette.algorithm.train.StepScale;
+import org.estafette.testing.Guards;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -72,7 +73,7 @@ class RoundsWithoutGradientTest {
   @Test
   void theyShouldNotLowerTheMedianThatARoundIsClippedTo() {
     try (TwoWorkers run =
-        run(GuardPlan.STANDARD.with(new Clipping(1, Double.POSITIVE_INFINITY)), true)) {
+        run(Guards.clipped(GuardPlan.STANDARD, new Clipping(1, Double.POSITIVE_INFINITY)), true)) {
       run.pushWithoutGradient(0, 0);
       run.push(1, 1);
       assertThat(run.rig.effects.decisions(Decision.Applied.class).getLast().weight())

@@ -22,6 +22,7 @@ import org.estafette.algorithm.outer.Rules;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
+import org.estafette.testing.Guards;
 import org.estafette.testing.ServerRig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -145,7 +146,7 @@ class AdmissionGuardTest {
 
   @Test
   void shouldNotRefuseByTheNormWhenThatIsOff() {
-    try (ServerRig rig = asynchronous(GuardPlan.LENIENT)) {
+    try (ServerRig rig = asynchronous(Guards.LENIENT)) {
       history(rig, 40);
       assertThat(push(rig, 0, 1e30)).isInstanceOf(Decision.Applied.class);
     }
@@ -443,7 +444,7 @@ class AdmissionGuardTest {
 
   @Test
   void clippingShouldScaleALargePushDownToTheLimit() {
-    GuardPlan plan = GuardPlan.STANDARD.with(new Clipping(2, Double.POSITIVE_INFINITY));
+    GuardPlan plan = Guards.clipped(GuardPlan.STANDARD, new Clipping(2, Double.POSITIVE_INFINITY));
     try (ServerRig rig = asynchronous(plan)) {
       history(rig, 16);
       double before = rig.parameters()[0];
@@ -457,7 +458,7 @@ class AdmissionGuardTest {
   @ParameterizedTest
   @EnumSource(RoundCoordinator.Averaging.class)
   void aRoundShouldClipAgainstItsOwnMedian(RoundCoordinator.Averaging averaging) {
-    GuardPlan guard = GuardPlan.LENIENT.with(new Clipping(2, Double.POSITIVE_INFINITY));
+    GuardPlan guard = Guards.clipped(Guards.LENIENT, new Clipping(2, Double.POSITIVE_INFINITY));
     BiFunction<ServerPlan, Float64Vector, Server> make =
         (plan, x) ->
             new RoundCoordinator(

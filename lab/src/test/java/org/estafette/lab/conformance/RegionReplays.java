@@ -18,7 +18,6 @@ import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.View;
-import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterRule;
 import org.estafette.algorithm.outer.Rules;
@@ -39,6 +38,7 @@ import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
 import org.estafette.memory.VectorPool;
 import org.estafette.methods.robust.RadialMean;
+import org.estafette.testing.Guards;
 import org.estafette.testing.PooledEffects;
 
 /** Traces of servers of regions, and of servers that wait for some of their workers. */
@@ -60,7 +60,7 @@ final class RegionReplays {
             Long.MAX_VALUE,
             ServerPlan.ScheduleScope.RUN,
             1)
-        .with(GuardPlan.LENIENT);
+        .with(Guards.LENIENT);
   }
 
   /** A server whose workers' messages are sent by the test. */

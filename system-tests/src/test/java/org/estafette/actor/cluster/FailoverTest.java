@@ -229,7 +229,8 @@ final class FailoverTest {
         SharedDriver driver =
             SharedDriver.launch(
                 ChannelSettings.driver(first.config(), run, "test-" + Long.toHexString(run)));
-        Node launcher = LauncherRole.start(first.config());
+        Node launcher =
+            LauncherRole.start(first.config(), first.config().network().cluster().port());
         Node former = host(first, run, launcher, driver, "server-0")) {
       await().atMost(TIMEOUT).until(() -> takenOver(former).isDone());
       try (Node one = stage(launcher, "one");
@@ -272,7 +273,8 @@ final class FailoverTest {
         SharedDriver driver =
             SharedDriver.launch(
                 ChannelSettings.driver(first.config(), run, "test-" + Long.toHexString(run)));
-        Node launcher = LauncherRole.start(first.config());
+        Node launcher =
+            LauncherRole.start(first.config(), first.config().network().cluster().port());
         Node former = host(first, run, launcher, driver, "server-0")) {
       await().atMost(TIMEOUT).until(() -> takenOver(former).isDone());
       WorkerRole.Plan joining =
@@ -353,7 +355,8 @@ final class FailoverTest {
         SharedDriver driver =
             SharedDriver.launch(
                 ChannelSettings.driver(parts.config(), run, "test-" + Long.toHexString(run)));
-        Node launcher = LauncherRole.start(parts.config());
+        Node launcher =
+            LauncherRole.start(parts.config(), parts.config().network().cluster().port());
         Node host = host(parts, run, launcher, driver, "server-0")) {
       await().atMost(TIMEOUT).until(() -> takenOver(host).isDone());
       launcher.down("server-0");

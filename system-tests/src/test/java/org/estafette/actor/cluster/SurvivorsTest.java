@@ -31,7 +31,7 @@ final class SurvivorsTest {
   @Test
   void aNodeShouldJoinWithoutTheSurvivorsSetting() {
     RunConfig usual = ConfigReader.read(null, Map.of());
-    try (Node launcher = LauncherRole.start(OLDEST)) {
+    try (Node launcher = LauncherRole.start(OLDEST, OLDEST.network().cluster().port())) {
       ActorSystem<Void> node =
           NodeActorSystem.start(Behaviors.empty(), usual, "127.0.0.1", 0, List.of("worker"));
       try {
