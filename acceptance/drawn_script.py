@@ -25,7 +25,9 @@ x = torch.randn(SAMPLES, 4) * 5 + 20
 y = (x[:, 0] > 20).long()
 model = nn.Sequential(nn.BatchNorm1d(4) if choices["buffers"] else nn.Identity(), nn.Linear(4, 2))
 loader: Any = torch.utils.data.DataLoader(
-    range(SAMPLES), 6, shuffle=True, num_workers=choices["loader_workers"]
+    range(SAMPLES), 6, shuffle=True, num_workers=choices["loader_workers"],
+    # Any other way to start them would run this script again.
+    multiprocessing_context="fork" if choices["loader_workers"] else None,
 )
 epochs, accumulated = choices["epochs"], choices["accumulated"]
 loops = epochs if choices["loop_for_each_epoch"] else 1

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import importlib.util
+import io
 import os
 import platform
 import socket
+import threading
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
@@ -33,11 +35,14 @@ def test_a_tensor_arrives_through_a_socket_that_refuses_long_reads(
                 raise OSError("Invalid argument")
             return super().recv_into(buffer, *more)
 
-    monkeypatch.setattr(link, "PIECE_BYTES", 8192)
-    sent, received = bytes(range(251)) * 200, bytearray(251 * 200)
+    # The link's buffer is filled with one read.
+    monkeypatch.setattr(link, "PIECE_BYTES", io.DEFAULT_BUFFER_SIZE)
+    sent = bytes(range(251)) * (io.DEFAULT_BUFFER_SIZE // 32)
+    received = bytearray(len(sent))
     node, other = socket.socketpair()
     with node, Limited(fileno=other.detach()) as connection:
-        node.sendall(b'{"bytes": %d}\n%b{"op": "next"}\n' % (len(sent), sent))
+        message = b'{"bytes": %d}\n%b{"op": "next"}\n' % (len(sent), sent)
+        threading.Thread(target=node.sendall, args=[message], daemon=True).start()
         engine = link.Link(connection)
         engine.receive()
         engine.read(memoryview(received).cast("i", [2, len(sent) // 8]))

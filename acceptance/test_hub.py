@@ -93,7 +93,7 @@ def downloads(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[list[
             "HF_ENDPOINT": "https://hub.test", "HF_TOKEN": "hf_x", "HF_HUB_OFFLINE": "0",
             "HF_HOME": tmp_path, "HF_HUB_CACHE": tmp_path / "hub", "SSL_CERT_FILE": certificate,
             "https_proxy": f"http://me:p%40ss@127.0.0.1:{server.server_port}",
-            "no_proxy": "127.0.0.1",
+            "no_proxy": "127.0.0.1", "HF_HUB_ETAG_TIMEOUT": 60,
         }
         for variable, value in variables.items():
             monkeypatch.setenv(variable, str(value))

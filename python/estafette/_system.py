@@ -45,8 +45,8 @@ def _connected(connection: socket.socket, to: str | tuple[str, int], name: str) 
         raise type(error)(
             error.errno,
             f"no worker waits at {name} (expected one join for each worker). Where the processes"
-            " of a DataLoader import the script again, as on macOS and Windows, it needs"
-            ' `if __name__ == "__main__":`',
+            " of a DataLoader import the script again, as on macOS and Windows or from Python 3.14"
+            ' on, it needs `if __name__ == "__main__":`',
         ) from None
     return connection
 

@@ -42,7 +42,7 @@ final class SignCodecTest {
                 "data.path",
                 text.toString(),
                 "model.gpt",
-                "{ layers = 1, heads = 2, width = 16, context = 16 }",
+                "{ layers = 1, heads = 2, width = 16 }",
                 "model.batch",
                 "2",
                 "tuning",
@@ -59,6 +59,7 @@ final class SignCodecTest {
                 "512KiB",
                 "akka.loglevel",
                 "WARNING"));
+    settings.put("model.context", "16");
     settings.put("outer.rule", "sgd");
     settings.put("exchange.codec", "sign");
     settings.put("exchange.memory", "0.9");
