@@ -15,6 +15,7 @@ import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Secrets;
 import org.estafette.training.config.setting.Setting;
 import org.estafette.training.config.setting.Settings;
+import org.estafette.training.config.setting.Source;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.security.SecretFiles;
 import org.estafette.training.text.Json;
@@ -35,6 +36,8 @@ public record JobLine(Map<String, String> trained, List<String> own) {
     settings
         .all()
         .filter(s -> !TaskSettings.isOwn(s))
+        // Lines are compared as they were given, whatever an option such as --batch is turned into.
+        .flatMap(s -> s.history().filter(given -> given.source() != Source.RULE).limit(1))
         .forEach(s -> trained.put(s.key(), String.valueOf(s.value().unwrapped())));
     trained.replaceAll((_, value) -> Secrets.areIn(value) ? Secrets.hidden(value) : value);
     return new JobLine(

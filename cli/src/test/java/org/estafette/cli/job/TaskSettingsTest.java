@@ -49,6 +49,17 @@ final class TaskSettingsTest {
   }
 
   @Test
+  void aLineShouldHoldWhatWasGivenAndNotWhatFollowsFromIt() {
+    Settings line =
+        Settings.NONE
+            .withOption("--batch", "model.batch", 8)
+            .withDerived("model.batch", 4, "a half")
+            .withDerived("model.accumulate", 2, "two parts");
+
+    assertThat(JobLine.of(line, Map.of()).trained()).isEqualTo(Map.of("model.batch", "8"));
+  }
+
+  @Test
   void whatIsGivenPerTaskShouldNotBeDivided() {
     Allocation given =
         inSlurm(
