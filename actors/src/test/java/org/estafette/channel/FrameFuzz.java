@@ -36,14 +36,7 @@ public final class FrameFuzz {
   public static void fuzzerTestOneInput(byte[] data) {
     Receiver receiver = new Receiver();
     FrameAssembler session =
-        new FrameAssembler(
-            null,
-            1,
-            "fuzz",
-            CONFIG,
-            receiver,
-            new ChannelCounters(),
-            new StreamAuthentication(CONFIG, new Endpoint("fuzz", "/dev/shm/fuzz", 1, null)));
+        new FrameAssembler(null, 1, "fuzz", CONFIG, receiver, new ChannelCounters(), null);
     ByteBuffer in = ByteBuffer.wrap(data);
     List<byte[]> body = new ArrayList<>();
     while (in.remaining() >= 3) {

@@ -6,8 +6,12 @@ import io.aeron.Subscription;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.CountDownLatch;
@@ -16,6 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
+import org.agrona.collections.MutableLong;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +60,7 @@ final class ChannelAgent implements Runnable, ErrorHandler {
 
   private final List<PeerStream> streams = new ArrayList<>();
   private final List<FrameAssembler> assemblers = new ArrayList<>();
+  private final Map<UUID, MutableLong> newestOfSalt = new HashMap<>();
   private final CountDownLatch terminated = new CountDownLatch(1);
 
   private @Nullable EmbeddedDriver driver;
@@ -62,7 +68,10 @@ final class ChannelAgent implements Runnable, ErrorHandler {
   private @Nullable Aeron aeron;
   private @Nullable Endpoint self;
   private @Nullable Path controlFile;
-  private @Nullable StreamAuthentication authentication;
+
+  /** The address from which the keys of incoming streams are derived. */
+  private @Nullable Endpoint receiver;
+
   private long nextHealthCheck;
   private volatile boolean closing;
   private volatile boolean refusing;
@@ -148,7 +157,7 @@ final class ChannelAgent implements Runnable, ErrorHandler {
     int stream = 1 + (int) (client.nextCorrelationId() & 0x3FFF_FFFF);
     String host = HostIdentity.of(control);
     String directory = config.directory().toString();
-    authentication = new StreamAuthentication(config, new Endpoint(host, directory, stream, null));
+    receiver = new Endpoint(host, directory, stream, null);
     client.addSubscription("aeron:ipc", stream, this::onAvailableImage, this::onUnavailableImage);
     String udp =
         config.udpHost() == null ? null : addUdpSubscription(client, config.udpHost(), stream);
@@ -460,13 +469,17 @@ final class ChannelAgent implements Runnable, ErrorHandler {
   }
 
   private void onAvailableImage(Image image) {
-    StreamAuthentication known = authentication;
-    if (known == null) {
-      throw new IllegalStateException("image available before the subscription was added");
-    }
+    Endpoint own = Objects.requireNonNull(receiver);
+    FrameKey key = config.key();
+    int session = image.sessionId();
+    StreamDecryption decryption =
+        key == null || image.subscription().channel().startsWith("aeron:ipc")
+            ? null
+            : new StreamDecryption(
+                salt -> key.streamKey(config.run(), own, session, salt), newestOfSalt);
     assemblers.add(
         new FrameAssembler(
-            image, image.sessionId(), image.sourceIdentity(), config, listener, counters, known));
+            image, session, image.sourceIdentity(), config, listener, counters, decryption));
   }
 
   private void onUnavailableImage(Image image) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *     shared memory must use the same one
  * @param driver whether this channel runs the media driver, and on which thread
  * @param run the run's id; frames of other runs are refused
- * @param key authenticates frames; null for no authentication
+ * @param key encrypts and authenticates frames over UDP; null for neither
  * @param udpHost address to listen on for other machines; null to listen to shared memory only
  * @param udpPort port, or 0 for a free one
  * @param udpMtu most bytes per datagram, in both directions; see {@link PacketProbe}

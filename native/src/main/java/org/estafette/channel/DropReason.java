@@ -20,9 +20,11 @@ public enum DropReason {
   LEASE_TOO_SMALL("the leased vector is shorter than the payload, or not float32"),
   /** The frame was corrupted in transit. */
   WRONG_CHECKSUM("the checksum over header, metadata and payload is wrong"),
-  /** The authentication code is missing or wrong, or only one side has a key. */
-  NOT_AUTHENTIC("the authentication code is missing, wrong, or computed with a different key"),
-  /** An authenticated frame whose number was already used in its stream. */
+  /** A fragment cannot be decrypted. */
+  NOT_AUTHENTIC(
+      "the frame was forged or changed, or its sender has another channel.key; compare `estafette"
+          + " keys show` on both machines"),
+  /** An authentic fragment whose number was already used in its stream. */
   REPLAYED("the frame was replayed"),
   /** The sender ended, or started another frame, before this one was complete. */
   ABANDONED("the sender stopped before the frame was complete"),

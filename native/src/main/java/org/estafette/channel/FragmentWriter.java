@@ -24,25 +24,24 @@ final class FragmentWriter implements AutoCloseable {
   private static final int ALIGNMENT = RingFile.ALIGNMENT;
 
   private final ExclusivePublication stream;
-  private final FrameDigest digest;
+  private final FrameDigest digest = new FrameDigest();
+  private final @Nullable StreamEncryption encryption;
   private final ChannelHooks hooks;
   private final @Nullable RingWriter ring;
   private final BufferClaim claim = new BufferClaim();
   private long frameNumber;
 
   /**
-   * @param firstNumber number of the stream's first frame
+   * @param encryption null for a stream in the clear; there is none with a ring
    * @param ring closed together with this writer
    */
   FragmentWriter(
       ExclusivePublication stream,
-      FrameDigest digest,
-      long firstNumber,
+      @Nullable StreamEncryption encryption,
       @Nullable RingWriter ring,
       ChannelHooks hooks) {
     this.stream = stream;
-    this.digest = digest;
-    this.frameNumber = firstNumber;
+    this.encryption = encryption;
     this.ring = ring;
     this.hooks = hooks;
   }
@@ -66,24 +65,28 @@ final class FragmentWriter implements AutoCloseable {
   }
 
   private long inline(OutgoingFrame frame, int headBytes, long metaLeft) {
-    int room = Math.min(stream.maxPayloadLength(), maxFragment(frame.bodyBytes())) - headBytes;
+    int prefix = encryption == null ? 0 : FragmentCipher.prefixBytes(!frame.started);
+    int added = encryption == null ? 0 : prefix + FragmentCipher.TAG_BYTES;
+    // Encryption copies the bytes anyway, so a full packet is worth more than alignment.
+    long unit = encryption == null ? ALIGNMENT : 1;
+    int room =
+        Math.min(stream.maxPayloadLength() - added, maxFragment(frame.bodyBytes())) - headBytes;
     long left = frame.bodyBytes() - frame.position;
     boolean last = left + FrameFormat.TRAILER_BYTES <= room;
     int metaPart = (int) Math.min(metaLeft, room);
     int payloadPart =
         last
             ? (int) (left - metaPart)
-            : (int) Math.min(left - metaPart, (room - metaPart) / ALIGNMENT * (long) ALIGNMENT);
+            : (int) Math.min(left - metaPart, (room - metaPart) / unit * unit);
     int length = headBytes + metaPart + payloadPart + (last ? FrameFormat.TRAILER_BYTES : 0);
-
-    long result = stream.tryClaim(length, claim);
+    long result = stream.tryClaim(length + added, claim);
     if (result < 0) {
       return result;
     }
     boolean written = false;
     try {
       MutableDirectBuffer buffer = claim.buffer();
-      int at = claim.offset();
+      int at = claim.offset() + prefix;
       int to = putHeader(frame, buffer, at, headBytes, metaPart, last, 0);
       if (payloadPart > 0) {
         payload(frame, metaPart, buffer.addressOffset() + to, payloadPart);
@@ -150,13 +153,12 @@ final class FragmentWriter implements AutoCloseable {
       boolean last,
       int flag) {
     byte type = frame.started ? FrameFormat.CONTINUE : FrameFormat.BEGIN;
-    int flags = flag | (last ? FrameFormat.LAST : 0) | (digest.keyed() ? FrameFormat.KEYED : 0);
+    int flags = flag | (last ? FrameFormat.LAST : 0);
     FrameFormat.putFragment(
         buffer, at, type, flags, frame.header.run(), frameNumber, frame.position);
     if (!frame.started) {
       FrameFormat.putIdentity(buffer, at, frame.header, frame.payloadBytes(), frame.meta.length);
       buffer.putInt(at + FrameFormat.HEADER_CRC_AT, digest.begin(buffer, at), FrameFormat.ORDER);
-      digest.putHeaderMac(buffer, at + FrameFormat.HEADER_MAC_AT);
     }
     int to = at + headBytes;
     if (metaPart > 0) {
@@ -185,10 +187,13 @@ final class FragmentWriter implements AutoCloseable {
   private void written(
       OutgoingFrame frame, MutableDirectBuffer buffer, int at, int length, int body, boolean last) {
     if (last) {
-      digest.putTrailer(buffer, at + length - FrameFormat.TRAILER_BYTES);
+      buffer.putInt(at + length - FrameFormat.TRAILER_BYTES, digest.value(), FrameFormat.ORDER);
       frameNumber++;
     }
-    hooks.outgoing(buffer, at, length);
+    if (encryption != null) {
+      encryption.encrypt(buffer, claim.offset(), claim.length(), !frame.started);
+    }
+    hooks.outgoing(buffer, claim.offset(), claim.length());
     frame.started = true;
     frame.ended = last;
     frame.advance(body);

@@ -26,13 +26,13 @@ final class FrameAssembler implements ControlledFragmentHandler {
   }
 
   private final @Nullable Image image;
-  private final int session;
+
   private final String source;
   private final ChannelConfig config;
   private final ChannelListener listener;
   private final ChannelCounters counters;
-  private final StreamAuthentication authentication;
-  private final FrameDigest digest;
+  private final @Nullable StreamDecryption decryption;
+  private final FrameDigest digest = new FrameDigest();
   private final RingReader ring;
 
   private State state = State.IDLE;
@@ -50,6 +50,7 @@ final class FrameAssembler implements ControlledFragmentHandler {
 
   /**
    * @param image null in tests, which pass fragments directly
+   * @param decryption null for a stream in the clear
    */
   FrameAssembler(
       @Nullable Image image,
@@ -58,15 +59,14 @@ final class FrameAssembler implements ControlledFragmentHandler {
       ChannelConfig config,
       ChannelListener listener,
       ChannelCounters counters,
-      StreamAuthentication authentication) {
+      @Nullable StreamDecryption decryption) {
     this.image = image;
-    this.session = session;
+
     this.source = source;
     this.config = config;
     this.listener = listener;
     this.counters = counters;
-    this.authentication = authentication;
-    this.digest = new FrameDigest(authentication.mac(session));
+    this.decryption = decryption;
     this.ring =
         new RingReader(
             image == null || !source.startsWith("aeron:ipc")
@@ -96,10 +96,28 @@ final class FrameAssembler implements ControlledFragmentHandler {
 
   @Override
   public Action onFragment(DirectBuffer buffer, int offset, int length, Header aeronHeader) {
+    if (decryption != null) {
+      return decrypt(decryption, buffer, offset, length);
+    }
     Action action = consume(buffer, offset, length);
     if (action != Action.ABORT && ring.inUse()) {
       // Even if the fragment was refused, its part of the ring is free again.
       ring.consumed(aeronHeader.position());
+    }
+    return action;
+  }
+
+  private Action decrypt(StreamDecryption stream, DirectBuffer buffer, int offset, int length) {
+    DropReason refusal = stream.decrypt(buffer, offset, length);
+    if (refusal != null) {
+      if (state != State.SKIPPING || StreamDecryption.begins(buffer, offset, length)) {
+        refuse(header, refusal, "fragment of " + length + " bytes from " + source);
+      }
+      return Action.CONTINUE;
+    }
+    Action action = consume(stream.fragment(), 0, stream.fragment().capacity());
+    if (action != Action.ABORT) {
+      stream.used();
     }
     return action;
   }
@@ -141,7 +159,7 @@ final class FrameAssembler implements ControlledFragmentHandler {
     boolean wellFormed =
         (type == FrameFormat.CONTINUE
                 || type == FrameFormat.BEGIN && length >= FrameFormat.BEGIN_BYTES)
-            && (flags & ~(FrameFormat.LAST | FrameFormat.KEYED | FrameFormat.IN_RING)) == 0;
+            && (flags & ~(FrameFormat.LAST | FrameFormat.IN_RING)) == 0;
     return wellFormed ? null : DropReason.MALFORMED;
   }
 
@@ -157,17 +175,9 @@ final class FrameAssembler implements ControlledFragmentHandler {
     FrameHeader identity = FrameFormat.identity(buffer, at);
     long announced = buffer.getLong(at + FrameFormat.PAYLOAD_BYTES_AT, FrameFormat.ORDER);
     int announcedMeta = buffer.getInt(at + FrameFormat.META_BYTES_AT, FrameFormat.ORDER);
-    DropReason refusal = checkHeader(buffer, at, identity, announced, announcedMeta);
+    DropReason refusal = checkHeader(identity, announced, announcedMeta);
     if (refusal != null) {
-      refuse(
-          identity,
-          refusal,
-          "payload="
-              + announced
-              + ", meta="
-              + announcedMeta
-              + " bytes"
-              + keyAdvice(refusal, has(buffer, at, FrameFormat.KEYED)));
+      refuse(identity, refusal, "payload=" + announced + ", meta=" + announcedMeta + " bytes");
       return Action.CONTINUE;
     }
     PayloadMemory memory = null;
@@ -198,27 +208,16 @@ final class FrameAssembler implements ControlledFragmentHandler {
     position = 0;
     beganAt = now;
     frame = buffer.getLong(at + FrameFormat.FRAME_AT, FrameFormat.ORDER);
-    if (digest.keyed()) {
-      authentication.started(session, frame);
-    }
+
     state = State.ASSEMBLING;
     consume(buffer, at, FrameFormat.BEGIN_BYTES, length, last);
     return Action.CONTINUE;
   }
 
   private @Nullable DropReason checkHeader(
-      DirectBuffer buffer, int at, FrameHeader identity, long announced, int announcedMeta) {
+      FrameHeader identity, long announced, int announcedMeta) {
     if (identity.run() != config.run()) {
       return DropReason.WRONG_RUN;
-    }
-    if (has(buffer, at, FrameFormat.KEYED) != digest.keyed()
-        || !digest.checkHeaderMac(buffer, at + FrameFormat.HEADER_MAC_AT)) {
-      return DropReason.NOT_AUTHENTIC;
-    }
-    if (digest.keyed()
-        && !authentication.isNew(
-            session, buffer.getLong(at + FrameFormat.FRAME_AT, FrameFormat.ORDER))) {
-      return DropReason.REPLAYED;
     }
     if (announced < 0
         || announced > config.maxPayloadBytes()
@@ -227,22 +226,6 @@ final class FrameAssembler implements ControlledFragmentHandler {
       return DropReason.TOO_LONG;
     }
     return null;
-  }
-
-  /** What to do about a refusal caused by keys; empty for other reasons. */
-  private String keyAdvice(DropReason refusal, boolean frameKeyed) {
-    StreamAuthentication.Fault fault =
-        switch (refusal) {
-          case REPLAYED -> StreamAuthentication.Fault.SEEN;
-          case NOT_AUTHENTIC ->
-              frameKeyed == digest.keyed()
-                  ? frameKeyed ? StreamAuthentication.Fault.OTHER_KEY : null
-                  : frameKeyed
-                      ? StreamAuthentication.Fault.RECEIVER_WITHOUT_KEY
-                      : StreamAuthentication.Fault.SENDER_WITHOUT_KEY;
-          default -> null;
-        };
-    return fault == null ? "" : "; " + authentication.logFault(fault, source);
   }
 
   private Action awaitLease(FrameHeader identity, long announced) {
@@ -280,8 +263,7 @@ final class FrameAssembler implements ControlledFragmentHandler {
   private void continueFrame(DirectBuffer buffer, int at, int length, boolean last) {
     if (buffer.getLong(at + FrameFormat.FRAME_AT, FrameFormat.ORDER) != frame
         || buffer.getLong(at + FrameFormat.BODY_OFFSET_AT, FrameFormat.ORDER) != position
-        || buffer.getLong(at + FrameFormat.RUN_AT, FrameFormat.ORDER) != config.run()
-        || has(buffer, at, FrameFormat.KEYED) != digest.keyed()) {
+        || buffer.getLong(at + FrameFormat.RUN_AT, FrameFormat.ORDER) != config.run()) {
       refuse(header, DropReason.MALFORMED, describe(buffer, at, length));
       return;
     }
@@ -319,7 +301,12 @@ final class FrameAssembler implements ControlledFragmentHandler {
       return;
     }
     if (payloadPart > 0 && payload != null && header != null) {
-      payload.copyFrom(position + metaPart - metaBytes, address, payloadPart, digest);
+      payload.copyFrom(
+          position + metaPart - metaBytes,
+          inRing ? null : buffer.byteArray(),
+          address,
+          payloadPart,
+          digest);
       listener.progressed(header, payloadPart);
       counters.moved(payloadPart, payloadBytes);
     }
@@ -330,9 +317,8 @@ final class FrameAssembler implements ControlledFragmentHandler {
   }
 
   private void complete(DirectBuffer buffer, int trailer) {
-    DropReason refusal = digest.checkTrailer(buffer, trailer);
-    if (refusal != null) {
-      refuse(header, refusal, progress() + keyAdvice(refusal, digest.keyed()));
+    if (buffer.getInt(trailer, FrameFormat.ORDER) != digest.value()) {
+      refuse(header, DropReason.WRONG_CHECKSUM, progress());
       state = State.IDLE;
       return;
     }

@@ -5,20 +5,19 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * The wire format, version 2, little-endian. A frame is a BEGIN fragment followed by CONTINUE
+ * The wire format, version 3, little-endian. A frame is a BEGIN fragment followed by CONTINUE
  * fragments in the same stream; its body (metadata, then payload) is split across them in order.
  * The last fragment ends with a trailer.
  *
  * <pre>
  * every fragment           BEGIN adds                 trailer of the last fragment
  *  0 magic        int      32 sender        long       0 CRC32C of header, body   int
- *  4 version      byte     40 incarnation   long       4 zero                     int
- *  5 type         byte     48 sequence      long       8 MAC of header, body      16 bytes
+ *  4 version      byte     40 incarnation   long
+ *  5 type         byte     48 sequence      long      The header is bytes 0 to 75 of BEGIN.
  *  6 flags        short    56 destination   long
- *  8 run          long     64 payload bytes long      The header is bytes 0 to 75 of BEGIN.
- * 16 frame        long     72 meta bytes    int       MACs are zero without a key.
+ *  8 run          long     64 payload bytes long
+ * 16 frame        long     72 meta bytes    int
  * 24 body offset  long     76 CRC32C of the header int
- *                          80 MAC of the header    16 bytes
  * </pre>
  *
  * <p>Between processes on one machine, a fragment's part of the payload may be in the stream's
@@ -30,17 +29,17 @@ import org.agrona.MutableDirectBuffer;
  * 12 checksum of both      int
  * </pre>
  *
- * <p>Frame numbers increase within a stream. Version 1 had the same layout but different MACs.
+ * <p>Frame numbers increase within a stream. Over UDP, each fragment is {@linkplain FragmentCipher
+ * encrypted} if the channel has a key.
  */
 final class FrameFormat {
   static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
 
   static final int MAGIC = 0x46545345; // "ESTF"
-  static final byte VERSION = 2;
+  static final byte VERSION = 3;
   static final byte BEGIN = 1;
   static final byte CONTINUE = 2;
   static final short LAST = 1;
-  static final short KEYED = 2;
 
   /** The fragment's payload is in the ring. */
   static final short IN_RING = 4;
@@ -62,17 +61,15 @@ final class FrameFormat {
   static final int META_BYTES_AT = 72;
   static final int HEADER_BYTES = 76;
   static final int HEADER_CRC_AT = 76;
-  static final int HEADER_MAC_AT = 80;
-  static final int BEGIN_BYTES = 96;
+
+  static final int BEGIN_BYTES = 80;
 
   static final int RING_POSITION_AT = 0;
   static final int RING_LENGTH_AT = 8;
   static final int RING_CHECK_AT = 12;
   static final int POINTER_BYTES = 16;
 
-  static final int TRAILER_ZERO_AT = 4;
-  static final int TRAILER_MAC_AT = 8;
-  static final int TRAILER_BYTES = 24;
+  static final int TRAILER_BYTES = 4;
 
   private FrameFormat() {}
 

@@ -9,19 +9,15 @@ import javax.crypto.SecretKey;
 import javax.crypto.spec.HKDFParameterSpec;
 
 /**
- * The key that authenticates frames. It is not used directly: each stream has its own key, derived
- * with HKDF-SHA256 from this key, the run, the receiver and the sender's session. A recorded frame
- * is therefore invalid in another run, at another receiver, in the opposite direction and on
- * another stream. Frames are not encrypted; the key only prevents others from forging or changing
- * them. It never appears in messages.
+ * The key that protects frames between machines. It is not used directly: each stream has its own
+ * key, derived with HKDF-SHA256 from this key, the sender's random salt, the run, the receiver and
+ * the sender's session. A recorded frame is therefore invalid in another run, at another receiver,
+ * in the opposite direction and on another stream. The key never appears in messages.
  */
 public final class FrameKey {
-  /** Length of an authentication code. */
-  static final int MAC_BYTES = 16;
-
   private static final int MIN_BYTES = 16;
   private static final int STREAM_KEY_BYTES = 32;
-  private static final byte[] PURPOSE = "estafette frames 2".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] PURPOSE = "estafette frames 3".getBytes(StandardCharsets.US_ASCII);
 
   private static final byte[] FINGERPRINT =
       "estafette channel key fingerprint".getBytes(StandardCharsets.US_ASCII);
@@ -52,7 +48,7 @@ public final class FrameKey {
    * @param receiver the receiver; its UDP address is ignored, as it may have several
    * @param session the sender's session id, chosen by its media driver
    */
-  SecretKey streamKey(long run, Endpoint receiver, int session) {
+  SecretKey streamKey(long run, Endpoint receiver, int session, byte[] salt) {
     byte[] host = receiver.host().getBytes(StandardCharsets.UTF_8);
     byte[] directory = receiver.directory().getBytes(StandardCharsets.UTF_8);
     byte[] stream =
@@ -69,8 +65,11 @@ public final class FrameKey {
     try {
       return KDF.getInstance("HKDF-SHA256")
           .deriveKey(
-              "ChaCha20",
-              HKDFParameterSpec.ofExtract().addIKM(secret).thenExpand(stream, STREAM_KEY_BYTES));
+              "AES",
+              HKDFParameterSpec.ofExtract()
+                  .addIKM(secret)
+                  .addSalt(salt)
+                  .thenExpand(stream, STREAM_KEY_BYTES));
     } catch (GeneralSecurityException e) {
       throw new ChannelException("HKDF-SHA256 is not usable in this JDK", e);
     }

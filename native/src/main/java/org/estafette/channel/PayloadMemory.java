@@ -7,6 +7,7 @@ import org.agrona.UnsafeApi;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Copies payloads from and to the start of a leased vector. Data is copied in chunks that fit in
@@ -15,7 +16,7 @@ import org.estafette.memory.Lease;
  */
 final class PayloadMemory {
   /** Bytes copied and digested at once. */
-  static final int CHUNK = 8 << 10;
+  private static final int CHUNK = 8 << 10;
 
   private static final long WINDOW = 1L << 30;
 
@@ -70,11 +71,16 @@ final class PayloadMemory {
     Reference.reachabilityFence(vector);
   }
 
-  /** Copies {@code length} bytes from {@code address} to {@code position}, digesting them. */
-  void copyFrom(long position, long address, int length, FrameDigest digest) {
+  /**
+   * Copies {@code length} bytes from {@code address} to {@code position}, digesting them.
+   *
+   * @param array in which the address is an offset; null for an address outside the heap
+   */
+  void copyFrom(
+      long position, byte @Nullable [] array, long address, int length, FrameDigest digest) {
     for (int done = 0; done < length; ) {
       int chunk = Math.min(CHUNK, length - done);
-      UnsafeApi.copyMemory(address + done, vector.address() + position + done, chunk);
+      UnsafeApi.copyMemory(array, address + done, null, vector.address() + position + done, chunk);
       digest(position + done, chunk, digest);
       done += chunk;
     }

@@ -5,7 +5,6 @@ import io.aeron.ExclusivePublication;
 import io.aeron.Publication;
 import io.aeron.exceptions.AeronException;
 import io.aeron.exceptions.RegistrationException;
-import java.security.SecureRandom;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +21,6 @@ final class PeerStream {
    * runs.
    */
   private static final int SLICE = 4;
-
-  private static final SecureRandom RANDOM = new SecureRandom();
 
   /** Aeron channel URI and stream id of a peer. */
   record Route(String channel, int stream, boolean sharedMemory) {}
@@ -137,17 +134,19 @@ final class PeerStream {
   private FragmentWriter begin(ExclusivePublication stream) {
     int session = stream.sessionId();
     FrameKey key = config.key();
-    FrameDigest digest =
-        new FrameDigest(
-            key == null ? null : FrameMac.ofSender(key.streamKey(config.run(), to, session)));
-    // A random start: should two streams ever get the same session id, and thus the same key, their
-    // frame numbers still differ.
-    long first = key == null ? 0 : RANDOM.nextLong() >>> 2;
+    // Shared memory never leaves the machine, and only its owner can open it.
+    StreamEncryption encryption =
+        key == null || route.sharedMemory()
+            ? null
+            : new StreamEncryption(
+                salt -> key.streamKey(config.run(), to, session, salt),
+                stream.maxPayloadLength(),
+                StreamEncryption.KEY_BYTES);
     RingWriter ring =
         route.sharedMemory() && config.ring() > 0
             ? RingWriter.create(config.directory(), route.stream(), session, config.ring())
             : null;
-    FragmentWriter writer = new FragmentWriter(stream, digest, first, ring, hooks);
+    FragmentWriter writer = new FragmentWriter(stream, encryption, ring, hooks);
     fragments = writer;
     return writer;
   }

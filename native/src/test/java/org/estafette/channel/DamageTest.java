@@ -2,7 +2,6 @@ package org.estafette.channel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -149,9 +148,7 @@ class DamageTest {
   @Test
   void shouldRefuseAFrameWithACorruptTrailer() {
     for (int i = 1; i <= FrameFormat.TRAILER_BYTES; i++) {
-      assertThat(refusalOfDamaged(FRAGMENTS - 1, -i, i % 8))
-          .isEqualTo(
-              i <= FrameKey.MAC_BYTES ? DropReason.NOT_AUTHENTIC : DropReason.WRONG_CHECKSUM);
+      assertThat(refusalOfDamaged(FRAGMENTS - 1, -i, i % 8)).isEqualTo(DropReason.WRONG_CHECKSUM);
     }
   }
 
@@ -252,53 +249,5 @@ class DamageTest {
     assertThat(host.refusals).hasSize(1);
     assertThat(host.refusals.getLast().reason()).isEqualTo(DropReason.WRONG_RUN);
     assertThat(host.pool.requested()).isEqualTo(1);
-  }
-
-  @Test
-  void shouldRefuseFramesWithAMissingOrWrongKeyBeforeLeasing() {
-    FrameKey key = FrameKey.of("the key of the run".getBytes(StandardCharsets.UTF_8));
-    FrameKey wrong = FrameKey.of("the key of nobody".getBytes(StandardCharsets.UTF_8));
-    try (TestNode withKey = sharingDriver(TestNode.config().key(key), ChannelHooks.NONE);
-        TestNode withSameKey = sharingDriver(TestNode.config().key(key), ChannelHooks.NONE);
-        TestNode withOtherKey = sharingDriver(TestNode.config().key(wrong), ChannelHooks.NONE)) {
-      byte[] payload = new byte[100_000];
-      guest.send(withKey, TestNode.header(1, 0), new byte[0], payload);
-      withOtherKey.send(withKey, TestNode.header(2, 0), new byte[0], payload);
-      withKey.awaitRefusals(2);
-      assertThat(withKey.refusals).allMatch(r -> r.reason() == DropReason.NOT_AUTHENTIC);
-      assertThat(withKey.pool.requested()).isZero();
-      withSameKey.send(withKey, TestNode.header(3, 0), new byte[0], payload);
-      withKey.awaitArrivals(1);
-      withSameKey.send(host, TestNode.header(3, 1), new byte[0], payload);
-      host.awaitRefusals(1);
-      assertThat(host.refusals.getLast().reason()).isEqualTo(DropReason.NOT_AUTHENTIC);
-    }
-  }
-
-  @Test
-  void shouldDetectAForgedFrameWithAMatchingChecksum() {
-    FrameKey key = FrameKey.of("the key of the run".getBytes(StandardCharsets.UTF_8));
-    int payload = 1000;
-    ChannelHooks forger =
-        new ChannelHooks() {
-          @Override
-          public void outgoing(MutableDirectBuffer buffer, int offset, int length) {
-            int body = offset + FrameFormat.BEGIN_BYTES;
-            buffer.putByte(body + 5, (byte) 42);
-            byte[] covered = new byte[FrameFormat.HEADER_BYTES + payload];
-            buffer.getBytes(offset, covered, 0, FrameFormat.HEADER_BYTES);
-            buffer.getBytes(body, covered, FrameFormat.HEADER_BYTES, payload);
-            CRC32C crc = new CRC32C();
-            crc.update(covered);
-            buffer.putInt(body + payload, (int) crc.getValue(), FrameFormat.ORDER);
-          }
-        };
-    try (TestNode withKey = sharingDriver(TestNode.config().key(key), ChannelHooks.NONE);
-        TestNode forged = sharingDriver(TestNode.config().key(key), forger)) {
-      forged.send(withKey, TestNode.header(1, 0), new byte[0], new byte[payload]);
-      withKey.awaitRefusals(1);
-      assertThat(withKey.refusals.getLast().reason()).isEqualTo(DropReason.NOT_AUTHENTIC);
-      assertThat(withKey.pool.open()).isZero();
-    }
   }
 }

@@ -767,9 +767,6 @@ public final class TensorPort implements AutoCloseable {
     @Override
     public void refused(@Nullable FrameHeader header, DropReason reason, String detail) {
       ended(header);
-      if (reason == DropReason.NOT_AUTHENTIC || reason == DropReason.REPLAYED) {
-        return; // The channel logs these itself, rate-limited against floods.
-      }
       String seen = detail.isEmpty() ? reason.sentence() : reason.sentence() + " (" + detail + ")";
       warn(reason.name(), "frame {} refused: {}", String.valueOf(header), seen);
     }
