@@ -159,7 +159,7 @@ class Scenario:
         if self.guests:
             place = ["--nodes-only", "--invite"]
         elif isinstance(self.coordinator, Machine):
-            place = ["--nodes-only", "--host", self.coordinator.address, "--port", "25520"]
+            place = ["--nodes-only", "--host", self.coordinator.address, "--port", "25520", "--open"]
         self.train = self.coordinator.start(
             "train", "--plain", "--out", self.folder.path, *options,
             *(place or []), *(["--standby"] if self.standby else []), *self.options.program(),
@@ -179,7 +179,7 @@ class Scenario:
         if self.guests:
             return machine.start(*join_line(self.train), *own, *self.options.program())
         return machine.start(
-            "node", "--join", f"{self.coordinator.address}:25520", *own,
+            "node", "--join", f"{self.coordinator.address}:25520", "--open", *own,
             *self.options.files("--base"), *self.options.program(),
         )
 

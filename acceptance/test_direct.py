@@ -31,7 +31,7 @@ def test_members_spare_the_coordinator_while_one_dies_and_another_joins(network:
     run = RunFolder(desktop.folder / "run")
     train = desktop.start(
         "train", "--data", samples.write_text(desktop.folder / "text.txt"), "--tokens", 10**6,
-        "--invite", "--nodes-only", "--workers", 4, "--out", run.path, *GPT,
+        "--invite", "--members", "--nodes-only", "--workers", 4, "--out", run.path, *GPT,
     )
     line = [*join_line(train), "--workers", 1, "--threads", 1]
     a, b, c = (network.add(name, link=LINE) for name in "abc")

@@ -47,6 +47,7 @@ def train(method: str, coordinator: Machine, member: Machine, guest: Machine) ->
     before = [machine.traffic()[0] for machine in (member, guest)]
     run = coordinator.start(
         "train", "--plain", "--data", "text.txt", "--nodes-only", "--workers", 2, "--invite",
+        "--members",
         "--tokens", 2 * ROUNDS * CONTEXT, "--out", folder.path, *settings(keys),
     )
     join = [*join_line(run), "--workers", "1"]

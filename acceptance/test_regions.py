@@ -35,7 +35,8 @@ def start_run(eu: Machine, name: str, *options: object) -> tuple[Command, RunFol
     run = RunFolder(eu.folder / name)
     train = eu.start(
         "train", "--data", samples.write_text(eu.folder / "text.txt"), "--workers", 1,
-        "--host", eu.address, "--tokens", 10**9, "--out", run.path, *settings(KEYS), *options,
+        "--host", eu.address, "--members", "--tokens", 10**9, "--out", run.path, *settings(KEYS),
+        *options,
     )
     return train, run
 

@@ -28,10 +28,12 @@ def start_run(
     }
     train = machine.start(
         "train", "--data", "text.txt", "--tokens", 10**8, "--nodes-only", "--out", folder.path,
-        "--host", machine.address, "--port", 25520, "--workers", workers, *settings(keys), *options,
+        "--host", machine.address, "--port", 25520, "--open", "--workers", workers, *settings(keys),
+        *options,
     )
     train.until(lambda: "--join" in train.stdout, "the join line")
-    return folder, ["node", "--join", f"{machine.address}:25520", "--workers", 1, "--threads", 1]
+    join = ["node", "--join", f"{machine.address}:25520", "--open"]
+    return folder, [*join, "--workers", 1, "--threads", 1]
 
 
 def until_joined(node: Command, route: str) -> None:

@@ -60,7 +60,7 @@ class Run:
 
 
 def without_invitation(machine: Machine) -> list[object]:
-    return ["--host", machine.address, "--port", 25520]
+    return ["--host", machine.address, "--port", 25520, "--open"]
 
 
 def route(node: Command) -> str:
@@ -109,7 +109,7 @@ def test_the_join_line_of_a_run_with_keys_names_them(network: Network) -> None:
     a, b = network.add("a"), network.add("b")
     a.run("keys", "create", "--host", a.address)
     a.run("keys", "add", "--host", b.address, "--out", "keys-b")
-    run = Run(a, "--keys", "keys", *without_invitation(a))
+    run = Run(a, "--keys", "keys", "--host", a.address, "--port", 25520)
     keys = run.join.index("--keys") + 1
     shutil.copytree(a.folder / "keys-b", b.folder / "keys")
     run.until_pushed(b.start(*run.join[:keys], "keys", *run.join[keys + 1:]))

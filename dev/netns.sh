@@ -11,6 +11,8 @@ fi
 "$estafette" classpath >/dev/null || exit 1
 id=est$$
 work=$(mktemp -d "/tmp/estafette-${me#dev/}.XXXXXX")
+keys=$work/keys
+"$estafette" keys create --out "$keys" >/dev/null || exit 1
 pids=()
 machines=()
 declare -A holder=()
@@ -85,7 +87,10 @@ goes_on() { until_true 240 "$1 pushes" more_pushes "$1" "$(pushes "$1")"; }
 event() { grep -qE "\"worker\":\"$1\".*\"kind\":\"($2)\"" "$metrics"; }
 # The response of a machine's management port, by default that of `manager`; empty if there is none.
 manager=a
-asked() { nsenter --target "${holder[$manager]}" --net curl -sf -m 5 "http://127.0.0.1:8558$1" 2>/dev/null || true; }
+asked() {
+  nsenter --target "${holder[$manager]}" --net curl -sf -m 5 --cacert "$keys/ca.crt" -K - "https://127.0.0.1:8558$1" \
+    <<<"user = estafette:$(<"$keys/management.password")" 2>/dev/null || true
+}
 members() { asked /cluster/members | { grep -o '"node":"akka://estafette@[0-9.]*' || true; } | sed 's/.*@//' | sort -u | paste -sd' '; }
 # The live workers, as "worker-0 at 10.77.0.2".
 workers() {

@@ -119,10 +119,10 @@ class Runs:
         words += [word for setting in self._settings for word in ("--set", setting)]
         if not plan.has_lines:
             return [[*words, "--workers", str(plan.machines)]]
-        words += ["--workers", "1", "--host", lines.address(0), "--port", str(PORT)]
+        words += ["--workers", "1", "--host", lines.address(0), "--port", str(PORT), "--open"]
         words += ["--set", f"workers.await-nodes={plan.machines}"]
         node = [launcher, "node", "--join", f"{lines.address(0)}:{PORT}", "--workers", "1"]
-        return [words, *[node] * (plan.machines - 1)]
+        return [words, *[[*node, "--open"]] * (plan.machines - 1)]
 
     def _read(self, plan: Plan, folder: Path, memory: int) -> Result:
         machines = [json.loads(file.read_text()) for file in sorted(folder.glob("machine-*.json"))]

@@ -8,7 +8,7 @@ import sys
 from typing import Any
 
 PROGRESS = re.compile(r"\s*[\d.]+ [\w .]*?(?:\s([\d.]+) %)?  steps ")
-INVITATION = re.compile(r"\best1[\w-]+")
+SECRET = re.compile(r"(\best1|\?token=)[\w-]+")
 MOST_POINTS, MOST_LINES, MOST_CAUTIONS = 500, 400, 5
 
 
@@ -47,11 +47,11 @@ class Page(Display):
         if progress := PROGRESS.match(text):
             self._progress, self._percent = text, float(progress[1] or 0)
             return
-        if INVITATION.search(text):
-            self._join = text.strip()
+        if SECRET.search(text):
+            self._join = f"{self._join}\n{text.strip()}".strip()
         if text.startswith("  caution ") and len(self._cautions) < MOST_CAUTIONS:
-            self._cautions.append(INVITATION.sub("est1…", text.strip()))  # The log scrolls away.
-        self._lines = [*self._lines[-MOST_LINES:], INVITATION.sub("est1…", text)]
+            self._cautions.append(SECRET.sub(r"\1…", text.strip()))  # The log scrolls away.
+        self._lines = [*self._lines[-MOST_LINES:], SECRET.sub(r"\1…", text)]
 
     def row(self, row: dict[str, Any]) -> None:
         figures = row.get("telemetry", {}).get("figures", {})
@@ -68,7 +68,7 @@ class Page(Display):
 
     def refresh(self, summary: dict[str, Any] | None, ended: bool) -> None:
         if ended:
-            self._join = ""  # It is a secret, and would be saved with the notebook.
+            self._join = ""  # These lines hold secrets, which would be saved with the notebook.
         if (page := self.html(summary)) != self._shown:
             self._shown = page
             self._handle.update({"text/html": page, "text/plain": self._progress}, raw=True)

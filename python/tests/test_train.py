@@ -75,6 +75,7 @@ def test_any_callable_is_reached_through_its_file(
 def test_a_notebook_keeps_text_as_text_and_no_invitation() -> None:
     shown: dict[str, Any] = {}
     page = _display.Page(shown)
+    page.line("  dashboard http://127.0.0.1:8558/estafette/?token=secret")
     for line in "  join  node --join est1secret", "<script>", "1 min 05 s   17.9 %  steps 5  ":
         page.line(line)
     page.refresh(None, False)

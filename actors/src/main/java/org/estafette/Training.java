@@ -13,6 +13,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.apiguardian.api.API;
 import org.estafette.actor.cluster.Coordinator;
+import org.estafette.actor.manage.Management;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.session.InvitedRun;
 import org.estafette.actor.session.JvmFlags;
@@ -21,6 +22,7 @@ import org.estafette.actor.session.OpenedRun;
 import org.estafette.actor.session.PairedRun;
 import org.estafette.actor.session.RecordedRun;
 import org.estafette.actor.session.Resumption;
+import org.estafette.actor.session.RunSecrets;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.training.monitor.RunControl;
 import org.estafette.training.record.Metric;
@@ -84,8 +86,10 @@ public final class Training implements AutoCloseable {
       RunFolder folder = run.begin();
       try {
         InvitedRun invited = InvitedRun.prepare(parts.config(), folder).orElse(null);
+        parts =
+            parts.listeningAs(
+                RunSecrets.prepare(invited == null ? parts.config() : invited.config(), folder));
         if (invited != null) {
-          parts = parts.listeningAs(invited.config());
           invited.plan().notes().forEach(config::report);
         }
         Resumption resumed =
@@ -203,10 +207,10 @@ public final class Training implements AutoCloseable {
     return folder.path();
   }
 
-  /** The live dashboard; empty with {@code management.enabled = false}. */
+  /** The live dashboard, with its token; empty with {@code management.enabled = false}. */
   public Optional<URI> dashboard() {
     return Optional.ofNullable(coordinator.management())
-        .map(url -> URI.create(url + "/estafette/"));
+        .map(url -> URI.create(Management.dashboard(url, parts.config().network().management())));
   }
 
   /**

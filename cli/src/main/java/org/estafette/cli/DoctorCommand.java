@@ -108,6 +108,9 @@ final class DoctorCommand implements Callable<Integer> {
   @Option(names = "--keys", paramLabel = "DIR", description = "A key folder to check.")
   @Nullable Path keys;
 
+  @Option(names = "--open", description = "With --join, as for `node --open`.")
+  boolean open;
+
   @Option(
       names = "--join",
       paramLabel = "WHERE",
@@ -152,6 +155,7 @@ final class DoctorCommand implements Callable<Integer> {
         machine
             .settings()
             .over(ConfigReader.set(TypedValues.parse(set)))
+            .withOption("--open", "security.open", open ? true : null)
             .withOption(
                 "--keys", "security.keys", keys == null ? null : TypedValues.absolute(keys));
     ports.forEach(TypedValues::checkPort);
@@ -345,7 +349,12 @@ final class DoctorCommand implements Callable<Integer> {
 
   private void keys(RunConfig config) {
     if (config.network().security().keys().isEmpty()) {
-      report(true, "keys", "none (security.keys): nodes trust their network");
+      report(
+          true,
+          "keys",
+          config.network().security().open()
+              ? "none (--open): anyone who reaches a run can join it"
+              : "each run makes its own");
       return;
     }
     KeyInspection found = KeyFolder.inspect(Path.of(config.network().security().keys()));

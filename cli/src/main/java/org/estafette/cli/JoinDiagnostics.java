@@ -59,7 +59,7 @@ record JoinDiagnostics(
       return;
     }
     for (HostPort one : found) {
-      diagnose(one, settings, !config.network().security().keys().isEmpty());
+      diagnose(one, settings, !config.network().security().open());
     }
   }
 

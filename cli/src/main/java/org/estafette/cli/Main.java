@@ -128,7 +128,7 @@ public final class Main {
       }
     }
     VectorModule.load();
-    int status = execute(args);
+    int status = execute(SecretArguments.restored(args, System.getenv()));
     System.out.flush();
     System.err.flush();
     // Exits even if threads of libraries are still running.

@@ -36,6 +36,8 @@ final class OptionNames {
           entry("--host", "cluster.host"),
           entry("--ignore", TableFlags.IGNORE),
           entry("--keys", "security.keys"),
+          entry("--open", "security.open"),
+          entry("--members", "gateway.members"),
           entry("--label", "data.table.label"),
           entry("--loss", "loss.kind"),
           entry("--lr", HyperparameterOptions.RATE),

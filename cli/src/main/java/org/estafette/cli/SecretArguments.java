@@ -1,8 +1,11 @@
 package org.estafette.cli;
 
 import java.io.File;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.estafette.training.config.setting.Secrets;
+import org.estafette.training.invitation.GivenInvitation;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -20,6 +23,16 @@ final class SecretArguments implements CommandLine.IExecutionStrategy {
 
   private static final Set<String> COMMANDS_WITH_SECRETS =
       Set.of("estafette invite revoke", "estafette machines remove");
+
+  /** The arguments as they were typed, before the launcher moved an invitation out of sight. */
+  static String[] restored(String[] arguments, Map<String, String> environment) {
+    String[] typed = arguments.clone();
+    int moved = List.of(typed).indexOf("$" + GivenInvitation.VARIABLE);
+    if (moved >= 0) {
+      typed[moved] = environment.getOrDefault(GivenInvitation.VARIABLE, typed[moved]);
+    }
+    return typed;
+  }
 
   @Override
   public int execute(ParseResult parsed) {

@@ -229,7 +229,7 @@ final class OperateCommandsTest {
     try (FakeNode secured =
         FakeNode.of(
             FakeNode.settings(true, OptionalInt.of(0), ""),
-            new SecuritySection(keys.toString()),
+            new SecuritySection(keys.toString(), false),
             run)) {
       String url = secured.management.url();
       Result untrusted = call("status", "--url", url);

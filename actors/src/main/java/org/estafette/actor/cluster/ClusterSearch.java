@@ -146,7 +146,12 @@ final class ClusterSearch {
           context.getSystem(),
           config.network().security(),
           seeds.getFirst(),
-          why -> owner.failed(new ConfigException(why)));
+          // Keys that the node has found by itself were those of a run that has ended since.
+          why ->
+              owner.failed(
+                  config.isSet("security.keys") || config.network().security().open()
+                      ? new ConfigException(why)
+                      : JoinException.temporary(why)));
     }
   }
 

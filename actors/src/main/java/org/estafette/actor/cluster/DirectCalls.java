@@ -10,6 +10,7 @@ import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.estafette.actor.https.Caller;
 import org.estafette.actor.https.Services;
 import org.estafette.actor.protocol.RunDescription;
@@ -41,6 +42,12 @@ final class DirectCalls {
 
   private static final String NO_TCP = "the coordinator cannot reach this machine";
   private static final String NO_UDP = "UDP packets from the coordinator do not reach this machine";
+
+  /** Why a node that has neither keys nor the right to get them is a guest. */
+  static final String NOT_GRANTED =
+      "its invitation is for guests (one that is made with --members lets your own machines be"
+          + " members)";
+
   private static final JsonMapper JSON =
       JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
 
@@ -54,13 +61,15 @@ final class DirectCalls {
    * @param seen the caller's address
    * @param cluster {@code host:port} for control messages
    * @param udp {@code host:port} for tensors
+   * @param granted whether the caller would get keys; otherwise it must have its own
    */
   record Offer(
       String seen,
       @Nullable String refusal,
       @Nullable String cluster,
       @Nullable String udp,
-      long run) {}
+      long run,
+      boolean granted) {}
 
   /**
    * The request of {@link #JOIN}.
@@ -79,7 +88,7 @@ final class DirectCalls {
    */
   record Verdict(@Nullable String refusal, byte @Nullable [] keys) {}
 
-  private DirectCalls(RunConfig config, RunDescription run, LongSupplier members) {
+  DirectCalls(RunConfig config, RunDescription run, LongSupplier members) {
     this.limit =
         new MemberLimit(
             config, Platform.current().machine().processors(), members, System::nanoTime);
@@ -87,14 +96,18 @@ final class DirectCalls {
     this.run = run;
   }
 
-  /** The calls by name. */
-  static Map<String, Services.Call> of(RunConfig config, RunDescription run, LongSupplier members) {
-    DirectCalls calls = new DirectCalls(config, run, members);
+  /**
+   * The calls by name.
+   *
+   * @param granted whether the invitation or the paired machine with an id may get keys
+   */
+  Map<String, Services.Call> forCallers(Predicate<String> granted) {
     return Map.of(
         OFFER,
-        (caller, request) -> write(calls.offer(caller)),
+        (caller, request) -> write(offer(caller, granted.test(caller.invitation()))),
         JOIN,
-        (caller, request) -> write(calls.join(caller, read(request, Join.class))));
+        (caller, request) ->
+            write(join(caller, read(request, Join.class), granted.test(caller.invitation()))));
   }
 
   /** Answers {@link #OFFER} for paired machines, which so never get a key of the cluster. */
@@ -106,15 +119,16 @@ final class DirectCalls {
             "the run keeps paired machines as guests (it needs --set gateway.machines-direct=true)",
             null,
             null,
-            0));
+            0,
+            false));
   }
 
-  private Offer offer(Caller caller) {
+  private Offer offer(Caller caller, boolean granted) {
     String seen = caller.address().getHostAddress();
     String refusal = refusal(caller.address());
     return refusal != null
-        ? new Offer(seen, refusal, null, null, 0)
-        : new Offer(seen, null, run.address(), run.server().udp(), run.run());
+        ? new Offer(seen, refusal, null, null, 0, false)
+        : new Offer(seen, null, run.address(), run.server().udp(), run.run(), granted);
   }
 
   private @Nullable String refusal(InetAddress caller) {
@@ -125,7 +139,7 @@ final class DirectCalls {
           case PRIVATE ->
               MachineAddresses.isPrivate(caller) && own != null && MachineAddresses.isPrivate(own)
                   ? null
-                  : "the network is not private, and tensors by UDP are not encrypted";
+                  : "the network is not private (gateway.direct = always admits members there too)";
           case ALWAYS -> null;
         };
     return setting == null && own != null && own.isLoopbackAddress() && !caller.isLoopbackAddress()
@@ -133,18 +147,19 @@ final class DirectCalls {
         : setting;
   }
 
-  private Verdict join(Caller caller, Join m) throws IOException {
+  private Verdict join(Caller caller, Join m, boolean granted) throws IOException {
     if (m.token() == null || !isPort(m.tcp()) || !isPort(m.udp())) {
       throw new IOException("the request lacks its token or a port");
     }
-    String refusal = refusal(caller.address());
+    String refusal = m.keys() && !granted ? NOT_GRANTED : refusal(caller.address());
     if (refusal == null) {
       refusal = dialBack(caller.address(), m);
     }
-    if (refusal == null && m.mayBeGuest()) {
+    // A guest that only claims to have keys must not use up the places of members.
+    if (refusal == null && m.mayBeGuest() && granted) {
       refusal = limit.admit();
     }
-    if (refusal != null || !m.keys() || config.network().security().keys().isEmpty()) {
+    if (refusal != null || !m.keys()) {
       return new Verdict(refusal, null);
     }
     try {

@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.JoinException;
@@ -34,9 +35,11 @@ final class DirectTrial {
    * The node can be a member.
    *
    * @param host its address there
-   * @param keys which the caller must close; null if it has its own, or the run has none
+   * @param keys the folder of its keys; null if its user has named one
+   * @param issued the keys if they have come from the gateway; the caller must close them
    */
-  record Member(HostPort cluster, String host, @Nullable NodeKeys keys) implements Outcome {}
+  record Member(HostPort cluster, String host, @Nullable Path keys, @Nullable NodeKeys issued)
+      implements Outcome {}
 
   /**
    * It cannot.
@@ -70,6 +73,18 @@ final class DirectTrial {
     if (cluster == null || offer.udp() == null) {
       return new Guest("the run's cluster has no address that this machine can use");
     }
+    boolean lacksKeys = own.network().security().keys().isEmpty();
+    Path found = null;
+    if (lacksKeys && !offer.granted()) {
+      try {
+        found = KeySearch.ofOwner(cluster, plan.access().route()).orElse(null);
+      } catch (IOException e) {
+        return new Guest("the cluster's TCP port " + cluster + " does not answer", true);
+      }
+      if (found == null) {
+        return new Guest(DirectCalls.NOT_GRANTED);
+      }
+    }
     String host;
     InetAddress seen;
     try {
@@ -101,13 +116,14 @@ final class DirectTrial {
         .reaches()) {
       return new Guest(PacketSize.unanswered(offer.udp()).note(), true);
     }
-    DirectCalls.Verdict verdict = dialBack(gateway, offer.run(), seen, plan.access(), own);
+    DirectCalls.Verdict verdict =
+        dialBack(gateway, offer.run(), seen, plan.access(), own, lacksKeys && found == null);
     if (verdict.refusal() != null) {
       return new Guest(verdict.refusal(), DirectCalls.isUnanswered(verdict.refusal()));
     }
     try {
-      return new Member(
-          cluster, host, verdict.keys() == null ? null : NodeKeys.unpack(verdict.keys()));
+      NodeKeys issued = verdict.keys() == null ? null : NodeKeys.unpack(verdict.keys());
+      return new Member(cluster, host, issued == null ? found : issued.folder(), issued);
     } catch (IOException e) {
       return new Guest(String.valueOf(e.getMessage()));
     }
@@ -115,7 +131,12 @@ final class DirectTrial {
 
   /** Listens at the ports that the member would use, and has the gateway try them. */
   private static DirectCalls.Verdict dialBack(
-      Dialer gateway, long run, InetAddress seen, WorkerRole.Plan.Access access, RunConfig own)
+      Dialer gateway,
+      long run,
+      InetAddress seen,
+      WorkerRole.Plan.Access access,
+      RunConfig own,
+      boolean needsKeys)
       throws IOException {
     int port = access.port();
     String bind =
@@ -140,7 +161,7 @@ final class DirectTrial {
               port == 0 ? tcp.getLocalPort() : port,
               advertised.isEmpty() ? udp.port() : Endpoint.resolve(advertised).getPort(),
               token,
-              own.network().security().keys().isEmpty(),
+              needsKeys,
               access.route().mode() == RouteRequest.Mode.AUTO);
       return DirectCalls.read(
           gateway.call(DirectCalls.JOIN, DirectCalls.write(request)), DirectCalls.Verdict.class);

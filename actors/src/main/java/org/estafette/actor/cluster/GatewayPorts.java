@@ -40,7 +40,7 @@ final class GatewayPorts {
   // Guarded by this object.
   private final Deque<Runnable> closers = new ArrayDeque<>();
   private @Nullable Gateway gateway;
-  private @Nullable Map<String, Services.Call> direct;
+  private @Nullable DirectCalls direct;
   private boolean closed;
 
   /** What the owner of a port does every second. */
@@ -87,10 +87,10 @@ final class GatewayPorts {
   }
 
   /** The calls by which a node becomes a member. All ports share them, and so one limit. */
-  synchronized Map<String, Services.Call> directCalls() {
+  synchronized DirectCalls directCalls() {
     if (direct == null) {
       direct =
-          DirectCalls.of(
+          new DirectCalls(
               run.config(), run.description(), () -> NodeActorSystem.members(run.system()).count());
     }
     return direct;

@@ -54,7 +54,13 @@ final class InvitedNodesPort {
   }
 
   private synchronized void open(Invitations admitted, String host, int number) {
-    OptionalInt port = ports.listen(admitted, host, number, ports.directCalls(), () -> {});
+    OptionalInt port =
+        ports.listen(
+            admitted,
+            host,
+            number,
+            ports.directCalls().forCallers(admitted::grantsMembership),
+            () -> {});
     if (port.isPresent()) {
       RevokedMembers.remove(
           run.system(),

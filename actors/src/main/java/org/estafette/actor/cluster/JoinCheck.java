@@ -3,7 +3,6 @@ package org.estafette.actor.cluster;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,8 +28,6 @@ import org.estafette.training.files.FileSource;
 import org.estafette.training.files.FileSurvey;
 import org.estafette.training.plan.EngineKind;
 import org.estafette.training.record.PlainText;
-import org.estafette.training.security.KeyFolder;
-import org.estafette.training.security.TlsProbe;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,7 +84,9 @@ public final class JoinCheck {
     listener.report(ok, step, PlainText.line(found, LINE));
   }
 
-  private void asMember(WorkerRole.Plan plan) {
+  private void asMember(WorkerRole.Plan given) {
+    step = "keys";
+    WorkerRole.Plan plan = KeySearch.complete(given);
     step = "coordinator";
     Settings settings = plan.overrides().withOption("--host", "cluster.host", plan.access().host());
     RunConfig own = Request.of(settings).resolve();
@@ -119,7 +118,7 @@ public final class JoinCheck {
       report(
           true,
           own.network().security().keys().isEmpty()
-              ? "neither this node nor the run uses keys"
+              ? "the cluster is open: neither this node nor the run uses keys"
               : "the run accepts this node's keys");
       step = "route";
       MemberRoute.Found route = MemberRoute.find(system, run, plan.access().route(), own);
@@ -197,10 +196,7 @@ public final class JoinCheck {
       return run;
     }
     throw JoinException.temporary(
-        TlsProbe.probe(
-                KeyFolder.of(own.network().security()).orElse(null),
-                InetSocketAddress.createUnresolved(target.host(), target.port()),
-                PROBE_MILLIS)
+        TlsDiagnosis.mismatch(own.network().security(), target)
             .orElseGet(() -> AddressAliases.unanswered(target, host, PROBE_MILLIS).sentence()));
   }
 

@@ -250,6 +250,10 @@ public final class NodeActorSystem {
   }
 
   private static Config tls(RunConfig config) {
+    if (config.network().security().automatic()) {
+      throw new IllegalStateException(
+          "a node without keys (expected security.keys or security.open)");
+    }
     return KeyFolder.of(config.network().security())
         .map(keys -> {
           keys.warnings().forEach(LOG::warn);

@@ -84,7 +84,7 @@ final class PairedMachinesPort {
     Map<String, Services.Call> calls =
         new HashMap<>(
             run.config().network().gateway().machinesDirect()
-                ? ports.directCalls()
+                ? ports.directCalls().forCallers(_ -> true)
                 : Map.of(DirectCalls.OFFER, DirectCalls::onlyGuests));
     calls.put(
         Greeting.CALL,

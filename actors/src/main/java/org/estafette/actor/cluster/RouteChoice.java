@@ -75,7 +75,9 @@ final class RouteChoice implements AutoCloseable {
                   invitation.addresses().getFirst().toString(),
                   plan.access().host(),
                   plan.overrides())
-              .routed(new RouteRequest(route.mode(), invitation, route.ownRun(), route.paired()));
+              .routed(
+                  new RouteRequest(
+                      route.mode(), invitation, route.ownRun(), route.paired(), route.keys()));
     }
   }
 
@@ -195,14 +197,14 @@ final class RouteChoice implements AutoCloseable {
       case DirectTrial.Guest no -> new AsGuest(gateway, no.reason());
       case DirectTrial.Member yes -> {
         forgetKeys();
-        keys = yes.keys();
+        keys = yes.issued();
         Settings settings =
             plan.overrides()
                 .withDerived(
                     "cluster.timeout",
                     plan.access().route().ofTask() ? ENTRY_TIMEOUT_OF_TASK : ENTRY_TIMEOUT,
                     "an invited node can still be a guest")
-                .withOption("--join", "security.keys", keys == null ? null : keys.folder());
+                .withOption("--join", "security.keys", yes.keys());
         yield new AsMember(plan.via(yes.cluster().toString(), yes.host(), settings));
       }
     };
@@ -248,7 +250,7 @@ final class RouteChoice implements AutoCloseable {
     boolean unanswered =
         failure instanceof JoinException e
             ? !e.isPermanent()
-            : keys != null && failure instanceof ConfigException;
+            : plan.own().network().security().automatic() && failure instanceof ConfigException;
     if (own != null
         && !entered
         && plan.access().route().mode() == RouteRequest.Mode.AUTO

@@ -1,5 +1,7 @@
 package org.estafette.actor.cluster;
 
+import java.nio.file.Path;
+import java.util.Optional;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.training.invitation.Invitation;
@@ -13,16 +15,21 @@ import org.jspecify.annotations.Nullable;
  *     here
  * @param paired whether the machine joins runs unasked, and so is a member only if its owner says
  *     so
+ * @param keys the folder in which the run's keys would lie if its user could read them
  */
 public record RouteRequest(
-    Mode mode, @Nullable Invitation invitation, boolean ownRun, boolean paired) {
+    Mode mode,
+    @Nullable Invitation invitation,
+    boolean ownRun,
+    boolean paired,
+    Optional<Path> keys) {
 
   /** A node that joins by address, and takes the route that works. */
   public static final RouteRequest DEFAULT = new RouteRequest(Mode.AUTO, null);
 
   /** For a node that trusts a run by address, and none that has invited it. */
   public RouteRequest(Mode mode, @Nullable Invitation invitation) {
-    this(mode, invitation, invitation == null, false);
+    this(mode, invitation, invitation == null, false, Optional.empty());
   }
 
   /**

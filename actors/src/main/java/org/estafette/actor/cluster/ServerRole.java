@@ -50,6 +50,7 @@ import org.estafette.training.monitor.RunView;
 import org.estafette.training.run.PausableClock;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.run.StateCheckpoints;
+import org.estafette.training.security.OwnKeys;
 import org.estafette.training.transport.ChannelSettings;
 import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
@@ -120,6 +121,7 @@ final class ServerRole extends Role {
             why ->
                 result.completeExceptionally(
                     new ChannelException("the tensor channel ended: " + why, null)));
+    OwnKeys.announce(config.network().security(), Path.of(port.endpoint().directory()));
     this.hosts = new Hosts(port);
     this.gateway = new GatewayRole(config, port, hosts, files, result);
     this.awake = Platform.current().keepAwake();

@@ -5,8 +5,11 @@ import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Consumer;
+import org.estafette.actor.discovery.AddressProbe;
 import org.estafette.actor.discovery.HostPort;
+import org.estafette.actor.discovery.ProbeResult;
 import org.estafette.training.config.section.SecuritySection;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.security.KeyFolder;
@@ -20,7 +23,7 @@ final class TlsDiagnosis {
   /** Usually enough to join. */
   private static final Duration DELAY = Duration.ofSeconds(3);
 
-  private static final int TIMEOUT_MILLIS = 1000;
+  private static final int TIMEOUT_MILLIS = 2000;
 
   private TlsDiagnosis() {}
 
@@ -48,9 +51,9 @@ final class TlsDiagnosis {
         || status == MemberStatus.joining()) {
       return;
     }
-    InetSocketAddress at = InetSocketAddress.createUnresolved(join.host(), join.port());
+
     try {
-      TlsProbe.probe(KeyFolder.of(security).orElse(null), at, TIMEOUT_MILLIS)
+      mismatch(security, join)
           .ifPresentOrElse(
               why -> {
                 system.log().error("this node cannot join: {}", why);
@@ -62,6 +65,25 @@ final class TlsDiagnosis {
       refused.accept(String.valueOf(e.getMessage()));
       system.terminate();
     }
+  }
+
+  /**
+   * Why the node there and this one cannot connect. Empty if they can, or if it does not answer.
+   */
+  static Optional<String> mismatch(SecuritySection security, HostPort node) {
+    KeyFolder keys = KeyFolder.of(security).orElse(null);
+    ProbeResult found = new AddressProbe("auto", keys != null, TIMEOUT_MILLIS).probe(node);
+    return switch (found.kind()) {
+      case TLS_HERE, TLS_THERE -> Optional.of(found.sentence());
+      case OK ->
+          Optional.ofNullable(keys)
+              .flatMap(own ->
+                  TlsProbe.refusal(
+                      own,
+                      InetSocketAddress.createUnresolved(node.host(), node.port()),
+                      TIMEOUT_MILLIS));
+      default -> Optional.empty();
+    };
   }
 
   private static void retry(

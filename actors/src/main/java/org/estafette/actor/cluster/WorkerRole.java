@@ -182,17 +182,18 @@ public final class WorkerRole extends Role {
   }
 
   /**
-   * Starts a node. With host "auto" this blocks until the cluster's address is known, for at most
-   * {@code cluster.timeout}.
+   * Starts a node. With host "auto" this blocks until the cluster's address is known, and without
+   * keys until the cluster answers, for at most {@code cluster.timeout}.
    *
    * @param rejoins whether it is started again when it ends
    * @throws ConfigException if the join address or a setting is invalid
    * @throws JoinException if there was no route to any of the addresses
    * @throws PortInUseException if the port is taken
    */
-  static Node start(Plan plan, boolean rejoins) {
-    AddressSources.check(plan.access().join());
-    checkKey(plan.offer().key());
+  static Node start(Plan given, boolean rejoins) {
+    AddressSources.check(given.access().join());
+    checkKey(given.offer().key());
+    Plan plan = KeySearch.complete(given);
     RunConfig first = plan.own();
     AddressSource source = AddressSources.parse(plan.access().join(), first.source());
     try {

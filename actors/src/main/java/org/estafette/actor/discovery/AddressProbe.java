@@ -94,25 +94,27 @@ public record AddressProbe(String host, boolean tls, int timeout) {
       case PLAIN, TLS -> {
         boolean theirs = protocol == ArteryDetector.Protocol.TLS;
         if (theirs && !tls) {
-          yield new ProbeResult(
-              Kind.TLS_THERE,
-              at + " speaks TLS, this node does not",
-              "both with the same keys",
-              "copy the coordinator's key folder here and add --set security.keys=FOLDER");
+          yield ProbeResult.closed(at);
         }
         if (!theirs && tls) {
           yield new ProbeResult(
               Kind.TLS_HERE,
-              "this node speaks TLS (security.keys), " + at + " does not",
-              "both with the same keys",
-              "start the coordinator with security.keys too, or this node without it");
+              at + " is an open cluster, without keys",
+              "one that is closed to strangers",
+              "to join it all the same, give this node --open and no --keys");
         }
         yield checkOwnAddress(at, address);
       }
+      case UNKNOWN ->
+          new ProbeResult(
+              Kind.NO_ANSWER,
+              at + " accepts connections, but has not answered yet",
+              "a node's port for control messages",
+              "the node there may be busy or paused; otherwise check the port");
       case OTHER ->
           new ProbeResult(
               Kind.NOT_A_NODE,
-              at + " answers, but it is not an Estafette node, or one that is too busy to reply",
+              at + " answers, but it is not an Estafette node",
               "the port for control messages",
               "use the address that `estafette train` prints after \"join\"; its HTTP port (8558)"
                   + " and its tensor port will not work");

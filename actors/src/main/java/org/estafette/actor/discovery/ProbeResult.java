@@ -40,6 +40,17 @@ public record ProbeResult(Kind kind, String seen, String expected, String remedy
     return new ProbeResult(Kind.OK, seen, "", "");
   }
 
+  /** The cluster at that address has keys that this node lacks. */
+  public static ProbeResult closed(String at) {
+    return new ProbeResult(
+        Kind.TLS_THERE,
+        at + " admits only nodes with its keys, and this node has none",
+        "a secret, unless you have started the run on this computer",
+        "give --join the invitation that the run has printed, or add --keys DIR with a folder from"
+            + " `estafette keys add`; a cluster that anyone may join needs --open on the run and on"
+            + " its nodes");
+  }
+
   /** Whether there is no problem. */
   public boolean isOk() {
     return kind == Kind.OK;

@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /**
  * How much the port allows. A connection is waiting until its request has shown a valid invitation,
- * and admitted from then on. SECURITY.md states the defaults.
+ * and admitted from then on. docs/security.md states the defaults.
  *
  * @param admitted connections with a valid invitation
  * @param downloads how many of those may be downloads

@@ -53,7 +53,7 @@ record AccessPolicy(
           config.passwordFile().isEmpty()
               ? null
               : new RequestAuthorizer.Credentials(
-                  config.user(), password(Path.of(config.passwordFile()))),
+                  config.user(), password(Path.of(config.passwordFile())), config.hasToken()),
           null);
     }
     String password =
@@ -62,11 +62,11 @@ record AccessPolicy(
             : password(Path.of(config.passwordFile()));
     return new AccessPolicy(
         loopback,
-        new RequestAuthorizer.Credentials(config.user(), password),
+        new RequestAuthorizer.Credentials(config.user(), password, false),
         keys.managementServer());
   }
 
-  private static String password(Path file) {
+  static String password(Path file) {
     String key = "estafette.management.password-file = " + file;
     try {
       String password = UnicodeText.decode(Files.readAllBytes(file)).strip();

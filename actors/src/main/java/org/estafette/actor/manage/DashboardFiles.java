@@ -49,6 +49,11 @@ final class DashboardFiles {
 
   private record Asset(ContentType type, byte[] bytes, String tag) {}
 
+  /** Whether the path is that of a script, a style or a picture, which no endpoint has. */
+  static boolean isAsset(String path) {
+    return path.matches(PREFIX + "(lib/)?[\\w-]+\\.(js|css|svg|txt)");
+  }
+
   /** The file at that path; null if there is none. */
   @Nullable HttpResponse answer(AuthorizedRequest call) {
     String path = call.path();

@@ -108,7 +108,9 @@ public final class Management implements AutoCloseable {
                     call.path().equals(DashboardFiles.PREFIX)
                         ? NodeEndpoints.dashboardElsewhere(managed, call)
                         : null,
-            akka(system, config.writes()),
+            // A node without a password would let every user of its machine remove members.
+            akka(
+                system, config.writes() && (managed.run() != null || access.credentials() != null)),
             materializer);
     try {
       ServerBinding binding = bind(system, config, access, router);
@@ -233,6 +235,17 @@ public final class Management implements AutoCloseable {
       host = Cluster.get(system).selfMember().address().host().get();
     }
     return (tls ? "https://" : "http://") + new HostPort(host, binding.localAddress().getPort());
+  }
+
+  /**
+   * The address that opens the dashboard of the management at {@code url}. It may hold a secret.
+   */
+  public static String dashboard(String url, ManagementSection config) {
+    return url
+        + DashboardFiles.PREFIX
+        + (config.hasToken()
+            ? "?token=" + AccessPolicy.password(Path.of(config.passwordFile()))
+            : "");
   }
 
   /** The server's URL, without a trailing slash. */

@@ -4,14 +4,17 @@ import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.Authorization;
 import akka.http.javadsl.model.headers.BasicHttpCredentials;
+import akka.http.javadsl.model.headers.OAuth2BearerToken;
 import akka.http.javadsl.model.headers.RawHeader;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Set;
 import org.estafette.platform.Sha256;
+import org.estafette.training.config.section.ManagementSection;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,13 +30,23 @@ final class RequestAuthorizer {
    */
   static final Set<String> OPEN = Set.of("/ready", "/alive");
 
+  private static final String METRICS = "/metrics";
+
+  /** The user that can read only the metrics. Its password is the SHA-256 of the real one. */
+  private static final String SCRAPER = "metrics";
+
   private static final Set<String> SAFE = Set.of("GET", "HEAD", "OPTIONS");
 
   private final boolean loopback;
   private final @Nullable Credentials credentials;
 
-  /** The required login. */
-  record Credentials(String user, String password) {
+  /**
+   * The required login.
+   *
+   * @param token whether the run has made the password itself. It may then stand in a URL, and the
+   *     metrics, which hold no text, need none.
+   */
+  record Credentials(String user, String password, boolean token) {
     /** Omits the password, as records may be logged. */
     @Override
     public String toString() {
@@ -69,15 +82,10 @@ final class RequestAuthorizer {
               + " (expected localhost or a loopback address: the server is bound to loopback only)",
           path);
     }
-    if (credentials != null && !OPEN.contains(path) && !isAuthenticated(request, credentials)) {
-      return Problem.of(
-              Problem.CREDENTIALS,
-              "Unauthorized",
-              401,
-              "missing or wrong credentials (expected HTTP basic authentication)",
-              path)
-          .addHeader(
-              RawHeader.create("WWW-Authenticate", "Basic realm=\"estafette\", charset=\"UTF-8\""));
+    if (credentials != null
+        && !isOpen(path, credentials)
+        && !isAuthenticated(request, credentials)) {
+      return unauthorized(path, credentials);
     }
     if (!SAFE.contains(request.method().value()) && isCrossOrigin(request)) {
       return Problem.of(
@@ -92,21 +100,47 @@ final class RequestAuthorizer {
     return null;
   }
 
+  /** The dashboard's scripts and styles are the same for every run. */
+  private static boolean isOpen(String path, Credentials expected) {
+    return OPEN.contains(path)
+        || (expected.token() && (path.equals(METRICS) || DashboardFiles.isAsset(path)));
+  }
+
+  private static HttpResponse unauthorized(String path, Credentials expected) {
+    String detail =
+        expected.token()
+            ? "missing or wrong token (expected the one in the dashboard's address, as the run has"
+                + " printed it); with curl, add --url-query token@RUN/"
+                + ManagementSection.TOKEN_FILE
+                + ", where RUN is the run's folder"
+            : "missing or wrong credentials (expected HTTP basic authentication)";
+    // A browser asks for a password only after "Basic", and nobody types a token.
+    String challenge =
+        expected.token()
+            ? "Bearer realm=\"estafette\""
+            : "Basic realm=\"estafette\", charset=\"UTF-8\"";
+    return Problem.of(Problem.CREDENTIALS, "Unauthorized", 401, detail, path)
+        .addHeader(RawHeader.create("WWW-Authenticate", challenge));
+  }
+
   /** Runs in constant time: always compares both user and password, as digests of equal length. */
   private static boolean isAuthenticated(HttpRequest request, Credentials expected) {
-    BasicHttpCredentials given =
-        request
-            .getHeader(Authorization.class)
-            .map(Authorization::credentials)
-            .filter(BasicHttpCredentials.class::isInstance)
-            .map(BasicHttpCredentials.class::cast)
-            .orElse(null);
-    if (given == null) {
-      return false;
-    }
-    boolean user = same(given.username(), expected.user());
-    boolean password = same(given.password(), expected.password());
-    return user & password;
+    return switch (request
+        .getHeader(Authorization.class)
+        .map(Authorization::credentials)
+        .orElse(null)) {
+      case BasicHttpCredentials given
+          when given.username().equals(SCRAPER) && request.getUri().path().equals(METRICS) ->
+          same(given.password(), HexFormat.of().formatHex(digest(expected.password())))
+              | same(given.password(), expected.password());
+      case BasicHttpCredentials given ->
+          same(given.username(), expected.user()) & same(given.password(), expected.password());
+      case OAuth2BearerToken given -> same(given.token(), expected.password());
+      // The line's end comes along when curl reads the token from its file.
+      case null, default ->
+          expected.token()
+              && same(request.getUri().query().getOrElse("token", "").strip(), expected.password());
+    };
   }
 
   private static boolean same(String given, String expected) {

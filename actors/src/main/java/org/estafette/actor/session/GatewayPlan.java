@@ -44,12 +44,6 @@ public record GatewayPlan(
    */
   static GatewayPlan of(RunConfig config, int formerPort, List<InetAddress> found) {
     GatewaySection gateway = config.network().gateway();
-    if (!config.network().cluster().join().isEmpty()
-        && config.network().security().keys().isEmpty()) {
-      throw new ConfigException(
-          "--invite with --join, but without --keys (expected the keys of the cluster to join:"
-              + " its nodes would not accept those that a run makes for itself)");
-    }
     List<String> notes = new ArrayList<>();
     InetAddress bind = bindAddress(gateway);
     List<InetAddress> listening = bind.isAnyLocalAddress() ? found : List.of(bind);

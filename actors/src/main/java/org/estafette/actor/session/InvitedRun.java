@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.estafette.format.data.folder.DataSetName;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.section.GatewaySection;
+import org.estafette.training.config.section.ClusterSection;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.invitation.GatewayAddress;
@@ -23,10 +23,11 @@ import org.estafette.training.security.KeyFolderGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A run with {@code gateway.enabled}, whose folder is ready for the gateway to open.
+ * A run that {@linkplain RunConfig#hasInvitation has an invitation}, whose folder is ready for the
+ * gateway to open.
  *
- * @param config with the cluster's address and keys. They are not recorded, because the machine may
- *     have another address when the run is resumed, and the folder another path.
+ * @param config with the cluster's address. That is not recorded, because the machine may have
+ *     another one when the run is resumed.
  * @param invitation that of {@code invitation.txt}; null if its owner has revoked or deleted it
  */
 public record InvitedRun(RunConfig config, GatewayPlan plan, @Nullable Invitation invitation) {
@@ -38,7 +39,8 @@ public record InvitedRun(RunConfig config, GatewayPlan plan, @Nullable Invitatio
    */
   public static Optional<GatewayPlan> plan(RunConfig config, @Nullable Path folder)
       throws IOException {
-    if (!config.network().gateway().enabled()) {
+    RunSecrets.check(config);
+    if (!config.hasInvitation()) {
       return Optional.empty();
     }
     int former = 0;
@@ -46,30 +48,32 @@ public record InvitedRun(RunConfig config, GatewayPlan plan, @Nullable Invitatio
       checkOutsideData(config, folder);
       former = Invitations.ofRun(folder).map(Invitations::port).orElse(0);
     }
-    return Optional.of(GatewayPlan.of(config, former, MachineAddresses.find()));
+    return Optional.of(GatewayPlan.of(withGateway(config), former, MachineAddresses.find()));
   }
 
   /**
-   * Makes what the folder lacks: the certificate, the invitation and the keys of the cluster.
+   * Makes what the folder lacks: the certificate and the invitation.
    *
    * @return empty if the run has no gateway
    */
   public static Optional<InvitedRun> prepare(RunConfig config, RunFolder folder)
       throws IOException {
     GatewayPlan plan = plan(config, folder.path()).orElse(null);
-    return plan == null ? Optional.empty() : Optional.of(prepare(config, folder, plan));
+    return plan == null
+        ? Optional.empty()
+        : Optional.of(prepare(config, folder, plan, config.network().gateway().members()));
   }
 
   /**
    * The same for a coordinator whose nodes read the invitation from the folder, so that any port
-   * will do. Other users share its machine, and its owner sits at another, so the management gets
-   * TLS and a password.
+   * will do, and are members. Other users share its machine, and its owner sits at another, so the
+   * management gets TLS and a password.
    */
   public static InvitedRun prepareJob(RunConfig config, RunFolder folder) throws IOException {
     checkOutsideData(config, folder.path());
     GatewayPlan plan = GatewayPlan.of(config, 0, MachineAddresses.fastestFirst());
     if (!config.network().security().keys().isEmpty()) {
-      return prepare(config, folder, plan);
+      return prepare(config, folder, plan, true);
     }
     String host =
         plan.clusterOnLoopback() && config.network().gateway().hosts().isEmpty()
@@ -78,27 +82,28 @@ public record InvitedRun(RunConfig config, GatewayPlan plan, @Nullable Invitatio
     boolean given = config.isSet("management.host");
     var _ = Invitations.open(Invitations.folderOf(folder.path())); // Makes it for its owner only.
     KeyFolderGenerator.renewFor(
-        keys(folder), given ? List.of(host, config.network().management().host()) : List.of(host));
+        Invitations.keysOf(folder.path()),
+        given ? List.of(host, config.network().management().host()) : List.of(host));
     Settings open =
         Settings.NONE.withTemporary(
             "management.host", host, "a job is watched from another machine");
-    return prepare(given ? config : config.with(open), folder, plan);
+    return prepare(given ? config : config.with(open), folder, plan, true);
   }
 
-  private static InvitedRun prepare(RunConfig config, RunFolder folder, GatewayPlan plan)
-      throws IOException {
+  private static InvitedRun prepare(
+      RunConfig config, RunFolder folder, GatewayPlan plan, boolean members) throws IOException {
     Invitations invitations = Invitations.open(Invitations.folderOf(folder.path()));
     Path file = InvitationFile.in(folder.path());
     Invitation invitation =
         InvitationFile.announce(file, invitations, plan.port(), plan.addresses());
-    if (invitation == null && (invitations.all().isEmpty() || config.isSet("gateway.enabled"))) {
-      invitation = invitations.issue(plan.addresses(), null, "");
+    // Those who have the former invitation keep its rights, and gain no others.
+    if (invitation == null
+        ? invitations.all().isEmpty() || config.isSet("gateway.enabled")
+        : invitations.grantsMembership(invitation.id()) != members) {
+      invitation = invitations.issue(plan.addresses(), null, "", members);
       InvitationFile.write(file, invitation);
     }
-    if (needsKeys(config, plan.clusterHost()) && !Files.exists(keys(folder))) {
-      KeyFolderGenerator.createForCluster(keys(folder));
-    }
-    return new InvitedRun(at(config, folder, plan.clusterHost()), plan, invitation);
+    return new InvitedRun(at(config, plan.clusterHost()), plan, invitation);
   }
 
   /**
@@ -106,23 +111,35 @@ public record InvitedRun(RunConfig config, GatewayPlan plan, @Nullable Invitatio
    *
    * @param host the address of the server's machine in the cluster
    */
-  public static RunConfig at(RunConfig config, RunFolder folder, String host) {
-    if (!config.network().gateway().enabled()) {
+  public static RunConfig at(RunConfig config, String host) {
+    if (!config.hasInvitation()) {
       return config;
     }
-    Settings settings = Settings.NONE;
-    if (GatewayPlan.choosesHost(config)) {
-      settings =
-          settings.withTemporary("cluster.host", host, "invited machines reach this address");
+    RunConfig invited = withGateway(config);
+    return GatewayPlan.choosesHost(config)
+        ? invited.with(
+            Settings.NONE.withTemporary(
+                "cluster.host", host, "invited machines reach this address"))
+        : invited;
+  }
+
+  /** Without {@code --invite}, the gateway listens only where the user has put the cluster. */
+  private static RunConfig withGateway(RunConfig config) {
+    if (config.network().gateway().enabled()) {
+      return config;
     }
-    if (config.network().security().keys().isEmpty() && Files.exists(keys(folder))) {
-      settings =
-          settings.withTemporary(
-              "security.keys",
-              keys(folder).toAbsolutePath().normalize(),
-              "made for the invitation");
-    }
-    return config.with(settings);
+    ClusterSection cluster = config.network().cluster();
+    String why = "other machines need a secret to join";
+    return config.with(
+        Settings.NONE
+            .withTemporary("gateway.enabled", true, why)
+            .withTemporary("gateway.host", cluster.host(), why)
+            .withTemporary(
+                "gateway.bind-host",
+                cluster.bindHost().isEmpty() ? cluster.host() : cluster.bindHost(),
+                why)
+            .withTemporary("gateway.direct", "always", why)
+            .filter(s -> config.hasDefault(s.key()) && !config.isSet(s.key())));
   }
 
   /**
@@ -187,16 +204,5 @@ public record InvitedRun(RunConfig config, GatewayPlan plan, @Nullable Invitatio
     return parent == null || Files.exists(absolute)
         ? absolute.toRealPath()
         : real(parent).resolve(parent.relativize(absolute));
-  }
-
-  /** Without members from elsewhere, keys would only slow down this machine's own processes. */
-  private static boolean needsKeys(RunConfig config, String clusterHost) {
-    return config.network().security().keys().isEmpty()
-        && (config.network().gateway().direct() != GatewaySection.Direct.NEVER
-            || !clusterHost.equals(GatewayPlan.LOOPBACK));
-  }
-
-  private static Path keys(RunFolder folder) {
-    return Invitations.folderOf(folder.path()).resolve("keys");
   }
 }

@@ -47,7 +47,14 @@ final class RejoinLoopTest {
                     "leaving",
                     1,
                     0,
-                    ConfigReader.set(Map.of("akka.loglevel", "OFF", "management.enabled", "false")),
+                    ConfigReader.set(
+                        Map.of(
+                            "akka.loglevel",
+                            "OFF",
+                            "management.enabled",
+                            "false",
+                            "security.open",
+                            "true")),
                     notice -> {}))) {
       FutureTask<Boolean> returned =
           new FutureTask<>(() -> {

@@ -134,7 +134,7 @@ class ConnectionsTest {
   @Test
   void theSecurityPageShouldStateTheLimits() throws IOException {
     String rate = "| %,d at once, then %.0f a second |";
-    assertThat(Files.readString(Path.of(System.getProperty("estafette.root"), "SECURITY.md")))
+    assertThat(Files.readString(Path.of(System.getProperty("estafette.root"), "docs/security.md")))
         .contains(
             "| %,d, of which %,d from".formatted(LIMITS.waiting(), LIMITS.waitingPerAddress()),
             "| %,d, of which %,d downloads".formatted(LIMITS.admitted(), LIMITS.downloads()),

@@ -19,7 +19,7 @@ import org.estafette.training.config.setting.ConfigException;
 public final class HttpFuzz {
   private static final RequestAuthorizer OPEN = new RequestAuthorizer(true, null);
   private static final RequestAuthorizer GUARDED =
-      new RequestAuthorizer(false, new RequestAuthorizer.Credentials("me", "secret"));
+      new RequestAuthorizer(false, new RequestAuthorizer.Credentials("me", "secret", true));
 
   private HttpFuzz() {}
 

@@ -70,10 +70,4 @@ final class GatewayPlanTest {
           .hasMessageContaining("port " + port + " for the gateway is in use");
     }
   }
-
-  @Test
-  void shouldRefuseToJoinAClusterWithKeysOfItsOwnMaking() {
-    assertThatThrownBy(() -> plan(HOME, 0, "cluster.join", "127.0.0.1:1"))
-        .hasMessageContaining("--invite with --join, but without --keys");
-  }
 }

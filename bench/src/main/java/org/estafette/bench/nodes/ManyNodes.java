@@ -2,6 +2,7 @@ package org.estafette.bench.nodes;
 
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -37,7 +38,9 @@ final class ManyNodes {
 
       WorkerRole.Plan plan =
           new WorkerRole.Plan("the run", "auto", 0, key, 1, 0, own, screen)
-              .routed(new RouteRequest(RouteRequest.Mode.AUTO, invitation, true, false));
+              .routed(
+                  new RouteRequest(
+                      RouteRequest.Mode.AUTO, invitation, true, false, Optional.empty()));
       Thread.ofPlatform().name(key).start(() -> takePart(plan));
       var _ = loaded.await(5, TimeUnit.SECONDS); // Real nodes would not start on the same cores.
     }

@@ -14,6 +14,7 @@ import java.util.concurrent.Future;
 import org.agrona.IoUtil;
 import org.estafette.actor.cluster.Coordinator;
 import org.estafette.actor.control.Origin;
+import org.estafette.actor.session.RunSecrets;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.train.TrainOrder;
@@ -22,6 +23,7 @@ import org.estafette.bench.Machine;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.monitor.RunMonitor;
+import org.estafette.training.record.RunFolder;
 import org.estafette.training.run.RunBuilder;
 import org.estafette.training.run.RunParts;
 
@@ -117,7 +119,7 @@ public final class RelayBench {
       Coordinator.Plan plan =
           new Coordinator.Plan(
               System.nanoTime(),
-              parts,
+              parts.listeningAs(RunSecrets.prepare(config, RunFolder.createAt(folder))),
               monitor,
               parts.checkpoints(folder.resolve("checkpoints"), 1, "whole"),
               null,

@@ -15,6 +15,7 @@ import java.util.function.ToDoubleFunction;
 import org.agrona.IoUtil;
 import org.estafette.actor.cluster.Coordinator;
 import org.estafette.actor.control.Origin;
+import org.estafette.actor.session.RunSecrets;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.train.TrainOrder;
@@ -23,6 +24,7 @@ import org.estafette.bench.Machine;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.monitor.RunMonitor;
+import org.estafette.training.record.RunFolder;
 import org.estafette.training.run.RunBuilder;
 import org.estafette.training.run.RunParts;
 import picocli.CommandLine;
@@ -281,7 +283,7 @@ public final class WholeBench implements Callable<Integer> {
       Coordinator.Plan plan =
           new Coordinator.Plan(
               System.nanoTime(),
-              parts,
+              parts.listeningAs(RunSecrets.prepare(config, RunFolder.createAt(folder))),
               monitor,
               parts.checkpoints(folder.resolve("checkpoints"), 1, "whole"),
               null,

@@ -266,7 +266,8 @@ public final class ManagementClient implements AutoCloseable {
       return new RefusedException(
           target.password().isEmpty()
               ? where()
-                  + " asks for a password: pass the cluster's keys with --keys DIR, or a file with"
+                  + " asks for a password: name the run with --run DIR instead of --url, pass its"
+                  + " keys with --keys DIR, or a file such as its management.token with"
                   + " --password-file, or set ESTAFETTE_PASSWORD or ESTAFETTE_PASSWORD_FILE"
               : where()
                   + " rejected user "

@@ -82,6 +82,13 @@ public final class InviteCommand implements Callable<Integer> {
               + " of the run.")
   List<String> hosts = new ArrayList<>();
 
+  @Option(
+      names = "--members",
+      description =
+          "It makes members, and not guests. They exchange directly, and can do all that the"
+              + " coordinator can, so it is for your own machines.")
+  boolean members;
+
   @Mixin InvitationOutput out = new InvitationOutput();
 
   @Override
@@ -90,7 +97,7 @@ public final class InviteCommand implements Callable<Integer> {
     out.check();
     RunFolder folder = folder();
     RunConfig config = ConfigReader.recorded(folder.config());
-    if (!config.network().gateway().enabled()) {
+    if (!config.hasInvitation()) {
       throw noGateway(folder);
     }
     Invitations invitations = invitations(folder);
@@ -99,9 +106,11 @@ public final class InviteCommand implements Callable<Integer> {
     }
     List<GatewayAddress> addresses =
         hosts.isEmpty() ? invitations.addresses() : GatewayPlan.parse(hosts, invitations.port());
-    Invitation made = invitations.issue(addresses, expiry, label);
+    Invitation made = invitations.issue(addresses, expiry, label, members);
     System.out.println("  run       " + folder.path());
     System.out.println("  id        " + made.id() + (label.isEmpty() ? "" : ", for " + label));
+    System.out.println(
+        "  rights    " + (members ? JoinLines.MEMBERS : "a guest's; --members gives more"));
     System.out.println("  expires   " + time(expiry));
     System.out.println(
         "  gateway   "
@@ -127,12 +136,13 @@ public final class InviteCommand implements Callable<Integer> {
       Path file = InvitationFile.in(folder.path());
       String printed = InvitationFile.read(file).map(Invitation::id).orElse("");
       List<List<String>> rows = new ArrayList<>();
-      rows.add(List.of("id", "state", "made", "expires", "label"));
+      rows.add(List.of("id", "state", "rights", "made", "expires", "label"));
       for (Issued one : invitations(folder).all()) {
         rows.add(
             List.of(
                 one.id(),
                 one.revoked() ? "revoked" : one.validAt(Instant.now()) ? "valid" : "expired",
+                one.members() ? "member" : "guest",
                 time(one.made()),
                 time(one.expires()),
                 one.id().equals(printed) ? "(" + file.getFileName() + ")" : one.label()));
@@ -188,9 +198,9 @@ public final class InviteCommand implements Callable<Integer> {
 
   /** The run of a command that makes no invitation. */
   private RunFolder folderOf(String command) throws IOException {
-    if (!label.isEmpty() || expires != null || !hosts.isEmpty() || out.file != null) {
+    if (!label.isEmpty() || expires != null || !hosts.isEmpty() || members || out.file != null) {
       throw new ConfigException(
-          "--label, --expires, --host or --out with `invite "
+          "--label, --expires, --host, --members or --out with `invite "
               + command
               + "` (expected only --run: they describe a new invitation)");
     }

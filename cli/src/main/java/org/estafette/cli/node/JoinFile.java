@@ -17,6 +17,7 @@ import org.estafette.training.config.setting.Secrets;
 import org.estafette.training.invitation.GivenInvitation;
 import org.estafette.training.invitation.Invitation;
 import org.estafette.training.invitation.InvitationFile;
+import org.estafette.training.invitation.Invitations;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,11 @@ record JoinFile(Path path) {
       lack = lack();
     }
     return lack;
+  }
+
+  /** Where the run's keys are, if this is the file in its folder. */
+  Path keys() {
+    return Invitations.keysOf(path.toAbsolutePath().resolveSibling(""));
   }
 
   /** Follows the invitation that a resume on another machine writes into the file. */

@@ -67,14 +67,14 @@ import picocli.CommandLine.Spec;
       "  estafette node --join file:invitation.txt",
       "  estafette node --join est1... --stay --threads 4 --memory 6GB",
       "  estafette node --service",
-      "  estafette node --join 192.168.1.10:25520",
-      "  estafette node --join 192.168.1.10:25520 --workers 2 --data /data/book.txt",
+      "  estafette node --join 127.0.0.1:25520",
+      "  estafette node --join est1... --workers 2 --data /data/book.txt",
       "  estafette node --join 192.168.1.10:25520 --keys keys-b",
-      "  estafette node --join file:/etc/estafette/seeds --stay",
-      "  estafette node --join dns:coordinator.example.org:25520 --stay",
+      "  estafette node --join file:/etc/estafette/seeds --keys keys-b --stay",
+      "  estafette node --join dns:coordinator.example.org --keys keys-b --stay",
       "  estafette node --join 192.168.1.10:25520 --standby /shared/runs/run-1",
-      "  estafette node --join 192.168.1.10:25520 --region-server us",
-      "  estafette node --join 192.168.1.10:25520 -- python3 train.py",
+      "  estafette node --join est1... --region-server us",
+      "  estafette node --join est1... -- python3 train.py",
     })
 public final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
   public static final String LEAVING =
@@ -142,6 +142,11 @@ public final class NodeCommand implements Callable<Integer>, TrainingProgram.Own
       paramLabel = "DIR",
       description = "This node's keys, made by `estafette keys`; the same as security.keys.")
   @Nullable Path keys;
+
+  @Option(
+      names = "--open",
+      description = "Join a cluster without keys, which was started with --open.")
+  boolean open;
 
   @Option(
       names = "--standby",
@@ -237,6 +242,10 @@ public final class NodeCommand implements Callable<Integer>, TrainingProgram.Own
           "--service for a node that is not paired (expected --join with an invitation from"
               + " `estafette machines invite`, or no --join on a paired machine)");
     }
+    if (open && invitation != null) {
+      throw new ConfigException(
+          "--open with an invitation (expected HOST:PORT: a run that invites has keys)");
+    }
     String where = target.where();
     if (standby != null) {
       if (route.mode == RouteRequest.Mode.TLS) {
@@ -269,7 +278,14 @@ public final class NodeCommand implements Callable<Integer>, TrainingProgram.Own
                   program.given() ? run -> processes(name, log, run, overrides) : run -> null,
                   listener);
       boolean paired = waitingParent != null || (invitation != null && invitation.isPairing());
-      plan = plan.routed(new RouteRequest(route.mode, invitation, invitation == null, paired));
+      plan =
+          plan.routed(
+              new RouteRequest(
+                  route.mode,
+                  invitation,
+                  invitation == null,
+                  paired,
+                  JoinTarget.file(join, given, System.getenv()).map(JoinFile::keys)));
       plan = modules ? plan.forModules() : plan;
       System.out.println("  joining   " + Secrets.hidden(where) + " as " + name);
       if (log != null) {
@@ -389,6 +405,7 @@ public final class NodeCommand implements Callable<Integer>, TrainingProgram.Own
             .over(region.settings())
             .over(ConfigReader.set(TypedValues.parse(set)))
             .over(defaults)
+            .withOption("--open", "security.open", open ? true : null)
             .withOption(
                 "--keys", "security.keys", keys == null ? null : TypedValues.absolute(keys));
     return parent == null

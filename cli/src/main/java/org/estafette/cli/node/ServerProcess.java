@@ -17,6 +17,7 @@ import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.session.InvitedRun;
 import org.estafette.actor.session.RecordedRun;
+import org.estafette.actor.session.RunSecrets;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.cli.print.JoinLines;
 import org.estafette.cli.print.ProgressPrinter;
@@ -87,7 +88,7 @@ record ServerProcess(
     // The launcher's processes listen where it does; `node --standby` sets its own address.
     String host =
         HostPort.parse(join).map(HostPort::host).orElse(recorded.network().cluster().host());
-    RunConfig config = InvitedRun.at(recorded, folder, host);
+    RunConfig config = RunSecrets.ofStandby(InvitedRun.at(recorded, host), folder);
     List<Notice> notices = new CopyOnWriteArrayList<>();
     // Opening would refuse some changes too, but without naming the files.
     DataCheck.ofFiles(folder, config, DataCheck.Occasion.TAKEOVER, Notices.printer(out));
@@ -181,11 +182,12 @@ record ServerProcess(
     if (here.generation() == 1) {
       notices.forEach(display::show);
       ProgressPrinter.header(display, folder, parts.overview(), Detail.of(verbose));
-      ProgressPrinter.addresses(display, invited ? List.of() : JoinLines.of(join, config), url);
+      ProgressPrinter.addresses(
+          display, invited ? List.of() : JoinLines.of(join, config), url, config);
     } else if (invited) {
       InvitedRun.moveHere(config, folder).map(JoinLines::of).ifPresent(display::message);
     } else if (join.isEmpty()) {
-      ProgressPrinter.addresses(display, JoinLines.of(node.address(), config), null);
+      ProgressPrinter.addresses(display, JoinLines.of(node.address(), config), null, config);
     }
     return ProgressPrinter.await(node.result(), display, here.monitor(), takeover.began());
   }

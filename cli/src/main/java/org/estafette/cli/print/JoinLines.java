@@ -14,6 +14,7 @@ import org.estafette.notice.Notice;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.invitation.Invitation;
 import org.estafette.training.invitation.InvitationFile;
+import org.estafette.training.invitation.Invitations;
 import org.estafette.training.record.RunFolder;
 
 /** The lines that tell how other machines join a run. They are for the terminal, never a log. */
@@ -21,18 +22,36 @@ public final class JoinLines {
   private static final String JOIN = "  join      estafette node --join ";
   private static final String MORE = " ".repeat(12);
 
+  /** What an invitation for members allows. */
+  public static final String MEMBERS =
+      "it makes members, which can do all that this machine can, such as ending the run";
+
   private JoinLines() {}
 
   /** For a run without a gateway, whose first node is at this address. */
   public static List<String> of(String address, RunConfig config) {
-    String options =
-        ChildJvm.clusterOptions(config).stream()
-            .map(word -> " " + quoted(word))
-            .collect(Collectors.joining());
-    return config.network().security().keys().isEmpty()
-        ? List.of(JOIN + address + options)
+    List<String> words = new ArrayList<>(ChildJvm.clusterOptions(config));
+    boolean made =
+        Path.of(config.network().security().keys()).endsWith(Invitations.keysOf(Path.of("")));
+    int keys = words.indexOf("--keys");
+    if (keys >= 0 && made) {
+      words.subList(keys, keys + 2).clear(); // The owner's nodes find them.
+    }
+    String line =
+        JOIN
+            + address
+            + words.stream().map(word -> " " + quoted(word)).collect(Collectors.joining());
+    if (config.network().security().open()) {
+      return List.of(
+          line,
+          MORE
+              + "the cluster is open: anyone who reaches it can join it, read the data and end the"
+              + " run");
+    }
+    return made
+        ? List.of(line)
         : List.of(
-            JOIN + address + options,
+            line,
             MORE
                 + "on another machine, --keys names its copy of a folder from `estafette keys"
                 + " add`");
@@ -55,6 +74,9 @@ public final class JoinLines {
     } else {
       lines.add(of(invitation));
       lines.add(MORE + "keep it secret; it is also in " + InvitationFile.in(folder.path()));
+      if (config.network().gateway().members()) {
+        lines.add(MORE + MEMBERS);
+      }
     }
     lines.addAll(terms(config));
     return lines;

@@ -8,11 +8,13 @@ import java.util.OptionalDouble;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.estafette.actor.manage.Management;
 import org.estafette.actor.server.RunResult;
 import org.estafette.cli.progress.Detail;
 import org.estafette.cli.progress.ProgressDisplay;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.training.config.RunConfig;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.record.EventTopic;
 import org.estafette.training.record.Metric;
@@ -120,10 +122,11 @@ public final class ProgressPrinter {
 
   /** Prints where the run can be joined and watched. */
   public static void addresses(
-      ProgressDisplay display, List<String> join, @Nullable String management) {
+      ProgressDisplay display, List<String> join, @Nullable String management, RunConfig config) {
     join.forEach(display::message);
     if (management != null) {
-      display.message("  dashboard " + management + "/estafette/");
+      display.message(
+          "  dashboard " + Management.dashboard(management, config.network().management()));
     }
   }
 

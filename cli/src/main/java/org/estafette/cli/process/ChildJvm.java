@@ -132,6 +132,9 @@ public final class ChildJvm {
       options.add("--keys");
       options.add(Path.of(config.network().security().keys()).toAbsolutePath().toString());
     }
+    if (config.network().security().open()) {
+      options.add("--open");
+    }
     if (config.network().cluster().quickDetection()) {
       options.add("--set");
       options.add("cluster.failure-detection=quick");

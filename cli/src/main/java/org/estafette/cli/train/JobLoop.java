@@ -366,7 +366,7 @@ final class JobLoop {
                         ProcessShare.of(machine.device(), workers))
                     : null,
             display)
-        .routed(new RouteRequest(train.route, invitation, true, false));
+        .routed(new RouteRequest(train.route, invitation, true, false, Optional.empty()));
   }
 
   private Invitation invitation(Election.Sight seen) throws IOException, InterruptedException {

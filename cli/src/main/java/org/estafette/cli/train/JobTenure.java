@@ -107,7 +107,7 @@ final class JobTenure extends Tenure implements AutoCloseable {
 
   @Override
   RunStart start(Request asked) throws IOException {
-    // A changed line must not send unencrypted what the run has encrypted so far.
+    // A changed line must not make members of tasks that the run has kept as guests so far.
     Settings usual = defaults.filter(s -> !begun || !s.key().equals("gateway.direct"));
     Request request = asked.withGiven(asked.given().over(usual)).with(Preset.JOB);
     if (!begun) {

@@ -13,6 +13,7 @@ import org.estafette.actor.cluster.LauncherRole;
 import org.estafette.actor.cluster.Node;
 import org.estafette.actor.session.InvitedRun;
 import org.estafette.actor.session.OpenedRun;
+import org.estafette.actor.session.RunSecrets;
 import org.estafette.channel.SharedDriver;
 import org.estafette.cli.client.ManagementFile;
 import org.estafette.cli.node.Launch;
@@ -29,6 +30,7 @@ import org.estafette.training.config.section.Processors;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.memory.LocalStages;
 import org.estafette.training.record.RunFolder;
+import org.estafette.training.security.OwnKeys;
 import org.estafette.training.transport.ChannelSettings;
 import org.jspecify.annotations.Nullable;
 
@@ -94,13 +96,12 @@ final class LauncherProcess {
       PrintStream out)
       throws Exception {
     Optional<InvitedRun> invited = InvitedRun.prepare(recorded, folder);
-    RunConfig config = invited.map(InvitedRun::config).orElse(recorded);
+    RunConfig config = RunSecrets.prepare(invited.map(InvitedRun::config).orElse(recorded), folder);
     // An existing summary would signal that the run is over.
     Platform.current().files().deleteIfExists(folder.summary());
     Platform.current().files().deleteIfExists(ManagementFile.in(folder.path()));
     long id = System.currentTimeMillis();
-    try (SharedDriver driver =
-            SharedDriver.launch(ChannelSettings.driver(config, id, "run-" + Long.toHexString(id)));
+    try (SharedDriver driver = driver(config, id);
         Node node = LauncherRole.start(config, folder.checkpoints());
         ServerChildren servers =
             new ServerChildren(
@@ -225,5 +226,12 @@ final class LauncherProcess {
     } catch (IOException e) {
       // The first server has not made the folder yet, or reports that it cannot be written.
     }
+  }
+
+  private static SharedDriver driver(RunConfig config, long run) {
+    SharedDriver driver =
+        SharedDriver.launch(ChannelSettings.driver(config, run, "run-" + Long.toHexString(run)));
+    OwnKeys.announce(config.network().security(), driver.directory());
+    return driver;
   }
 }

@@ -22,6 +22,7 @@ import org.estafette.actor.session.OpenedRun;
 import org.estafette.actor.session.PairedRun;
 import org.estafette.actor.session.RecordedRun;
 import org.estafette.actor.session.Resumption;
+import org.estafette.actor.session.RunSecrets;
 import org.estafette.actor.session.RunStart;
 import org.estafette.cache.UserCache;
 import org.estafette.cli.node.Launch;
@@ -131,6 +132,13 @@ public final class TrainCommand implements Callable<Integer>, TrainingProgram.Ow
   boolean invite;
 
   @Option(
+      names = "--members",
+      description =
+          "The invitation makes members, and not guests. They exchange directly, and can do all"
+              + " that this machine can, so it is for your own machines.")
+  boolean members;
+
+  @Option(
       names = "--machines",
       description = "Let the machines join that `estafette machines invite` has paired.")
   boolean machines;
@@ -147,7 +155,7 @@ public final class TrainCommand implements Callable<Integer>, TrainingProgram.Ow
       paramLabel = "R",
       converter = RouteOption.Names.class,
       description =
-          "With --job, as for `node --route`: tls encrypts this task's tensors, and costs the"
+          "With --job, as for `node --route`: tls makes this task a guest, which costs the"
               + " coordinator more.")
   RouteRequest.Mode route = RouteRequest.Mode.AUTO;
 
@@ -165,6 +173,13 @@ public final class TrainCommand implements Callable<Integer>, TrainingProgram.Ow
       paramLabel = "DIR",
       description = "Keys made by `estafette keys`; the same as security.keys.")
   @Nullable Path keys;
+
+  @Option(
+      names = "--open",
+      description =
+          "No keys: anyone who reaches the cluster's ports can join, read the data and end the run,"
+              + " and nothing is encrypted.")
+  boolean open;
 
   @Option(
       names = "--host",
@@ -275,6 +290,8 @@ public final class TrainCommand implements Callable<Integer>, TrainingProgram.Ow
   private Settings settings() {
     return Settings.NONE
         .withOption("--invite", "gateway.enabled", invite ? true : null)
+        .withOption("--members", "gateway.members", members ? true : null)
+        .withOption("--open", "security.open", open ? true : null)
         .withOption("--machines", "gateway.machines", machines ? true : null)
         .withOption("--join", "cluster.join", join)
         .withOption("--keys", "security.keys", keys == null ? null : TypedValues.absolute(keys))
@@ -606,7 +623,9 @@ public final class TrainCommand implements Callable<Integer>, TrainingProgram.Ow
   private int train(RunFolder folder, RunParts built, Optional<Notice> time, PrintStream out)
       throws Exception {
     Optional<InvitedRun> invited = tenure.invite(built.config(), folder);
-    RunParts parts = invited.map(InvitedRun::config).map(built::listeningAs).orElse(built);
+    RunParts parts =
+        built.listeningAs(
+            RunSecrets.prepare(invited.map(InvitedRun::config).orElse(built.config()), folder));
     RunConfig config = parts.config();
     StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, parts);
     Resumption resumed = tenure.resume(folder, checkpoints, parts.budget(), Notices.printer(out));
@@ -667,7 +686,8 @@ public final class TrainCommand implements Callable<Integer>, TrainingProgram.Ow
             invited
                 .map(i -> tenure.joinLines(coordinator.address(), i, folder))
                 .orElseGet(() -> JoinLines.of(coordinator.address(), config)),
-            coordinator.management());
+            coordinator.management(),
+            config);
         children.onLastFinished(() -> coordinator.stop(RunEnd.FINISHED));
         children.onNoneAble(() -> {
           if (coordinator.view().workers().stream().noneMatch(WorkerStatus::live)) {

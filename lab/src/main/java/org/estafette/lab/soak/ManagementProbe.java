@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import org.estafette.training.config.section.ManagementSection;
 
 /**
  * Sends requests to the run's management, wherever the server is. During a failover nobody answers,
@@ -32,8 +33,9 @@ final class ManagementProbe implements AutoCloseable {
    * Address of the run's management.
    *
    * @param pid process of the server
+   * @param token which its management asks for
    */
-  record Location(String url, long pid) {}
+  record Location(String url, long pid, String token) {}
 
   /**
    * @param folder of the run
@@ -49,7 +51,11 @@ final class ManagementProbe implements AutoCloseable {
       }
       JsonNode node = json.readTree(file.toFile());
       return node.hasNonNull("url") && node.hasNonNull("pid")
-          ? Optional.of(new Location(node.get("url").asText(), node.get("pid").asLong()))
+          ? Optional.of(
+              new Location(
+                  node.get("url").asText(),
+                  node.get("pid").asLong(),
+                  Files.readString(file.resolveSibling(ManagementSection.TOKEN_FILE)).strip()))
           : Optional.empty();
     } catch (IOException e) {
       return Optional.empty(); // The file is being replaced.
@@ -91,7 +97,9 @@ final class ManagementProbe implements AutoCloseable {
   record Answer(boolean done, String text) {}
 
   private static HttpRequest.Builder to(Location at, String path) {
-    return HttpRequest.newBuilder(URI.create(at.url() + path)).timeout(TIMEOUT);
+    return HttpRequest.newBuilder(URI.create(at.url() + path))
+        .header("Authorization", "Bearer " + at.token())
+        .timeout(TIMEOUT);
   }
 
   private Optional<HttpResponse<String>> send(HttpRequest request) throws InterruptedException {

@@ -49,6 +49,7 @@ import org.estafette.training.run.MachinePlanner;
 import org.estafette.training.run.RunBuilder;
 import org.estafette.training.run.RunInputs;
 import org.estafette.training.run.RunParts;
+import org.estafette.training.run.TestKeys;
 import org.estafette.training.run.TinyRuns;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -264,7 +265,8 @@ final class ChainsTest {
           Stream.of(usual.split(" ", -1), new String[] {"history.folder", history}, settings)
               .flatMap(Stream::of)
               .toArray(String[]::new);
-      RunConfig config = ConfigReader.read(null, TinyRuns.settings(TinyRuns.text(dir), all));
+      RunConfig config =
+          TestKeys.in(ConfigReader.read(null, TinyRuns.settings(TinyRuns.text(dir), all)));
       int workers = config.workers().count();
       WorkerChoice here = new WorkerChoice(local ? workers : 0, "");
       Placement placement = new Placement(here, true, false, 0, Set.of(), Set.of(), false);

@@ -483,7 +483,8 @@ final class ClusterTest {
             "lost",
             1,
             0,
-            ConfigReader.set(Map.of("cluster.timeout", "2s", "akka.loglevel", "OFF")),
+            ConfigReader.set(
+                Map.of("security.open", "true", "cluster.timeout", "2s", "akka.loglevel", "OFF")),
             notice -> {});
     try (Node node = WorkerRole.start(plan, false)) {
       assertThatThrownBy(() -> node.result().get(30, TimeUnit.SECONDS))

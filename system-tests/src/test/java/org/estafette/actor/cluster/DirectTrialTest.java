@@ -22,6 +22,7 @@ import org.estafette.channel.ProbeResponder;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.files.FileSource;
+import org.estafette.training.run.TestKeys;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,6 +49,7 @@ class DirectTrialTest {
           false);
   private final List<String> called = new ArrayList<>();
   private String host = "auto";
+  private boolean granted = true;
 
   DirectTrialTest() throws IOException {}
 
@@ -58,8 +60,11 @@ class DirectTrialTest {
   }
 
   private Services.Call call(String direct, String name) {
-    var config = ConfigReader.read(null, Map.of("gateway.direct", direct));
-    return Objects.requireNonNull(DirectCalls.of(config, run, () -> 1).get(name));
+    var config =
+        ConfigReader.read(
+            null, Map.of("gateway.direct", direct, "security.keys", TestKeys.folder().toString()));
+    return Objects.requireNonNull(
+        new DirectCalls(config, run, () -> 1).forCallers(_ -> granted).get(name));
   }
 
   private DirectTrial.Outcome trial(String direct, InetAddress seen) throws IOException {
@@ -109,6 +114,15 @@ class DirectTrialTest {
   }
 
   @Test
+  void anInvitationForGuestsShouldGetNoKeysEvenIfItsNodeAsks() throws IOException {
+    granted = false;
+    DirectCalls.Verdict verdict =
+        join("always", control.getLocalPort(), tensors.port(), new byte[16]);
+    assertThat(verdict.refusal()).contains("--members");
+    assertThat(verdict.keys()).isNull();
+  }
+
+  @Test
   void onlyAnUnansweredCheckShouldBeWorthAnotherTrial() throws IOException {
     assertThat(((DirectTrial.Guest) trial("never", HERE)).unanswered()).isFalse();
     control.close();
@@ -129,7 +143,9 @@ class DirectTrialTest {
 
   @Test
   void aNodeThatReachesAndIsReachedIsAMember() throws IOException {
-    DirectTrial.Member member = (DirectTrial.Member) trial("private", HERE);
+    DirectTrial.Outcome outcome = trial("private", HERE);
+    assertThat(outcome).isInstanceOf(DirectTrial.Member.class);
+    DirectTrial.Member member = (DirectTrial.Member) outcome;
     assertThat(member.cluster()).hasToString(run.address());
     assertThat(member.host()).isEqualTo("127.0.0.1");
   }

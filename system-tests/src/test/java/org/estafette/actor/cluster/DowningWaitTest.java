@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.estafette.training.config.ConfigReader;
+import org.estafette.training.run.TestKeys;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,7 +33,7 @@ final class DowningWaitTest {
     ActorSystem<Void> system =
         NodeActorSystem.start(
             Behaviors.empty(),
-            ConfigReader.read(null, settings),
+            TestKeys.in(ConfigReader.read(null, settings)),
             "127.0.0.1",
             0,
             List.of("worker"));

@@ -31,6 +31,7 @@ import org.estafette.training.monitor.WorkerStatus;
 import org.estafette.training.record.Metric;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.run.StateCheckpoints;
+import org.estafette.training.run.TestKeys;
 import org.estafette.training.run.TinyRuns;
 
 /** A tiny run with a gateway on the loopback interface, and its guests, all in this JVM. */
@@ -69,7 +70,7 @@ final class InvitingRun implements AutoCloseable {
         Coordinator.start(
             new Coordinator.Plan(
                 System.nanoTime(),
-                parts,
+                parts.listeningAs(TestKeys.in(parts.config())),
                 monitor,
                 checkpoints,
                 saved == null ? null : checkpoints.read(saved),

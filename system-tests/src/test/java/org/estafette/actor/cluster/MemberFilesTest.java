@@ -61,7 +61,8 @@ final class MemberFilesTest {
           ready.complete(true);
           return Behaviors.empty();
         });
-    var config = ConfigReader.read(null, Map.of("akka.loglevel", "WARNING"));
+    var config =
+        ConfigReader.read(null, Map.of("akka.loglevel", "WARNING", "security.open", "true"));
     systems.add(NodeActorSystem.start(guardian, config, "127.0.0.1", 0, List.of("worker")));
     ready.join();
     return systems.getLast();

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -55,7 +56,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class OtherProtocolTest {
   private static final String HOST = "127.0.0.1";
   private static final ObjectMapper CBOR = new CBORMapper();
-  private static final Map<String, String> QUIET = Map.of("akka.loglevel", "WARNING");
+  private static final Map<String, String> QUIET =
+      Map.of("akka.loglevel", "WARNING", "security.open", "true");
   private static final Queue<ServerMessage> HEARD = new ConcurrentLinkedQueue<>();
 
   /** A played coordinator of the next protocol. */
@@ -157,7 +159,7 @@ final class OtherProtocolTest {
             Adapter.toClassic(coordinator), HOST, 0, invitations, PortLimits.DEFAULT, services)) {
       Invitation invitation =
           invitations.issue(List.of(GatewayAddress.of(HOST, port.port())), null, "");
-      RouteRequest route = new RouteRequest(mode, invitation, false, paired);
+      RouteRequest route = new RouteRequest(mode, invitation, false, paired, Optional.empty());
       try (RouteChoice choice = new RouteChoice(plan("test").routed(route))) {
         assertThatThrownBy(choice::choose).satisfies(e -> assertRefusal(e, toUpgrade));
       }

@@ -65,7 +65,7 @@ final class RevokedMembersTest {
   void shouldRemoveOnlyTheMemberWithThatInvitation() throws Exception {
     Path keys = dir.resolve("keys");
     KeyFolderGenerator.createForCluster(keys);
-    SecuritySection security = new SecuritySection(keys.toString());
+    SecuritySection security = new SecuritySection(keys.toString(), false);
     Invitations invitations = Invitations.inMemory();
     List<GatewayAddress> here = List.of(GatewayAddress.of("127.0.0.1", 9));
     String staying = invitations.issue(here, null, "").id();

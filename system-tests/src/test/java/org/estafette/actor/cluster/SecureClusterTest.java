@@ -5,27 +5,31 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigUtil;
-import java.net.InetSocketAddress;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.estafette.actor.control.Origin;
+import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.section.SecuritySection;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.record.Metric;
 import org.estafette.training.run.RunParts;
+import org.estafette.training.run.TestKeys;
 import org.estafette.training.run.TinyRuns;
 import org.estafette.training.security.KeyFolder;
 import org.estafette.training.security.KeyFolderGenerator;
-import org.estafette.training.security.TlsProbe;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -53,7 +57,7 @@ final class SecureClusterTest {
 
   private RunParts parts(@Nullable Path folder, String tokens) throws Exception {
     return folder == null
-        ? TinyRuns.parts(text, "tokens", tokens)
+        ? TinyRuns.parts(text, "tokens", tokens, "security.open", "true")
         : TinyRuns.parts(text, "tokens", tokens, "security.keys", quoted(folder));
   }
 
@@ -101,11 +105,6 @@ final class SecureClusterTest {
         .count();
   }
 
-  private static InetSocketAddress address(Coordinator coordinator) {
-    String[] parts = coordinator.address().split(":");
-    return InetSocketAddress.createUnresolved(parts[0], Integer.parseInt(parts[1]));
-  }
-
   private static String refusal(Node node) {
     try {
       node.result().get(30, TimeUnit.SECONDS);
@@ -124,12 +123,13 @@ final class SecureClusterTest {
     KeyFolderGenerator.add(keys, other, List.of("127.0.0.1"), 30, false);
     try (RunParts parts = parts(keys, FOR_EVER);
         Coordinator coordinator = coordinator(parts)) {
-      assertThat(TlsProbe.probe(null, address(coordinator), 2000))
+      HostPort at = HostPort.parse(coordinator.address()).orElseThrow();
+      assertThat(TlsDiagnosis.mismatch(new SecuritySection("", true), at))
           .as("what a stranger sees")
           .get()
           .asString()
-          .contains("speaks TLS");
-      assertThat(TlsProbe.probe(KeyFolder.open(other), address(coordinator), 2000)).isEmpty();
+          .contains("admits only nodes with its keys");
+      assertThat(TlsDiagnosis.mismatch(new SecuritySection(other.toString(), false), at)).isEmpty();
       try (Node node = join(coordinator, other)) {
         await()
             .atMost(Duration.ofSeconds(30))
@@ -151,10 +151,12 @@ final class SecureClusterTest {
     try (RunParts parts = parts(keys, FOR_EVER);
         Coordinator coordinator = coordinator(parts)) {
       await().atMost(Duration.ofSeconds(30)).until(() -> accepted("worker-0") > 0);
-      try (Node keyless = join(coordinator, null)) {
-        assertThat(refusal(keyless))
-            .contains("speaks TLS, this node has no keys", "estafette keys add", "--keys");
-      }
+      // Only the run's owner can read where its keys are.
+      Files.delete(Path.of(coordinator.port().endpoint().directory(), "keys.path"));
+      assertThatThrownBy(() -> join(coordinator, null))
+          .isInstanceOf(ConfigException.class)
+          .hasMessageContainingAll(
+              "admits only nodes with its keys", "invitation", "--keys", "--open");
       try (Node outsider = join(coordinator, foreign)) {
         assertThat(refusal(outsider))
             .contains("TLS with " + coordinator.address() + " fails", "need the same authority");
@@ -174,14 +176,37 @@ final class SecureClusterTest {
   }
 
   @Test
+  void aNodeOfTheRunsOwnerShouldFindItsKeysAmongThoseOfOtherRuns() throws Exception {
+    try (RunParts parts = parts(keys, FOR_EVER);
+        Coordinator coordinator = coordinator(parts)) {
+      HostPort at = HostPort.parse(coordinator.address()).orElseThrow();
+      RouteRequest besideOthers =
+          new RouteRequest(
+              RouteRequest.Mode.AUTO, null, false, false, Optional.of(TestKeys.folder()));
+      assertThat(KeySearch.ofOwner(at, besideOthers)).contains(keys);
+    }
+  }
+
+  @Test
+  void aCoordinatorThatSaysNothingShouldNotBeJudged() throws Exception {
+    // The kernel accepts connections for this socket, as it does for a process that is paused.
+    try (ServerSocket paused = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      HostPort at = new HostPort("127.0.0.1", paused.getLocalPort());
+      assertThat(TlsDiagnosis.mismatch(new SecuritySection(keys.toString(), false), at)).isEmpty();
+    }
+  }
+
+  @Test
   @Tag("nightly")
   void shouldTellANodeWithKeysThatTheClusterHasNone() throws Exception {
     try (RunParts parts = parts(null, FOR_EVER);
         Coordinator coordinator = coordinator(parts)) {
       try (Node node = join(coordinator, keys)) {
-        assertThat(refusal(node))
-            .contains("this node speaks TLS", coordinator.address() + " does not");
+        assertThat(refusal(node)).contains(coordinator.address() + " is an open cluster", "--open");
       }
+      assertThatThrownBy(() -> join(coordinator, null))
+          .isInstanceOf(ConfigException.class)
+          .hasMessageContaining("--open");
       coordinator.stop(new RunEnd.Other("enough"));
       assertThat(coordinator.result().get(30, TimeUnit.SECONDS).reason()).isEqualTo("enough");
     }

@@ -26,11 +26,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class SurvivorsTest {
   private static final RunConfig OLDEST =
       ConfigReader.read(
-          null, Map.of("cluster.survivors", "oldest", "cluster.failure-detection", "quick"));
+          null,
+          Map.of(
+              "cluster.survivors",
+              "oldest",
+              "cluster.failure-detection",
+              "quick",
+              "security.open",
+              "true"));
 
   @Test
   void aNodeShouldJoinWithoutTheSurvivorsSetting() {
-    RunConfig usual = ConfigReader.read(null, Map.of());
+    RunConfig usual = ConfigReader.read(null, Map.of("security.open", "true"));
     try (Node launcher = LauncherRole.start(OLDEST, OLDEST.network().cluster().port())) {
       ActorSystem<Void> node =
           NodeActorSystem.start(Behaviors.empty(), usual, "127.0.0.1", 0, List.of("worker"));
@@ -55,7 +62,7 @@ final class SurvivorsTest {
     ActorSystem<Void> node =
         NodeActorSystem.start(
             Behaviors.empty(),
-            ConfigReader.read(null, Map.of()),
+            ConfigReader.read(null, Map.of("security.open", "true")),
             "127.0.0.1",
             0,
             List.of("worker"));
@@ -76,7 +83,7 @@ final class SurvivorsTest {
     ActorSystem<Void> node =
         NodeActorSystem.start(
             Behaviors.empty(),
-            ConfigReader.read(null, Map.of(key, value)),
+            ConfigReader.read(null, Map.of(key, value, "security.open", "true")),
             "127.0.0.1",
             0,
             List.of("worker"));

@@ -32,7 +32,7 @@ final class DownedNodeTest {
   private final ActorSystem<Void> system =
       NodeActorSystem.start(
           Behaviors.receive(Void.class).onSignal(PostStop.class, s -> stop()).build(),
-          ConfigReader.read(null, Map.of()),
+          ConfigReader.read(null, Map.of("security.open", "true")),
           "127.0.0.1",
           0,
           List.of("server"));

@@ -114,7 +114,7 @@ final class AddressProbeTest {
       assertThat(plain.probe(node)).satisfies(f -> assertThat(f.isOk()).as(f.sentence()).isTrue());
       ProbeResult secured = new AddressProbe("127.0.0.1", true, TIMEOUT).probe(node);
       assertThat(secured.kind()).isEqualTo(Kind.TLS_HERE);
-      assertThat(secured.sentence()).contains("security.keys");
+      assertThat(secured.sentence()).contains("--open");
     } finally {
       system.terminate();
       system.getWhenTerminated().toCompletableFuture().get(20, TimeUnit.SECONDS);

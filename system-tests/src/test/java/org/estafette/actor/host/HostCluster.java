@@ -57,7 +57,7 @@ final class HostCluster implements AutoCloseable {
 
   private static final String HOST = "127.0.0.1";
   private static final RunConfig CONFIG =
-      ConfigReader.read(null, Map.of("akka.loglevel", "WARNING"));
+      ConfigReader.read(null, Map.of("akka.loglevel", "WARNING", "security.open", "true"));
 
   /** Shorter than most packets. */
   private static final Payloads MODEL = new Payloads(Layout.of("x", 128), List.of());

@@ -21,7 +21,7 @@ import org.estafette.training.monitor.RunView;
 
 /** A node with nothing but its management, on a free port. */
 public final class FakeNode implements AutoCloseable {
-  public static final SecuritySection NO_KEYS = new SecuritySection("");
+  public static final SecuritySection NO_KEYS = new SecuritySection("", false);
 
   final ActorSystem<Void> system;
   public final Management management;

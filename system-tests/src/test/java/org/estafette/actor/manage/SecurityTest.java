@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.List;
 import java.util.OptionalInt;
 import javax.net.ssl.SSLHandshakeException;
 import org.estafette.actor.discovery.PortInUseException;
@@ -73,13 +74,73 @@ final class SecurityTest {
   }
 
   @Test
+  void shouldShowOnlyProbesMetricsAndScriptsWithoutTheRunsToken() throws Exception {
+    Path token = Files.writeString(folder.resolve(ManagementSection.TOKEN_FILE), "abc\n");
+    ManagementSection settings = FakeNode.settings(true, OptionalInt.of(0), token.toString());
+    FakeRun run = new FakeRun();
+    try (FakeNode node = FakeNode.of(settings, FakeNode.NO_KEYS, run)) {
+      for (HttpOperation e : node.management.endpoints()) {
+        for (String query : List.of("", "?token=", "?token=abd")) {
+          HttpResponse<String> answer =
+              node.send(
+                  node.request(e.path() + query)
+                      .method(e.method(), HttpRequest.BodyPublishers.noBody()));
+          assertThat(answer.statusCode())
+              .as("%s %s", e, query)
+              .isEqualTo(e.path().equals("/metrics") ? 200 : 401);
+        }
+      }
+      assertThat(run.asked).isEmpty();
+      assertThat(node.get("/estafette/").body()).contains("token@RUN/management.token");
+      assertThat(node.get("/cluster/members").statusCode()).isEqualTo(401);
+      assertThat(Management.dashboard("", settings)).isEqualTo("/estafette/?token=abc");
+      for (String path :
+          List.of(
+              "/alive",
+              "/estafette/main.js",
+              "/estafette/?token=abc",
+              "/estafette/history?token=abc%0A",
+              "/cluster/members?token=abc")) {
+        assertThat(node.get(path).statusCode()).as(path).isEqualTo(200);
+      }
+      assertThat(
+              node.send(node.request("/estafette/run").header("Authorization", "Bearer abc"))
+                  .statusCode())
+          .isEqualTo(200);
+    }
+  }
+
+  @Test
+  void aScrapersLoginShouldOpenOnlyTheMetrics() throws Exception {
+    Path password = Files.writeString(folder.resolve("password"), "abc\n");
+    String login =
+        basic("metrics:ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad");
+    try (FakeNode node =
+        FakeNode.of(
+            FakeNode.settings(false, OptionalInt.of(0), password.toString()),
+            FakeNode.NO_KEYS,
+            new FakeRun())) {
+      assertThat(node.send(node.request("/metrics").header("Authorization", login)).statusCode())
+          .isEqualTo(200);
+      assertThat(
+              node.send(node.request("/estafette/history").header("Authorization", login))
+                  .statusCode())
+          .isEqualTo(401);
+      assertThat(node.get("/metrics").statusCode()).isEqualTo(401);
+      assertThat(node.get("/estafette/run?token=abc").statusCode())
+          .as("a user's password stands in no URL")
+          .isEqualTo(401);
+    }
+  }
+
+  @Test
   void shouldSpeakTlsAndAskForThePasswordOfTheKeyFolder() throws Exception {
     Path keys = folder.resolve("keys");
     KeyFolderGenerator.create(keys, java.util.List.of("127.0.0.1"), 30, false);
     ManagementSection all =
         new ManagementSection(true, "0.0.0.0", OptionalInt.of(0), true, "estafette", "");
     FakeRun run = new FakeRun();
-    try (FakeNode node = FakeNode.of(all, new SecuritySection(keys.toString()), run)) {
+    try (FakeNode node = FakeNode.of(all, new SecuritySection(keys.toString(), false), run)) {
       assertThat(node.management.url()).startsWith("https://127.0.0.1:");
       try (HttpClient trusting =
           HttpClient.newBuilder().sslContext(KeyFolder.open(keys).client()).build()) {

@@ -276,6 +276,17 @@ public record RunConfig(
     return source().getDouble("estafette." + key);
   }
 
+  /**
+   * Whether the run has an invitation: with {@code --invite}, or because its cluster has an address
+   * for other machines, which would have no other way to its keys.
+   */
+  public boolean hasInvitation() {
+    return network.gateway().enabled()
+        || (network.security().automatic()
+            && !isSet("gateway.enabled")
+            && !network.cluster().host().matches("localhost|127\\.[0-9.]+|\\[?::1]?"));
+  }
+
   /** Whether the user has given the cluster an address that other machines may reach. */
   public boolean listensForNodes() {
     return membership().listensForNodes();

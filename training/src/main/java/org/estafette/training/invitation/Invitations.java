@@ -3,7 +3,6 @@ package org.estafette.training.invitation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Duration;
@@ -58,13 +57,18 @@ public final class Invitations {
     return runFolder.resolve("gateway");
   }
 
+  /** Where a run keeps the keys that it has made for its cluster. */
+  public static Path keysOf(Path runFolder) {
+    return folderOf(runFolder).resolve("keys");
+  }
+
   /**
    * The invitations of a run that has or had a gateway; whether it is to be open, {@code
    * gateway.enabled} says.
    */
   public static Optional<Invitations> ofRun(Path runFolder) throws IOException {
     Path folder = folderOf(runFolder);
-    return Files.isDirectory(folder) ? Optional.of(open(folder)) : Optional.empty();
+    return new RegisterFile(folder).exists() ? Optional.of(open(folder)) : Optional.empty();
   }
 
   /** Opens a folder. One that is missing or empty is made, for its owner only. */
@@ -128,18 +132,30 @@ public final class Invitations {
     return found != null && found.validAt(clock.instant());
   }
 
+  /** Whether the invitation with this id lets its holders become members. Cheap. */
+  public boolean grantsMembership(String id) {
+    Issued found = current().issued().get(id);
+    return found != null && found.members();
+  }
+
   /** All invitations, also those that are no longer valid; the oldest first. */
   public List<Issued> all() {
     return List.copyOf(current().issued().values());
   }
 
   /**
-   * Makes an invitation. Only the hash of its secret is kept.
+   * Makes an invitation for guests. Only the hash of its secret is kept.
    *
    * @param expiry null for never
    * @param label whom it is for; may be empty
    */
   public Invitation issue(List<GatewayAddress> addresses, @Nullable Instant expiry, String label) {
+    return issue(addresses, expiry, label, false);
+  }
+
+  /** The same, with the right to become a member if {@code members} is set. */
+  public Invitation issue(
+      List<GatewayAddress> addresses, @Nullable Instant expiry, String label, boolean members) {
     if (!label.matches("\\P{C}{0," + MAX_LABEL + "}") || Secrets.areIn(label)) {
       throw new ConfigException(
           "this label cannot be used (expected a name of at most "
@@ -149,7 +165,9 @@ public final class Invitations {
     while (true) {
       Invitation invitation = Invitation.random(addresses, certificate.fingerprint());
       invitation.text(); // Refuses addresses that are too long.
-      if (add(new Issued(invitation.hash(), label, now(), expiry, false, "", List.of(), false))) {
+      if (add(
+          new Issued(
+              invitation.hash(), label, now(), expiry, false, members, "", List.of(), false))) {
         return invitation;
       }
     }

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param hash the SHA-256 of its secret, in hexadecimal digits
  * @param label whom it is for; may be empty
  * @param expires null for never
+ * @param members whether its holders may become members, and so get the cluster's keys
  * @param line for a paired machine, the id of the line that it came with; otherwise empty
  * @param earlier for a paired machine, the ids of the secret and the other lines that it had before
  * @param replaced whether a machine has given this secret up for a new one. It still admits,
@@ -21,6 +22,7 @@ public record Issued(
     Instant made,
     @Nullable Instant expires,
     boolean revoked,
+    boolean members,
     String line,
     List<String> earlier,
     boolean replaced) {
@@ -44,14 +46,14 @@ public record Issued(
   }
 
   Issued asRevoked() {
-    return new Issued(hash, label, made, expires, true, line, earlier, replaced);
+    return new Issued(hash, label, made, expires, true, members, line, earlier, replaced);
   }
 
   Issued asReplaced(boolean now) {
-    return new Issued(hash, label, made, expires, revoked, line, earlier, now);
+    return new Issued(hash, label, made, expires, revoked, members, line, earlier, now);
   }
 
   Issued named(String name) {
-    return new Issued(hash, name, made, expires, revoked, line, earlier, replaced);
+    return new Issued(hash, name, made, expires, revoked, members, line, earlier, replaced);
   }
 }

@@ -204,7 +204,15 @@ public final class PairedMachines {
     }
     Issued machine =
         new Issued(
-            hash, freeName(wanted, paired), invitations.now(), null, false, line, earlier, false);
+            hash,
+            freeName(wanted, paired),
+            invitations.now(),
+            null,
+            false,
+            false,
+            line,
+            earlier,
+            false);
     if (!invitations.add(machine)) {
       throw new IOException("this machine's secret cannot be used; pair it with a new invitation");
     }

@@ -52,6 +52,7 @@ record Register(
               .put("made", one.made().toString())
               .put("expires", one.expires() == null ? null : one.expires().toString())
               .put("revoked", one.revoked())
+              .put("members", one.members())
               .put("line", one.line());
       if (one.isMachine()) {
         one.earlier().forEach(entry.put("replaced", one.replaced()).putArray("earlier")::add);
@@ -81,6 +82,7 @@ record Register(
                 Instant.parse(one.required("made").asText()),
                 one.hasNonNull("expires") ? Instant.parse(one.get("expires").asText()) : null,
                 one.required("revoked").asBoolean(true),
+                one.path("members").asBoolean(),
                 one.path("line").asText(),
                 earlier,
                 one.path("replaced").asBoolean());

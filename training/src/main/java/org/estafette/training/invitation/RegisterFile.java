@@ -22,6 +22,10 @@ final class RegisterFile {
     this.file = folder.resolve(NAME);
   }
 
+  boolean exists() {
+    return Files.exists(file);
+  }
+
   /** The register as it is now; without the file, an empty one. */
   Register read() throws IOException {
     byte[] content;

@@ -201,7 +201,7 @@ public final class LineAdvice {
             "the coordinator's line",
             slow.size() + " workers share " + megabits(together),
             "a coordinator with a faster line, or members in place of guests, since those can"
-                + " exchange directly,")
+                + " exchange directly (invite your own machines with --members),")
         : null;
   }
 

@@ -144,13 +144,14 @@ public final class UnusedKeys {
               c -> !c.features().paths().enabled()),
           new Rule(
               "simulation.stages.", "--stages with a number", c -> c.features().stages().fixed()),
-          new Rule("gateway.host", "--invite", c -> c.network().gateway().enabled()),
-          new Rule("gateway.port", "--invite", c -> c.network().gateway().enabled()),
+          new Rule("gateway.host", "--invite", RunConfig::hasInvitation),
+          new Rule("gateway.port", "--invite", RunConfig::hasInvitation),
           new Rule(
               "gateway.bind-host", "--invite or --machines", c -> c.network().gateway().open()),
           new Rule("gateway.await-machines", "--machines", c -> c.network().gateway().machines()),
           new Rule("gateway.machines-direct", "--machines", c -> c.network().gateway().machines()),
-          new Rule("gateway.direct", "--invite", c -> c.network().gateway().enabled()),
+          new Rule("gateway.direct", "--invite", RunConfig::hasInvitation),
+          new Rule("gateway.members", "--invite", RunConfig::hasInvitation),
           new Rule(
               "exchange.codec",
               "a server, or the method all-reduce and outer.weight = by-agreement",

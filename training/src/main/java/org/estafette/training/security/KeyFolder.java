@@ -86,8 +86,8 @@ public final class KeyFolder {
   }
 
   /**
-   * The configured folder if it protects the management, too. The keys that a run makes for its
-   * invitations do not: with them, the management is as it is without keys.
+   * The configured folder if it protects the management, too. The keys that a run makes for itself
+   * do not: its management has a token instead.
    */
   public static Optional<KeyFolder> forManagement(SecuritySection security) {
     return of(security).filter(keys -> !keys.managementPassword().isEmpty());
@@ -114,6 +114,19 @@ public final class KeyFolder {
   /** The node's certificate. */
   public CertificateInfo certificate() {
     return CertificateInfo.of(KeyFiles.CERTIFICATE, own());
+  }
+
+  /** Whether one of the folder's authorities has signed this certificate. */
+  boolean trusts(X509Certificate certificate) {
+    for (X509Certificate authority : contents.authorities()) {
+      try {
+        certificate.verify(authority.getPublicKey());
+        return true;
+      } catch (GeneralSecurityException e) {
+        // Another authority may have signed it.
+      }
+    }
+    return false;
   }
 
   X509Certificate own() {

@@ -42,9 +42,12 @@ public final class KeyFolderGenerator {
    */
   public static void create(Path folder, List<String> hosts, int days, boolean force)
       throws IOException {
-    String password =
-        Base64.getUrlEncoder().withoutPadding().encodeToString(random(PASSWORD_BYTES));
-    create(folder, Map.of(KeyFiles.PASSWORD, password + "\n"), hosts, days, force);
+    create(folder, Map.of(KeyFiles.PASSWORD, password() + "\n"), hosts, days, force);
+  }
+
+  /** A new password or token for the management, which can stand in a URL. */
+  public static String password() {
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(random(PASSWORD_BYTES));
   }
 
   /** As {@link #create}, but the keys protect only the cluster, and not the management. */

@@ -1,6 +1,7 @@
 package org.estafette.training.security;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
@@ -27,17 +28,18 @@ public final class ServerCertificate {
     return new ServerCertificate(issued.certificate(), issued.key());
   }
 
-  /** The one in a folder. A folder that is missing or empty gets a new one. */
+  /** The one in a folder. A folder that is missing or has none gets a new one. */
   public static ServerCertificate in(Path folder) throws IOException {
     try {
-      if (KeyFolderWriter.isFree(folder)) {
+      if (Files.notExists(folder.resolve(KeyFiles.CERTIFICATE))
+          && Files.notExists(folder.resolve(KeyFiles.KEY))) {
         ServerCertificate made = create();
         KeyFolderWriter.write(
             folder,
             Map.of(
                 KeyFiles.CERTIFICATE, Pem.write(made.certificate),
                 KeyFiles.KEY, Pem.write(made.key)),
-            false,
+            !KeyFolderWriter.isFree(folder),
             "is not needed");
         return made;
       }

@@ -26,38 +26,25 @@ public final class TlsProbe {
   private TlsProbe() {}
 
   /**
-   * Explains why TLS with the node at {@code at} fails. Empty if it works, if neither side uses
-   * TLS, or if nobody answers there. Blocks for at most three times {@code timeout}.
+   * Explains why the node at {@code at}, which speaks TLS, refuses these keys. Empty if it accepts
+   * them, or does not answer in time. A node that is busy or ending may drop a handshake, so only
+   * two failures in a row count.
    *
-   * @param keys of this node; null if it has none
    * @param timeout for each step [ms]
    */
-  public static Optional<String> probe(
-      @Nullable KeyFolder keys, InetSocketAddress at, int timeout) {
-    String peer = Endpoint.at(at.getHostString(), at.getPort());
+  public static Optional<String> refusal(KeyFolder keys, InetSocketAddress at, int timeout) {
     try {
+      if (mutual(keys, at, timeout).isEmpty()) {
+        return Optional.empty();
+      }
       X509Certificate theirs = certificate(at, timeout);
       if (theirs == null) {
-        return keys == null
-            ? Optional.empty()
-            : Optional.of(
-                "this node speaks TLS (security.keys = "
-                    + keys.path()
-                    + "), "
-                    + peer
-                    + " does not; start both with keys of the same authority, or both without");
-      }
-      if (keys == null) {
-        return Optional.of(
-            peer
-                + " speaks TLS, this node has no keys; run `estafette keys add --host HOST` on the"
-                + " machine that created the cluster's keys, copy the new folder here, and pass it"
-                + " with --keys DIR or security.keys");
+        return Optional.empty();
       }
       return mutual(keys, at, timeout)
           .map(why ->
               "TLS with "
-                  + peer
+                  + Endpoint.at(at.getHostString(), at.getPort())
                   + " fails: "
                   + why
                   + ". Its certificate was issued by "
@@ -66,20 +53,27 @@ public final class TlsProbe {
                   + CertificateInfo.printable(keys.own().getIssuerX500Principal())
                   + (theirs.getIssuerX500Principal().equals(keys.own().getIssuerX500Principal())
                       ? "; compare `estafette keys show` on both machines"
-                      : "; both need the same authority: `estafette keys add` makes the folder"
-                          + " for this node"));
+                      : "; both need the same authority: `estafette keys add` makes the folder for"
+                          + " this node"));
     } catch (IOException e) {
       return Optional.empty();
     }
   }
 
-  /** The certificate of the server there; null if it does not use TLS. */
-  private static @Nullable X509Certificate certificate(InetSocketAddress at, int timeout)
+  /**
+   * The certificate of the server there; null if it closes the connection or sends something else.
+   *
+   * @throws SocketTimeoutException if it stays silent, which says nothing about it: the kernel
+   *     accepts connections for a process that is starting, busy or paused
+   * @throws IOException if no connection can be made
+   */
+  public static @Nullable X509Certificate certificate(InetSocketAddress at, int timeout)
       throws IOException {
     AtomicReference<X509Certificate> presented = new AtomicReference<>();
-    try (SSLSocket socket = connect(RecordingTrustManager.context(presented), at, timeout)) {
+    SSLSocket socket = connect(RecordingTrustManager.context(presented), at, timeout);
+    try (socket) {
       socket.startHandshake();
-    } catch (SSLException | SocketException | SocketTimeoutException e) {
+    } catch (SSLException | SocketException e) {
       // Either the certificate was received and then rejected, or the server does not use TLS.
     }
     return presented.get();
@@ -87,7 +81,8 @@ public final class TlsProbe {
 
   private static Optional<String> mutual(KeyFolder keys, InetSocketAddress at, int timeout)
       throws IOException {
-    try (SSLSocket socket = connect(keys.mutual(), at, timeout)) {
+    SSLSocket socket = connect(keys.mutual(), at, timeout);
+    try (socket) {
       socket.startHandshake();
       // In TLS 1.3 the server checks the client's certificate only after the client has finished
       // the handshake.
@@ -107,11 +102,7 @@ public final class TlsProbe {
       throws IOException {
     Socket plain = new Socket();
     try {
-      try {
-        plain.connect(new InetSocketAddress(at.getHostString(), at.getPort()), timeout);
-      } catch (SocketException | SocketTimeoutException e) {
-        throw new IOException("nobody answers at " + at, e);
-      }
+      plain.connect(new InetSocketAddress(at.getHostString(), at.getPort()), timeout);
       plain.setSoTimeout(timeout);
       SSLSocket socket =
           (SSLSocket)

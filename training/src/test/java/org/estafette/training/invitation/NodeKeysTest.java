@@ -28,7 +28,7 @@ final class NodeKeysTest {
   }
 
   private static SecuritySection in(Path folder) {
-    return new SecuritySection(folder.toString());
+    return new SecuritySection(folder.toString(), false);
   }
 
   @Test

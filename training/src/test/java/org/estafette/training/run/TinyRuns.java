@@ -68,6 +68,9 @@ public final class TinyRuns {
   public static RunParts parts(Path text, Map<String, String> more) throws UnreadableDataException {
     Map<String, String> all = settings(text);
     all.putAll(more);
+    if (!all.containsKey("security.open")) {
+      all.computeIfAbsent("security.keys", _ -> TestKeys.folder().toString());
+    }
     RunConfig config = ConfigReader.read(null, all);
     return RunBuilder.open(config, ReadProgress.NONE, notice -> {});
   }

@@ -9,8 +9,17 @@ export class Problem extends Error {
   }
 }
 
+// The token is no cookie, since a browser would send that to every port of the host, also to another user's.
+const token = new URLSearchParams(location.search).get('token');
+
+/** Like fetch, with the token of the page's address. */
+export function request(path, options) {
+  const login = token ? { Authorization: 'Bearer ' + token } : {};
+  return fetch(path, { cache: 'no-store', signal: AbortSignal.timeout(15000), ...options, headers: { ...options.headers, ...login } });
+}
+
 async function ask(path, options = {}) {
-  const response = await fetch(path, { cache: 'no-store', signal: AbortSignal.timeout(15000), ...options });
+  const response = await request(path, options);
   if (response.ok) return response;
   let problem = {};
   try {
@@ -33,7 +42,7 @@ export const config = async () => (await ask('config')).text();
 
 /** A node that is not ready answers with status 503 and the same body. */
 export async function health() {
-  const response = await fetch('health', { cache: 'no-store', headers: { Accept: 'application/json' }, signal: AbortSignal.timeout(15000) });
+  const response = await request('health', { headers: { Accept: 'application/json' } });
   const body = await response.json();
   if (!Array.isArray(body.checks)) throw new Problem(response.status, body.title, body.detail);
   return body;

@@ -28,7 +28,7 @@ export function showLink(state, words, ended) {
     connecting: 'connecting',
     reconnecting: ended ? 'the run has ended' : 'reconnecting',
     none: 'no run here',
-    denied: 'sign in again',
+    denied: 'not allowed',
   }[state];
   $('link').dataset.state = ended && state === 'reconnecting' ? 'ended' : state;
   $('link').title = words;

@@ -1,12 +1,11 @@
 // Server-sent events by fetch. EventSource gives up for good on an error status, and cannot be told
 // where to begin: Last-Event-ID closes the gap between the history and the first live event.
 
-import { Problem } from './api.js';
+import { Problem, request } from './api.js';
 
 /** Yields { id, event, data } until the server ends the stream; throws on network errors. */
 export async function* events(path, lastSeen, signal) {
-  const response = await fetch(path, {
-    cache: 'no-store',
+  const response = await request(path, {
     headers: { Accept: 'text/event-stream', 'Last-Event-ID': String(lastSeen) },
     signal,
   });

@@ -17,6 +17,7 @@ import org.estafette.training.config.key.SectionReader;
  * @param hosts the addresses for invitations, as written; empty for those of this machine
  * @param port empty for "auto"
  * @param bindHost the address to listen at; 0.0.0.0 stands for all, also those of IPv6
+ * @param members whether the run's own invitation lets its holders become members
  * @param machines whether paired machines can join, at a port of their own
  * @param machinesDirect whether they may become members
  * @param awaitMachines how long the run's start waits for them
@@ -27,15 +28,16 @@ public record GatewaySection(
     OptionalInt port,
     String bindHost,
     Direct direct,
+    boolean members,
     boolean machines,
     boolean machinesDirect,
     Duration awaitMachines) {
   /** The port that "auto" tries first, and that of an address without one. */
   public static final int DEFAULT_PORT = 25443;
 
-  /** When an invited node that could be a member of the cluster becomes one. */
+  /** Where a node that has the right to be a member of the cluster becomes one. */
   public enum Direct {
-    /** If the addresses are private, because tensors between members are not encrypted. */
+    /** If the addresses are private, because only the gateway is built to face the internet. */
     PRIVATE,
     ALWAYS,
     NEVER
@@ -65,8 +67,16 @@ public record GatewaySection(
       Option.choice(
           "gateway.direct",
           Direct.PRIVATE,
-          "When an invited node that can be reached joins the cluster itself, where tensors are"
-              + " not encrypted: at a \"private\" address, \"always\" or \"never\".");
+          "Where an invited node that may be a member becomes one: at a \"private\" address,"
+              + " \"always\" or \"never\".");
+
+  private static final Option<Boolean> MEMBERS =
+      Option.flag(
+              "gateway.members",
+              false,
+              "The run's invitation makes members, which can do all that the coordinator can, and"
+                  + " not guests: `train --members`.")
+          .in(Scope.MACHINE);
 
   private static final Option<Boolean> MACHINES =
       Option.flag("gateway.machines", false, "Accept the paired machines: `train --machines`.")
@@ -91,20 +101,30 @@ public record GatewaySection(
   public static final Keys KEYS =
       new Keys()
           .section("gateway", "The TLS port for invited nodes (docs/machines.md).")
-          .add(ENABLED, HOST, PORT, BIND_HOST, DIRECT, MACHINES, MACHINES_DIRECT, AWAIT_MACHINES);
+          .add(
+              ENABLED,
+              HOST,
+              PORT,
+              BIND_HOST,
+              DIRECT,
+              MEMBERS,
+              MACHINES,
+              MACHINES_DIRECT,
+              AWAIT_MACHINES);
 
   public static GatewaySection read(SectionReader v) {
     List<String> hosts =
         Arrays.stream(v.get(HOST).split(",")).map(String::strip).filter(a -> !a.isEmpty()).toList();
 
     boolean machinesDirect = v.get(MACHINES_DIRECT) && v.get(MACHINES);
-    // Members need the keys and the address that a run makes for its invitation.
+    // Members need the address that a run chooses for its invitation.
     return new GatewaySection(
         v.get(ENABLED) || machinesDirect,
         hosts,
         v.get(PORT),
         v.get(BIND_HOST),
         v.get(DIRECT),
+        v.get(MEMBERS),
         v.get(MACHINES),
         machinesDirect,
         v.get(AWAIT_MACHINES));

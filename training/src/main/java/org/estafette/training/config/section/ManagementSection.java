@@ -1,5 +1,6 @@
 package org.estafette.training.config.section;
 
+import java.nio.file.Path;
 import java.util.OptionalInt;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Scope;
@@ -18,6 +19,9 @@ public record ManagementSection(
     boolean writes,
     String user,
     String passwordFile) {
+  /** The file in a run's folder with the password that the run has made for itself. */
+  public static final String TOKEN_FILE = "management.token";
+
   private static final Option<Boolean> ENABLED = Option.flag("management.enabled", true, "");
   private static final Option<String> HOST =
       Option.text(
@@ -32,7 +36,7 @@ public record ManagementSection(
       Option.text(
           "management.password-file",
           "",
-          "One line. Empty: the password in security.keys, or none without keys.");
+          "One line. Empty: the password in security.keys, or else a token in the run's folder.");
 
   public static final Keys KEYS =
       new Keys()
@@ -43,5 +47,10 @@ public record ManagementSection(
   public static ManagementSection read(SectionReader v) {
     return new ManagementSection(
         v.get(ENABLED), v.get(HOST), v.get(PORT), v.get(WRITES), v.get(USER), v.get(PASSWORD_FILE));
+  }
+
+  /** Whether the password is the run's own token, which may stand in the dashboard's address. */
+  public boolean hasToken() {
+    return Path.of(passwordFile).endsWith(TOKEN_FILE);
   }
 }

@@ -15,7 +15,13 @@ import org.estafette.algorithm.data.DecodedStream;
 public final class Secrets {
   /** The names of the files in which Estafette keeps secrets. */
   public static final Set<String> FILES =
-      Set.of("tls.key", "ca.key", "channel.key", "management.password", "invitation.txt");
+      Set.of(
+          "tls.key",
+          "ca.key",
+          "channel.key",
+          "management.password",
+          "management.token",
+          "invitation.txt");
 
   private static final String HIDDEN = "(hidden)";
   private static final int MAX_FILE_BYTES = 8192;
@@ -30,6 +36,9 @@ public final class Secrets {
           "\\bhf_\\p{Alnum}{30,}"
               + "|-----BEGIN[^-]{1,20}PRIVATE[^-]{1,4}KEY-----[^-]*"
               + "|(?<![\\w+/.-])[\\p{Alnum}+/]{43}=(?![\\w/])");
+
+  /** The token in the dashboard's address. */
+  private static final Pattern TOKEN = Pattern.compile("([?&]token=)[\\w-]{12,}");
 
   /** Messages explain the form of a proxy's address with the word "password". */
   private static final Pattern LOGIN = Pattern.compile("(://[^\\s:/@]*:)(?!password@)[^\\s/]+@");
@@ -52,6 +61,7 @@ public final class Secrets {
     String shown =
         INVITATION.matcher(text).replaceAll(m -> isInvitation(m.group(1)) ? "est1…" : "$0");
     shown = KEY.matcher(shown).replaceAll(HIDDEN);
+    shown = TOKEN.matcher(shown).replaceAll("$1" + HIDDEN);
     shown = LOGIN.matcher(shown).replaceAll("$1" + HIDDEN + "@");
     shown = PASSWORD.matcher(shown).replaceAll(m -> isRandom(m.group()) ? HIDDEN : "$0");
     return PIECE.matcher(shown).replaceAll(m -> isRandom(m.group()) ? HIDDEN : "$0");
