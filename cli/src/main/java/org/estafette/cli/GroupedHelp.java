@@ -38,8 +38,8 @@ final class GroupedHelp {
                   + " --score --answer-tokens"),
           group(
               "More machines",
-              "--job --route --machines --invite --host --port --nodes-only --keys --join"
-                  + " --regions"),
+              "--job --route --machines --invite --members --host --port --nodes-only --keys --open"
+                  + " --join --regions"),
           group(
               "Workers and devices",
               "--engine --device --workers --threads --processes --standby --faults"),

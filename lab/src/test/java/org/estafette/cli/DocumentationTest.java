@@ -43,7 +43,8 @@ final class DocumentationTest {
               + "|org/example|([a-z-]+\\.)+options|hs_err_pid|adapter_names\\.json|config\\.json|management\\.json|estafette\\.classpath)");
 
   /** Files of a folder of keys whose names look like keys of the configuration. */
-  private static final Set<String> KEY_FILES = Set.of("channel.key", "management.password");
+  private static final Set<String> KEY_FILES =
+      Set.of("channel.key", "management.password", "management.token");
 
   private static List<Markdown> pages = List.of();
   private static List<Path> files = List.of();

@@ -77,6 +77,8 @@ final class DocumentedCommandsTest {
         args.set(args.indexOf("--tokens") + 1, "1000000000");
         args.addAll(List.of("--set", "management.port=" + port, "--set", "management.writes=true"));
         args.addAll(List.of("--set", "faults.enabled=true"));
+        Files.writeString(dir.resolve("password"), "secret");
+        args.addAll(List.of("--set", "management.password-file=" + password()));
         // It only needs to be alive, so leave the cores to other tests.
         args.addAll(List.of("--set", "workers.speeds=[0.05,0.05]"));
         ended = CompletableFuture.supplyAsync(() -> Main.execute(args.toArray(String[]::new)));
@@ -89,16 +91,27 @@ final class DocumentedCommandsTest {
       return url;
     }
 
+    static String password() {
+      return dir.resolve("password").toString();
+    }
+
     /** Whether it trains: commands that come before the first round have nothing to pause. */
     private static boolean answers(int port) throws Exception {
       InProcessCli.Result r =
-          InProcessCli.call(dir, "status", "--json", "--url", "http://127.0.0.1:" + port);
+          InProcessCli.call(
+              dir,
+              "status",
+              "--json",
+              "--url",
+              "http://127.0.0.1:" + port,
+              "--password-file",
+              password());
       return r.status() == 0 && r.out().contains("\"training\"");
     }
 
     static void end() throws Exception {
       if (!url.isEmpty()) {
-        InProcessCli.call(dir, "stop", "--url", url);
+        InProcessCli.call(dir, "stop", "--url", url, "--password-file", password());
         stopped();
       }
     }
@@ -163,7 +176,7 @@ final class DocumentedCommandsTest {
     List<String> args = new ArrayList<>();
     words.forEach(word -> args.add(place(word)));
     if (how.equals("live") && !words.getFirst().equals("events")) {
-      args.addAll(List.of("--url", LiveRun.url()));
+      args.addAll(List.of("--url", LiveRun.url(), "--password-file", LiveRun.password()));
     }
     boolean run =
         !how.equals("parse")

@@ -65,9 +65,10 @@ public final class JoinCheck {
     JoinCheck check = new JoinCheck(listener);
     try (RouteChoice choice = new RouteChoice(plan)) {
       RouteChoice.Way way = choice.choose();
-      if (way instanceof RouteChoice.AsMember member) {
+      while (way instanceof RouteChoice.AsMember member) {
         try {
           check.asMember(member.plan());
+          return;
         } catch (RuntimeException e) {
           way = choice.after(member, check.entered, e);
         }

@@ -32,7 +32,9 @@ final class RouteChoice implements AutoCloseable {
   private static final String ENTRY_TIMEOUT = "20s";
 
   private static final String ENTRY_TIMEOUT_OF_TASK = "60s";
-  private static final int TRIALS_OF_TASK = 3;
+
+  /** So many attempts to be a member go unanswered before a node settles for being a guest. */
+  private static final int TRIALS = 3;
 
   private volatile WorkerRole.Plan plan;
   private int unansweredTrials;
@@ -68,7 +70,6 @@ final class RouteChoice implements AutoCloseable {
     RouteRequest route = plan.access().route();
     if (!invitation.text().equals(Objects.requireNonNull(route.invitation()).text())) {
       redials.reset();
-      unansweredTrials = 0;
       plan.joined().servers(List.of());
       plan =
           plan.via(
@@ -91,6 +92,7 @@ final class RouteChoice implements AutoCloseable {
    *     invalid
    */
   JoinedNode start(boolean rejoins) {
+    unansweredTrials = 0;
     return RoutedNode.follow(attempt(choose(), rejoins));
   }
 
@@ -184,7 +186,11 @@ final class RouteChoice implements AutoCloseable {
               ? "paired machines take this route, unless they have --route direct"
               : MemberRoute.FORCED);
     }
-    return switch (DirectTrial.run(gateway, plan, own)) {
+    DirectTrial.Outcome outcome;
+    do {
+      outcome = DirectTrial.run(gateway, plan, own);
+    } while (outcome instanceof DirectTrial.Guest guest && guest.unanswered() && isPatient());
+    return switch (outcome) {
       case DirectTrial.Guest no when mode == RouteRequest.Mode.DIRECT -> {
         String why = "--route direct is not possible, because " + no.reason();
         if (no.unanswered()) {
@@ -192,8 +198,7 @@ final class RouteChoice implements AutoCloseable {
         }
         throw JoinException.temporary(why);
       }
-      case DirectTrial.Guest no when no.unanswered() && isPatient() ->
-          throw new IOException(no.reason());
+
       case DirectTrial.Guest no -> new AsGuest(gateway, no.reason());
       case DirectTrial.Member yes -> {
         forgetKeys();
@@ -210,9 +215,9 @@ final class RouteChoice implements AutoCloseable {
     };
   }
 
-  /** All tasks of a job join at once, so their coordinator may only have been busy. */
+  /** The coordinator may only have been busy, as it is when many nodes join at once. */
   private boolean isPatient() {
-    return plan.access().route().ofTask() && ++unansweredTrials < TRIALS_OF_TASK;
+    return ++unansweredTrials < TRIALS;
   }
 
   /**
@@ -255,8 +260,10 @@ final class RouteChoice implements AutoCloseable {
         && !entered
         && plan.access().route().mode() == RouteRequest.Mode.AUTO
         && unanswered) {
-      return new AsGuest(
-          dial(own), "the cluster at " + member.plan().access().join() + " does not answer");
+      return isPatient()
+          ? member
+          : new AsGuest(
+              dial(own), "the cluster at " + member.plan().access().join() + " does not answer");
     }
     throw failure;
   }

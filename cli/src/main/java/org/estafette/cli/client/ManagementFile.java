@@ -90,6 +90,16 @@ public record ManagementFile(
         .max(Comparator.comparing((Path f) -> in(f).toFile().lastModified()));
   }
 
+  /** The file of the active run below {@code runs} whose management has that URL. */
+  static Optional<ManagementFile> serving(String url, Path runs) throws IOException {
+    for (Path folder : Folders.listIfExists(runs)) {
+      if (isRunning(folder) && read(folder).url().equals(url)) {
+        return Optional.of(read(folder));
+      }
+    }
+    return Optional.empty();
+  }
+
   /**
    * Whether a process of this machine is running the run in that folder. An unreadable file counts
    * as no, so that other runs can still be found.

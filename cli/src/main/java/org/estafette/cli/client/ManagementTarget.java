@@ -80,6 +80,8 @@ public record ManagementTarget(
                   ? ""
                   : "; its process " + file.pid() + " is gone")
               + ")";
+    } else {
+      file = ManagementFile.serving(uri("--url", given.url()).toString(), runs).orElse(null);
     }
     Path keys =
         given.keys() != null

@@ -82,6 +82,8 @@ final class ResumedOptionsTest {
           "--set checkpoint.keep=9",
           "--faults @/faults.conf",
           "--invite",
+          "--members",
+          "--open",
           "--machines",
           "--port 4567",
           "--host 127.0.0.2",

@@ -73,7 +73,9 @@ class DirectTrialTest {
           @Override
           public byte[] call(String name, byte[] request) throws IOException {
             called.add(name);
-            return DirectTrialTest.this.call(direct, name).answer(new Caller("id", seen), request);
+            return DirectTrialTest.this
+                .call(direct, name)
+                .answer(new Caller("0123abcd", seen), request);
           }
 
           @Override
@@ -109,7 +111,7 @@ class DirectTrialTest {
       throws IOException {
     byte[] request = DirectCalls.write(new DirectCalls.Join(tcp, udp, token, true, true));
     return DirectCalls.read(
-        call(direct, DirectCalls.JOIN).answer(new Caller("id", HERE), request),
+        call(direct, DirectCalls.JOIN).answer(new Caller("0123abcd", HERE), request),
         DirectCalls.Verdict.class);
   }
 
@@ -202,7 +204,7 @@ class DirectTrialTest {
     for (String request : List.of("", "null", "{}", "[1]", "{\"token\":\"AA==\",\"tcp\":70000}")) {
       assertThatThrownBy(() ->
               call("always", DirectCalls.JOIN)
-                  .answer(new Caller("id", HERE), request.getBytes(StandardCharsets.UTF_8)))
+                  .answer(new Caller("0123abcd", HERE), request.getBytes(StandardCharsets.UTF_8)))
           .as(request)
           .isInstanceOf(IOException.class);
     }
