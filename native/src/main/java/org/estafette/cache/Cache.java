@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.platform.Flock;
+import org.estafette.platform.OwnerOnly;
 import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,12 @@ import org.jspecify.annotations.Nullable;
  * day. Outside Linux, the cache may remove an entry that a process has mapped without a note.
  */
 public final class Cache {
+  private static final OwnerOnly OWNER_ONLY = Platform.current().ownerOnly();
+
+  /** The folders that hold a user's data or models, their names, or their digests. */
+  private static final List<String> WITH_DATA =
+      List.of(Inventory.FETCHED, Inventory.BASES, Inventory.TOKEN_FOLDERS, "blocks", "digests");
+
   /** Says how many bytes can still be written in a folder; 0 if the file system does not know. */
   @FunctionalInterface
   public interface Disk {
@@ -157,7 +164,26 @@ public final class Cache {
 
   /** Every installation that shares the cache takes this lock, so its name is fixed. */
   private Path lockFile() throws IOException {
-    return Files.createDirectories(fetched()).resolve("lock");
+    return OWNER_ONLY.createFolders(fetched()).resolve("lock");
+  }
+
+  /**
+   * Closes what an earlier release, or the user, has created open to others. A folder that the user
+   * has named may have other uses, so of such a folder only the parts with data are closed.
+   */
+  void keepPrivate() {
+    if (CacheFiles.name(folder).equals("estafette") && hasNoOtherUses()) {
+      OWNER_ONLY.close(folder);
+    }
+    WITH_DATA.forEach(name -> OWNER_ONLY.close(folder.resolve(name)));
+  }
+
+  private boolean hasNoOtherUses() {
+    try {
+      return !OWNER_ONLY.hasOtherUses(folder);
+    } catch (IOException e) {
+      return false; // It does not exist yet.
+    }
   }
 
   private Flock lock(Consumer<Notice> notices) throws IOException {
@@ -193,6 +219,7 @@ public final class Cache {
   public Runnable reserve(List<Claim> claims, Consumer<Notice> notices) throws IOException {
     List<Runnable> uses = new ArrayList<>();
     Runnable release = () -> uses.forEach(Runnable::run);
+    keepPrivate();
     try (Flock _ = lock(notices)) {
       synchronized (census) {
         Eviction eviction = toRemove(claims);
@@ -363,7 +390,7 @@ public final class Cache {
     if (wanted.entrySet().stream().allMatch(own -> own.getValue() <= own.getKey().writtenBytes())) {
       return null;
     }
-    Path place = Files.createDirectories(claims.getFirst().entry().path().resolveSibling(""));
+    Path place = OWNER_ONLY.createFolders(claims.getFirst().entry().path().resolveSibling(""));
     if (claims.getFirst().entry().kind() == CacheKind.TOKENS) {
       try {
         return toRemove(wanted, place, false);

@@ -92,7 +92,7 @@ public final class CacheFiles {
 
   /** The same, unless another host has finished the file meanwhile, and may be reading it. */
   public static void write(Path file, Check check, Writer writer) throws IOException {
-    Files.createDirectories(file.toAbsolutePath().resolveSibling(""));
+    Platform.current().ownerOnly().createFolders(file.toAbsolutePath().resolveSibling(""));
     Path part = file.resolveSibling(name(file) + PART + HOST + UUID.randomUUID());
     if (part.getFileSystem().equals(FileSystems.getDefault())) {
       part.toFile().deleteOnExit(); // Ctrl+C skips the end of this method.

@@ -66,7 +66,7 @@ record EntryNotes(Path folder) {
    * @return ends that
    */
   Runnable use(long bytes, String about) throws IOException {
-    Files.createDirectories(users());
+    Platform.current().ownerOnly().createFolders(users());
     Files.writeString(size(), Long.toString(bytes));
     if (!about.equals(about())) {
       CacheFiles.write(folder.resolve("about"), part -> Files.writeString(part, about));

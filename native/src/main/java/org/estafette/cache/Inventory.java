@@ -21,7 +21,7 @@ record Inventory(Path folder) {
   static final String ENGINES = "engines";
 
   /** Tokens lie beside the runs. This folder has a note with the path of each such place. */
-  private static final String TOKEN_FOLDERS = "token-folders";
+  static final String TOKEN_FOLDERS = "token-folders";
 
   /** An entry of which a folder has the name, a part or the notes. */
   record Found(CacheEntry entry, List<Path> parts) {

@@ -44,10 +44,14 @@ public final class UserCache {
 
   /**
    * Sets the bound for what this process adds from now on. Like the folder it is the process's,
-   * because data sets and models add entries without knowing of a run.
+   * because data sets and models add entries without knowing of a run. A run that begins also
+   * closes the cache to other users.
    */
   public static void limit(long bytes) {
     bound = OptionalLong.of(bytes);
+    if (!dry) {
+      get().keepPrivate();
+    }
   }
 
   /**

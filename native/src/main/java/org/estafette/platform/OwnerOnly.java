@@ -3,6 +3,7 @@ package org.estafette.platform;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.OpenOption;
@@ -25,6 +26,11 @@ public final class OwnerOnly {
   private static final Set<PosixFilePermission> FILE = PosixFilePermissions.fromString("rw-------");
   private static final Set<PosixFilePermission> FOLDER =
       PosixFilePermissions.fromString("rwx------");
+
+  private static final FileAttribute<?>[] NONE = {};
+
+  /** The permissions of the group and of everybody else, as bits. */
+  private static final int OF_OTHERS = 0b111_111;
 
   private final Platform platform;
 
@@ -55,6 +61,74 @@ public final class OwnerOnly {
     return dropInherited(Files.createDirectory(folder, attribute(folder, true)));
   }
 
+  /** Creates a folder and all that are missing above it. Those that exist stay as they are. */
+  public Path createFolders(Path folder) throws IOException {
+    if (Files.isDirectory(folder)) {
+      return folder;
+    }
+    if (posix(folder)) {
+      return Files.createDirectories(folder, attribute(folder, true));
+    }
+    close(Files.createDirectories(folder));
+    return folder;
+  }
+
+  /** Creates a file unless it exists, for a writer that would not choose its permissions. */
+  public Path ensureFile(Path file) throws IOException {
+    try {
+      Files.createFile(file, posix(file) ? new FileAttribute<?>[] {attribute(file, false)} : NONE);
+    } catch (FileAlreadyExistsException e) {
+      // An earlier release may have left it open.
+    }
+    close(file);
+    return file;
+  }
+
+  /**
+   * Takes an ordinary file or a folder away from all other users, if it is this user's and its file
+   * system can. Returns whether it has.
+   */
+  public boolean close(Path path) {
+    try {
+      Path real = path.toRealPath();
+      if (!(Files.isRegularFile(real) || Files.isDirectory(real)) || !isOwn(real)) {
+        return false;
+      }
+      restrict(real);
+      return !posix(real) || FOLDER.containsAll(Files.getPosixFilePermissions(real));
+    } catch (IOException | UnsupportedOperationException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Whether a folder that the user has named serves other purposes too, so that its permissions are
+   * not Estafette's to change: the current folder, the home, one above these, or a mounted volume.
+   */
+  public boolean hasOtherUses(Path folder) throws IOException {
+    Path real = folder.toRealPath();
+    Path above = real.getParent();
+    for (String used : List.of("", System.getProperty("user.home", ""))) {
+      Path path = folder.getFileSystem().getPath(used);
+      if (Files.exists(path) && path.toRealPath().startsWith(real)) {
+        return true;
+      }
+    }
+    return above == null
+        || (real.getFileSystem().supportedFileAttributeViews().contains("unix")
+            && !Files.getAttribute(real, "unix:dev").equals(Files.getAttribute(above, "unix:dev")));
+  }
+
+  /**
+   * From now on, all that this process and its children create is for their user alone. Windows has
+   * no such setting.
+   */
+  public void closeNewFiles() {
+    if (platform.os() != Platform.Os.WINDOWS) {
+      SystemLibrary.OWN.call("umask", OF_OTHERS);
+    }
+  }
+
   /** Creates a folder with a new name that starts with {@code prefix}. */
   public Path createTempFolder(Path parent, String prefix) throws IOException {
     return dropInherited(Files.createTempDirectory(parent, prefix, attribute(parent, true)));
@@ -83,11 +157,12 @@ public final class OwnerOnly {
 
   /**
    * Takes a folder without links away from all other users, with all that it holds. Windows lets
-   * everybody pass through a closed folder, so there each entry is closed too.
+   * everybody pass through a closed folder, and elsewhere somebody may have opened an inner one
+   * already, so each entry is closed too.
    */
   public void restrictAll(Path folder) throws IOException {
     restrict(folder);
-    if (!posix(folder) && Files.isDirectory(folder)) {
+    if (Files.isDirectory(folder)) {
       try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
         for (Path entry : entries) {
           restrictAll(entry);

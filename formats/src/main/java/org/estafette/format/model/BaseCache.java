@@ -27,6 +27,7 @@ import org.estafette.cache.UserCache;
 import org.estafette.format.ModelFileException;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.platform.Platform;
 
 /**
  * Converted models, one file for each content and format, so that the processes of a machine share
@@ -114,7 +115,7 @@ final class BaseCache {
         if (e instanceof NoRoomException || Thread.currentThread().isInterrupted()) {
           throw e;
         }
-        Files.createDirectories(folder);
+        Platform.current().ownerOnly().createFolders(folder);
       }
       return () -> {}; // The cache's lock lies in another folder, which may be out of reach.
     }

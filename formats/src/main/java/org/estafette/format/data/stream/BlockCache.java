@@ -36,6 +36,7 @@ import org.estafette.format.data.token.TokenCache;
 import org.estafette.format.download.Retries;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -183,7 +184,7 @@ final class BlockCache {
 
   /** Blocks come and go all the time, so the user is not told what has made room. */
   private Runnable reserve(Id id) throws IOException {
-    Files.createDirectories(folder);
+    Platform.current().ownerOnly().createFolders(folder);
     CacheEntry entry = new CacheEntry(CacheKind.TOKENS, entry(id));
     return UserCache.get()
         .reserve(List.of(new Cache.Claim(entry, origin.bytes(id), Cache.Claim.BLOCK)), _ -> {});

@@ -3,7 +3,6 @@ package org.estafette.format.data.token;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.HexFormat;
@@ -19,6 +18,7 @@ import org.estafette.cache.UserCache;
 import org.estafette.format.data.corpus.TextRequest;
 import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.notice.Notice;
+import org.estafette.platform.Platform;
 import org.estafette.platform.Sha256;
 import org.jspecify.annotations.Nullable;
 
@@ -79,7 +79,7 @@ public final class TokenCache {
       throws IOException {
     Path ready = folder.resolve(name);
     try {
-      Files.createDirectories(folder);
+      Platform.current().ownerOnly().createFolders(folder);
     } catch (IOException e) {
       throw new IOException(
           "cannot cache tokenized text in "
@@ -138,7 +138,7 @@ public final class TokenCache {
 
   /** The cache that a request names, or else that of its run. */
   public static TokenCache of(DatasetRequest request) {
-    // A folder that the user names is the user's to clean, and that of fetched text goes with it.
+    // A folder that the user names is the user's to clean.
     Cache bounding = request.get(TextRequest.CACHE).isEmpty() ? UserCache.get() : null;
     return new TokenCache(TextRequest.cache(request), bounding, TextRequest.notices(request));
   }
