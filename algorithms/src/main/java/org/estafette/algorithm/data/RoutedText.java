@@ -40,6 +40,10 @@ final class RoutedText extends WindowDataset implements RoutedValidation {
     }
   }
 
+  WindowDataset text() {
+    return text;
+  }
+
   static Passages training(WindowDataset text, int passage) {
     return new Passages(
         (from, count, into, at) -> text.readTraining(0, from, count, into, at),

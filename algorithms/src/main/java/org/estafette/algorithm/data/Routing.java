@@ -90,6 +90,11 @@ public final class Routing {
     return routed;
   }
 
+  /** The text that was {@linkplain #route routed}; any other data is returned as it is. */
+  public static Dataset unrouted(Dataset data) {
+    return data instanceof RoutedText routed ? routed.text() : data;
+  }
+
   /** The tokens before the first that counts, or the whole if it has no prompt. */
   public static int[] prompt(Example example) {
     int end = 0;

@@ -14,6 +14,7 @@ import java.util.Locale;
 public final class TableDataset implements CountedValidation, IndexedDataset {
   private final TableSchema schema;
   private final RowTable training;
+  private final RowTable validation;
   private final RowShards shards;
   private final RowDataset rows;
   private final List<BitSet> present = new ArrayList<>();
@@ -35,6 +36,7 @@ public final class TableDataset implements CountedValidation, IndexedDataset {
     }
     this.schema = schema;
     this.training = training;
+    this.validation = validation;
     this.shards = shards;
     this.rows = new RowDataset(training, validation, validation.rows(), shards);
     for (int shard = 0; shard < shards.count(); shard++) {
@@ -89,6 +91,11 @@ public final class TableDataset implements CountedValidation, IndexedDataset {
   /** The columns of the whole run. */
   public TableSchema schema() {
     return schema;
+  }
+
+  /** The rows for training, and those for validation. */
+  public List<RowTable> tables() {
+    return List.of(training, validation);
   }
 
   /** Whether any training row of the shard has a value in that column of the schema. */

@@ -48,6 +48,19 @@ public final class TextDataset extends WindowDataset {
     return partition(corpus, options, true);
   }
 
+  /** A dataset with the {@link #texts} of another. */
+  public static TextDataset ofTexts(List<byte[]> texts, TextOptions options) {
+    return new TextDataset(
+        options, texts.subList(0, texts.size() - 1).toArray(byte[][]::new), texts.getLast());
+  }
+
+  /** The bytes of each shard, and then those for validation. They must not be changed. */
+  public List<byte[]> texts() {
+    List<byte[]> texts = new ArrayList<>(List.of(shards));
+    texts.add(validation);
+    return texts;
+  }
+
   private static TextDataset partition(Corpus corpus, TextOptions options, boolean balanced) {
     TextSplit split = options.split().resolve(corpus.documents());
     int pieceSize = pieceSize(corpus, options);

@@ -197,6 +197,11 @@ public final class TokenDataset extends WindowDataset implements TracedData {
     return shards[shard].length();
   }
 
+  /** The text, before it was partitioned. */
+  public TokenCorpus corpus() {
+    return corpus;
+  }
+
   @Override
   public List<CorpusPiece> pieces() {
     return corpus.pieces();
