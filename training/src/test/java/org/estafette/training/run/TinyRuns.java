@@ -68,7 +68,11 @@ public final class TinyRuns {
   public static RunParts parts(Path text, Map<String, String> more) throws UnreadableDataException {
     Map<String, String> all = settings(text);
     all.putAll(more);
-    RunConfig config = ConfigReader.read(null, all);
+    return parts(ConfigReader.read(null, all));
+  }
+
+  /** The parts of any run. */
+  public static RunParts parts(RunConfig config) throws UnreadableDataException {
     return RunBuilder.open(config, ReadProgress.NONE, notice -> {});
   }
 
