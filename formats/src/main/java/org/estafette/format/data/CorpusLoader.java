@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.ServiceLoader;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.DatasetRequest;
+import org.estafette.algorithm.data.TokenCorpus;
+import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.format.Reading;
 import org.estafette.format.data.folder.SplitUse;
 import org.estafette.format.data.token.TokenSplits;
@@ -40,6 +42,9 @@ public interface CorpusLoader {
    */
   Dataset readTokens(DatasetRequest request, Path path, TokenSplits files, @Nullable Path heldOut)
       throws IOException;
+
+  /** Partitions tokens that are divided already. */
+  Dataset dataset(DatasetRequest request, Tokenizer tokenizer, TokenCorpus corpus);
 
   /** Reads paths that have neither token files nor chats. */
   Dataset readText(DatasetRequest request, List<Path> paths, @Nullable Path heldOut)

@@ -25,8 +25,6 @@ import org.estafette.format.data.folder.SplitUse;
  * data. Their names are paths below the folder, with slashes.
  */
 public final class DataFiles {
-  /** What a run without {@code data.path} reads of the JDK's sources, unless it says otherwise. */
-  public static final long JDK_DEFAULT_BYTES = TextRequest.JDK_DEFAULT_BYTES;
 
   private DataFiles() {}
 
@@ -48,7 +46,7 @@ public final class DataFiles {
       case CifarProvider _ -> CifarReader.names(folder);
       default -> {
         Set<Path> output = Set.of(Path.of(request.folder()).toAbsolutePath().normalize());
-        yield DocumentCandidate.names(FolderScanner.of(folder, true, output).candidates());
+        yield DocumentCandidate.names(FolderScanner.withoutRuns(folder, output).candidates());
       }
     };
   }
@@ -60,7 +58,7 @@ public final class DataFiles {
 
   /**
    * Those of a folder's listed files of which only the names matter, such as a test split that
-   * keeps the folder a data set. A copy may have empty files in their place.
+   * keeps the folder a data set.
    *
    * @param validation whether the folder is data.validation, not data.path
    */
@@ -70,6 +68,19 @@ public final class DataFiles {
     return provider instanceof TextProvider
         ? TextProvider.unread(request, folder, validation)
         : List.of();
+  }
+
+  /**
+   * Whether a run uses all that is in its listed files, as far as anybody but its own class can
+   * know. Of text, chats and tables it uses only what a {@link SampleFile} holds.
+   *
+   * @param path the first in {@code data.path}
+   */
+  public static boolean usesWholeFiles(DatasetProvider provider, DatasetRequest request, Path path)
+      throws IOException {
+    return provider instanceof TextProvider
+        ? TextProvider.usesWholeFiles(request, path)
+        : !(provider instanceof TableProvider);
   }
 
   /** False if {@code data.validation} is a share, or the data has no such key. */
@@ -116,7 +127,7 @@ public final class DataFiles {
    *
    * @param emptied whether the others may stay as empty files, where that is enough
    */
-  static List<DocumentCandidate> used(
+  private static List<DocumentCandidate> used(
       List<DocumentCandidate> all, FileOptions options, SplitUse use, boolean emptied) {
     if (!options.byNames()) {
       return all;

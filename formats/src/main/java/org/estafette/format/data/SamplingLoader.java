@@ -13,6 +13,7 @@ import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.TokenCorpus;
 import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.format.data.corpus.TextRequest;
 import org.estafette.format.data.corpus.TextSources;
 import org.estafette.format.data.folder.SplitUse;
 import org.estafette.format.data.text.PlainText;
@@ -34,6 +35,11 @@ final class SamplingLoader implements CorpusLoader {
       throws IOException {
     Tokenizer tokenizer = tokenizer(request);
     return dataset(request, tokenizer, StoredTokens.map(request, path, files, heldOut, tokenizer));
+  }
+
+  @Override
+  public Dataset dataset(DatasetRequest request, Tokenizer tokenizer, TokenCorpus corpus) {
+    return TextRequest.dataset(request, tokenizer, corpus);
   }
 
   @Override

@@ -64,8 +64,8 @@ public final class TableProvider implements DatasetProvider {
   @Override
   public Dataset open(DatasetRequest request) {
     try {
-      return read(request);
-    } catch (UnreadableDataException e) {
+      return SampleFile.isNamedBy(request) ? SampleFile.read(request) : read(request);
+    } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }

@@ -51,7 +51,6 @@ import org.estafette.format.data.folder.DataSetName;
 import org.estafette.format.data.folder.DocumentCandidate;
 import org.estafette.format.data.folder.FolderScanner;
 import org.estafette.format.data.folder.SplitUse;
-import org.estafette.format.data.folder.ZipScanner;
 import org.estafette.format.data.hub.HubData;
 import org.estafette.format.data.stream.StreamedCorpus;
 import org.estafette.format.data.token.StoredTokens;
@@ -97,6 +96,9 @@ public final class TextProvider implements DatasetProvider {
       if (isStreamed(request)) {
         return StreamedCorpus.open(request);
       }
+      if (SampleFile.isNamedBy(request)) {
+        return SampleFile.read(request);
+      }
       Optional<ChatData> chats = chats(request);
       if (chats.isPresent()) {
         try (ChatData data = chats.get()) {
@@ -131,7 +133,7 @@ public final class TextProvider implements DatasetProvider {
    * @return empty if the data is something else than chats
    */
   public static Optional<ChatData> chats(DatasetRequest request) throws IOException {
-    if (isStreamed(request)) {
+    if (isStreamed(request) || SampleFile.isNamedBy(request)) {
       return Optional.empty();
     }
     if (!request.text("path", "").isEmpty() && !Reading.UNSORTED_FILES.isIn(request)) {
@@ -277,12 +279,11 @@ public final class TextProvider implements DatasetProvider {
     }
   }
 
-  /** The same for a zip; see {@link ZipExcerpt}. */
-  static List<DocumentCandidate> entries(
-      DatasetRequest request, ZipScanner zip, boolean validation) {
-    SplitUse use = validation ? SplitUse.MEASURING : use(request, validationLocation(request));
-    return DataFiles.used(
-        zip.candidates(Reading.RAW_BYTES.isIn(request)), fileOptions(request), use, true);
+  /** See {@link DataFiles#usesWholeFiles}. */
+  static boolean usesWholeFiles(DatasetRequest request, Path path) throws IOException {
+    Path heldOut = validationLocation(request);
+    return byteLimit(request) == Long.MAX_VALUE
+        && !tokens(request, path, heldOut, use(request, heldOut)).isEmpty();
   }
 
   /** The path in data.validation, fetched if it is a name, and checked against the data's. */

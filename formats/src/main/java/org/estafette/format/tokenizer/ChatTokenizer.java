@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,11 @@ public final class ChatTokenizer {
   /** In place of a template: prompts and answers are joined as they are. */
   public static final String NO_TEMPLATE = "none";
 
+  private static final String TEMPLATE = "chat_template.jinja";
   private static final String GENERATION = "generation_config.json";
+
+  /** The files that {@link #trained} may add or change. */
+  private static final List<String> TRAINED_FILES = List.of(TEMPLATE, GENERATION);
 
   /** For models without a template. BEGIN and END stand for expressions. */
   private static final String PLAIN =
@@ -190,7 +195,7 @@ public final class ChatTokenizer {
       return original;
     }
     Map<String, byte[]> files = new TreeMap<>(tokenizer.files());
-    files.put("chat_template.jinja", source.getBytes(StandardCharsets.UTF_8));
+    files.put(TEMPLATE, source.getBytes(StandardCharsets.UTF_8));
     if (newStop) {
       ObjectNode settings =
           new TokenizerSettings(files).json(GENERATION) instanceof ObjectNode known
@@ -201,5 +206,24 @@ public final class ChatTokenizer {
       files.put(GENERATION, settings.toPrettyString().getBytes(StandardCharsets.UTF_8));
     }
     return HuggingFaceTokenizer.of(files);
+  }
+
+  /** Those files of a {@link #trained} tokenizer in which it may differ from the original. */
+  public static Map<String, byte[]> trainedFiles(Tokenizer trained) {
+    Map<String, byte[]> files = new TreeMap<>(trained.files());
+    files.keySet().retainAll(TRAINED_FILES);
+    return files;
+  }
+
+  /** The tokenizer that has those {@link #trainedFiles}. */
+  public static Tokenizer asTrained(Tokenizer original, Map<String, ?> trained) {
+    Map<String, byte[]> files = new TreeMap<>(original.files());
+    boolean same = true;
+    for (String name : TRAINED_FILES) {
+      if (trained.get(name) instanceof byte[] content) {
+        same &= Arrays.equals(files.put(name, content), content);
+      }
+    }
+    return same ? original : HuggingFaceTokenizer.of(files);
   }
 }

@@ -26,11 +26,6 @@ record CachedPart(Path folder) {
     return folder.resolve("partial").resolve(Integer.toString(index));
   }
 
-  /** Where its text is kept as tokens, so that these go when it goes. */
-  Path tokens() {
-    return folder.resolve("tokens");
-  }
-
   private Path stampNote() {
     return folder.resolve("complete");
   }

@@ -10,7 +10,6 @@ import org.estafette.algorithm.data.DatasetProvider;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.data.DataFiles;
-import org.estafette.format.data.ZipExcerpt;
 import org.estafette.format.data.corpus.DataPaths;
 import org.estafette.format.data.folder.SplitUse;
 import org.estafette.format.data.hub.HubData;
@@ -83,11 +82,16 @@ final class ConfiguredFiles {
     return part == Part.VALIDATION ? !DataFiles.isShare(value(part)) : !value(part).isEmpty();
   }
 
-  /** What is read of a part that is a zip of text; null for any other. */
-  @Nullable ZipExcerpt excerpt(Part part, Path file) throws IOException {
-    return part.isData()
-        ? ZipExcerpt.of(provider(), request(), file, part == Part.VALIDATION)
-        : null;
+  /**
+   * Whether the run uses all that is in its files of data; see {@link DataFiles#usesWholeFiles}.
+   */
+  boolean usesWholeFiles() {
+    try {
+      Path data = location(Part.DATA);
+      return data != null && DataFiles.usesWholeFiles(provider(), request(), data);
+    } catch (IOException | IllegalArgumentException e) {
+      return false;
+    }
   }
 
   /** The listed files of a folder of text whose content is not read; none for any other part. */

@@ -6,6 +6,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.training.feed.RunData;
 import org.jspecify.annotations.Nullable;
@@ -34,16 +37,27 @@ public final class FileManifest {
    * The JSON.
    *
    * @param unread bytes that the coordinator has yet to read; until that is 0 there are no parts
-   * @param wholes see {@link FileManifest#whole}
+   * @param phrases see {@link FileManifest#phrases}
    * @param tokens see {@link FileManifest#tokens}
    */
   record Content(
-      long unread, RunData data, List<ListedPart> parts, List<ListedPart> wholes, String tokens) {
+      long unread,
+      RunData data,
+      List<ListedPart> parts,
+      Map<String, List<Long>> phrases,
+      String tokens) {
     Content {
       parts = List.copyOf(parts);
-      wholes = List.copyOf(wholes);
+      phrases =
+          phrases.entrySet().stream()
+              .collect(
+                  Collectors.toMap(
+                      Map.Entry::getKey,
+                      e -> List.copyOf(e.getValue()),
+                      (a, _) -> a,
+                      TreeMap::new));
       if (unread < 0
-          || parts.size() + wholes.size() > MAX_PARTS
+          || parts.size() > MAX_PARTS
           || parts.stream().map(ListedPart::key).distinct().count() < parts.size()) {
         throw new IllegalArgumentException("a negative size, too many parts, or one part twice");
       }
@@ -57,13 +71,13 @@ public final class FileManifest {
   }
 
   static FileManifest of(
-      List<ListedPart> parts, List<ListedPart> wholes, RunData data, String tokens) {
-    return new FileManifest(new Content(0, data, parts, wholes, tokens));
+      List<ListedPart> parts, Map<String, List<Long>> phrases, RunData data, String tokens) {
+    return new FileManifest(new Content(0, data, parts, phrases, tokens));
   }
 
   /** Stands in while the digests are being computed. */
   static FileManifest pending(long unread, RunData data) {
-    return new FileManifest(new Content(Math.max(1, unread), data, List.of(), List.of(), ""));
+    return new FileManifest(new Content(Math.max(1, unread), data, List.of(), Map.of(), ""));
   }
 
   /**
@@ -115,23 +129,16 @@ public final class FileManifest {
 
   /** Null if the run's workers do not read such a part. */
   @Nullable ListedPart get(Part part) {
-    return find(part, content.parts());
+    return content.parts().stream().filter(p -> p.key().equals(part.key)).findAny().orElse(null);
   }
 
-  /**
-   * The size and digest of a zip or folder of which only an excerpt is served; null for other
-   * parts.
-   */
-  @Nullable ListedPart whole(Part part) {
-    return find(part, content.wholes());
+  /** The {@link SharedPhrases} of a part of the data; none if the run keeps that to itself. */
+  List<Long> phrases(Part part) {
+    return content.phrases().getOrDefault(part.key, List.of());
   }
 
   /** The digest of the run's tokens; empty if its data has none. */
   String tokens() {
     return content.tokens();
-  }
-
-  private static @Nullable ListedPart find(Part part, List<ListedPart> listed) {
-    return listed.stream().filter(p -> p.key().equals(part.key)).findAny().orElse(null);
   }
 }

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.estafette.algorithm.data.TextOptions;
 import org.estafette.format.chat.VisibleText;
-import org.estafette.format.data.DataFiles;
 import org.estafette.format.data.folder.DataSetName;
 import org.estafette.format.hub.HubName;
 import org.estafette.notice.Notice;
@@ -48,6 +47,9 @@ final class FilePlan {
   private final RunConfig given;
   private final List<Step> steps = new ArrayList<>();
   private RunConfig config;
+
+  /** Whether the run's samples stand in for all its data. */
+  private boolean samples;
 
   /**
    * @param given the run's configuration with the node's own settings
@@ -129,8 +131,12 @@ final class FilePlan {
         steps.add(
             new Step(part, Action.REFUSE, text + ", as in the run); leave that out", null, null));
       }
-    } else if (!part.isData() || configured.isRead(part, false)) {
-      steps.add(decide(part, listed));
+    } else if (!part.isData() || (!samples && configured.isRead(part, false))) {
+      Step step = decide(part, listed);
+      if (step.part() == Part.SAMPLES) {
+        steps.removeIf(earlier -> earlier.part().isData());
+      }
+      steps.add(step);
     }
   }
 
@@ -146,7 +152,7 @@ final class FilePlan {
     String copy = VisibleText.of(found == null ? value(part) : found.toString());
     if (named && part != Part.TOKENIZER && found == null) {
       String text = part.option + " " + copy + " does not exist (expected " + run + ")";
-      return new Step(part, Action.REFUSE, text + remedy(listed), listed, null);
+      return new Step(part, Action.REFUSE, text + remedy(part, listed), listed, null);
     }
     String difference =
         listed.offer() == Offer.CHANGED
@@ -154,7 +160,7 @@ final class FilePlan {
             : found == null
                 ? "it does not exist"
                 : CopyCheck.difference(part, listed, new ConfiguredFiles(config), notices);
-    if (difference.isEmpty() || isWhole(part, found)) {
+    if (difference.isEmpty()) {
       return new Step(part, Action.COPY, "the " + part.label + " is " + copy, listed, found);
     }
     String differs = copy + " is not " + run + " (" + difference + ")";
@@ -168,11 +174,12 @@ final class FilePlan {
             ? CopyCheck.otherVocabulary(listed, found)
             : "";
     if (!vocabulary.isEmpty()) {
-      String text = copy + " is not " + run + " (" + vocabulary + " differs)" + remedy(listed);
+      String text =
+          copy + " is not " + run + " (" + vocabulary + " differs)" + remedy(part, listed);
       return new Step(part, Action.REFUSE, text, listed, found);
     }
     if (named && part != Part.TOKENIZER) {
-      String text = part.option + " " + differs + remedy(listed);
+      String text = part.option + " " + differs + remedy(part, listed);
       return new Step(part, Action.REFUSE, text, listed, found);
     }
     if (part == Part.VALIDATION && ownData()) {
@@ -180,21 +187,19 @@ final class FilePlan {
       String text = "a share of this node's own data is held out in place of " + run;
       return new Step(part, Action.UNCHECKED, text, listed, found);
     }
+    String instead = found == null && !named ? "" : differs + ", so the run's is used instead";
+    ListedPart ofAll = part.isData() ? manifest.get(Part.SAMPLES) : null;
+    if (ofAll != null && ofAll.offer() == Offer.SERVED) {
+      samples = true;
+      set(Part.DATA.setting, cache.entry(ofAll).root(ofAll).toString());
+      return new Step(Part.SAMPLES, Action.FETCH, instead, ofAll, null);
+    }
     if (listed.offer() != Offer.SERVED) {
       return new Step(
           part, Action.REFUSE, missing(part, listed, found == null ? "" : differs), listed, found);
     }
     moveToCache(part, listed);
-    String text = found == null && !named ? "" : differs + ", so the run's is used instead";
-    return new Step(part, Action.FETCH, text, listed, found);
-  }
-
-  /** Whether a copy is the zip or folder of which the coordinator serves an excerpt. */
-  private boolean isWhole(Part part, @Nullable Path found) throws IOException {
-    ListedPart whole = manifest.whole(part);
-    return whole != null
-        && found != null
-        && CopyCheck.difference(part, whole, new ConfiguredFiles(config), notices).isEmpty();
+    return new Step(part, Action.FETCH, instead, listed, found);
   }
 
   private String value(Part part) {
@@ -225,8 +230,8 @@ final class FilePlan {
     return found;
   }
 
-  private static String remedy(ListedPart listed) {
-    return listed.offer() == Offer.SERVED
+  private String remedy(Part part, ListedPart listed) {
+    return listed.offer() == Offer.SERVED || (part.isData() && manifest.get(Part.SAMPLES) != null)
         ? "; leave the option out, and this node fetches it from the coordinator"
         : "; give a copy of the coordinator's";
   }
@@ -252,14 +257,6 @@ final class FilePlan {
 
   private void moveToCache(Part part, ListedPart listed) {
     CachedPart entry = cache.entry(listed);
-    if (part.kind == Part.Kind.DATA && new ConfiguredFiles(config).isText()) {
-      if (!given.isSet("data.cache")) {
-        set("data.cache", entry.tokens().toString());
-      }
-      if (value(part).isEmpty() && config.hasDefault("data.max-bytes")) {
-        set("data.max-bytes", DataFiles.JDK_DEFAULT_BYTES + "B");
-      }
-    }
     set(part, entry.root(listed));
   }
 

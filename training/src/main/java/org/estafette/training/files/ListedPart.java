@@ -14,7 +14,7 @@ import org.estafette.training.config.setting.ConfigException;
  *
  * @param key of the configuration
  * @param reason why it is not served; empty if it is
- * @param name of its file or folder, without a path; empty unless it is served
+ * @param name of its file or folder, without a path; empty unless it or its samples are served
  * @param bytes of all its files
  * @param sha256 identifies all its files with their names; empty if it is not known
  * @param files empty unless it is served
@@ -61,6 +61,11 @@ record ListedPart(
   static ListedPart withheld(Part part, String reason, long bytes, String sha256) {
     return new ListedPart(
         part.key, Offer.WITHHELD, shortened(reason), "", bytes, sha256, List.of());
+  }
+
+  /** A part of the data in whose place the run's samples are served. */
+  static ListedPart ofSamples(Part part, String name, long bytes, String sha256) {
+    return new ListedPart(part.key, Offer.WITHHELD, "", name, bytes, sha256, List.of());
   }
 
   private static String shortened(String reason) {

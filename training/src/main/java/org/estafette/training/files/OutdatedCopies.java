@@ -1,6 +1,5 @@
 package org.estafette.training.files;
 
-import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
@@ -25,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * run's. {@link FilePlan} would take it for data of the node's own.
  *
  * <p>Data is an outdated copy if it has matched an earlier run's, and has been neither changed nor
- * renamed since. It is also one if it has the name of the run's data and more than half of its
- * lines are in that, or if it has another name and the two share more than nine tenths of their
- * lines. So is data that is only some of the run's paths, or has them in another order.
+ * renamed since. It is also one if it has the name of the run's data and more than half of its text
+ * is in that, or if it has another name and the two share more than nine tenths of their text. So
+ * is data that is only some of the run's paths, or has them in another order.
  */
 public final class OutdatedCopies {
   /** A copy under the name of the run's data shares more than this part of itself with it. */
@@ -128,7 +127,7 @@ public final class OutdatedCopies {
             path
                 + " is another version of the run's "
                 + part.label
-                + ": most of its lines are the same");
+                + ": most of its text is the same");
       } else {
         anyOwn = true;
       }
@@ -147,7 +146,7 @@ public final class OutdatedCopies {
       throws IOException {
     List<Part> same = new ArrayList<>();
     for (Part part : ofRun) {
-      if (matches(own, manifest.get(part)) || matches(own, manifest.whole(part))) {
+      if (matches(own, manifest.get(part))) {
         same.add(part);
       }
     }
@@ -185,21 +184,20 @@ public final class OutdatedCopies {
       throws IOException {
     for (Part part : ofRun) {
       ListedPart listed = Objects.requireNonNull(manifest.get(part));
-      ListedPart whole = manifest.whole(part);
-      long unserved = whole == null ? 0 : Math.max(0, whole.bytes() - listed.bytes());
-      long own = files.bytes() > unserved ? files.bytes() - unserved : files.bytes();
+      long own = files.bytes();
       double needed =
           listed.name().equals(files.name())
               ? MOST * own
               : NEARLY_ALL * Math.max(own, listed.bytes());
       try {
-        if (listed.offer() == ListedPart.Offer.SERVED
-            && Math.min(own, listed.bytes()) > needed
-            && SharedLines.bytes(listed, files, source, retries, CopyCheck.progress(files, notices))
+        if (Math.min(own, listed.bytes()) > needed
+            && listed.bytes()
+                    * SharedPhrases.share(
+                        manifest.phrases(part), files, CopyCheck.progress(files, notices))
                 > needed) {
           return true;
         }
-      } catch (FileNotFoundException | AccessDeniedException e) {
+      } catch (AccessDeniedException e) {
         notices.accept(
             Notice.caution(
                 "cannot tell whether "

@@ -35,6 +35,9 @@ final class Part {
 
   static final Part DATA = ALL_DATA.getFirst();
 
+  /** What the run has made of all its data. No key names it, so {@link #values} leaves it out. */
+  static final Part SAMPLES = new Part(Kind.DATA, "samples", "data", "--data", 0);
+
   final Kind kind;
 
   /** The key of the configuration that says where it is. */

@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,9 +22,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.StreamedText;
-import org.estafette.format.data.ZipExcerpt;
+import org.estafette.format.data.corpus.DataPaths;
 import org.estafette.format.data.folder.DataSetName;
+import org.estafette.format.data.folder.DocumentCandidate;
+import org.estafette.format.data.folder.FolderScanner;
+import org.estafette.format.data.folder.ZipScanner;
 import org.estafette.format.data.stream.StreamedCorpus;
 import org.estafette.format.model.KnownDigests;
 import org.estafette.training.config.RunConfig;
@@ -42,6 +48,9 @@ import org.slf4j.LoggerFactory;
  * The files of a run on the disk of its server's node. They are listed when the run begins. The
  * digests of the data come from the run's manifest. Other files are read for theirs only when the
  * first node asks, on a thread of their own.
+ *
+ * <p>Files of text, chats and tables are only described, so that a node can check its copy. What is
+ * served in their place are the run's {@link ServedSamples}.
  */
 public final class ServedFiles implements FileSource, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServedFiles.class);
@@ -65,7 +74,10 @@ public final class ServedFiles implements FileSource, AutoCloseable {
   private final RunFolder folder;
   private final ServedStages stages;
   private final ServedMemory memory;
-  private final ServedExcerpts excerpts;
+
+  /** Null if the files of the data are served as they are. */
+  private final @Nullable ServedSamples samples;
+
   private final List<Path> secretPlaces = new ArrayList<>();
   private final Map<Part, LocalFiles> parts = new LinkedHashMap<>();
   private final List<ListedPart> unlisted = new ArrayList<>();
@@ -93,7 +105,7 @@ public final class ServedFiles implements FileSource, AutoCloseable {
             parts.config(),
             parts.plan().needsReference(),
             RunData.of(parts.feed()),
-            DataReading.contentDigest(parts.dataset()),
+            parts.dataset(),
             folder,
             stages,
             new ServedMemory(() -> Optional.of(parts.leastMemory().get())));
@@ -106,23 +118,27 @@ public final class ServedFiles implements FileSource, AutoCloseable {
     return files;
   }
 
+  /**
+   * @param opened what the run has made of its files; null if it is to serve them as they are
+   */
   ServedFiles(
       RunConfig config,
       boolean reference,
       RunData data,
-      String tokens,
+      @Nullable Dataset opened,
       Path folder,
       ServedStages stages,
       ServedMemory memory) {
     this.memory = memory;
     this.folder = new RunFolder(folder);
+    String tokens = opened == null ? "" : DataReading.contentDigest(opened);
     // A digest of the tokens would let a node test guesses about data that it may not read.
     this.tokens = config.network().files().serveData() && ListedFile.isDigest(tokens) ? tokens : "";
     if (!this.tokens.isEmpty()) {
       stamps.add(Stamps.ofTokens(tokens));
     }
     this.stages = stages;
-    this.excerpts = new ServedExcerpts(folder);
+
     this.config = config;
     this.data = data;
     secretPlaces.add(folder);
@@ -139,6 +155,10 @@ public final class ServedFiles implements FileSource, AutoCloseable {
         list(part, configured);
       }
     }
+    this.samples =
+        opened != null && configured.isRead(Part.DATA, false) && !configured.usesWholeFiles()
+            ? new ServedSamples(opened, folder)
+            : null;
   }
 
   private void list(Part part, ConfiguredFiles configured) {
@@ -157,20 +177,16 @@ public final class ServedFiles implements FileSource, AutoCloseable {
     }
   }
 
-  /** Whether every node that joins may read all of the run's data. */
+  /** Whether every node that joins may read all that the run uses of its data. */
   public boolean servesData() {
-    for (Map.Entry<Part, LocalFiles> e : parts.entrySet()) {
-      if (e.getKey().isData()) {
-        try (ZipExcerpt zip =
-            new ConfiguredFiles(config).excerpt(e.getKey(), e.getValue().root())) {
-          if (!whyWithheld(e.getKey(), e.getValue(), zip == null ? List.of() : zip.names())
-              .isEmpty()) {
-            return false;
-          }
-        } catch (IOException unreadable) {
+    try {
+      for (Map.Entry<Part, LocalFiles> e : parts.entrySet()) {
+        if (e.getKey().isData() && !whyWithheld(e.getKey(), e.getValue()).isEmpty()) {
           return false;
         }
       }
+    } catch (IOException unreadable) {
+      return false;
     }
     return unlisted.isEmpty()
         && config.network().files().serveData()
@@ -290,17 +306,19 @@ public final class ServedFiles implements FileSource, AutoCloseable {
   private void read() {
     try {
       List<ListedPart> listed = new ArrayList<>(unlisted);
-      List<ListedPart> wholes = new ArrayList<>();
+      Map<String, List<Long>> phrases = new HashMap<>();
       Map<String, Served> byDigest = new HashMap<>();
       DataManifest recorded = recorded();
+      String withoutSamples = samples == null ? "" : serveSamples(samples, listed, byDigest);
       parts.forEach((part, files) ->
           listed.add(
               describe(
                   part,
                   recorded == null ? files : files.recordedIn(recorded, part),
+                  withoutSamples,
                   byDigest,
-                  wholes)));
-      index.complete(new Index(FileManifest.of(listed, wholes, data, tokens).json(), byDigest));
+                  phrases)));
+      index.complete(new Index(FileManifest.of(listed, phrases, data, tokens).json(), byDigest));
     } catch (RuntimeException e) {
       LOG.error("cannot make the manifest of the run's files", e);
       index.completeExceptionally(e);
@@ -316,31 +334,50 @@ public final class ServedFiles implements FileSource, AutoCloseable {
     }
   }
 
+  /** Returns why they are not served; empty if they are. */
+  private String serveSamples(
+      ServedSamples made, List<ListedPart> listed, Map<String, Served> byDigest) {
+    if (!servesData()) {
+      return "it withholds another part of its data";
+    }
+    try {
+      LocalFiles file = made.write();
+      unread.addAndGet(file.bytes());
+      listed.add(serve(Part.SAMPLES, file, byDigest));
+      return "";
+    } catch (IOException e) {
+      if (!index.isDone()) {
+        LOG.warn("nodes cannot fetch the run's samples: {}", e.toString());
+      }
+      return "it cannot write its samples to the run's folder, and its log says why";
+    }
+  }
+
   /**
+   * @param withoutSamples why the run's samples are not served; empty if they are
    * @param byDigest receives the files that are served
-   * @param wholes receives the part if only an excerpt of it is served
+   * @param phrases receives those of a part of the data
    */
   private ListedPart describe(
-      Part part, LocalFiles files, Map<String, Served> byDigest, List<ListedPart> wholes) {
-    try (ZipExcerpt zip = new ConfiguredFiles(config).excerpt(part, files.root())) {
-      String withheld = whyWithheld(part, files, zip == null ? List.of() : zip.names());
-      if (!withheld.isEmpty()) {
-        String digest = files.digest(bytes -> unread.addAndGet(-bytes));
-        return ListedPart.withheld(part, withheld, files.bytes(), digest);
+      Part part,
+      LocalFiles files,
+      String withoutSamples,
+      Map<String, Served> byDigest,
+      Map<String, List<Long>> phrases) {
+    try {
+      boolean ofSamples = part.isData() && samples != null;
+      String withheld = whyWithheld(part, files);
+      withheld = withheld.isEmpty() && ofSamples ? withoutSamples : withheld;
+      if (withheld.isEmpty() && part.isData()) {
+        phrases.put(part.key, phrases(files));
       }
-      LocalFiles excerpt =
-          zip == null
-              ? excerpts.emptied(
-                  part, files, new ConfiguredFiles(config).unread(part, files.root()))
-              : zip.isWhole() ? files : excerpts.write(part, zip, files.name());
-      if (excerpt.equals(files)) {
+      if (withheld.isEmpty() && !ofSamples) {
         return serve(part, files, byDigest);
       }
-      unread.addAndGet(excerpt.bytes());
-      String whole = ListedPart.digest(files.read(bytes -> unread.addAndGet(-bytes)));
-      ListedPart served = serve(part, excerpt, byDigest);
-      wholes.add(ListedPart.withheld(part, "", files.bytes(), whole));
-      return served;
+      String digest = files.digest(bytes -> unread.addAndGet(-bytes));
+      return withheld.isEmpty()
+          ? ListedPart.ofSamples(part, files.name(), files.bytes(), digest)
+          : ListedPart.withheld(part, withheld, files.bytes(), digest);
     } catch (LocalFiles.ChangedException e) {
       LOG.warn("{} of the run's {} has changed since the run began", e.name, part.label);
       boolean secret = part.isData() && !config.network().files().serveData();
@@ -367,28 +404,38 @@ public final class ServedFiles implements FileSource, AutoCloseable {
         part.key, Offer.SERVED, "", name, files.bytes(), ListedPart.digest(listed), listed);
   }
 
-  /**
-   * Empty if the part is served.
-   *
-   * @param entries that are read of it, if it is a zip
-   */
-  private String whyWithheld(Part part, LocalFiles files, List<String> entries) {
+  /** None of a zip or of token files, in which no phrase could be found. */
+  private List<Long> phrases(LocalFiles files) throws IOException {
+    if (isZip(files) || (samples == null && config.data().isText())) {
+      return List.of();
+    }
+    return SharedPhrases.of(
+        samples == null ? SharedPhrases.passages(files) : samples.passages(SharedPhrases.PASSAGES),
+        files);
+  }
+
+  private static boolean isZip(LocalFiles files) {
+    return Files.isRegularFile(files.root()) && DataPaths.isZip(files.root());
+  }
+
+  /** Empty if the part is served, or the samples that come from it. */
+  private String whyWithheld(Part part, LocalFiles files) throws IOException {
     if (part.isData() && !config.network().files().serveData()) {
       return "it keeps its data to itself (files.serve-data)";
     }
     if (files.files().isEmpty()) {
       return "it has no files";
     }
-    for (String entry : entries) {
-      if (Secrets.FILES.contains(entry.substring(entry.lastIndexOf('/') + 1))) {
-        return "it contains " + entry + ", which is a key";
-      }
+    String secret = part.isData() ? secretIn(files) : "";
+    if (!secret.isEmpty()) {
+      return "it contains " + secret + ", which is a key or the output of a run";
+    }
+    if (part.isData() && samples != null) {
+      return "";
     }
     long length = 0;
     for (LocalFiles.File file : files.files()) {
-      if (part.isData() && isSecret(file.path())) {
-        return "it contains " + files.nameOf(file) + ", which is a key or the run's own output";
-      }
+
       if (!ListedFile.isLocation(files.nameOf(file)) || !ListedFile.isName(files.name())) {
         return "the name of " + files.nameOf(file) + " is too long, or has special characters";
       }
@@ -401,6 +448,24 @@ public final class ServedFiles implements FileSource, AutoCloseable {
             Locale.ROOT,
             "its %,d files are too many; a zip of them is served",
             files.files().size());
+  }
+
+  /** The name of a file that the run may have read or would serve, and must not; or empty. */
+  private String secretIn(LocalFiles files) throws IOException {
+    Stream<String> secrets =
+        files.files().stream().filter(file -> isSecret(file.path())).map(files::nameOf);
+    if (isZip(files)) {
+      try (ZipScanner zip = ZipScanner.open(files.root())) {
+        // The samples have nothing of the runs in a zip, but a zip that is served whole has.
+        List<String> entries = new ArrayList<>(samples == null ? zip.runs() : List.of());
+        entries.replaceAll(run -> run + FolderScanner.RUN_MARK);
+        DocumentCandidate.names(zip.candidates(true)).stream()
+            .filter(name -> Secrets.FILES.contains(name.substring(name.lastIndexOf('/') + 1)))
+            .forEach(entries::add);
+        secrets = Stream.concat(secrets, entries.stream());
+      }
+    }
+    return secrets.findFirst().orElse("");
   }
 
   private boolean isSecret(Path file) {
@@ -422,7 +487,9 @@ public final class ServedFiles implements FileSource, AutoCloseable {
   @Override
   public synchronized void close() {
     stages.close();
-    excerpts.close();
+    if (samples != null) {
+      samples.close();
+    }
     index.completeExceptionally(new IOException("the run is over"));
     if (reader != null) {
       reader.interrupt();

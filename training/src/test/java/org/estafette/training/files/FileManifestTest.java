@@ -44,8 +44,8 @@ final class FileManifestTest {
                 new RunData(false, 9),
                 "parts",
                 List.of(part),
-                "wholes",
-                List.of(),
+                "phrases",
+                Map.of(),
                 "tokens",
                 ""));
   }
@@ -102,7 +102,7 @@ final class FileManifestTest {
         "[]",
         "{}",
         "{\"unread\":0,\"data\":{\"preferences\":true,\"steps\":1},\"parts\":[null],"
-            + "\"wholes\":[],\"tokens\":\"\"}"
+            + "\"phrases\":{},\"tokens\":\"\"}"
       })
   void shouldRefuseOtherJson(String json) {
     assertRefused(json, "");

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.estafette.training.feed.RunData;
 import org.estafette.training.files.ListedPart.Offer;
@@ -66,7 +67,8 @@ public final class ManifestFuzz {
             ListedPart.digest(files),
             files);
     var withheld = ListedPart.withheld(Part.DATA, "it is private", 5, "b".repeat(64));
-    return FileManifest.of(List.of(served, withheld), List.of(withheld), new RunData(false, 9), "")
+    return FileManifest.of(
+            List.of(served, withheld), Map.of("data.path", List.of(7L)), new RunData(false, 9), "")
         .json();
   }
 

@@ -12,12 +12,10 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.model.KnownDigests;
 import org.estafette.format.model.TinyFolders;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
-import org.estafette.training.feed.Datasets;
 import org.estafette.training.model.BaseSettings;
 import org.estafette.training.run.TinyRuns;
 import org.junit.jupiter.api.AfterEach;
@@ -244,22 +242,6 @@ final class NodeFilesTest {
     TwoDisks.Run run = disks.run("data.path", "@");
     assertThat(run.listed().get(Part.DATA).files()).isEmpty();
     assertThatThrownBy(run::join).hasMessageContaining(secret);
-  }
-
-  @Test
-  void shouldFetchOnlyTheSplitsInUseAndReadTheSameData() throws IOException {
-    Path set = Files.createDirectories(disks.a.resolve("set/data"));
-    for (String split : List.of("train", "validation", "test")) {
-      String record = "{\"text\": \"" + (split + " ").repeat(40) + "\"}\n";
-      Files.writeString(set.resolve(split + ".jsonl"), record.repeat(30));
-    }
-    Files.writeString(set.resolveSibling("README.md"), "A data set.");
-    Files.writeString(set.resolveSibling(".env"), "TOKEN=1");
-    TwoDisks.Run run =
-        disks.run("data.path", "@/set", "data.cache", "@/tokens", "workers.count", "1");
-    assertThat(names(run, Part.DATA)).containsExactly("data/train.jsonl", "data/validation.jsonl");
-    assertThat(Datasets.open(run.join().config(), ReadProgress.NONE, _ -> {}))
-        .hasToString(Datasets.open(run.config, ReadProgress.NONE, _ -> {}).toString());
   }
 
   @Test

@@ -6,9 +6,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import org.estafette.format.download.Retries;
+import org.estafette.format.model.TinyFolders;
 import org.estafette.notice.Notices;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -68,18 +71,22 @@ final class OutdatedCopiesTest {
     "mostly its own, text.txt, 0, 300, false",
     "a shard, part-1.txt, 0, 50, false"
   })
-  void aCopyThatNoRunHasSeenShouldBeKnownByItsLines(
+  void aCopyThatNoRunHasSeenShouldBeKnownByItsText(
       String what, String name, int from, int to, boolean copy) throws IOException {
     write(disks.a.resolve("text.txt"), 0, 100);
     write(disks.b.resolve(name), from, to);
 
-    assertThat(outdated(disks.run("data.path", "@/text.txt"), "data.path", "@/" + name))
-        .as(what)
-        .hasSize(copy ? 1 : 0);
+    for (TwoDisks.Run run :
+        List.of(
+            disks.run(
+                "data.kind", ServedSamplesTest.OwnKind.class.getName(), "data.path", "@/text.txt"),
+            disks.opened("data.path", "@/text.txt"))) {
+      assertThat(outdated(run, "data.path", "@/" + name)).as(what).hasSize(copy ? 1 : 0);
+    }
   }
 
   @Test
-  void aLargeFolderShouldOnlyBeSampledWhateverItsLineEnds() throws IOException {
+  void aLargeFolderShouldBeKnownWithoutFetchingWhateverItsLineEnds() throws IOException {
     for (int i = 0; i < 3; i++) {
       Path file = write(disks.a.resolve("books/" + i + ".txt"), 50_000 * i, 50_000 * (i + 1));
       Files.writeString(
@@ -87,8 +94,32 @@ final class OutdatedCopiesTest {
           Files.readString(file).replace("\n", "\r\n"));
     }
 
-    assertThat(outdated(disks.run("data.path", "@/books"), "data.path", "@/books")).hasSize(1);
-    assertThat(disks.sent.get()).isLessThanOrEqualTo(1 << 20);
+    assertThat(outdated(disks.opened("data.path", "@/books"), "data.path", "@/books")).hasSize(1);
+    assertThat(disks.sent).hasValue(0);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5, true", "1000, false"})
+  void chatsShouldBeKnownByWhatDiffersFromRecordToRecord(int first, boolean copy)
+      throws IOException {
+    TinyFolders.model(disks.a.resolve("base"), "");
+    for (Path disk : List.of(disks.a, disks.b)) {
+      int from = disk.equals(disks.a) ? 0 : first;
+      Files.write(
+          disk.resolve("chats.jsonl"),
+          IntStream.range(from, from + 100)
+              .mapToObj(i ->
+                  """
+                  {"id": %d, "prompt": "All of us are asked the very same long question here.", \
+                  "completion": "\\u00dcber %s"}\
+                  """
+                      .formatted(i, new UUID(31L * i * i, new Random(i).nextLong())))
+              .toList());
+    }
+    TwoDisks.Run run =
+        disks.opened(
+            "data.path", "@/chats.jsonl", "data.tokenizer", "@/base", "model.context", "256");
+    assertThat(outdated(run, "data.path", "@/chats.jsonl")).hasSize(copy ? 1 : 0);
   }
 
   @Test

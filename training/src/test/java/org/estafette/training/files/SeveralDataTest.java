@@ -53,20 +53,19 @@ final class SeveralDataTest {
 
   @Test
   void shouldFetchWhatAnInvitedNodeNeedsOfEachPath() throws IOException {
-    TwoDisks.Run run = disks.run("data.path", paths(disks.a, "one.txt", "set"));
+    TwoDisks.Run run = disks.opened("data.path", paths(disks.a, "one.txt", "set"));
     writeData(disks.b);
     run.listed();
     RunConfig confined = InvitedFiles.confine(run.onNode());
     RunConfig node =
         NodeFiles.obtain(confined, run, false, disks.cache(), Retries.none(), _ -> {}).config();
-    assertThat(disks.sent).hasValue(8000 + 6000 + 6000);
-    assertThat(node.data().paths()).hasSize(2).allMatch(path -> path.contains("cache"));
+    assertThat(node.data().paths()).singleElement().asString().contains("cache");
     assertThat(tokens(node)).isEqualTo(tokens(run.config));
   }
 
   @Test
   void shouldTellCopiesFromDataOfTheNodesOwn() throws IOException {
-    TwoDisks.Run run = disks.run("data.path", paths(disks.a, "one.txt", "set"));
+    TwoDisks.Run run = disks.opened("data.path", paths(disks.a, "one.txt", "set"));
     writeData(disks.b);
     assertThat(run.join("data.path", paths(disks.b, "one.txt", "set")).ownData()).isFalse();
     assertThat(run.join("data.path", paths(disks.b, "one.txt")).ownData()).isTrue();
@@ -74,7 +73,6 @@ final class SeveralDataTest {
     assertThat(run.join("data.path", paths(disks.b, "one.txt", "set")).ownData()).isTrue();
     assertThat(disks.sent).hasValue(0);
     assertThat(tokens(run.join().config())).isEqualTo(tokens(run.config));
-    assertThat(disks.sent).hasValue(6000);
   }
 
   @Test
@@ -104,7 +102,7 @@ final class SeveralDataTest {
       hub.stop();
       long tokens = tokens(begun);
       TwoDisks.Run run =
-          disks.run(
+          disks.opened(
               "data.path",
               begun.data().path(),
               "data.validation",
@@ -112,7 +110,6 @@ final class SeveralDataTest {
       run.listed();
       hub.use(disks.b.resolve("hf"));
       assertThat(tokens(run.join().config())).isEqualTo(tokens);
-      assertThat(disks.sent).hasValue(6000 + 5000);
     }
   }
 }

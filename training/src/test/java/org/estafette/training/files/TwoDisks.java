@@ -16,6 +16,8 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.download.Retries;
 import org.estafette.notice.Notices;
 import org.estafette.training.config.ConfigReader;
@@ -23,7 +25,9 @@ import org.estafette.training.config.ConfigWriter;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.DataSection;
 import org.estafette.training.config.setting.Settings;
+import org.estafette.training.feed.Datasets;
 import org.estafette.training.feed.RunData;
+import org.jspecify.annotations.Nullable;
 
 /** A coordinator's disk in the folder {@code a}, and a node's in {@code b}, with the same paths. */
 final class TwoDisks {
@@ -57,16 +61,37 @@ final class TwoDisks {
     return Files.write(file, content);
   }
 
-  /** A run; in its settings, "@" stands for the coordinator's disk. */
+  /**
+   * A run that serves its files as they are, as it does for a user's own kind of data. In its
+   * settings, "@" stands for the coordinator's disk.
+   */
   Run run(String... settings) {
-    RunConfig config = ConfigReader.read(null, settings(a, settings));
+    return run(ConfigReader.read(null, settings(a, settings)), null);
+  }
+
+  /** A run that has read its data. */
+  Run opened(String... settings) throws IOException {
+    Map<String, String> all = settings(a, settings);
+    all.putIfAbsent("data.cache", a.resolveSibling("tokens").toString());
+    return opened(ConfigReader.read(null, all));
+  }
+
+  Run opened(RunConfig config) throws IOException {
+    return run(config, open(config));
+  }
+
+  static Dataset open(RunConfig config) throws IOException {
+    return Datasets.open(config, ReadProgress.NONE, _ -> {});
+  }
+
+  private Run run(RunConfig config, @Nullable Dataset opened) {
     return new Run(
         config,
         new ServedFiles(
             config,
             false,
             new RunData(false, 100),
-            "",
+            opened,
             a.resolve("out"),
             new ServedStages(Optional::empty, Optional::empty),
             new ServedMemory(Optional::empty)));

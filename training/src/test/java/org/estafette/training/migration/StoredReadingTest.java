@@ -11,22 +11,17 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.estafette.algorithm.data.Batch;
-import org.estafette.algorithm.data.Batching;
 import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
-import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.IndexedDataset;
-import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.data.DataFiles;
-import org.estafette.format.data.TextProvider;
-import org.estafette.format.data.ZipExcerpt;
+import org.estafette.format.data.SampleFile;
 import org.estafette.format.data.stream.StreamedCorpus;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.ConfigWriter;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.feed.Datasets;
 import org.junit.jupiter.api.BeforeAll;
@@ -118,44 +113,14 @@ class StoredReadingTest {
     return ConfigReader.recorded(Files.writeString(dir.resolve("config.conf"), text));
   }
 
-  /** A node has only the files that the coordinator serves, and a cache of its own. */
+  /** A node has only the samples that the coordinator serves, and a cache of its own. */
   private Settings copyOfData(RunConfig run) throws IOException {
     Settings own = Settings.NONE.withDerived("data.cache", dir.resolve("node").toString(), "test");
-    if (run.data().paths().size() > 1) {
+    if (DataFiles.isStreamed(run.source().getString("estafette.data.stream"))) {
       return own;
     }
-    TextProvider text = new TextProvider();
-    DatasetRequest request =
-        new DatasetRequest(
-            Map.of("path", run.data().path()),
-            1,
-            run.model().context(),
-            run.seed(),
-            new Partition.Iid(),
-            MethodKind.DATA.values(run.data().kind(), text),
-            ReadProgress.NONE,
-            _ -> {},
-            false,
-            run.output().runFolder(),
-            Batching.DEFAULT);
-    Path data = Path.of(run.data().path());
-    Path copy = dir.resolve(data.getFileName());
-    if (Files.isDirectory(data)) {
-      List<String> unread = DataFiles.unread(text, request, data, false);
-      for (String name : DataFiles.ofTraining(text, request, data)) {
-        Files.createDirectories(copy.resolve(name).resolveSibling(""));
-        Files.write(
-            copy.resolve(name),
-            unread.contains(name) ? new byte[0] : Files.readAllBytes(data.resolve(name)));
-      }
-    } else {
-      try (ZipExcerpt zip = ZipExcerpt.of(text, request, data, false)) {
-        if (zip == null) {
-          return own;
-        }
-        zip.write(copy);
-      }
-    }
+    Path copy = dir.resolve(SampleFile.NAME);
+    SampleFile.write(Datasets.open(run, ReadProgress.NONE, _ -> {}), copy);
     return own.withDerived("data.path", copy.toString(), "test");
   }
 

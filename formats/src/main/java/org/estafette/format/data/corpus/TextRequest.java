@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /** The keys of {@code data.kind = "text"}, and what their values mean for all readers. */
 public final class TextRequest {
   /** The limit on the JDK's sources, so that a run without data starts at once. */
-  public static final long JDK_DEFAULT_BYTES = 1 << 25;
+  private static final long JDK_DEFAULT_BYTES = 1 << 25;
 
   /** Stands between several paths in the text of one option, as no path can contain it. */
   private static final String BETWEEN_PATHS = "\0";

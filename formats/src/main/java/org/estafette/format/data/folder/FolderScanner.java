@@ -21,6 +21,12 @@ public final class FolderScanner extends SimpleFileVisitor<Path> {
   /** Folders with generated or third-party files. */
   private static final Set<String> SKIPPED = Set.of("node_modules", "__pycache__", "__MACOSX");
 
+  /**
+   * The file that marks a folder in which a run keeps its keys and results. Such a folder is never
+   * data, whatever else has been deleted in it.
+   */
+  public static final String RUN_MARK = ".estafette-run";
+
   private final Path root;
   private final boolean links;
   private final Set<Path> excluded;
@@ -58,6 +64,11 @@ public final class FolderScanner extends SimpleFileVisitor<Path> {
   }
 
   private FolderScanner walk() throws UnreadableDataException {
+    if (isMarked(root)) {
+      throw new UnreadableDataException(
+          root.toString(),
+          "it is the folder of a run, which holds that run's keys (expected a folder of data)");
+    }
     try {
       Files.walkFileTree(
           root, links ? Set.of(FileVisitOption.FOLLOW_LINKS) : Set.of(), Integer.MAX_VALUE, this);
@@ -92,11 +103,33 @@ public final class FolderScanner extends SimpleFileVisitor<Path> {
     boolean skip =
         !folder.equals(root)
             && (isHidden(name(folder)) || SKIPPED.contains(name(folder)) || isExcluded(folder));
-    if (!skip && skipsRuns && !folder.equals(root) && isRun(folder)) {
+    if (!skip && !folder.equals(root) && (isInRun(folder) || (skipsRuns && isRun(folder)))) {
       notices.add(Notice.plain("skipped " + root.relativize(folder) + ", the folder of a run"));
       return FileVisitResult.SKIP_SUBTREE;
     }
     return skip ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
+  }
+
+  private static boolean isMarked(Path folder) {
+    return Files.exists(folder.resolve(RUN_MARK));
+  }
+
+  /** Whether it is the folder of a run, or a link into one. */
+  private boolean isInRun(Path path) {
+    if (!Files.isSymbolicLink(path)) {
+      return Files.isDirectory(path) && isMarked(path);
+    }
+    try {
+      Path own = root.toRealPath();
+      for (Path at = path.toRealPath(); at != null && !own.startsWith(at); at = at.getParent()) {
+        if (isMarked(at)) {
+          return true;
+        }
+      }
+      return false;
+    } catch (IOException e) {
+      return false; // Reading it will fail in the same way and report it.
+    }
   }
 
   /** A job elects its coordinator in checkpoints/epochs before it has a configuration. */
@@ -112,7 +145,10 @@ public final class FolderScanner extends SimpleFileVisitor<Path> {
       notices.add(
           Notice.plain(
               "skipped the link " + root.relativize(file) + ": its target does not exist"));
-    } else if (attributes.isRegularFile() && !isHidden(name(file)) && !isExcluded(file)) {
+    } else if (attributes.isRegularFile()
+        && !isHidden(name(file))
+        && !isExcluded(file)
+        && !(Files.isSymbolicLink(file) && isInRun(file))) {
       String name = root.relativize(file).toString().replace(File.separatorChar, '/');
       int size = (int) Math.min(attributes.size(), StreamReader.MAX_BYTES);
       StreamReader.Opener stream = () -> Files.newInputStream(file);

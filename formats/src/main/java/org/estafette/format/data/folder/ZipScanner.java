@@ -46,16 +46,19 @@ public final class ZipScanner implements AutoCloseable {
   }
 
   /**
-   * Lists the entries.
+   * Lists the entries, except those in the folder of a run.
    *
    * @param hidden whether to include the entries that {@link FolderScanner} would skip
    */
   public List<DocumentCandidate> candidates(boolean hidden) {
     List<DocumentCandidate> found = new ArrayList<>();
+    List<String> runs = runs();
     Enumeration<? extends ZipEntry> entries = zip.entries();
     while (entries.hasMoreElements()) {
       ZipEntry entry = entries.nextElement();
-      boolean skip = !hidden && FolderScanner.skips(entry.getName());
+      boolean skip =
+          (!hidden && FolderScanner.skips(entry.getName()))
+              || runs.stream().anyMatch(entry.getName()::startsWith);
       if (!entry.isDirectory() && entry.getSize() >= 0 && !skip) {
         found.add(
             new DocumentCandidate(
@@ -67,6 +70,15 @@ public final class ZipScanner implements AutoCloseable {
       }
     }
     return found;
+  }
+
+  /** The folders of runs in it, each as the beginning of its entries' names. */
+  public List<String> runs() {
+    return zip.stream()
+        .map(ZipEntry::getName)
+        .filter(name -> ("/" + name).endsWith("/" + FolderScanner.RUN_MARK))
+        .map(name -> name.substring(0, name.length() - FolderScanner.RUN_MARK.length()))
+        .toList();
   }
 
   @Override

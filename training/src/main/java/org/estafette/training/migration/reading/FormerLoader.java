@@ -116,7 +116,8 @@ public final class FormerLoader implements CorpusLoader {
         : TextDataset.of(corpus, options(request));
   }
 
-  private static Dataset dataset(DatasetRequest request, Tokenizer tokenizer, TokenCorpus corpus) {
+  @Override
+  public Dataset dataset(DatasetRequest request, Tokenizer tokenizer, TokenCorpus corpus) {
     return isFromRules3(request)
         ? TokenDataset.balanced(corpus, tokenizer, options(request))
         : TokenDataset.of(corpus, tokenizer, options(request));
