@@ -11,6 +11,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
+import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,9 +44,10 @@ final class HistoryFile implements AutoCloseable {
    */
   HistoryFile(Path path, ObjectNode first) throws IOException {
     this.path = path;
-    Files.createDirectories(path.toAbsolutePath().getParent());
+    Platform.current().ownerOnly().createFolders(path.toAbsolutePath().resolveSibling(""));
     BufferedWriter to =
         Files.newBufferedWriter(path, StandardCharsets.UTF_8, StandardOpenOption.CREATE_NEW);
+    Platform.current().ownerOnly().close(path);
     queue.add(EventFormat.JSON.createObjectNode().put("schema", SCHEMA).setAll(first));
     this.thread = new Thread(() -> write(to), "estafette-history");
     thread.setDaemon(true);

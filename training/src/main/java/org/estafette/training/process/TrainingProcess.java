@@ -53,6 +53,7 @@ final class TrainingProcess {
 
     long outputOffset = output.toFile().length();
     try {
+      platform.ownerOnly().ensureFile(output);
       Process process = platform.processes().start(builder);
       process.getOutputStream().close(); // It reads nothing from a terminal.
       var _ = process.onExit().thenRun(LogWatch.of(output)::close);

@@ -8,22 +8,46 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import java.util.Locale;
 import org.apache.commons.io.file.PathUtils;
 import org.estafette.format.data.corpus.DataPaths;
+import org.estafette.platform.OwnerOnly;
 import org.estafette.platform.Platform;
 import org.estafette.training.migration.FolderFormat;
 import org.estafette.training.record.summary.Summary;
 
 /**
  * The folder of a run: {@code config.conf}, {@code metrics.jsonl}, {@code summary.json}, {@code
- * report.html}, {@code checkpoints/}, {@code logs/}.
+ * report.html}, {@code checkpoints/}, {@code logs/}. Only its owner can read it.
  *
  * @param path of the folder
  */
 public record RunFolder(Path path) {
   /** The name of the folder that holds a fine-tune's best checkpoint. */
   public static final String BEST = "best";
+
+  /** What runs have written into their folders since the first release. */
+  private static final List<String> ENTRIES =
+      List.of(
+          BEST,
+          "answers",
+          "best-undone",
+          "checkpoints",
+          "config.conf",
+          "data-manifest.jsonl",
+          "history",
+          "init",
+          "job.json",
+          "launch.json",
+          "logs",
+          "metrics.jsonl",
+          "privacy.jsonl",
+          "report.html",
+          "summary.json",
+          "tensorboard");
+
+  private static final OwnerOnly OWNER_ONLY = Platform.current().ownerOnly();
 
   private static final DateTimeFormatter STAMP =
       DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT);
@@ -39,11 +63,11 @@ public record RunFolder(Path path) {
    */
   public static RunFolder create(Path runs, String name, LocalDateTime began) throws IOException {
     String base = name.replaceAll("[^\\p{L}\\p{N}._-]+", "-") + "-" + STAMP.format(began);
-    Files.createDirectories(runs);
+    OWNER_ONLY.createFolders(runs);
     for (int i = 1; ; i++) {
       try {
         Path path = Files.createDirectory(runs.resolve(i == 1 ? base : base + "-" + i));
-        return new RunFolder(path).withSubfolders();
+        return at(path);
       } catch (FileAlreadyExistsException e) {
         if (i == 1000) {
           throw e;
@@ -75,7 +99,9 @@ public record RunFolder(Path path) {
 
   /** The folder at this path, which is made if need be, whatever it holds. */
   public static RunFolder at(Path path) throws IOException {
-    return new RunFolder(path).withSubfolders();
+    RunFolder folder = new RunFolder(path);
+    folder.keepPrivate();
+    return folder.withSubfolders();
   }
 
   /**
@@ -186,7 +212,13 @@ public record RunFolder(Path path) {
     }
   }
 
+  /** See {@link PrivateFolder}. Call this before a run goes on in a folder that exists. */
+  public void keepPrivate() throws IOException {
+    PrivateFolder.keep(path, Files.exists(config()), ENTRIES);
+  }
+
   private RunFolder withSubfolders() throws IOException {
+
     Files.createDirectories(checkpoints());
     Files.createDirectories(logs());
     return this;

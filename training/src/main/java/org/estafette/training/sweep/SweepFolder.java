@@ -18,10 +18,12 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.estafette.format.data.folder.FolderScanner;
 import org.estafette.platform.Flock;
 import org.estafette.platform.Folders;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.setting.ConfigException;
+import org.estafette.training.record.PrivateFolder;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.text.Json;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +40,11 @@ public final class SweepFolder implements AutoCloseable {
   private static final String BASE = "base.conf";
 
   /** What a sweep that died before it had a plan may have left. */
-  private static final Set<String> BEFORE_PLAN = Set.of(LOCK, BASE, BASE + ".part", PLAN + ".part");
+  private static final Set<String> BEFORE_PLAN =
+      Set.of(FolderScanner.RUN_MARK, LOCK, BASE, BASE + ".part", PLAN + ".part");
+
+  private static final List<String> ENTRIES =
+      List.of(PLAN, BASE, "best.conf", "report.html", "trials", "trials.csv", "trials.jsonl");
 
   /** What remains of a run that is not the best: enough for {@code estafette report}. */
   private static final Set<String> KEPT = Set.of("config.conf", "metrics.jsonl", "summary.json");
@@ -94,7 +100,8 @@ public final class SweepFolder implements AutoCloseable {
     if (!exists(path)) {
       checkEmpty(path);
     }
-    SweepFolder folder = new SweepFolder(Files.createDirectories(path));
+    PrivateFolder.keep(path, true, ENTRIES);
+    SweepFolder folder = new SweepFolder(path);
     try {
       checkEmpty(path);
       Platform.current().files().deleteIfExists(path.resolve(BASE));
@@ -112,7 +119,9 @@ public final class SweepFolder implements AutoCloseable {
   private static void checkEmpty(Path path) throws IOException {
     List<String> names = Folders.listIfExists(path).stream().map(SweepFolder::name).toList();
     // Without our lock file, a base.conf is the user's own.
-    boolean ours = names.isEmpty() || (names.contains(LOCK) && BEFORE_PLAN.containsAll(names));
+    boolean ours =
+        List.of(FolderScanner.RUN_MARK).containsAll(names)
+            || (names.contains(LOCK) && BEFORE_PLAN.containsAll(names));
     if (Files.isRegularFile(path) || !ours) {
       throw new ConfigException(
           "--out "
@@ -128,6 +137,9 @@ public final class SweepFolder implements AutoCloseable {
    * @throws ConfigException if it is in use
    */
   public static SweepFolder open(Path path) throws IOException {
+    if (exists(path)) {
+      PrivateFolder.keep(path, true, ENTRIES);
+    }
     return new SweepFolder(path);
   }
 
@@ -214,7 +226,7 @@ public final class SweepFolder implements AutoCloseable {
    */
   public void abandon() throws IOException {
     Platform.current().files().deleteTree(runs());
-    for (String name : List.of(PLAN, BASE, LOCK)) {
+    for (String name : List.of(PLAN, BASE, LOCK, FolderScanner.RUN_MARK)) {
       Platform.current().files().deleteTree(path.resolve(name));
     }
     if (name(path).startsWith(PREFIX) && Folders.listIfExists(path).isEmpty()) {

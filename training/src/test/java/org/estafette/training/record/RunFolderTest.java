@@ -67,7 +67,8 @@ class RunFolderTest {
     run.writeSummary(summary());
     try (var files = Files.list(run.path())) {
       assertThat(files.map(f -> f.getFileName().toString()))
-          .containsExactlyInAnyOrder("config.conf", "summary.json", "checkpoints", "logs");
+          .containsExactlyInAnyOrder(
+              ".estafette-run", "config.conf", "summary.json", "checkpoints", "logs");
     }
   }
 
