@@ -246,6 +246,7 @@ public record OpenedRun(
               : RunFolder.create(
                   Path.of(config.output().runFolder()), config.name(), LocalDateTime.now());
     } else {
+      folder.keepPrivate();
       FolderUpgrade.run(folder);
     }
     if (data != null && (previous == null || !data.equals(previous.data()))) {

@@ -72,6 +72,7 @@ final class StandbyLoop {
     RunFolder folder;
     try {
       folder = RunFolder.open(run);
+      folder.keepPrivate();
     } catch (IOException e) {
       throw new ConfigException("--standby: " + e.getMessage());
     }
