@@ -2,6 +2,7 @@ package org.estafette.cli.node;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -31,6 +32,7 @@ import org.estafette.cli.setup.EngineOffer;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
+import org.estafette.platform.OwnerOnly;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.Request;
@@ -455,9 +457,14 @@ public final class NodeCommand implements Callable<Integer>, TrainingProgram.Own
     }
     Path log = Path.of("logs", "node-" + name.replaceAll("[^A-Za-z0-9._-]", "-") + ".log");
     try {
-      Files.createDirectories(log.toAbsolutePath().getParent());
+      OwnerOnly ownerOnly = Platform.current().ownerOnly();
+      // The folder may be the user's own, so only the logs of nodes are closed in one that exists.
+      try (DirectoryStream<Path> earlier =
+          Files.newDirectoryStream(ownerOnly.createFolders(log.resolveSibling("")), "node-*")) {
+        earlier.forEach(ownerOnly::close);
+      }
       try (FileChannel tried =
-          FileChannel.open(log, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
+          FileChannel.open(ownerOnly.ensureFile(log), StandardOpenOption.APPEND)) {
         System.setProperty("estafette.log", log.toString());
       }
       return log;
