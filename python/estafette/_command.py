@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import re
 import subprocess
 import sys
 import tempfile
@@ -11,6 +12,9 @@ from pathlib import Path
 from typing import Any, Mapping, Sequence
 
 from . import _launcher
+
+_PRIVATE = re.compile(r"--(prompt|system|join)=|--set=.*\s")
+_ESCAPES = str.maketrans({"\\": "\\\\", '"': '\\"', "\n": "\\n", "\r": "\\r"})
 
 
 class Error(RuntimeError):
@@ -37,17 +41,36 @@ def start(
     # Without a terminal, Java would write in the system's encoding.
     encoding = " -Dstdout.encoding=UTF-8 -Dstderr.encoding=UTF-8"
     environment["ESTAFETTE_OPTS"] = environment.get("ESTAFETTE_OPTS", "") + encoding
+    arguments, leftovers = _without_texts(arguments)
     command: object = [str(program), *arguments]
     group: dict[str, Any] = {"start_new_session": True}
     if sys.platform == "win32":
         command, variables = _launcher.through_cmd(program, arguments)
         environment.update(variables)
         group = {"creationflags": subprocess.CREATE_NEW_PROCESS_GROUP}
+    guard = str(Path(__file__).with_name("_guard.py"))
     return subprocess.Popen(
-        [sys.executable, "-I", str(Path(__file__).with_name("_guard.py")), json.dumps(command)],
+        [sys.executable, "-I", guard, json.dumps(command), *leftovers],
         stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=errors, env=environment,
         encoding="utf-8", errors="replace", **group,
     )
+
+
+def _without_texts(arguments: Sequence[str]) -> tuple[list[str], list[str]]:
+    """Every user can read a command line, so texts and secrets reach the command through files.
+
+    Returns the arguments, and the files to delete once the command has ended.
+    """
+    words, files = [], []
+    for word in arguments:
+        if _PRIVATE.match(word):
+            handle, file = tempfile.mkstemp(prefix="estafette-")
+            with open(handle, "w", encoding="utf-8", errors="replace", newline="") as out:
+                out.write(f'"{word.translate(_ESCAPES)}"')
+            files.append(file)
+            word = f"@{file}"
+        words.append(word)
+    return words, files
 
 
 def interrupt(process: subprocess.Popen[str]) -> None:

@@ -1,5 +1,9 @@
-"""Runs a command, and ends it when the input says so or the parent dies: _guard.py COMMAND_JSON."""
+"""Runs a command, and ends it when the input says so or the parent dies.
 
+_guard.py COMMAND_JSON [FILE_TO_DELETE_AFTERWARDS ...]
+"""
+
+import contextlib
 import json
 import os
 import select
@@ -33,4 +37,7 @@ if __name__ == "__main__":
     command = subprocess.Popen(json.loads(sys.argv[1]), stdin=subprocess.DEVNULL)
     threading.Thread(target=watch, args=[command], daemon=True).start()
     status = command.wait()
+    for file in sys.argv[2:]:
+        with contextlib.suppress(OSError):  # A cleaner of temporary files may have been faster.
+            os.remove(file)
     sys.exit(status if status >= 0 else 128 - status)

@@ -27,7 +27,7 @@ MOST_PATHS = {"data": 32, "validation": 1}
 
 def stored(folder: Path, name: str, write: Callable[[Path], object]) -> Path:
     """The same content always gets the same path."""
-    folder.mkdir(parents=True, exist_ok=True)
+    folder.mkdir(mode=0o700, parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=folder) as temporary:
         part, digest = Path(temporary, name), hashlib.sha256()
         write(part)

@@ -302,7 +302,10 @@ class Worker:
             self._loop.leave()
 
     def stop(self) -> None:
-        """Ends the whole run as finished, as for early stopping, and loads its final model."""
+        """Ends the whole run as finished, as for early stopping, and loads its final model.
+
+        The worker of a guest only leaves.
+        """
         self._checks_stop = self._needs_model = True
         if self._end is None:
             self._idle = False

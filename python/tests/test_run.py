@@ -106,3 +106,16 @@ open({str(tmp_path / "summary.json")!r}, "w").write('{{"tokens": 2}}')
     with pytest.raises(estafette.Error, match="still active"):
         earlier.summary
     assert later.stop().summary == earlier.wait().summary == expected
+
+
+def test_a_prompt_reaches_the_command_through_a_private_file(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    program = tmp_path / "estafette"
+    program.write_text('#!/bin/sh\necho "$@"\nls -l "${3#@}" | cut -c-10\ncat "${3#@}"\n')
+    program.chmod(0o700)
+    monkeypatch.setattr(_launcher, "program", lambda: program)
+    line, mode, content = ended(tmp_path / "run", "last").generate('my "secret"\n').splitlines()
+    assert "secret" not in line and mode == "-rw-------"
+    assert content == '"--prompt=my \\"secret\\"\\n"'
+    assert not os.path.exists(line.partition("@")[2])
