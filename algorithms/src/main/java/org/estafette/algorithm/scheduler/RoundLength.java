@@ -140,8 +140,8 @@ final class RoundLength {
                 .min()
                 .orElse(0));
     Set<Integer> steps = new TreeSet<>(List.of(fewest));
-    for (int more = fewest + 1; more <= Math.min(MOST_STEPS, runSteps / FEWEST_ROUNDS); more++) {
-      steps.add(more);
+    for (long more = fewest + 1L; more <= Math.min(MOST_STEPS, runSteps / FEWEST_ROUNDS); more++) {
+      steps.add((int) more);
     }
     for (Pace pace : paces) {
       steps.add(Math.max(fewest, stepsToHide(pace, fastest, runSteps)));

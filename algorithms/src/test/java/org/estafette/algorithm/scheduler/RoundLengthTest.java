@@ -127,6 +127,13 @@ final class RoundLengthTest {
   }
 
   @Test
+  void aStepOfAlmostNoTimeShouldNotOverflowTheLengthsToTry() {
+    Pace direct = new Pace(1, 0, 1, 0, true, true, Double.POSITIVE_INFINITY, 0, true);
+
+    assertThat(plan(Timing.SYNCHRONOUS, List.of(machine(1e-12, 1), direct)).steps()).isPositive();
+  }
+
+  @Test
   void aShortRunShouldKeepEnoughRounds() {
     List<Pace> paces = crowd(15, machine(4, 1));
     RoundLength length = new RoundLength(Timing.SYNCHRONOUS, SCHEDULE);
