@@ -1,5 +1,6 @@
 package org.estafette.actor.protocol;
 
+import java.security.SecureRandom;
 import org.estafette.training.record.PlainText;
 
 /**
@@ -13,6 +14,8 @@ import org.estafette.training.record.PlainText;
  * @param validates whether the worker answers {@link WorkerMessage.ForScorer}
  * @param dividesSteps whether it trains on any samples that an order names, and not only on whole
  *     steps
+ * @param process a random number that all nodes of one process share, and that only the run learns;
+ *     0 for none
  */
 public record NodeFacts(
     String host,
@@ -20,10 +23,14 @@ public record NodeFacts(
     String route,
     boolean ownData,
     boolean validates,
-    boolean dividesSteps) {
-  /** Of somebody who does not validate, and takes only whole steps. */
+    boolean dividesSteps,
+    long process) {
+
+  private static final long THIS_PROCESS = new SecureRandom().nextLong() | 1;
+
+  /** Of somebody in this process who does not validate, and takes only whole steps. */
   public NodeFacts(String host, String hardware, String route, boolean ownData) {
-    this(host, hardware, route, ownData, false, false);
+    this(host, hardware, route, ownData, false, false, THIS_PROCESS);
   }
 
   public NodeFacts {
@@ -34,16 +41,22 @@ public record NodeFacts(
 
   /** These facts with a remark after the route, such as the worker's region. */
   public NodeFacts noting(String remark) {
-    return new NodeFacts(host, hardware, route + ", " + remark, ownData, validates, dividesSteps);
+    return new NodeFacts(
+        host, hardware, route + ", " + remark, ownData, validates, dividesSteps, process);
   }
 
   /** These facts for a worker that can take parts of steps. */
   public NodeFacts dividingSteps() {
-    return new NodeFacts(host, hardware, route, ownData, validates, true);
+    return new NodeFacts(host, hardware, route, ownData, validates, true, process);
   }
 
   /** These facts for the worker that validates if the coordinator cannot. */
   public NodeFacts validating() {
-    return new NodeFacts(host, hardware, route, ownData, true, dividesSteps);
+    return new NodeFacts(host, hardware, route, ownData, true, dividesSteps, process);
+  }
+
+  /** Whether both come from one process, as when a member has become a guest. */
+  public boolean sharesProcessWith(NodeFacts other) {
+    return process != 0 && process == other.process;
   }
 }

@@ -126,7 +126,7 @@ public sealed interface ServerMessage {
   /**
    * A worker's script has ended its loop after that many epochs, and waits for the model.
    *
-   * @param stopsRun whether it asks to end the whole run
+   * @param stopsRun whether it asks to end the whole run; a guest leaves instead
    */
   record OutOfData(int slot, int incarnation, long epochs, boolean stopsRun)
       implements OfScripts, ControlMessage {}

@@ -284,6 +284,11 @@ public sealed interface WorkerMessage {
     /** What the user of a replaced node can do. */
     public static final String REMEDY = "if both are to train, give each its own --key, or none";
 
+    /** Why a guest cannot have that key. */
+    public static String taken(String key) {
+      return "another node of the run has the key " + key + "; " + REMEDY;
+    }
+
     /** What to tell that user. */
     public static String explain(String key) {
       return "another node has joined with the same key and taken the place of "
