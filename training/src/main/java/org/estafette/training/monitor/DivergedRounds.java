@@ -2,6 +2,7 @@ package org.estafette.training.monitor;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
@@ -23,32 +24,39 @@ final class DivergedRounds {
   private final Map<PeerId, Integer> diverged = new HashMap<>();
 
   private double firstAt;
-  private double lastAt;
 
-  void refused(double at, Decision.Refused r) {
+  /** It stays when the workers leave, since the end of the run asks for it too. */
+  private String reason = "";
+
+  /**
+   * @param live the run's workers
+   */
+  void refused(double at, Decision.Refused r, Set<PeerId> live) {
     if (r.reason().badTraining() || r.reason() == Refusal.QUARANTINED) {
       firstAt = diverged.isEmpty() ? at : firstAt;
-      lastAt = at;
+
       diverged.merge(r.header().sender(), 1, Integer::sum);
+      // Every worker must have diverged, because one that has just started may do better.
+      if (at - firstAt >= MIN_SECONDS
+          && !live.isEmpty()
+          && live.stream().allMatch(worker -> diverged.getOrDefault(worker, 0) >= MAX_ROUNDS)) {
+        reason = Divergence.reason(diverged.values().stream().mapToInt(n -> n).sum());
+      }
     }
   }
 
   /** A push was applied, so the count begins again. */
   void applied() {
     diverged.clear();
+    reason = "";
   }
 
   void forget(PeerId worker) {
     diverged.remove(worker);
   }
 
-  /** Why a run with that many live workers should be aborted; empty if it should go on. */
-  String reason(int liveWorkers) {
-    boolean soon = lastAt - firstAt < MIN_SECONDS;
-    // Every worker must have diverged, because one that has just started may do better.
-    boolean others = diverged.size() < liveWorkers;
-    return soon || others || diverged.values().stream().anyMatch(n -> n < MAX_ROUNDS)
-        ? ""
-        : Divergence.reason(diverged.values().stream().mapToInt(n -> n).sum());
+  /** Why the run should be aborted; empty if it should go on. */
+  String reason() {
+    return reason;
   }
 }

@@ -75,7 +75,8 @@ public final class LossWatch {
     return diverging ? run.lowest() : Double.NaN;
   }
 
-  private static double farAbove(double loss) {
+  /** The loss from which on a model that had that one seems to diverge. */
+  public static double farAbove(double loss) {
     return loss + (FACTOR - 1) * Math.abs(loss) + MARGIN;
   }
 

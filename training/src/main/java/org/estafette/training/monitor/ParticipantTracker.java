@@ -2,6 +2,7 @@ package org.estafette.training.monitor;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
@@ -85,9 +86,9 @@ final class ParticipantTracker {
     excused.remove(worker);
   }
 
-  /** Number of live workers, without the servers of regions. */
-  int live() {
-    return live.size() - live.tailSet(PeerId.region(0)).size();
+  /** The live workers, without the servers of regions. */
+  Set<PeerId> workers() {
+    return live.headSet(PeerId.region(0));
   }
 
   /** Number of workers that have returned after a loss. */

@@ -454,7 +454,7 @@ public final class RunMonitor {
       case Decision.Applied a -> applied(at, a);
       case Decision.Refused r -> {
         counts.refused(r.reason().key(), 1);
-        diverged.refused(at, r);
+        diverged.refused(at, r, participants.workers());
         metrics.write(DecisionMetrics.of(at, r));
       }
       case Decision.Joined j -> {
@@ -812,7 +812,7 @@ public final class RunMonitor {
         new Snapshot.Validated(
             loss(validation), accuracy(validation), ofCore, rewards == null ? null : rewards.now()),
         work.version(),
-        participants.live(),
+        participants.workers().size(),
         participants.restarts(),
         new Snapshot.Updates(
             counts.pushes().with(counts.bytesPerToken(work.tokens() - work.tokensBefore())),
@@ -836,7 +836,7 @@ public final class RunMonitor {
 
   /** Why the run should be aborted because all workers keep diverging; otherwise empty. */
   public String divergenceReason() {
-    return diverged.reason(participants.live());
+    return diverged.reason();
   }
 
   /** The current counts. */
