@@ -8,10 +8,8 @@ import java.io.IOException;
 import java.net.ProtocolException;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -140,7 +138,7 @@ public final class Gateway implements AutoCloseable {
 
   private void admit(Caller caller, LinkMessage.Hello hello, MessageSocket control)
       throws IOException, ExecutionException, TimeoutException, InterruptedException {
-    LinkMessage.Refused refusal = refusal(hello);
+    LinkMessage.Refused refusal = refusal(caller, hello);
     if (refusal != null) {
       Handshake.send(control, ControlCodec.FROM_GATEWAY, refusal);
       control.close();
@@ -153,9 +151,7 @@ public final class Gateway implements AutoCloseable {
     tickets.put(ticket, bulk.orTimeout(patience, TimeUnit.MILLISECONDS));
     try {
       Handshake.send(control, ControlCodec.FROM_GATEWAY, new LinkMessage.Welcome(ticket));
-      begin(
-          hello.node(),
-          new GuestSession(host, hello, caller.invitation(), control, bulk.get(), tick));
+      begin(caller, hello, control, bulk.get());
     } finally {
       tickets.remove(ticket);
     }
@@ -166,7 +162,10 @@ public final class Gateway implements AutoCloseable {
         caller.invitation());
   }
 
-  private LinkMessage.@Nullable Refused refusal(LinkMessage.Hello hello) {
+  private LinkMessage.@Nullable Refused refusal(Caller caller, LinkMessage.Hello hello) {
+    if (!valid.test(caller.invitation())) { // The socket may have been opened while it was valid.
+      return new LinkMessage.Refused(GuestSession.revoked(caller.invitation()), true);
+    }
     if (!NODE_KEY.matcher(hello.node()).matches() || RESERVED.matcher(hello.node()).matches()) {
       return new LinkMessage.Refused(
           "this node's key cannot be used (expected at most 128 ASCII letters, digits, '-', '_' and"
@@ -177,12 +176,26 @@ public final class Gateway implements AutoCloseable {
     if (hello.run() != run.run() || closed) {
       return new LinkMessage.Refused("the run has ended or was started again", false);
     }
-    return sessions.size() >= MAX_GUESTS && !sessions.containsKey(hello.node())
+    GuestSession holder = sessions.get(hello.node());
+    if (holder != null && !holder.givesWayTo(hello, caller.invitation())) {
+      // The holder may be this node's dead predecessor, whose link has yet to fall silent.
+      return new LinkMessage.Refused(WorkerMessage.Replaced.taken(hello.node()), false);
+    }
+    return sessions.size() >= MAX_GUESTS && holder == null
         ? new LinkMessage.Refused("the run has " + MAX_GUESTS + " guests, which is the most", false)
         : null;
   }
 
-  private synchronized void begin(String node, GuestSession session) {
+  private synchronized void begin(
+      Caller caller, LinkMessage.Hello hello, MessageSocket control, MessageSocket bulk)
+      throws IOException {
+    LinkMessage.Refused refusal = refusal(caller, hello);
+    if (refusal != null) { // The guest dials again, and is then told why.
+      bulk.close();
+      throw new IOException(refusal.reason());
+    }
+    String node = hello.node();
+    GuestSession session = new GuestSession(host, hello, caller.invitation(), control, bulk, tick);
     GuestSession before = sessions.put(node, session);
     if (before != null) {
       before.giveWayTo(session);
@@ -257,7 +270,9 @@ public final class Gateway implements AutoCloseable {
   }
 
   private final class Host implements GuestSession.Host {
-    private final Set<String> keys = new HashSet<>();
+    /** The invitation with which each key of a worker or host was used. */
+    private final Map<String, String> keys = new HashMap<>();
+
     private int live;
 
     @Override
@@ -295,12 +310,29 @@ public final class Gateway implements AutoCloseable {
     }
 
     @Override
+    public synchronized LinkMessage.@Nullable Refused claim(String key, String invitation) {
+      String former = keys.get(key);
+      if (former == null && keys.size() >= MAX_KEYS) {
+        return new LinkMessage.Refused("the run has no room for more workers of guests", false);
+      }
+      if (former != null && !former.equals(invitation) && valid.test(former)) {
+        return new LinkMessage.Refused(
+            "the key "
+                + key
+                + " belongs to a node with another invitation (expected another --key, or that"
+                + " invitation revoked)",
+            true);
+      }
+      keys.put(key, invitation);
+      return null;
+    }
+
+    @Override
     public synchronized @Nullable StandIn standIn(
         String key, BiConsumer<StandIn, WorkerMessage> forward) {
-      if (live >= MAX_GUESTS || (keys.size() >= MAX_KEYS && !keys.contains(key))) {
+      if (live >= MAX_GUESTS) {
         return null;
       }
-      keys.add(key);
       live++;
       return new StandIn(system, standInName(key), key, forward);
     }

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class GuestLink implements Tunnel, AutoCloseable {
   /** After this many silent ticks it tries whether a new connection does better. */
-  private static final int SUSPICIOUS_TICKS = 2;
+  static final int SUSPICIOUS_TICKS = 2;
 
   private static final Duration FAREWELL = Duration.ofSeconds(2);
   private static final Logger LOG = LoggerFactory.getLogger(GuestLink.class);

@@ -68,6 +68,13 @@ final class GuestSession implements SocketLink.Side {
     boolean valid(String invitation);
 
     /**
+     * Reserves the key of a worker or host for the nodes with that invitation, while it is valid.
+     *
+     * @return null if they may use it
+     */
+    LinkMessage.@Nullable Refused claim(String key, String invitation);
+
+    /**
      * Starts a stand-in.
      *
      * @return null if the run has no room for another worker
@@ -113,7 +120,16 @@ final class GuestSession implements SocketLink.Side {
     return link;
   }
 
-  /** Ends this session for a new one with the same key. */
+  /**
+   * Whether a guest with this one's key is the same node: its process has dialed again, or has
+   * fallen silent and was started anew. Anybody may know the key, so that proves nothing.
+   */
+  boolean givesWayTo(LinkMessage.Hello next, String itsInvitation) {
+    return next.instance() == instance
+        || (itsInvitation.equals(invitation) && link.silentTicks() > GuestLink.SUSPICIOUS_TICKS);
+  }
+
+  /** Ends this session for a new one that it {@link #givesWayTo}. */
   void giveWayTo(GuestSession next) {
     String replaced = WorkerMessage.Replaced.explain(node);
     String why =
@@ -150,8 +166,12 @@ final class GuestSession implements SocketLink.Side {
   public void tick() {
     OldGarbage.collectIfLarge();
     if (!host.valid(invitation)) {
-      refuse("invitation " + invitation + " has expired or was revoked", true);
+      refuse(revoked(invitation), true);
     }
+  }
+
+  static String revoked(String invitation) {
+    return "invitation " + invitation + " has expired or was revoked";
   }
 
   // From the guest.
@@ -164,8 +184,7 @@ final class GuestSession implements SocketLink.Side {
     switch (envelope.message()) {
       case LinkMessage.Enrol m -> enrol(envelope.worker(), m);
       case LinkMessage.EnrolHost m -> {
-        checkKey(m.key(), "host");
-        if (!hosts.enrol(envelope.worker(), m)) {
+        if (claims(m.key(), "host") && !hosts.enrol(envelope.worker(), m)) {
           refuse(
               "it has more than " + GuestHosts.MAX_HOSTS + " hosts (expected fewer for a guest)",
               true);
@@ -190,7 +209,8 @@ final class GuestSession implements SocketLink.Side {
       case ServerMessage.NodeFailed m -> {
         if (!failureReported) {
           failureReported = true;
-          host.tell(m);
+          String key = Gateway.isKeyOf(node, m.key()) ? m.key() : node;
+          host.tell(new ServerMessage.NodeFailed(key, m.host(), m.reason(), m.forGood()));
         }
       }
       case ServerMessage m -> {
@@ -203,14 +223,22 @@ final class GuestSession implements SocketLink.Side {
     }
   }
 
-  private void checkKey(String key, String whose) throws ProtocolException {
+  /** Returns false if the guest has been refused for that key. */
+  private boolean claims(String key, String whose) throws ProtocolException {
     if (!Gateway.isKeyOf(node, key)) {
       throw new ProtocolException("a " + whose + "'s key is not that of its node");
     }
+    LinkMessage.Refused refusal = host.claim(key, invitation);
+    if (refusal != null) {
+      refuse(refusal.reason(), refusal.permanent());
+    }
+    return refusal == null;
   }
 
   private void enrol(int worker, LinkMessage.Enrol m) throws ProtocolException {
-    checkKey(m.key(), "worker");
+    if (!claims(m.key(), "worker")) {
+      return;
+    }
     StandIn standIn = standIns.get(worker);
     if (standIn == null) {
       if (standIns.size() >= MAX_WORKERS) {
@@ -267,6 +295,8 @@ final class GuestSession implements SocketLink.Side {
     if (registered != null) {
       from.registered(registered);
       host.port().guests().route((int) registered.slot(), endpoint);
+    } else if (message instanceof WorkerMessage.Replaced) {
+      unregister(from);
     }
     if (message instanceof WorkerMessage.LiveWorkers live) {
       link.tell(new Envelope(worker, withoutAddresses(live)));
@@ -305,11 +335,16 @@ final class GuestSession implements SocketLink.Side {
     if (standIn == null) {
       return;
     }
+    unregister(standIn);
+    standIn.stop();
+    host.stopped();
+  }
+
+  private void unregister(StandIn standIn) {
     Sender as = standIn.registered();
     if (as != null) {
       host.port().guests().unroute((int) as.slot(), endpoint);
+      standIn.registered(null);
     }
-    standIn.stop();
-    host.stopped();
   }
 }

@@ -21,7 +21,7 @@ sealed interface LinkMessage {
   /**
    * Opens the socket for control messages.
    *
-   * @param node the guest's key; it replaces an earlier guest with that key
+   * @param node the guest's key; see {@link GuestSession#givesWayTo}
    * @param instance random, and the same for all links of one guest
    */
   record Hello(long run, String node, long instance) implements FromGuest {}

@@ -45,12 +45,12 @@ final class StandIn {
     return actor;
   }
 
-  /** The worker's slot and newest incarnation; null until the run has registered it. */
+  /** The worker's slot and newest incarnation; null unless the run has registered it. */
   @Nullable Sender registered() {
     return registered;
   }
 
-  void registered(Sender as) {
+  void registered(@Nullable Sender as) {
     registered = as;
   }
 

@@ -148,7 +148,7 @@ final class GuestTest {
   }
 
   @Test
-  void aGuestShouldEndWhenItLeavesIsReplacedOrIsRevoked() throws Exception {
+  void aGuestShouldEndWhenItLeavesOrIsRevoked() throws Exception {
     try (InvitingRun run = run(0, "workers.count", "1")) {
       InvitingRun.Guest leaving = run.join("guest", 1);
       run.awaitRounds("guest");
@@ -157,11 +157,8 @@ final class GuestTest {
       run.close(leaving);
       soon().until(() -> run.coordinator.gateway().guests() == 0);
 
-      InvitingRun.Guest replaced = run.join("guest", 1);
-      run.awaitRounds("guest");
       InvitingRun.Guest revoked = run.join("guest", 1);
-      assertRefused(replaced, "the same key");
-      assertRefused(replaced, "give each its own --key");
+      run.awaitRounds("guest");
       for (String key : List.of("local-0", "chain-1", "modules")) {
         assertRefused(run.join(key, 1), "--key");
       }
@@ -175,7 +172,7 @@ final class GuestTest {
   }
 
   @Test
-  void aGuestAndAMemberShouldSayThatTheOtherHasTakenTheirPlace() throws Exception {
+  void aGuestAndAMemberOfOneProcessShouldTakeEachOthersPlace() throws Exception {
     try (InvitingRun run = run(0, "workers.count", "1")) {
       InvitingRun.Guest guest = run.join("twin", 1);
       run.awaitRounds("twin");

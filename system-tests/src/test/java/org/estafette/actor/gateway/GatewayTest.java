@@ -14,7 +14,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.estafette.actor.https.Caller;
 import org.estafette.actor.protocol.HostMessage;
@@ -48,7 +50,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the run's actor gets to see of a guest that sends whatever it likes. */
 @Timeout(120)
@@ -76,6 +78,7 @@ final class GatewayTest {
   private final TestProbe<HostMessage.ToCoordinator> hosts = KIT.createTestProbe();
   private final Pipe control = new Pipe();
   private final Pipe bulk = new Pipe();
+  private final Set<String> revoked = ConcurrentHashMap.newKeySet();
   private Gateway gateway;
   private ActorRef<WorkerMessage> standIn;
 
@@ -103,7 +106,7 @@ final class GatewayTest {
             PORT,
             CompletableFuture.completedFuture(server.ref()),
             hosts.ref()::tell,
-            id -> true,
+            id -> !revoked.contains(id),
             tick);
     Caller caller = new Caller("id", InetAddress.getLoopbackAddress());
     gateway.accept(caller, control.otherEnd());
@@ -118,10 +121,18 @@ final class GatewayTest {
   }
 
   private void tell(int worker, Object message) {
+    tell(control, worker, message);
+  }
+
+  private static void tell(Pipe control, int worker, Object message) {
     control.send(ByteBuffer.wrap(ControlCodec.FROM_GUEST.write(new Envelope(worker, message))));
   }
 
   private <M> M next(Class<M> type) throws IOException {
+    return next(control, type);
+  }
+
+  private static <M> M next(Pipe control, Class<M> type) throws IOException {
     while (true) {
       ByteBuffer bytes = control.receive();
       Object message =
@@ -283,22 +294,84 @@ final class GatewayTest {
     neighbour.expectMessage(PATIENCE, own);
   }
 
-  @ParameterizedTest
-  @CsvSource({"1, it has dialed again", "3, another node has joined with the same key"})
-  void aGuestWithANewAddressShouldBeToldFromAnotherWithItsKey(long instance, String why)
-      throws IOException {
-    link(Duration.ofMinutes(1));
-    Pipe newControl = new Pipe();
-    Pipe newBulk = new Pipe();
-    Caller caller = new Caller("id", InetAddress.getLoopbackAddress());
+  /** Greets with the key "laptop", and returns the answer. */
+  private Object greet(String invitation, long instance, Pipe newControl) throws IOException {
+    Caller caller = new Caller(invitation, InetAddress.getLoopbackAddress());
     gateway.accept(caller, newControl.otherEnd());
-    gateway.accept(caller, newBulk.otherEnd());
-
     Handshake.send(
         newControl, ControlCodec.FROM_GUEST, new LinkMessage.Hello(RUN, "laptop", instance));
-    var welcome = (LinkMessage.Welcome) Handshake.receive(newControl, ControlCodec.FROM_GATEWAY);
-    Handshake.send(newBulk, ControlCodec.FROM_GUEST, new LinkMessage.Attach(welcome.ticket()));
+    Object answer = Handshake.receive(newControl, ControlCodec.FROM_GATEWAY);
+    if (answer instanceof LinkMessage.Welcome welcome) {
+      Pipe newBulk = new Pipe();
+      gateway.accept(caller, newBulk.otherEnd());
+      Handshake.send(newBulk, ControlCodec.FROM_GUEST, new LinkMessage.Attach(welcome.ticket()));
+    }
+    return answer;
+  }
 
-    assertGone(why);
+  @Test
+  void aGuestWithANewAddressShouldReplaceItsFormerLink() throws IOException {
+    link(Duration.ofMinutes(1));
+    greet("id", 1, new Pipe());
+    assertGone("it has dialed again");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"id", "other"})
+  void aGuestShouldNotDisplaceALiveOneWhoseKeyItKnows(String invitation) throws IOException {
+    link(Duration.ofMinutes(1));
+    assertThat(greet(invitation, 3, new Pipe()))
+        .isEqualTo(new LinkMessage.Refused(WorkerMessage.Replaced.taken("laptop"), false));
+    tell(0, new ServerMessage.WorkerPaused(3, 2, 1));
+    server.expectMessage(PATIENCE, new ServerMessage.WorkerPaused(3, 2, 1));
+  }
+
+  @Test
+  void aGuestThatWasStartedAnewShouldReplaceItsSilentPredecessor() throws IOException {
+    link(Duration.ofMillis(300));
+    await().atMost(PATIENCE).until(() -> greet("id", 3, new Pipe()) instanceof LinkMessage.Welcome);
+    assertThat(server.expectMessageClass(ServerMessage.Deregister.class, PATIENCE).slot())
+        .isEqualTo(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theKeyOfAGuestThatHasLeftShouldStayWithItsInvitationWhileThatHolds(boolean isRevoked)
+      throws IOException {
+    link(Duration.ofMinutes(1));
+    tell(0, new LinkMessage.Leaving());
+    assertGone("has left");
+    await().atMost(PATIENCE).until(() -> gateway.guests() == 0);
+    if (isRevoked) {
+      revoked.add("id");
+    }
+
+    Pipe other = new Pipe();
+    greet("other", 3, other);
+    tell(other, 1, new LinkMessage.Enrol("laptop", false, FACTS));
+    if (isRevoked) {
+      server.expectMessageClass(ServerMessage.Register.class, PATIENCE);
+    } else {
+      assertThat(next(other, LinkMessage.Refused.class).reason()).contains("another invitation");
+    }
+  }
+
+  @Test
+  void aGuestShouldNotSpeakForASlotThatHasGoneToAnother() throws IOException {
+    link(Duration.ofMinutes(1));
+    standIn.tell(new WorkerMessage.Replaced());
+    next(WorkerMessage.Replaced.class);
+    tell(0, new ServerMessage.ModelReceived(1, 3));
+    tell(0, new ServerMessage.NodeFailed("local-0", "host", "why", true));
+    server.expectMessage(PATIENCE, new ServerMessage.NodeFailed("laptop", "host", "why", true));
+  }
+
+  @Test
+  void aRevokedGuestShouldBeOutAndNotReturnThroughASocketThatIsOpenAlready() throws IOException {
+    link(Duration.ofMillis(300));
+    revoked.add("id");
+    assertGone("revoked");
+    assertThat(greet("id", 1, new Pipe()))
+        .isEqualTo(new LinkMessage.Refused(GuestSession.revoked("id"), true));
   }
 }
