@@ -308,6 +308,9 @@ public final class Hosts implements PacketSender {
     String key = PlainText.line(m.key(), PlainText.REASON);
     for (Entry other : List.copyOf(live.values())) {
       if (other.info.key().equals(key) && other.info.purpose() == m.purpose()) {
+        if (m.endpoint().guest() != 0 && !m.facts().sharesProcessWith(other.info.facts())) {
+          return false; // The guest asks again, and gets the key once its holder is gone.
+        }
         String why = "another host registered with its key; " + WorkerMessage.Replaced.REMEDY;
         remove(other, why, false);
       }
