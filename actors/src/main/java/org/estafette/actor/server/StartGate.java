@@ -92,9 +92,10 @@ final class StartGate {
         .values();
   }
 
-  private List<PeerId> unready() {
+  /** The workers that have registered, and keep the gate closed. */
+  List<PeerId> unready() {
     return workers.all().stream()
-        .filter(w -> !ready.contains(w))
+        .filter(w -> closed && !ready.contains(w))
         .map(RegisteredWorker::id)
         .toList();
   }

@@ -24,7 +24,13 @@ final class WaitingWorkers {
   /** Workers that have left on purpose, so that nobody waits for them. */
   private final Set<PeerId> departed = new HashSet<>();
 
+  /** The released scripts that wait to begin a loop, until the run's leading script has. */
+  private final Set<PeerId> held = new HashSet<>();
+
   private boolean completed;
+
+  /** Whether a script of the owner is among those that have ended, which no guest can undo. */
+  private boolean ownerCompleted;
 
   /** A worker begins to wait. */
   void add(RegisteredWorker worker, long epochs) {
@@ -32,10 +38,12 @@ final class WaitingWorkers {
   }
 
   /** A worker trains in this slot again. */
-  void registered(PeerId id) {
-    entries.remove(id);
-    departed.remove(id);
-    completed = false;
+  void registered(RegisteredWorker worker) {
+    entries.remove(worker.id());
+    departed.remove(worker.id());
+    held.remove(worker.id());
+    ownerCompleted &= worker.guest();
+    completed = ownerCompleted;
   }
 
   /**
@@ -48,12 +56,33 @@ final class WaitingWorkers {
     if (orderly) {
       departed.add(worker.id());
     }
-    completed |= orderly && entry != null && entry.released();
+    held.remove(worker.id());
+    if (orderly && entry != null && entry.released()) {
+      ended(worker.guest());
+    }
   }
 
-  /** The code after a script's loop has failed for good, so that script has ended too. */
-  void failedAfterLoop() {
+  /** A script has ended after its loop, whether the code there has succeeded or not. */
+  void ended(boolean guest) {
     completed = true;
+    ownerCompleted |= !guest;
+  }
+
+  /** Says whether the worker's script waits to begin a loop, so that nobody may wait for it. */
+  void hold(PeerId worker, boolean waits) {
+    if (waits) {
+      held.add(worker);
+    } else {
+      held.remove(worker);
+    }
+  }
+
+  /** Those whose scripts are between their loop and what they do next. */
+  List<RegisteredWorker> busy() {
+    return entries.values().stream()
+        .filter(e -> e.released() && !held.contains(e.worker().id()))
+        .map(Entry::worker)
+        .toList();
   }
 
   /** Whether the worker's script is between its loop and what it does next. */
@@ -83,7 +112,7 @@ final class WaitingWorkers {
 
   /** Whether some wait, and no script is between its loop and what it does next. */
   boolean allIdle() {
-    return !entries.isEmpty() && entries.values().stream().noneMatch(Entry::released);
+    return !idle().isEmpty() && busy().isEmpty();
   }
 
   /** How many of the expected workers neither wait nor have left: they may still be starting. */
@@ -96,9 +125,10 @@ final class WaitingWorkers {
    * yet to train the epoch that they have ended.
    */
   Collection<RegisteredWorker> release() {
-    long fewest = entries.values().stream().mapToLong(Entry::epochs).min().orElse(0);
+    List<Entry> idle = entries.values().stream().filter(e -> !e.released()).toList();
+    long fewest = idle.stream().mapToLong(Entry::epochs).min().orElse(0);
     List<RegisteredWorker> released =
-        entries.values().stream().filter(e -> e.epochs() == fewest).map(Entry::worker).toList();
+        idle.stream().filter(e -> e.epochs() == fewest).map(Entry::worker).toList();
     released.forEach(w -> entries.put(w.id(), new Entry(w, fewest, true)));
     return released;
   }
@@ -106,5 +136,15 @@ final class WaitingWorkers {
   /** Whether scripts have ended after their release, and no other has trained since. */
   boolean completed() {
     return completed && entries.isEmpty();
+  }
+
+  /** The same, even if others have yet to end. */
+  boolean hasEnded() {
+    return completed;
+  }
+
+  /** Whether a script of the owner has ended so, and none of the owner's has trained since. */
+  boolean ownerCompleted() {
+    return ownerCompleted;
   }
 }

@@ -60,7 +60,7 @@ final class WorkerRegistry {
     RegisteredWorker worker =
         new RegisteredWorker(PeerId.worker(slot), key, incarnation, actor, endpoint);
     live.put(slot, worker);
-    waiting.registered(worker.id());
+    waiting.registered(worker);
     wantingModel.remove(worker.id());
     return worker;
   }
@@ -69,10 +69,22 @@ final class WorkerRegistry {
   @Nullable RegisteredWorker replace(String key) {
     RegisteredWorker worker = find(key);
     if (worker != null) {
-      replaced.add(worker.actor());
-      worker.actor().tell(new WorkerMessage.Replaced());
+      replace(worker);
     }
     return worker;
+  }
+
+  /** Tells a worker, once, that another has its slot. */
+  void replace(RegisteredWorker worker) {
+    if (!wasReplaced(worker.actor())) {
+      bar(worker);
+      worker.actor().tell(new WorkerMessage.Replaced());
+    }
+  }
+
+  /** The worker's actor is not to register again. */
+  void bar(RegisteredWorker worker) {
+    replaced.add(worker.actor());
   }
 
   /** A repeated registration of such a worker must not replace its successor in turn. */

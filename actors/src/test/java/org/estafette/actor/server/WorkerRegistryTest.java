@@ -6,17 +6,20 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.estafette.algorithm.server.WorkerRecord;
+import org.estafette.channel.Endpoint;
 import org.junit.jupiter.api.Test;
 
 /** An incarnation identifies pushes: no two workers of a slot may share one. */
 class WorkerRegistryTest {
+  private static final Endpoint MEMBER = new Endpoint("host", "", 1, null);
+
   private static WorkerRecord saved(int slot, int incarnation) {
     return new WorkerRecord(
         slot, incarnation, 7, 3, 0.1, 0, true, false, 0, 0, 0, 0, 0, false, null);
   }
 
   private static int register(WorkerRegistry registry, String key) {
-    return registry.register(key, null, null, null).incarnation();
+    return registry.register(key, null, null, MEMBER).incarnation();
   }
 
   @Test
@@ -58,6 +61,6 @@ class WorkerRegistryTest {
   }
 
   private static int slot(WorkerRegistry registry, String key) {
-    return registry.register(key, null, null, null).id().slot();
+    return registry.register(key, null, null, MEMBER).id().slot();
   }
 }
