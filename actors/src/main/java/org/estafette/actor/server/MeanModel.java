@@ -199,6 +199,9 @@ final class MeanModel implements ModelSource {
 
   @Override
   public List<PeerId> busy() {
+    if (peers.awaitsDownloads()) {
+      return peers.downloading();
+    }
     TreeMap<Long, List<PeerId>> byRound =
         workers.all().stream()
             .map(RegisteredWorker::id)
@@ -262,8 +265,9 @@ final class MeanModel implements ModelSource {
   }
 
   /** A guest can report any numbers, and they must be checked because timeouts follow from them. */
-  private static boolean isPlausible(ServerMessage.Mixed m) {
+  private boolean isPlausible(ServerMessage.Mixed m) {
     return m.steps() > 0
+        && coordinator.hasOrdered(m.steps())
         && m.tokens() >= 0
         && m.seconds() >= 0
         && m.seconds() < LONGEST_ROUND.toSeconds();

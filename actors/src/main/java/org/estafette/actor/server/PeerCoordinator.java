@@ -50,6 +50,9 @@ final class PeerCoordinator {
    */
   private final Deque<RegisteredWorker> rejoining = new ArrayDeque<>();
 
+  /** The most steps that a round has been given. */
+  private int mostSteps;
+
   private long budgetSteps;
   private boolean finished;
 
@@ -86,6 +89,7 @@ final class PeerCoordinator {
             ledger,
             membership,
             setup.parts().peers());
+    this.mostSteps = setup.config().localSteps().count();
     this.budgetSteps = setup.budget().steps();
     // A run that was killed during its last validation has no steps left to deal.
     this.finished = ledger.batchesDone().orElse(0) >= budgetSteps;
@@ -193,6 +197,11 @@ final class PeerCoordinator {
 
   // Reports.
 
+  /** Whether a round can have had that many steps. Only those of shared data are dealt. */
+  boolean hasOrdered(int steps) {
+    return steps <= mostSteps;
+  }
+
   /** Offers a round to the membership; returns whether it counts. */
   boolean count(ServerMessage.Mixed m) {
     monitor.superseded(m.superseded());
@@ -242,6 +251,10 @@ final class PeerCoordinator {
 
   /** Records that a worker has refused the model of a neighbour. */
   void onRefused(ServerMessage.NeighbourRefused m) {
+    RegisteredWorker from = workers.find(PeerId.worker(m.slot()));
+    if ((from == null || from.guest()) && m.sender() != m.slot() && m.reason().badTraining()) {
+      return; // A run ends if all workers diverge, and a guest may say that only of itself.
+    }
     Header h =
         new Header(
             setup.start().run(),
@@ -380,6 +393,7 @@ final class PeerCoordinator {
 
     @Override
     public void pace(PeerId id, RoundPace pace) {
+      mostSteps = Math.max(mostSteps, pace.steps());
       tell(
           id,
           new WorkerMessage.SetPace(

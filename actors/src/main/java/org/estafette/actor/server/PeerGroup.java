@@ -143,6 +143,11 @@ final class PeerGroup {
     return !downloading.isEmpty();
   }
 
+  /** The workers that they have yet to reach. */
+  List<PeerId> downloading() {
+    return downloading.stream().map(RegisteredWorker::id).toList();
+  }
+
   /** Has those workers answer again who may have their parameters by now. */
   void remind() {
     downloading.forEach(w -> w.actor().tell(Objects.requireNonNull(welcomes.get(w.id().slot()))));
