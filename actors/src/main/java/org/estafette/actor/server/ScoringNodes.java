@@ -165,7 +165,11 @@ final class ScoringNodes implements NodeScorer.Nodes {
     RegisteredWorker best =
         able.stream()
             .filter(w -> !failed.contains(w))
-            .max(Comparator.comparingDouble(merit).thenComparing(w -> w.equals(chosen)))
+            .max(
+                Comparator.comparing(
+                        (RegisteredWorker w) -> !w.guest()) // A guest can say anything.
+                    .thenComparingDouble(merit)
+                    .thenComparing(w -> w.equals(chosen)))
             .orElse(null);
     chosen = best;
     note(best == null ? whyNobody() : "on " + best.id());

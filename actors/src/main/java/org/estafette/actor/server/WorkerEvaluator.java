@@ -17,11 +17,14 @@ import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.model.Score;
+import org.estafette.channel.Endpoint;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.VectorPool;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.monitor.LossWatch;
 import org.estafette.training.monitor.Validation;
+import org.estafette.training.record.PlainText;
 import org.estafette.training.record.summary.Trend;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.run.StateCheckpoints;
@@ -33,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * Evaluates a model that only the training processes can compute: sends the parameters to one
  * worker after another until one has validation data. Workers take turns, because evaluating
  * interrupts their training. Those on slow lines are asked last, and evaluate their own copy of the
- * model if they can; otherwise they are asked rarely. Used by the actor's thread.
+ * model if they can; otherwise they are asked rarely. A guest is asked only if none of the owner's
+ * workers has validation data. Used by the actor's thread.
  */
 final class WorkerEvaluator implements ModelEvaluator {
   /** The most of a slow line's time that the models to validate may take. */
@@ -57,14 +61,23 @@ final class WorkerEvaluator implements ModelEvaluator {
 
   private record Measured(Score score, @Nullable Double before) {}
 
+  /**
+   * @param doubted the guest whose answer another node is to confirm, if there is one
+   */
   private record Request(
-      Lease parameters, boolean last, CompletableFuture<@Nullable Measured> result) {}
+      Lease parameters,
+      boolean last,
+      CompletableFuture<@Nullable Measured> result,
+      Set<Endpoint> doubted) {}
 
   /** Those of the pending request. */
   private @Nullable Lease pending;
 
   /** Whether the best model of an earlier start, if there is one, has been measured in this one. */
   private boolean bestIsCurrent;
+
+  /** That of the latest validation; NaN before the first. */
+  private double latestLoss = Double.NaN;
 
   /** When a slow line may carry the next model. */
   private double lineFreeAt = Double.NEGATIVE_INFINITY;
@@ -90,7 +103,7 @@ final class WorkerEvaluator implements ModelEvaluator {
   public CompletionStage<@Nullable Validation> validate(
       Lease parameters, long version, long tokens, RunConfig config, boolean last) {
     CompletableFuture<@Nullable Measured> result = new CompletableFuture<>();
-    ask(new Request(parameters, last, result));
+    ask(new Request(parameters, last, result, new HashSet<>()));
     // A result leaves the lease open, since the model may be the best so far.
     return result.thenApplyAsync(
         measured -> {
@@ -113,9 +126,10 @@ final class WorkerEvaluator implements ModelEvaluator {
     bestIsCurrent = bestIsCurrent || !lowest.hasBest();
     RegisteredWorker worker =
         workers.evaluators().stream()
-            .filter(w -> !withoutData.contains(w))
+            .filter(w -> !withoutData.contains(w) && !request.doubted().contains(w.endpoint()))
             .min(
-                Comparator.comparing(slowLines::mayBeSlow)
+                Comparator.comparing(RegisteredWorker::guest)
+                    .thenComparing(slowLines::mayBeSlow)
                     .thenComparingLong(w -> lastRequests.getOrDefault(w.id(), 0L)))
             .orElse(null);
     if (worker == null) {
@@ -253,10 +267,17 @@ final class WorkerEvaluator implements ModelEvaluator {
     pending = null;
     if (m == null) {
       ask(request);
+    } else if (needsSecondOpinion(worker, m, request)) {
+      request.doubted().add(worker.endpoint());
+      ask(request);
     } else if (!m.failure().isEmpty()) {
       request.parameters().close();
-      request.result().completeExceptionally(new IllegalStateException(m.failure()));
+      request
+          .result()
+          .completeExceptionally(
+              new IllegalStateException(PlainText.line(m.failure(), PlainText.REASON)));
     } else if (m.measured()) {
+      latestLoss = m.loss();
       Double before = untrained.get(worker.id());
       request
           .result()
@@ -268,6 +289,20 @@ final class WorkerEvaluator implements ModelEvaluator {
       withoutData.add(worker);
       ask(request);
     }
+  }
+
+  /** One guest's word does not make a validation fail or diverge, if another node can measure. */
+  private boolean needsSecondOpinion(
+      RegisteredWorker worker, ServerMessage.Evaluated m, Request request) {
+    boolean alarming =
+        !m.failure().isEmpty()
+            || (m.measured()
+                && (!Double.isFinite(m.loss()) || m.loss() > LossWatch.farAbove(latestLoss)));
+    return alarming
+        && worker.guest()
+        && request.doubted().isEmpty()
+        && workers.evaluators().stream()
+            .anyMatch(w -> !withoutData.contains(w) && !w.endpoint().equals(worker.endpoint()));
   }
 
   @Override
