@@ -145,7 +145,8 @@ def test_one_script_stops_the_whole_run(
     one, other = ((tmp_path / f"final-{shard}").read_text() for shard in range(2))
     assert one == other and one.endswith("False")
     assert summary(tmp_path)["tokens"] < 1200
-    assert set(findings(tmp_path)) <= {"no-gain"}  # So few steps may teach nothing.
+    assert "worker-1" in findings(tmp_path)["other-length"]
+    assert set(findings(tmp_path)) <= {"other-length", "no-gain"}  # So few steps may teach nothing.
 
 
 @NIGHTLY

@@ -5,13 +5,18 @@ import akka.actor.typed.javadsl.ActorContext;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.ModelPurpose;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.training.config.section.WorkersSection;
 import org.estafette.training.monitor.WorkerMachines;
@@ -22,6 +27,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sees to it that the code after a script's loop has the run's model, whether the loop ends because
  * the run does or because its data does. Used by the actor's thread.
+ *
+ * <p>The owner's scripts <em>lead</em>: they say which loops the run has, and when it is over. The
+ * scripts of guests follow. A run without a script of the owner is led by its longest-serving
+ * guest, which still cannot stop it, or end a loop that others are in.
  */
 final class ScriptEndings {
   /** How long scripts wait for a worker that may be starting, in worker timeouts. */
@@ -40,7 +49,16 @@ final class ScriptEndings {
   private final Consumer<RegisteredWorker> excuse;
   private final ModelHandover handover;
   private final ScriptLoops loops;
-  private final ScriptFailures failures = new ScriptFailures();
+  private final ScriptFailures failures;
+  private final Consumer<String> warn;
+
+  /** The loops that guests may not begin yet. */
+  private final Map<RegisteredWorker, ServerMessage.LoopBegun> held = new LinkedHashMap<>();
+
+  /** The guests that are present, in the order in which they came. */
+  private final SequencedSet<PeerId> guests = new LinkedHashSet<>();
+
+  private boolean warnedOfStop;
 
   /** The workers that have the final model, and whose scripts have not exited yet. */
   private final Set<RegisteredWorker> finishing = new HashSet<>();
@@ -59,18 +77,24 @@ final class ScriptEndings {
 
   /**
    * @param followsLoops whether the workers are scripts, which tell their loops and their exits
+   * @param ownScripts whether the run starts scripts itself
    * @param excuse takes a worker out of the rounds
+   * @param warn shows a warning
    */
   ScriptEndings(
       ActorContext<ServerMessage> context,
       WorkersSection configured,
       boolean followsLoops,
+      boolean ownScripts,
       ModelHandover handover,
       WorkerRegistry workers,
       ModelSource model,
       ValidationScheduler validations,
       ScriptLoops loops,
-      Consumer<RegisteredWorker> excuse) {
+      Consumer<RegisteredWorker> excuse,
+      Consumer<String> warn) {
+    this.failures = new ScriptFailures(ownScripts);
+    this.warn = warn;
     this.loops = loops;
     this.context = context;
     this.configured = configured;
@@ -87,7 +111,9 @@ final class ScriptEndings {
     switch (message) {
       case ServerMessage.OutOfData m -> {
         RegisteredWorker worker = workers.findPresent(m.slot(), m.incarnation());
-        if (worker != null && (workers.trains(worker) || m.stopsRun())) {
+        if (worker != null && worker.guest() && m.stopsRun()) {
+          guestStops(worker);
+        } else if (worker != null && (workers.trains(worker) || m.stopsRun())) {
           waiting.add(worker, isQueued() ? 0 : m.epochs());
           stoppedBy = m.stopsRun() && stoppedBy == null ? worker : stoppedBy;
         }
@@ -95,7 +121,8 @@ final class ScriptEndings {
       case ServerMessage.LoopBegun m -> {
         RegisteredWorker worker = workers.findPresent(m.slot(), m.incarnation());
         if (worker != null) {
-          begin(worker, m);
+          held.put(worker, m);
+          beginLoops();
         }
       }
       case ServerMessage.ScriptsOverdue m -> finishing.clear();
@@ -106,17 +133,81 @@ final class ScriptEndings {
     }
   }
 
-  private void begin(RegisteredWorker worker, ServerMessage.LoopBegun m) {
+  /** Such a worker leaves by itself. */
+  private void guestStops(RegisteredWorker worker) {
+    if (!warnedOfStop) {
+      warnedOfStop = true;
+      warn.accept(
+          "the script of "
+              + worker.id()
+              + " has called stop(), but a guest can only leave, so the run goes on; `estafette"
+              + " stop` ends it");
+    }
+  }
+
+  /** Whether the worker's script says which loops the run has. */
+  boolean leads(RegisteredWorker worker) {
+    return !worker.guest()
+        || (!hasOwnScript()
+            && !waiting.ownerCompleted()
+            && guests.stream().limit(1).anyMatch(worker.id()::equals));
+  }
+
+  private boolean hasOwnScript() {
+    return failures.ownIsStarting() || workers.present().stream().anyMatch(w -> !w.guest());
+  }
+
+  /** Whether the owner's scripts have all come to their end. */
+  private boolean ownerIsDone() {
+    return waiting.ownerCompleted() && workers.present().stream().allMatch(RegisteredWorker::guest);
+  }
+
+  /** One loop that begins may be the one that others wait for. */
+  private void beginLoops() {
+    boolean begun = true;
+    while (begun) {
+      begun = held.entrySet().removeIf(e -> begin(e.getKey(), e.getValue()));
+    }
+  }
+
+  /** Returns false if the script has to wait. */
+  private boolean begin(RegisteredWorker worker, ServerMessage.LoopBegun m) {
+    if (!workers.present().contains(worker)) {
+      return true; // It has registered anew, and tells its loop again.
+    }
+    boolean leads = leads(worker);
+    boolean released = waiting.isReleased(worker.id());
+    boolean waits =
+        worker.guest()
+            && (leads
+                ? !released && loops.wouldCut(m.loop()) && othersTrain(worker)
+                : loops.awaitsLeader(m.loop()));
+    waiting.hold(worker.id(), waits);
+    if (waits && !ownerIsDone()) {
+      return false;
+    }
     LoopAnswer answer =
-        loops.begin(
-            worker.id(),
-            m.loop(),
-            waiting.isReleased(worker.id()) ? releasedAt : Double.POSITIVE_INFINITY);
-    if (m.loop().number() > latestLoop) {
+        waits
+            ? LoopAnswer.refused(
+                "it begins another loop after the run's own script has ended (expected the same"
+                    + " epochs in every worker)")
+            : loops.begin(
+                worker.id(), m.loop(), released ? releasedAt : Double.POSITIVE_INFINITY, leads);
+    if (leads && m.loop().number() > latestLoop) {
       latestLoop = m.loop().number();
       failures.trainingGoesOn();
     }
     worker.actor().tell(new WorkerMessage.LoopNoted(m.question(), answer));
+    return true;
+  }
+
+  private boolean othersTrain(RegisteredWorker worker) {
+    return workers.all().stream().anyMatch(w -> !w.endpoint().equals(worker.endpoint()));
+  }
+
+  /** The scripts that the others wait for, between two loops or at the end. */
+  List<RegisteredWorker> betweenLoops() {
+    return waiting.busy();
   }
 
   /** With a queue, all scripts are in the same loop, so all are released together. */
@@ -126,7 +217,12 @@ final class ScriptEndings {
 
   /** A worker has registered, or has asked again. */
   void welcome(RegisteredWorker worker) {
-    failures.registered(worker.key());
+    failures.registered(worker.key(), worker.guest());
+    if (worker.guest()) {
+      guests.add(worker.id());
+    } else {
+      guests.remove(worker.id());
+    }
     if (followsLoops) {
       loops.place(worker);
     }
@@ -145,7 +241,7 @@ final class ScriptEndings {
   void failed(String key, String name, String why, boolean forGood) {
     failures.failed(key, name, why, forGood);
     if (forGood && failures.hasFailedAfterLoop(key)) {
-      waiting.failedAfterLoop();
+      waiting.ended(failures.isGuest(key));
     }
   }
 
@@ -173,6 +269,7 @@ final class ScriptEndings {
       failures.succeeded(worker.key());
     }
     finishing.remove(worker);
+    guests.remove(worker.id());
     loops.gone(worker.id());
     waiting.gone(worker, orderly);
     handover.gone(worker);
@@ -181,13 +278,16 @@ final class ScriptEndings {
   /** Whether all scripts have ended after their last epoch. */
   boolean completed() {
     // A script that is still starting may be the one that saves the model.
-    return waiting.completed()
-        && workers.all().isEmpty()
-        && !awaits(failures.starting(configured.count()));
+    boolean ended =
+        waiting.ownerCompleted()
+            ? ownerIsDone() && waiting.busy().isEmpty() && held.isEmpty()
+            : waiting.completed() && workers.all().isEmpty() && !failures.ownIsStarting();
+    return ended && !awaits(failures.starting(configured.count()));
   }
 
   /** While the run goes on: releases the waiting scripts once nobody trains any more. */
   void advance() {
+    beginLoops();
     if (loops.isOver()) {
       workers.all().forEach(worker -> waiting.add(worker, 0));
     }

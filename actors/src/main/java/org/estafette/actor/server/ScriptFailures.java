@@ -19,11 +19,26 @@ final class ScriptFailures {
   }
 
   private final Set<String> seen = new HashSet<>();
+  private final Set<String> guests = new HashSet<>();
   private final Set<String> restarting = new HashSet<>();
   private final Map<String, Failure> givenUp = new LinkedHashMap<>();
   private final Map<String, Failure> afterLoop = new LinkedHashMap<>();
 
-  void registered(String key) {
+  private final boolean ownScripts;
+
+  /**
+   * @param ownScripts whether the run starts scripts itself
+   */
+  ScriptFailures(boolean ownScripts) {
+    this.ownScripts = ownScripts;
+  }
+
+  void registered(String key, boolean guest) {
+    if (guest) {
+      guests.add(key);
+    } else {
+      guests.remove(key);
+    }
     seen.add(key);
     restarting.remove(key);
     givenUp.remove(key);
@@ -70,6 +85,16 @@ final class ScriptFailures {
     return afterLoop.containsKey(key);
   }
 
+  boolean isGuest(String key) {
+    return guests.contains(key);
+  }
+
+  /** Whether a script that the run starts itself has yet to register, and none may be there. */
+  boolean ownIsStarting() {
+    return restarting.stream().anyMatch(RegisteredWorker::startedByRun)
+        || (ownScripts && seen.stream().noneMatch(RegisteredWorker::startedByRun));
+  }
+
   /** The number of workers that have failed for good. */
   int givenUp() {
     return givenUp.size();
@@ -90,20 +115,23 @@ final class ScriptFailures {
    */
   List<Verdict.Finding> findings(boolean queued) {
     List<Verdict.Finding> findings = new ArrayList<>();
-    afterLoop.values().stream()
+    // This finding fails the run, so a guest's failure counts only as that of a worker.
+    Map<String, Failure> ofOwner = new LinkedHashMap<>(afterLoop);
+    ofOwner.keySet().removeAll(guests);
+    ofOwner.values().stream()
         .limit(1)
         .forEach(first ->
             findings.add(
                 FindingKind.SCRIPT_FAILED.of(
                     "Training is complete up to the end of the script's loop, but the code after it"
                         + " has failed in "
-                        + (afterLoop.size() > 1 ? afterLoop.size() + " workers" : first.worker())
+                        + (ofOwner.size() > 1 ? ofOwner.size() + " workers" : first.worker())
                         + ": "
                         + first.why()
                         + ". The checkpoint has the trained model.")));
     List<Failure> others =
         givenUp.entrySet().stream()
-            .filter(e -> !afterLoop.containsKey(e.getKey()))
+            .filter(e -> !ofOwner.containsKey(e.getKey()))
             .map(Map.Entry::getValue)
             .toList();
     if (!others.isEmpty()) {

@@ -5,11 +5,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 import org.estafette.actor.control.LiveConfig;
+import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.training.feed.StepBudget;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.process.ScriptLoop;
 import org.estafette.training.record.summary.FindingKind;
 import org.estafette.training.record.summary.Verdict;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The length of a run whose scripts read the data: its tokens if the user has given them or the
@@ -102,9 +104,10 @@ final class ScriptLength {
   /**
    * Settles the length of a run that has finished, and says what its loops have left out.
    *
-   * @param stopped whether a script has asked for the end
+   * @param stoppedBy the worker whose script has asked for the end; null if none has
    */
-  List<Verdict.Finding> finish(boolean stopped) {
+  List<Verdict.Finding> finish(@Nullable RegisteredWorker stoppedBy) {
+    boolean stopped = stoppedBy != null;
     List<Verdict.Finding> findings = new ArrayList<>();
     if (!budget.measuresTokens()) {
       return findings;
@@ -113,7 +116,18 @@ final class ScriptLength {
     boolean asked = !stopped && (usedUp || loops.tokensGiven());
     monitor.budget(asked ? limit : Math.max(1, monitor.now().tokens()));
     long left = loops.stepsLeft();
-    if (usedUp && loops.kind().isFinite() && left != 0) {
+    if (stoppedBy != null) {
+      findings.add(
+          FindingKind.OTHER_LENGTH.of(
+              String.format(
+                  Locale.ROOT,
+                  "The script of %s has ended the run with stop(), after %,d steps%s.",
+                  monitor.machines().names(List.of(stoppedBy.id())),
+                  monitor.now().localSteps(),
+                  left > 0
+                      ? String.format(Locale.ROOT, " and %,d before the end of its loop", left)
+                      : "")));
+    } else if (usedUp && loops.kind().isFinite() && left != 0) {
       findings.add(
           FindingKind.OTHER_LENGTH.of(
               String.format(

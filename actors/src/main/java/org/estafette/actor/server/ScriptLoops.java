@@ -1,9 +1,15 @@
 package org.estafette.actor.server;
 
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.PeerId;
@@ -19,9 +25,9 @@ import org.estafette.training.record.summary.FindingKind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the loops of the users' scripts. All scripts go through the same loops, and the first to
- * begin one says how many steps it has. The run's ledger then hands out those steps, and no more.
- * Used by the actor's thread.
+ * Follows the loops of the users' scripts. All scripts go through the same loops, and the first
+ * leading one to begin a loop says how many steps it has. The run's ledger then hands out those
+ * steps, and no more. See {@link ScriptEndings} for who leads. Used by the actor's thread.
  */
 final class ScriptLoops {
   /** A script that reads ahead takes a step or two after each loop. More are a loop of its own. */
@@ -30,9 +36,16 @@ final class ScriptLoops {
   private final RunMonitor monitor;
   private final ModelSource model;
   private final Consumer<String> warn;
+  private final BiConsumer<PeerId, String> dismiss;
 
   /** What each worker is in now, as far as it has said. */
   private final Map<PeerId, ScriptLoop> told = new HashMap<>();
+
+  /** Those of them that did not lead when they said it. */
+  private final Set<PeerId> followers = new HashSet<>();
+
+  /** What the first follower has said, until a leading script says anything; otherwise null. */
+  private @Nullable ScriptData ofFollower;
 
   /** The latest loop; null before the first. */
   private @Nullable Saved latest;
@@ -52,8 +65,15 @@ final class ScriptLoops {
   /**
    * @param tokensGiven whether the user has set the run's tokens
    * @param warn shows a warning
+   * @param dismiss sends a worker away, for that reason
    */
-  ScriptLoops(RunMonitor monitor, ModelSource model, boolean tokensGiven, Consumer<String> warn) {
+  ScriptLoops(
+      RunMonitor monitor,
+      ModelSource model,
+      boolean tokensGiven,
+      Consumer<String> warn,
+      BiConsumer<PeerId, String> dismiss) {
+    this.dismiss = dismiss;
     this.monitor = monitor;
     this.model = model;
     this.warn = warn;
@@ -69,26 +89,54 @@ final class ScriptLoops {
         .tell(new WorkerMessage.ScriptPlaced(worker.id().slot(), worker.incarnation(), steps));
   }
 
+  /** Whether that loop of a follower is one that no leading script has begun yet. */
+  boolean awaitsLeader(ScriptLoop loop) {
+    Saved now = latest;
+    if (loop.kind() == Kind.OWN || (now != null && now.loop() < 0 && ofFollower == null)) {
+      return false; // A script that draws its own batches has no loops to follow.
+    }
+    // The first loop cannot wait, because the leader's first round may wait for the follower's.
+    return loop.number() > (now == null ? 0 : Math.max(0, now.loop()));
+  }
+
+  /** Whether that loop would begin before the latest one is over. */
+  boolean wouldCut(ScriptLoop loop) {
+    return first != null && loop.kind() != Kind.OWN && loop.number() > first.number() && !isOver();
+  }
+
   /**
    * A worker's script begins a loop, or has found out more about the one that it is in.
    *
    * @param inItsModel the steps that the script knows of. It must not leave a loop that the others
    *     have trained meanwhile without fetching their model.
+   * @param leads whether the run takes its word for the loop
    */
-  LoopAnswer begin(PeerId worker, ScriptLoop loop, double inItsModel) {
+  LoopAnswer begin(PeerId worker, ScriptLoop loop, double inItsModel, boolean leads) {
     Saved before = latest;
-    boolean anew = replacesFirst(worker, loop);
+    boolean anew = leads && replacesFirst(worker, loop);
     first = anew ? null : first;
     boolean past = before != null && loop.kind() != Kind.OWN && loop.number() < before.loop();
     if (before != null && !past && !anew) {
-      Optional<LoopAnswer> objection = compare(worker, loop, before);
+      // A follower that came first decides no more than how many batches make a step.
+      boolean overrules = leads && ofFollower != null;
+      Optional<LoopAnswer> objection =
+          compare(worker, loop, before).filter(answer -> !overrules || answer.width() > 0);
       if (objection.isPresent()) {
         return objection.get();
       }
     }
     told.put(worker, loop);
     model.loops().ifPresent(ledger -> ledger.parts(worker, Math.max(1, loop.parts())));
-    Saved now = past && before != null ? before : note(worker, loop);
+    if (leads) {
+      followers.remove(worker);
+    } else {
+      followers.add(worker);
+    }
+    boolean unled = first == null;
+    Saved now = past && before != null ? before : leads ? note(worker, loop) : follow(worker, loop);
+    if (leads && unled) {
+      checkFollowers(now);
+    }
     reopen();
     long end = now.steps() < 0 ? -1 : now.start() + now.steps();
     boolean scheduled = unlimited() && end > 0;
@@ -104,21 +152,73 @@ final class ScriptLoops {
   }
 
   private Optional<LoopAnswer> compare(PeerId worker, ScriptLoop loop, Saved before) {
-    ScriptComparison both =
-        new ScriptComparison(loop.data(), before.data(), model.loops().isPresent());
+    ScriptData data = ofFollower == null ? before.data() : ofFollower;
+    ScriptComparison both = new ScriptComparison(loop.data(), data, model.loops().isPresent());
     Optional<String> refusal = both.otherTensors();
     if (refusal.isPresent() || loop.kind() == Kind.OWN || isNew(loop, before)) {
       return refusal.map(LoopAnswer::refused);
     }
     if (both.needsOtherWidth()) {
-      return Optional.of(LoopAnswer.recount(before.data().width()));
+      return Optional.of(LoopAnswer.recount(data.width()));
     }
     // A run may be resumed on other data, and one without an end only repeats some samples sooner.
     if (first != null && loop.kind().isFinite() && both.otherLength().isPresent()) {
       return both.otherLength().map(LoopAnswer::refused);
     }
-    both.otherLength().or(both::otherSamples).ifPresent(why -> dataDiffers(worker, why));
+    if (ofFollower == null) {
+      both.otherLength().or(both::otherSamples).ifPresent(why -> dataDiffers(worker, why));
+    }
     return Optional.empty();
+  }
+
+  /** What holds for a follower. Its word changes nothing for the others. */
+  private Saved follow(PeerId worker, ScriptLoop loop) {
+    boolean own = loop.kind() == Kind.OWN;
+    Saved now = latest;
+    if (now == null || (ofFollower != null && !own && isNew(loop, now))) {
+      long start = own ? 0 : (long) Math.ceil(done());
+      ofFollower = ofFollower == null ? loop.data() : ofFollower;
+      now = saved(own ? -1 : loop.number(), start, -1, 0, loop.kind(), ScriptData.NONE);
+      save(now);
+    }
+    if (own) {
+      return now;
+    }
+    if (isNew(loop, now)) {
+      return next(loop, now);
+    }
+    boolean known = first != null && now.steps() >= 0;
+    if (known && loop.steps() > now.steps()) {
+      dataDiffers(
+          worker,
+          String.format(
+              Locale.ROOT,
+              "its loop has %,d steps, and the run trains the %,d of its own (expected the same"
+                  + " epochs in every worker)",
+              loop.steps(),
+              now.steps()));
+    }
+    return known
+        ? now
+        : saved(now.loop(), now.start(), loop.steps(), now.skipped(), loop.kind(), now.data());
+  }
+
+  /** Those that came before the first leading script could not be compared with it then. */
+  private void checkFollowers(Saved now) {
+    for (PeerId worker : List.copyOf(followers)) {
+      ScriptLoop loop = told.get(worker);
+      if (loop != null && (loop.kind() == Kind.OWN || loop.number() >= now.loop())) {
+        compare(worker, loop, now)
+            .map(a -> a.width() > 0 ? "it has other ranks than the run; join again" : a.refusal())
+            .ifPresent(why -> dismiss.accept(worker, why));
+      }
+    }
+  }
+
+  /** Whether the loops of all leading scripts are of such a kind. */
+  private boolean allLeading(Predicate<Kind> kind) {
+    return told.entrySet().stream()
+        .allMatch(e -> followers.contains(e.getKey()) || kind.test(e.getValue().kind()));
   }
 
   private void dataDiffers(PeerId worker, String why) {
@@ -152,7 +252,8 @@ final class ScriptLoops {
   }
 
   private Saved note(PeerId worker, ScriptLoop loop) {
-    Saved before = latest;
+    Saved before = ofFollower != null && loop.kind() == Kind.OWN ? null : latest;
+    ofFollower = null;
     Saved now;
     if (loop.kind() == Kind.OWN) {
       // Such a loop has no number, so it only stands in until the first real one.
@@ -196,7 +297,7 @@ final class ScriptLoops {
     if (now == null || first == null) {
       return;
     }
-    boolean ends = now.steps() >= 0 && told.values().stream().allMatch(l -> l.kind().ends());
+    boolean ends = now.steps() >= 0 && allLeading(Kind::ends);
     Loop loop =
         new Loop(now.start(), ends ? now.start() + now.steps() : Loop.ENDLESS, first.stretch());
     if (!loop.equals(open)) {
@@ -208,6 +309,7 @@ final class ScriptLoops {
 
   /** A worker is gone. */
   void gone(PeerId worker) {
+    followers.remove(worker);
     if (told.remove(worker) != null) {
       reopen();
     }
@@ -234,7 +336,7 @@ final class ScriptLoops {
     }
     boolean isBeyond =
         latest.steps() >= 0 && done() > latest.start() + latest.steps() + STRAY_STEPS;
-    return !isBeyond || told.values().stream().allMatch(loop -> loop.kind().isFinite());
+    return !isBeyond || allLeading(Kind::isFinite);
   }
 
   boolean tokensGiven() {

@@ -59,6 +59,7 @@ public record ScriptLoop(
   private static final long MOST_STEPS = Loop.ENDLESS / 4;
 
   public ScriptLoop {
+    number = Math.max(0, number);
     start = Math.min(start, MOST_STEPS);
     steps = Math.min(steps, MOST_STEPS);
     expected = Math.clamp(expected, 0, MOST_STEPS);
