@@ -138,6 +138,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   private final PauseController pauses;
   private final StartGate gate;
   private final WorkerRegistry workers;
+  private final GuestKeys keys;
   private final MemberMonitor nodes;
   private final LinkMonitor links;
   private final UnusedWorkers unused;
@@ -158,6 +159,8 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   private final ScriptLength length;
   private final ScriptEndings scripts;
   private final DivideAdvice dividing = new DivideAdvice();
+  private final GuestClaims claims;
+  private final GuestPatience patience;
   private final RunWaits waits;
   private final UpdateSink sink;
 
@@ -211,6 +214,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             resume == null ? List.of() : resume.workers(),
             // No other node takes over a run without a server: the checkpoint has all incarnations.
             withoutServer ? 1 : setup.start().generation());
+    this.keys = new GuestKeys(workers, setup.config().workers().timeout());
     this.nodes =
         new MemberMonitor(
             context,
@@ -279,10 +283,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             context, setup.start().run(), setup.start().generation(), port, model, timeout);
     this.loops =
         new ScriptLoops(
-            monitor,
-            model,
-            setup.budget().tokensGiven(),
-            text -> log.event(Metric.RunKind.NOTE, EventTopic.WARNING.text(text)));
+            monitor, model, setup.budget().tokensGiven(), this::warn, this::refuseScript);
     this.length =
         new ScriptLength(setup.budget(), config, monitor, model, validations, loops, this::note);
     this.scripts =
@@ -290,12 +291,17 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             context,
             setup.config().workers(),
             setup.budget().measuresTokens(),
+            setup.parts().engine().runsPrograms(),
             handover,
             workers,
             model,
             validations,
             loops,
-            this::excuse);
+            this::excuse,
+            this::warn);
+    this.claims = new GuestClaims(workers, scripts::leads, this::tokensThatEnd);
+    monitor.follow(claims);
+    this.patience = new GuestPatience(timeout, Float.BYTES * setup.model().layout().length());
     if (model.loops().isPresent()) {
       monitor.follow(dividing);
     }
@@ -368,7 +374,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
 
   private Behavior<ServerMessage> on(ServerMessage message) {
     try {
-      return handle(message);
+      return handle(claims.bound(message));
     } catch (RuntimeException e) {
       // Otherwise only the log would say why the run ends.
       failure = e;
@@ -427,6 +433,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         if (ending == null) {
           unused.update(setup.log().clock().getAsDouble(), workers.all(), model::whyUnused);
           waits.whileTraining();
+          dismissOverdueGuests();
           dividing.due(loops::couldDivide).ifPresent(this::note);
         } else {
           waits.whileEnding(validatesLast() && validations.inProgress());
@@ -505,6 +512,10 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     log.event(Metric.RunKind.NOTE, EventTopic.ADVICE.text(text));
   }
 
+  private void warn(String text) {
+    log.event(Metric.RunKind.NOTE, EventTopic.WARNING.text(text));
+  }
+
   private boolean runsScripts() {
     return setup.parts().plan().engine() == EngineKind.SCRIPT;
   }
@@ -543,7 +554,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       }
       return;
     }
-    if (workers.wasReplaced(m.worker()) || !model.admits(m)) {
+    if (workers.wasReplaced(m.worker())
+        || !keys.admits(m, setup.log().clock().getAsDouble())
+        || !model.admits(m)) {
       return;
     }
     CrashInjection.reached(CrashInjection.HELLO);
@@ -557,6 +570,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     }
     gone(workers.replace(m.key()), MemberMonitor.Cause.REPLACED);
     RegisteredWorker worker = workers.register(m.key(), model.slot(m), m.worker(), m.endpoint());
+    keys.registered(worker, m.facts());
     if (m.wantsModel()) {
       workers.promiseModel(worker);
     }
@@ -645,11 +659,57 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   /** Quarantines a worker for its answers, or dismisses it if the run has no quarantine for it. */
   private void setAside(RegisteredWorker worker, String why) {
     if (ending == null && workers.trains(worker) && !model.quarantine(worker.id(), why)) {
-      String reason = "dismissed for its answers: " + why;
-      worker.actor().tell(new WorkerMessage.RunOver("this worker was " + reason));
-      answers.ifPresent(a -> a.forget(worker));
-      gone(worker, new MemberMonitor.Cause(reason, false));
+      dismiss(worker, "for its answers: " + why);
     }
+  }
+
+  private void dismiss(RegisteredWorker worker, String why) {
+    String reason = "dismissed " + why;
+    worker.actor().tell(new WorkerMessage.RunOver("this worker was " + reason));
+    workers.bar(worker);
+    answers.ifPresent(a -> a.forget(worker));
+    gone(worker, new MemberMonitor.Cause(reason, false));
+  }
+
+  /** It is dismissed with a later message, because the scripts' parts must not be called back. */
+  private void refuseScript(PeerId id, String why) {
+    for (RegisteredWorker worker : workers.present()) {
+      if (worker.id().equals(id)) {
+        worker.actor().tell(new WorkerMessage.RunOver("this worker was refused: " + why));
+        workers.bar(worker);
+        getContext()
+            .getSelf()
+            .tell(
+                new ServerMessage.Deregister(
+                    id.slot(), worker.incarnation(), why, ServerMessage.ProcessEnd.REFUSED));
+      }
+    }
+  }
+
+  private void dismissOverdueGuests() {
+    List<PeerId> ids = pauses.paused() ? gate.unready() : model.busy();
+    List<RegisteredWorker> between = pauses.paused() ? List.of() : scripts.betweenLoops();
+    List<RegisteredWorker> present = workers.present();
+    List<RegisteredWorker> awaited =
+        present.stream().filter(w -> ids.contains(w.id()) || between.contains(w)).toList();
+    boolean othersWait =
+        workers.waiting().hasEnded()
+            || present.stream()
+                .anyMatch(w -> awaited.stream().noneMatch(a -> a.endpoint().equals(w.endpoint())));
+    double now = System.nanoTime() / 1e9; // The run's clock stands still while it awaits nodes.
+    for (RegisteredWorker guest :
+        patience.overdue(now, monitor.now().localSteps(), awaited, othersWait)) {
+      dismiss(
+          guest,
+          "because the run has waited too long for it; a longer workers.timeout gives it more"
+              + " time");
+    }
+  }
+
+  private long tokensThatEnd() {
+    return setup.budget().measuresTokens() && !loops.unlimited()
+        ? config.now().tokens()
+        : Long.MAX_VALUE;
   }
 
   /** Takes a worker whose script is out of data out of the rounds. */
@@ -847,7 +907,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     }
     ending = end;
     if (end instanceof RunEnd.Finished) {
-      ofLength = length.finish(scripts.stoppedBy() != null);
+      ofLength = length.finish(scripts.stoppedBy());
     }
     pauses.over();
     setup.faults().ending();
