@@ -36,6 +36,8 @@ import org.estafette.training.reward.SampledGroup;
 import org.estafette.training.run.PausableClock;
 import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The actor of a worker: registers with the run's actor, feeds a participant with events, and runs
@@ -53,12 +55,16 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
   /** Minimum seconds between telemetry reports; rounds of small models take milliseconds. */
   private static final double TELEMETRY_EVERY = 1;
 
+  /** The logger whose warnings also reach the screen; see estafette-logback.xml. */
+  private static final Logger SCRIPT_WARNINGS = LoggerFactory.getLogger("org.estafette.script");
+
   private static final String PAUSE_REPORT = "pause-report";
   private static final Duration PAUSE_REPORT_INTERVAL = Duration.ofSeconds(3);
 
   private final TimerScheduler<WorkerMessage> timers;
   private final String key;
   private final boolean inRegion;
+  private final boolean guest;
   private final ProcessUsage usage;
   private final double telemetryEvery;
   private final PausableClock clock = new PausableClock(0);
@@ -112,6 +118,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
     this.timers = timers;
     this.key = setup.key();
     this.inRegion = !setup.region().isEmpty();
+    this.guest = port.isGuest();
     this.usage = setup.parts().usage();
     // A push carries its loss, but a reward reaches the curve only with the telemetry.
     this.telemetryEvery = setup.parts().rewards().isPresent() ? 0 : TELEMETRY_EVERY;
@@ -288,6 +295,11 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
         local.roundOver();
         server.tell(
             new ServerMessage.OutOfData(self.slot(), slot.incarnation(), m.epochs(), m.stopsRun()));
+        if (m.stopsRun() && guest) {
+          SCRIPT_WARNINGS.warn(
+              "{} leaves because its script called stop(): a guest cannot end the run", key);
+          return leave(WorkerExchange.Departure.TRAINER_ENDED);
+        }
       }
       case WorkerMessage.Released m -> {
         local.roundOver();
