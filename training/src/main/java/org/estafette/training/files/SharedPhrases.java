@@ -75,7 +75,7 @@ final class SharedPhrases {
     Map<Long, Integer> counts = count(candidates, files, _ -> {});
     // Their hashes mix them, so those that are kept come from all passages.
     return candidates.stream()
-        .filter(phrase -> counts.get(phrase) == 1)
+        .filter(phrase -> counts.getOrDefault(phrase, 0) == 1)
         .distinct()
         .sorted()
         .limit(MOST)
