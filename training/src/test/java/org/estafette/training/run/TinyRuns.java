@@ -71,7 +71,11 @@ public final class TinyRuns {
     if (!all.containsKey("security.open")) {
       all.computeIfAbsent("security.keys", _ -> TestKeys.folder().toString());
     }
-    RunConfig config = ConfigReader.read(null, all);
+    return parts(ConfigReader.read(null, all));
+  }
+
+  /** The parts of any run. */
+  public static RunParts parts(RunConfig config) throws UnreadableDataException {
     return RunBuilder.open(config, ReadProgress.NONE, notice -> {});
   }
 
