@@ -13,18 +13,21 @@ import akka.cluster.UniqueAddress;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.estafette.training.checkpoint.HeartbeatFile;
 
 /**
  * Decides who stays in the cluster under {@code cluster.survivors = server}: the side of the
  * {@linkplain FailoverNotice#anchor anchor}. The anchor downs whom it cannot reach, and never
  * itself. A node that cannot reach the anchor downs only itself, unless it is a standby and the
- * run's {@link HeartbeatFile} shows that the anchor is dead.
+ * run's {@link HeartbeatFile} shows that the anchor is dead. Whether other members reach each other
+ * does not matter; see {@link Heartbeats}.
  *
  * <p>Akka's keep-oldest would not do. It also downs the oldest node if a link fails in one
  * direction, and only the leader acts on it.
@@ -39,6 +42,12 @@ final class Downing {
   /** After the heartbeats' silence, a node waits so long for a standby on its side to take over. */
   private static final Duration STANDBY_DECIDES = Duration.ofSeconds(5);
 
+  /** Two such turns fit into that wait. */
+  private static final Duration STANDBYS_TURN = Duration.ofSeconds(2);
+
+  /** A member that misses others because it has lost the anchor is removed long before. */
+  private static final Duration ACCUSER_GOES = Duration.ofMinutes(1);
+
   private final ActorContext<Tick> context;
   private final Cluster cluster;
   private final Supplier<Optional<Duration>> heartbeat;
@@ -48,7 +57,12 @@ final class Downing {
   /** Shorter, so that the anchor or a standby decides before the other nodes give up. */
   private final Duration anchorsPatience;
 
+  /** For how long this node has missed the heartbeats of each. */
   private Map<UniqueAddress, Duration> unreachable = Map.of();
+
+  /** For how long any node has. */
+  private Map<UniqueAddress, Duration> accused = Map.of();
+
   private Duration cutOff = Duration.ZERO;
 
   record Tick() {}
@@ -79,7 +93,7 @@ final class Downing {
                 "3650d",
                 RESOLVER + "down-all-when-unstable",
                 "off"))
-        .withFallback(akka);
+        .withFallback(Heartbeats.configure(akka));
   }
 
   static boolean enabled(ActorSystem<?> system) {
@@ -100,6 +114,7 @@ final class Downing {
     return Behaviors.setup(context ->
         Behaviors.withTimers(timers -> {
           Downing downing = new Downing(context, heartbeat, dead);
+          context.spawn(Heartbeats.create(), "heartbeats");
           timers.startTimerWithFixedDelay(new Tick(), TICK);
           return Behaviors.receiveMessage(tick -> {
             downing.decide();
@@ -114,37 +129,49 @@ final class Downing {
       return;
     }
     CurrentClusterState state = cluster.state();
-    List<Member> silent = state.getUnreachable().stream().filter(m -> !isDown(m)).toList();
-    Map<UniqueAddress, Duration> before = unreachable;
-    unreachable = new HashMap<>();
-    for (Member m : silent) {
-      unreachable.put(
-          m.uniqueAddress(), before.getOrDefault(m.uniqueAddress(), Duration.ZERO).plus(TICK));
-    }
+    List<Member> silent =
+        NodeActorSystem.members(context.getSystem())
+            .filter(m -> !isDown(m) && !cluster.failureDetector().isAvailable(m.address()))
+            .toList();
+    unreachable = afterTick(unreachable, silent);
+    accused = afterTick(accused, state.getUnreachable());
     Member anchor = FailoverNotice.anchor(context.getSystem());
-    boolean lost = anchor != null && isOutOfReach(anchor);
+    boolean lost = anchor != null && silent.contains(anchor);
     cutOff = lost ? cutOff.plus(TICK) : Duration.ZERO;
     if (lost) {
       withoutAnchor(silent, silence);
     } else if (cluster.selfMember().equals(anchor)) {
       downUnreachable(silent, anchorsPatience);
+      downAccused(state.getUnreachable());
     } else if (anchor == null && cluster.selfAddress().equals(state.getLeader())) {
       downUnreachable(silent, patience);
     }
   }
 
-  /** Unreachable means that some node misses its heartbeats, but this one may still get them. */
-  private boolean isOutOfReach(Member m) {
-    return unreachable.containsKey(m.uniqueAddress())
-        && !(cluster.failureDetector().isMonitoring(m.address())
-            && cluster.failureDetector().isAvailable(m.address()));
+  private static Map<UniqueAddress, Duration> afterTick(
+      Map<UniqueAddress, Duration> before, Collection<Member> still) {
+    return still.stream()
+        .map(Member::uniqueAddress)
+        .collect(
+            Collectors.toMap(
+                node -> node, node -> before.getOrDefault(node, Duration.ZERO).plus(TICK)));
+  }
+
+  /**
+   * A member with other settings may miss a node that the anchor reaches, or Akka may have shut one
+   * out for good. The cluster cannot change until that node is gone.
+   */
+  private void downAccused(Set<Member> members) {
+    for (Member m : members) {
+      Duration since = accused.getOrDefault(m.uniqueAddress(), Duration.ZERO);
+      if (!isDown(m) && since.compareTo(patience.plus(ACCUSER_GOES)) >= 0) {
+        down(m, "another member cannot reach it; do all have the same cluster.survivors?");
+      }
+    }
   }
 
   private void downUnreachable(List<Member> silent, Duration after) {
     for (Member m : silent) {
-      if (m.equals(cluster.selfMember())) {
-        continue;
-      }
       if (isReplaced(m)) {
         down(m, "it cannot be reached, and a node with its key has joined");
       } else if (unreachable.getOrDefault(m.uniqueAddress(), Duration.ZERO).compareTo(after) >= 0) {
@@ -174,11 +201,33 @@ final class Downing {
       }
     } else if (cutOff.compareTo(anchorsPatience) >= 0) {
       if (silence.get().compareTo(dead) >= 0) {
-        silent.forEach(
-            m -> down(m, "it cannot be reached, and the server's heartbeats have stopped"));
+        succeed(silent, silence.get());
       } else if (silence.get().compareTo(HeartbeatFile.FRESH) < 0) {
         down(cluster.selfMember(), "it cannot reach the coordinator, whose heartbeats go on");
       }
+    }
+  }
+
+  /**
+   * Only the next anchor decides who is lost. A standby that misses older ones gives them time,
+   * since they may be alive, and two that downed each other would both end.
+   */
+  private void succeed(List<Member> silent, Duration silence) {
+    Member self = cluster.selfMember();
+    List<Member> older =
+        NodeActorSystem.members(context.getSystem())
+            .filter(m -> FailoverNotice.isServerNode(m) && m.isOlderThan(self))
+            .toList();
+    // One that is down counts too: whoever has downed it is about to decide on this node.
+    Duration turn = STANDBYS_TURN.multipliedBy(Math.clamp(older.size() - 1L, 0, 2));
+    boolean next =
+        older.stream()
+            .filter(m -> !isDown(m))
+            .map(m -> unreachable.getOrDefault(m.uniqueAddress(), Duration.ZERO))
+            .allMatch(since -> since.compareTo(anchorsPatience.plus(turn)) >= 0);
+    if (next && silence.compareTo(dead.plus(turn)) >= 0) {
+      silent.forEach(
+          m -> down(m, "it cannot be reached, and the server's heartbeats have stopped"));
     }
   }
 

@@ -114,10 +114,14 @@ final class FailoverNotice {
    * the server; null if the cluster has neither.
    */
   static @Nullable Member anchor(ActorSystem<?> system) {
+    return succession(system).findFirst().orElse(null);
+  }
+
+  /** The anchor, and then the nodes that would follow it, in that order. */
+  static Stream<Member> succession(ActorSystem<?> system) {
     return serverNodes(system)
         .filter(m -> Set.of(MemberStatus.up(), MemberStatus.leaving()).contains(m.status()))
-        .min(Member.ageOrdering()) // A launcher has formed its cluster.
-        .orElse(null);
+        .sorted(Member.ageOrdering()); // A launcher has formed its cluster.
   }
 
   /** The nodes that have the server, or can take it over or restart it. */
@@ -126,6 +130,11 @@ final class FailoverNotice {
   }
 
   private static Stream<Member> serverNodes(ActorSystem<?> system) {
-    return NodeActorSystem.members(system).filter(m -> m.hasRole(SERVER) || m.hasRole(LAUNCHER));
+    return NodeActorSystem.members(system).filter(FailoverNotice::isServerNode);
+  }
+
+  /** Whether the member has the server, or can take it over or restart it. */
+  static boolean isServerNode(Member member) {
+    return member.hasRole(SERVER) || member.hasRole(LAUNCHER);
   }
 }
