@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import signal
 
 import pytest
@@ -70,3 +71,46 @@ def test_members_spare_the_coordinator_while_one_dies_and_another_joins(network:
     train.wait(INTERRUPTED)
     saved = desktop.run("evaluate", run.path, "--json").json()
     assert saved["validation_loss"] < 2.5, "an untrained model has 5.5"
+
+
+def drop(machine: Machine, *rules: str) -> None:
+    """The machine ignores the packets that match."""
+    chain = "type filter hook prerouting priority -500;" + "".join(f" {r} drop;" for r in rules)
+    machine.start_program("nft", f"table ip faults {{ chain arrivals {{ {chain} }}; }}").wait()
+
+
+@pytest.mark.parametrize("strategy", ["async", "gossip", "relay"])
+def test_members_go_on_over_bad_paths_and_the_run_names_them(network: Network, strategy: str) -> None:
+    desktop = network.add("desktop", link=LINE)
+    a, b, c = (network.add(name, link=LINE) for name in "abc")
+    drop(c, f"ip saddr {{ {a.address}, {b.address} }} ip protocol udp ip length > 1280")
+    run = RunFolder(desktop.folder / "run")
+    train = desktop.start(
+        "train", "--data", samples.write_text(desktop.folder / "text.txt"), "--tokens", 10**6,
+        "--invite", "--nodes-only", "--workers", 3, "--out", run.path, *GPT,
+        *settings({"strategy": strategy, "workers.await-nodes": 3}),
+    )
+    line = [*join_line(train), "--workers", 1, "--threads", 1]
+    nodes = [machine.start(*line) for machine in (a, b, c)]
+
+    def all_push(count: int) -> None:
+        since = len(run.metrics())
+        for node in nodes:
+            until_pushed(node, run, count, since)
+
+    def names(fault: str, machine: Machine) -> None:
+        train.until(lambda: re.search(rf"link +{fault}.*{re.escape(machine.address)}:", train.screen), fault)
+
+    all_push(2)
+    names("large UDP packets vanish", c)
+
+    drop(a, f"ip saddr {{ {b.address}, {c.address} }}")
+    drop(b, f"ip saddr {c.address}")
+    names("UDP packets from", a)
+    cut_at = len(run.metrics())
+    all_push(12)
+
+    assert not [m for m in run.metrics()[cut_at:] if "cannot be reached" in str(m)]
+    assert " lost" not in train.screen and "goes on without" not in train.screen
+    train.signal(signal.SIGINT)
+    train.wait(INTERRUPTED)

@@ -21,12 +21,15 @@ import org.estafette.actor.protocol.ServerMessage;
  * The cluster would take half a minute to find out, but joining again takes seconds.
  *
  * <p>Such an event only raises a doubt, since a join costs the round in progress. The node gives up
- * if the coordinator's port then accepts a new connection while the run does not answer.
+ * if the coordinator's port then accepts a new connection while the run repeatedly does not answer.
  */
 final class ContactCheck {
   private static final Duration INTERVAL = Duration.ofMillis(500);
   private static final Duration MIN_SLEEP = Duration.ofSeconds(5);
   private static final Duration ANSWER_WITHIN = Duration.ofSeconds(2);
+
+  private static final int LEAST_TRIES = 2;
+  private static final int MOST_TRIES = 5;
 
   /** What the check can find out. All of it may block. */
   interface Senses {
@@ -50,6 +53,7 @@ final class ContactCheck {
   private final LongSupplier wallMillis;
   private long last;
   private String doubt = "";
+  private int unanswered;
 
   /**
    * @param wallMillis the wall clock, because the monotonic one stands still in a suspend
@@ -107,9 +111,13 @@ final class ContactCheck {
       return doubt("the coordinator was out of reach");
     }
     if (!doubt.isEmpty() && !senses.runAnswers()) {
-      return "the connection to the run has broken: " + doubt;
+      // While its heartbeats arrive, the coordinator may only be busy.
+      return ++unanswered >= (senses.coordinatorSilent() ? LEAST_TRIES : MOST_TRIES)
+          ? "the connection to the run has broken: " + doubt
+          : "";
     }
     doubt = "";
+    unanswered = 0;
     return "";
   }
 

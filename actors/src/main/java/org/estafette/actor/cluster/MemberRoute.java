@@ -25,6 +25,9 @@ final class MemberRoute {
       "allow UDP between both machines (channel.port pins the port of each, and channel.advertise"
           + " gives its address behind NAT)";
 
+  /** A node that has not taken part yet ends if its busy coordinator misses all of them. */
+  private static final int ATTEMPTS = 3;
+
   private MemberRoute() {}
 
   /**
@@ -62,22 +65,32 @@ final class MemberRoute {
     if (request.mode() == RouteRequest.Mode.TLS) {
       throw throughGateway(system, run, request, FORCED);
     }
-    try {
-      int term = reserve(system, run, request);
-      if (run.server().onThisMachine()) {
-        return new Found(0, term, "shared memory");
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return direct(system, run, request, own);
+      } catch (IOException e) {
+        if (attempt == ATTEMPTS || Thread.currentThread().isInterrupted()) {
+          throw JoinException.temporary(String.valueOf(e.getMessage()));
+        }
+        LOG.info("asking for a route again: {}", e.getMessage());
       }
-      long began = System.nanoTime();
-      PacketSize size = PacketSize.find(system, run, own);
-      LOG.info(
-          "probed the packet size in {} ms: {}", (System.nanoTime() - began) / 1_000_000, size);
-      if (size.bytes() == 0) {
-        throw throughGateway(system, run, request, size.note());
-      }
-      return new Found(size.bytes(), term, size.describe(run));
-    } catch (IOException e) {
-      throw JoinException.temporary(String.valueOf(e.getMessage()));
     }
+  }
+
+  private static Found direct(
+      ActorSystem<?> system, RunDescription run, RouteRequest request, RunConfig own)
+      throws IOException {
+    int term = reserve(system, run, request);
+    if (run.server().onThisMachine()) {
+      return new Found(0, term, "shared memory");
+    }
+    long began = System.nanoTime();
+    PacketSize size = PacketSize.find(system, run, own);
+    LOG.info("probed the packet size in {} ms: {}", (System.nanoTime() - began) / 1_000_000, size);
+    if (size.bytes() == 0) {
+      throw throughGateway(system, run, request, size.note());
+    }
+    return new Found(size.bytes(), term, size.describe(run));
   }
 
   private static int reserve(ActorSystem<?> system, RunDescription run, RouteRequest request)

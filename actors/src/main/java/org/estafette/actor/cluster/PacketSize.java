@@ -39,18 +39,24 @@ record PacketSize(int bytes, String note) {
           channel.advertise().isEmpty()
               ? Endpoint.at(channel.host(), here.port())
               : channel.advertise();
-      return measure(system, run, udp, channel.mtu(), isGiven(own));
+      PacketSize first = measure(system, run, udp, channel.mtu(), isGiven(own), 1);
+      // Silence would make the node a guest for as long as it stays.
+      return first.bytes() > 0 ? first : measure(system, run, udp, channel.mtu(), isGiven(own), 2);
     }
   }
 
-  /** Tries the size that an open channel uses, and smaller ones if that fails. Blocks. */
-  static PacketSize check(ActorSystem<?> system, RunDescription run, Endpoint own)
+  /**
+   * Tries the size that an open channel uses, and smaller ones if that fails. Blocks.
+   *
+   * @param attempt see {@link RouteService#patience}
+   */
+  static PacketSize check(ActorSystem<?> system, RunDescription run, Endpoint own, int attempt)
       throws IOException {
-    return measure(system, run, Objects.requireNonNull(own.udp()), own.mtu(), true);
+    return measure(system, run, Objects.requireNonNull(own.udp()), own.mtu(), true, attempt);
   }
 
   private static PacketSize measure(
-      ActorSystem<?> system, RunDescription run, String here, int size, boolean given)
+      ActorSystem<?> system, RunDescription run, String here, int size, boolean given, int attempt)
       throws IOException {
     String there = run.server().udp();
     if (there == null) {
@@ -58,11 +64,14 @@ record PacketSize(int bytes, String note) {
     }
     RouteService.Probed in =
         RouteService.ask(
-            system, run.address(), replyTo -> new RouteService.Probe(here, size, given, replyTo));
+            system,
+            run.address(),
+            replyTo -> new RouteService.Probe(here, size, given, attempt, replyTo));
     if (in.size() < PacketProbe.SMALLEST || in.size() > size) {
       return new PacketSize(0, "UDP packets from the coordinator to " + here + " get no answer");
     }
-    PacketProbe probe = PacketProbe.of(Endpoint.resolve(there), run.run(), RouteService.PATIENCE);
+    PacketProbe probe =
+        PacketProbe.of(Endpoint.resolve(there), run.run(), RouteService.patience(attempt));
     int out = in.size() == in.wanted() ? probe.preferring(in.size()) : probe.largest(in.size());
     if (out == 0) {
       return unanswered(there);

@@ -42,8 +42,9 @@ final class RouteService {
    * @param udp its {@code host:port}
    * @param size the largest to try
    * @param given whether to take that size even if it arrives in fragments
+   * @param attempt see {@link #patience}
    */
-  record Probe(String udp, int size, boolean given, ActorRef<Probed> replyTo)
+  record Probe(String udp, int size, boolean given, int attempt, ActorRef<Probed> replyTo)
       implements Request, ControlMessage {}
 
   /**
@@ -99,10 +100,17 @@ final class RouteService {
         .build();
   }
 
+  /**
+   * Each further attempt waits longer, since a full queue or a busy machine only delays packets.
+   */
+  static Duration patience(int attempt) {
+    return PATIENCE.multipliedBy(Math.clamp(attempt, 1, 3));
+  }
+
   private static Probed probe(Probe m, long run, RunConfig config) {
     int size = Math.clamp(m.size(), PacketProbe.SMALLEST, config.network().channel().mtu());
     boolean given = m.given() || PacketSize.isGiven(config);
-    PacketProbe probe = PacketProbe.of(Endpoint.resolve(m.udp()), run, PATIENCE);
+    PacketProbe probe = PacketProbe.of(Endpoint.resolve(m.udp()), run, patience(m.attempt()));
     return given ? new Probed(probe.preferring(size), size) : new Probed(probe.largest(size), 0);
   }
 

@@ -1,5 +1,7 @@
 package org.estafette.actor.cluster;
 
+import akka.actor.Address;
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.receptionist.Receptionist;
@@ -10,6 +12,8 @@ import java.util.function.Consumer;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.channel.Endpoint;
+import org.estafette.channel.PacketProbe;
 import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,7 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Notices that a member's tensors have stopped arriving although the cluster's heartbeats still do.
- * If both fail, the cluster's failure detector decides.
+ * If both fail, the cluster's failure detector decides. It also tells the member's port where the
+ * coordinator is, and the run which paths to other members are bad.
  *
  * <p>It sends only short control messages. When a path's MTU shrinks without notice, the first long
  * one blocks its TCP connection for good, while the heartbeats go on through theirs.
@@ -28,19 +33,16 @@ final class TensorWatch implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofSeconds(3);
   private static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
 
-  /** Checks in a row that must fail. A busy machine or a full queue may fail one or two. */
-  private static final int FAILURES = 3;
-
   private final ActorSystem<?> system;
   private final TensorPort port;
-  private final boolean hasServer;
   private final WorkerRole.Plan plan;
   private final Consumer<RuntimeException> blocked;
   private final Thread thread;
 
   // Used by the watch's thread.
+  private final RouteDoubt doubt = new RouteDoubt();
+  private final PathReports reports = new PathReports();
   private RunDescription run;
-  private int failures;
 
   private TensorWatch(
       ActorSystem<?> system,
@@ -51,7 +53,6 @@ final class TensorWatch implements AutoCloseable {
     this.system = system;
     this.run = run;
     this.port = resources.port();
-    this.hasServer = !resources.work().config().withoutServer();
     this.plan = plan;
     this.blocked = blocked;
     this.thread = Thread.ofVirtual().name("estafette-tensor-watch").unstarted(this::watch);
@@ -67,24 +68,26 @@ final class TensorWatch implements AutoCloseable {
       WorkerRole.Plan plan,
       Consumer<RuntimeException> blocked) {
     TensorWatch watch = new TensorWatch(system, run, resources, plan, blocked);
+    resources.port().coordinatorAt(run.server());
     watch.thread.start();
     return watch;
   }
 
   private void watch() {
-    long frames = 0;
     try {
       while (!system.getWhenTerminated().toCompletableFuture().isDone()) {
         Thread.sleep(INTERVAL);
-        long before = frames;
-        frames = port.stats().framesReceived();
-        // Tensors from neighbours say nothing about the way to the coordinator.
-        HostPort server = hasServer && frames > before ? null : server();
-        RuntimeException end = server == null ? passed() : check(server);
+        ActorRef<ServerMessage> server = server();
+        if (server == null) {
+          doubt.passed();
+          continue;
+        }
+        RuntimeException end = check(server);
         if (end != null && !thread.isInterrupted()) {
           blocked.accept(end);
           return;
         }
+        reportPaths(server);
       }
     } catch (InterruptedException e) {
       LOG.debug("the watch has ended");
@@ -92,15 +95,19 @@ final class TensorWatch implements AutoCloseable {
   }
 
   /** How the member is to end; null if it goes on. */
-  private @Nullable RuntimeException check(HostPort server) throws InterruptedException {
+  private @Nullable RuntimeException check(ActorRef<ServerMessage> actor)
+      throws InterruptedException {
+    Address at = actor.path().address();
+    HostPort server = new HostPort(at.getHost().orElseThrow(), at.getPort().orElseThrow());
     try {
       if (!server.toString().equals(run.address())) {
         run = DescriptionActor.ask(system, server, ASK_TIMEOUT).toCompletableFuture().get();
+        port.coordinatorAt(run.server());
       }
-      if (port.endpoint().sharesMemoryWith(run.server())) {
+      if (doubt.isProvedBy(port.serverBytes()) || port.endpoint().sharesMemoryWith(run.server())) {
         return passed();
       }
-      PacketSize found = PacketSize.check(system, run, port.endpoint());
+      PacketSize found = PacketSize.check(system, run, port.endpoint(), doubt.attempt());
       if (found.bytes() > 0 && found.note().isEmpty()) {
         return passed();
       }
@@ -114,18 +121,47 @@ final class TensorWatch implements AutoCloseable {
   }
 
   private @Nullable RuntimeException passed() {
-    failures = 0;
+    doubt.passed();
     return null;
   }
 
   /** Returns whether this failure is the last. */
   private boolean failed(String why) throws InterruptedException {
     LOG.info("a check of the route has failed: {}", why);
-    return ++failures >= FAILURES && server() != null;
+    return doubt.failed(port.serverBytes()) && server() != null;
   }
 
-  /** The node that has the server now; null if heartbeats do not reach it. */
-  private @Nullable HostPort server() throws InterruptedException {
+  private void reportPaths(ActorRef<ServerMessage> server) {
+    String own = String.valueOf(port.endpoint().udp());
+    try {
+      reports.review(
+          port.badPaths(),
+          new OtherMembers(),
+          (to, packets) -> server.tell(new ServerMessage.BadPath(own, to, packets)));
+    } catch (IOException e) {
+      LOG.debug("a bad path is reported later: {}", e.getMessage());
+    }
+  }
+
+  private final class OtherMembers implements PathReports.Probes {
+    @Override
+    public boolean coordinatorReaches(String udp) throws IOException {
+      RouteService.Probed found =
+          RouteService.ask(
+              system,
+              run.address(),
+              replyTo -> new RouteService.Probe(udp, PacketProbe.SMALLEST, false, 1, replyTo));
+      return found.size() > 0;
+    }
+
+    @Override
+    public boolean thisNodeReaches(String udp) {
+      return PacketProbe.of(Endpoint.resolve(udp), run.run(), RouteService.PATIENCE).reaches();
+    }
+  }
+
+  /** The run's actor; null if heartbeats do not reach it. */
+  private @Nullable ActorRef<ServerMessage> server() throws InterruptedException {
     try {
       return AskPattern.<Receptionist.Command, Receptionist.Listing>ask(
               system.receptionist(),
@@ -136,8 +172,6 @@ final class TensorWatch implements AutoCloseable {
           .get()
           .getServiceInstances(ServerMessage.KEY)
           .stream()
-          .map(server -> server.path().address())
-          .map(at -> new HostPort(at.getHost().orElseThrow(), at.getPort().orElseThrow()))
           .findFirst()
           .orElse(null);
     } catch (ExecutionException | IllegalStateException e) {

@@ -82,6 +82,19 @@ public sealed interface ServerMessage {
   }
 
   /**
+   * The usual packets do not get from one member to another.
+   *
+   * @param from the {@code host:port} of the sender's channel
+   * @param packets the size of those that do; 0 if none do
+   */
+  record BadPath(String from, String to, int packets) implements ServerMessage, ControlMessage {
+    public BadPath {
+      from = PlainText.line(from, PlainText.NAME);
+      to = PlainText.line(to, PlainText.NAME);
+    }
+  }
+
+  /**
    * What a worker has sent and received since it registered.
    *
    * @param ping the stamp of the {@link WorkerMessage.Ping} that this answers; null for none

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.estafette.actor.control.DownedNode;
 import org.estafette.actor.control.EventLog;
@@ -140,6 +141,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   private final WorkerRegistry workers;
   private final MemberMonitor nodes;
   private final LinkMonitor links;
+  private final BadPaths badPaths;
   private final UnusedWorkers unused;
   private final LineReview lines;
   private final SlowLines slowLines;
@@ -224,15 +226,11 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             new LineProbes(setup.parts().model().layout().length()),
             System::nanoTime);
     this.unused = new UnusedWorkers(monitor);
+    Consumer<String> linkNotes =
+        text -> setup.log().event(Metric.RunKind.NOTE, EventTopic.LINK.text(text));
     LineAdvice advice =
-        new LineAdvice(
-            setup.parts().model().layout().length(),
-            !withoutServer,
-            text ->
-                monitor.event(
-                    setup.log().clock().getAsDouble(),
-                    Metric.RunKind.NOTE,
-                    EventTopic.LINK.text(text)));
+        new LineAdvice(setup.parts().model().layout().length(), !withoutServer, linkNotes);
+    this.badPaths = new BadPaths(() -> workers.all().stream(), linkNotes);
     timers.startTimerWithFixedDelay(new ServerMessage.PingDue(), LinkMonitor.INTERVAL);
     this.model =
         switch (setup.parts().exchange()) {
@@ -433,6 +431,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         }
       }
       case ServerMessage.LinkReport m -> links.on(m);
+      case ServerMessage.BadPath m -> badPaths.on(m);
       case ServerMessage.Died m -> {
         setup.hosts().died(m.key(), m.status());
         gone(workers.find(m.key()), MemberMonitor.Cause.died(m.status()));

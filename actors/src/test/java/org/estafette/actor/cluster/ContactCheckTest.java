@@ -45,7 +45,28 @@ final class ContactCheckTest implements ContactCheck.Senses {
     portOpen = false;
     assertThat(check.check()).isEmpty();
     portOpen = true;
+    silent = true;
+    assertThat(check.check()).isEmpty();
     assertThat(check.check()).endsWith("this machine slept for 180 s");
+  }
+
+  @Test
+  void aStalledMachineShouldAskAgainWhileHeartbeatsArrive() throws Exception {
+    for (int stall = 0; stall < 3; stall++) {
+      now += 6_000;
+      answers = false;
+      assertThat(check.check() + check.check() + check.check()).isEmpty();
+      answers = true;
+      assertThat(check.check()).isEmpty();
+    }
+  }
+
+  @Test
+  void heartbeatsAloneShouldNotKeepANodeForEver() throws Exception {
+    now += 6_000;
+    answers = false;
+    assertThat(check.check() + check.check() + check.check() + check.check()).isEmpty();
+    assertThat(check.check()).endsWith("this machine slept for 6 s");
   }
 
   @Test
@@ -71,6 +92,7 @@ final class ContactCheckTest implements ContactCheck.Senses {
     portOpen = false;
     assertThat(check.check()).isEmpty();
     portOpen = true;
+    assertThat(check.check()).as("one timeout").isEmpty();
     assertThat(check.check()).endsWith("the coordinator was out of reach");
   }
 

@@ -18,13 +18,16 @@ import org.estafette.channel.SendOutcome;
 import org.estafette.channel.TensorChannel;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
+import org.estafette.memory.SizedPools;
 import org.estafette.memory.VectorPool;
+import org.estafette.memory.WatchedLease;
 import org.estafette.training.exchange.PortPlan;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Carries the frames of a member of the cluster: through Aeron or, to a guest of this node, through
- * its tunnel. Frames between a guest and another node are forwarded without being decoded.
+ * its tunnel. Frames between a guest and another node, or between members that cannot reach each
+ * other, are forwarded without being decoded.
  */
 final class MemberCarrier implements Carrier, GuestRoutes {
   /** Guests' frames may take this much memory, or as many vectors as the node's own. */
@@ -39,6 +42,13 @@ final class MemberCarrier implements Carrier, GuestRoutes {
   private final boolean takesTurns;
   private final String advertised;
   private final TensorChannel channel;
+  private final PeerPaths paths;
+  private final long vectorBytes;
+
+  /** For frames on a detour, most of which are far shorter than a vector. */
+  private final SizedPools detours = new SizedPools();
+
+  private final AtomicLong detouredBytes = new AtomicLong();
 
   /** Apart from the port's, so that slow links never keep a fast worker from a buffer. */
   private final VectorPool ofGuests;
@@ -58,7 +68,13 @@ final class MemberCarrier implements Carrier, GuestRoutes {
     this.ofGuests =
         VectorPool.bounded(
             "frames of guests", Precision.FLOAT32, length, Math.max(plan.capacity(), (int) fit));
-    this.channel = TensorChannel.open(config, new Forwarder(h -> guestBySlot.get(h.destination())));
+    this.vectorBytes = Float.BYTES * length;
+    this.channel = TensorChannel.open(config, new FromMembers());
+    this.paths = new PeerPaths(channel, config);
+  }
+
+  PeerPaths paths() {
+    return paths;
   }
 
   TensorChannel channel() {
@@ -78,6 +94,8 @@ final class MemberCarrier implements Carrier, GuestRoutes {
       toGuest(to, counters.frame(header, meta, payload, bytes, -1, done));
     } else if (PacketFrames.is(header)) {
       channel.sendBeyondLimit(to.withGuest(0), header, meta, payload, bytes, done);
+    } else if (paths.covers(to)) {
+      paths.send(to.withGuest(0), header, meta, payload, bytes, done);
     } else {
       channel.send(to.withGuest(0), header, meta, payload, bytes, done);
     }
@@ -124,6 +142,7 @@ final class MemberCarrier implements Carrier, GuestRoutes {
   @Override
   public void forget(Endpoint peer) {
     if (peer.guest() == 0) { // Otherwise the stream leads to the gateway, which is still there.
+      paths.forget(peer);
       channel.forget(peer);
     }
   }
@@ -171,7 +190,7 @@ final class MemberCarrier implements Carrier, GuestRoutes {
 
   @Override
   public int leased() {
-    return ofGuests.outstanding();
+    return ofGuests.outstanding() + detours.leased();
   }
 
   @Override
@@ -181,7 +200,46 @@ final class MemberCarrier implements Carrier, GuestRoutes {
 
   @Override
   public void close() {
+    paths.close();
     channel.close();
+  }
+
+  /** Also passes on the frames that take a {@link Detour}. Guests cannot ask for one. */
+  private final class FromMembers extends Forwarder {
+    FromMembers() {
+      super(header -> guestBySlot.get(header.destination()));
+    }
+
+    @Override
+    public @Nullable Lease lease(FrameHeader header, long bytes) {
+      if (!Detour.is(header)) {
+        return super.lease(header, bytes);
+      }
+      if (detouredBytes.get() >= GUEST_BYTES) {
+        return null;
+      }
+      long room = Math.min(bytes, vectorBytes); // A lease that is too short refuses the frame.
+      detouredBytes.addAndGet(room);
+      return new WatchedLease(detours.leaseBytes(room), () -> detouredBytes.addAndGet(-room));
+    }
+
+    @Override
+    public void received(FrameHeader header, ByteBuffer meta, @Nullable Lease payload, long bytes) {
+      if (!Detour.is(header) || payload == null) {
+        super.received(header, meta, payload, bytes);
+        return;
+      }
+      try {
+        Endpoint to = Detour.target(meta);
+        byte[] copy = new byte[meta.remaining()];
+        meta.get(copy);
+        channel.sendBeyondLimit(
+            to, Detour.original(header), copy, payload, bytes, SendCallback.IGNORE);
+      } catch (IllegalArgumentException e) {
+        payload.close();
+        refused(header, DropReason.MALFORMED, String.valueOf(e.getMessage()));
+      }
+    }
   }
 
   /** Sends on the frames that are meant for another node, and gives the others to the port. */

@@ -114,6 +114,7 @@ public final class TensorPort implements AutoCloseable {
   private final AtomicLong unreadable = new AtomicLong();
   private final AtomicLong pushBytes = new AtomicLong();
   private final AtomicLong answerBytes = new AtomicLong();
+  private final AtomicLong serverBytes = new AtomicLong();
   private final Map<String, AtomicLong> warned = new ConcurrentHashMap<>();
   private final Carrier carrier;
   private final FrameSender sender;
@@ -395,6 +396,27 @@ public final class TensorPort implements AutoCloseable {
     }
   }
 
+  /**
+   * Tells this port, which must be that of a member, where the coordinator is now. From then on it
+   * checks its paths to other members, and goes through the coordinator where nothing arrives.
+   */
+  public void coordinatorAt(Endpoint coordinator) {
+    member().paths().coordinatorAt(coordinator);
+  }
+
+  /**
+   * For the {@code host:port} of each member that the usual packets do not reach, the size of those
+   * that do; 0 if none do.
+   */
+  public Map<String, Integer> badPaths() {
+    return member().paths().bad();
+  }
+
+  /** The bytes that have moved between this port and its server, in unfinished frames too. */
+  public long serverBytes() {
+    return serverBytes.get();
+  }
+
   /** Frames waiting to be sent to a peer. */
   int queued(Endpoint peer) {
     return member().channel().queued(peer);
@@ -545,6 +567,7 @@ public final class TensorPort implements AutoCloseable {
 
     @Override
     public void progressed(int bytes) {
+      serverBytes.addAndGet(destination.isServer() ? bytes : 0);
       if (turns != null && answer != null) {
         turns.progressed(answer, bytes);
       }
@@ -613,6 +636,7 @@ public final class TensorPort implements AutoCloseable {
 
     @Override
     public void progressed(FrameHeader header, int bytes) {
+      serverBytes.addAndGet(header.sender() == PeerId.SERVER.slot() ? bytes : 0);
       if (turns != null) {
         turns.progressed(header, bytes);
       }
