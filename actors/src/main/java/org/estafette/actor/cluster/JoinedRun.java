@@ -6,8 +6,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.estafette.actor.control.Dismissal;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.protocol.RunDescription;
@@ -27,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class JoinedRun implements AutoCloseable {
   private final boolean keeps;
   private final boolean anyRun;
+  private final CompletableFuture<Dismissal> dismissal = new CompletableFuture<>();
   private volatile @Nullable RunDescription run;
   private volatile List<HostPort> servers = List.of();
 
@@ -153,6 +156,11 @@ public final class JoinedRun implements AutoCloseable {
     if (last != null && lostAt != null) {
       ErrorFeedbackFile.deleteOfNode(last.run(), key);
     }
+  }
+
+  /** Completed when an operator has told the node to leave, or has downed it. */
+  CompletableFuture<Dismissal> dismissal() {
+    return dismissal;
   }
 
   /** Whether the node has found a run. */

@@ -9,6 +9,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.estafette.actor.control.Dismissal;
 import org.estafette.actor.discovery.AddressSource;
 import org.estafette.actor.discovery.AddressSources;
 import org.estafette.actor.discovery.HostPort;
@@ -30,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Takes part in a run, and joins it again as a new node whenever it has lost it. A loop that stays
- * also joins each following run. It ends on request, or after an error that would recur.
+ * also joins each following run. It ends on its user's or an operator's request, or after an error
+ * that would recur.
  */
 public final class RejoinLoop implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -123,6 +125,7 @@ public final class RejoinLoop implements AutoCloseable {
   public void run() throws InterruptedException {
     try (JoinedRun joined = plan.joined();
         RouteChoice route = new RouteChoice(plan)) {
+      var _ = joined.dismissal().thenAccept(this::obey);
       Ending loss = null;
       Notice told = null;
       Backoff pauses = new Backoff(PAUSE);
@@ -187,9 +190,26 @@ public final class RejoinLoop implements AutoCloseable {
     }
   }
 
-  /** Whether {@link #leave} was called. */
+  /** Whether {@link #leave} was called, or the node was {@link #dismissed}. */
   public boolean left() {
     return leaveRequested.getCount() == 0;
+  }
+
+  /** Whether an operator has told the node to leave, or has downed it. It must then stay away. */
+  public boolean dismissed() {
+    return plan.joined().dismissal().isDone();
+  }
+
+  private void obey(Dismissal order) {
+    String how = order.down() ? "downed" : "told to leave";
+    plan.notices().accept(Notice.plain("this node was " + how + " through the run's management"));
+    synchronized (lock) {
+      leave();
+      if (order.down() && node != null) {
+        plan.joined().lost();
+        node.lose(JoinException.temporary("this node was downed"));
+      }
+    }
   }
 
   private boolean rejoins() {

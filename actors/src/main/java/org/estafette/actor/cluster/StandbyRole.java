@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.estafette.actor.control.Dismissal;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.PortInUseException;
@@ -140,7 +141,7 @@ public final class StandbyRole extends Role {
 
   @Override
   List<String> clusterRoles() {
-    return plan.roles();
+    return Stream.concat(plan.roles().stream(), Stream.of(Dismissal.ROLE)).toList();
   }
 
   @Override
@@ -154,6 +155,13 @@ public final class StandbyRole extends Role {
           }
         }),
         "standby");
+    Dismissal.listen(
+        guardian,
+        _ -> {
+          if (!takenOver.isDone()) {
+            endStandby(new RunEnd.Other("this standby was told to leave"));
+          }
+        });
     server.startSingleton(
         guardian.getSystem(),
         Behaviors.setup(c -> takeOver(c.getSystem(), guardian)),

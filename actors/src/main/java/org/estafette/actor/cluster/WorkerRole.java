@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import org.estafette.actor.control.Dismissal;
 import org.estafette.actor.discovery.AddressSource;
 import org.estafette.actor.discovery.AddressSources;
 import org.estafette.actor.discovery.JoinException;
@@ -230,7 +231,8 @@ public final class WorkerRole extends Role {
   @Override
   List<String> clusterRoles() {
     RouteRequest route = plan.access().route();
-    List<String> roles = new ArrayList<>(List.of(CLUSTER_ROLE, clusterRole(plan.offer().key())));
+    List<String> roles =
+        new ArrayList<>(List.of(CLUSTER_ROLE, clusterRole(plan.offer().key()), Dismissal.ROLE));
     if (route.invitation() != null) {
       roles.add(RevokedMembers.clusterRole(route.invitation().id()));
     }
@@ -246,6 +248,7 @@ public final class WorkerRole extends Role {
         guardian.spawn(JoiningActor.create(this, plan, own, source), "node");
     actor.complete(joining);
     guardian.watch(joining);
+    Dismissal.listen(guardian, plan.joined().dismissal()::complete);
   }
 
   @Override

@@ -1,7 +1,14 @@
 package org.estafette.actor.manage;
 
+import akka.actor.Address;
+import akka.actor.typed.ActorSystem;
+import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.server.Route;
+import akka.japi.function.Function;
+import akka.management.javadsl.AkkaManagement;
 import akka.stream.Materializer;
+import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -15,12 +22,29 @@ final class AkkaRoutes {
   private static final long TIMEOUT_MILLIS = 5000;
   private static final Set<String> READ =
       Set.of("/ready", "/alive", "/cluster/members", "/cluster/domain-events");
+  private static final String MEMBER = "/cluster/members/";
   private static final Set<String> MEMBER_METHODS = Set.of("DELETE", "GET", "PUT");
 
   private AkkaRoutes() {}
 
+  /**
+   * @param writes whether members may be told to leave, or be downed
+   */
+  static Function<HttpRequest, CompletionStage<HttpResponse>> of(
+      ActorSystem<?> system, boolean writes) {
+    Route akka = AkkaManagement.get(system).getRoutes(settings -> settings.withReadOnly(!writes));
+    return (writes ? new MemberCommands(system.classicSystem()).route().orElse(akka) : akka)
+        .function(system);
+  }
+
   private static boolean member(String path) {
-    return path.matches("/cluster/members/[^/]+");
+    return path.matches(MEMBER + "(akka://)?[^/]+");
+  }
+
+  /** Whether the path is that of this member. Akka must find no member that this does not. */
+  static boolean names(String path, Address member) {
+    String decoded = URLDecoder.decode(path, StandardCharsets.UTF_8);
+    return decoded.equals(MEMBER + member) || decoded.equals(MEMBER + member.hostPort());
   }
 
   static boolean described(String method, String path) {
@@ -41,7 +65,7 @@ final class AkkaRoutes {
   static CompletionStage<HttpResponse> asProblem(
       HttpResponse response, String path, Materializer materializer) {
     int status = response.status().intValue();
-    if (status < 400) {
+    if (status < 400 || status == 409) { // A conflict is a problem of MemberCommands already.
       return CompletableFuture.completedFuture(response);
     }
     return response

@@ -4,6 +4,7 @@ import akka.actor.Address;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.cluster.ClusterEvent;
 import akka.cluster.Member;
+import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Subscribe;
 import java.util.HashSet;
@@ -43,9 +44,12 @@ final class MemberMonitor {
   private final Predicate<Address> hadHost;
   private final Set<Address> others = new HashSet<>();
 
-  // These two outlast a node's membership, because its workers' ends are noticed after that.
+  // These outlast a node's membership, because its workers' ends are noticed after that.
   private final Newest<Address> leaving = new Newest<>(REMEMBERED, node -> {});
   private final Newest<Address> unreachable = new Newest<>(REMEMBERED, node -> {});
+
+  /** Those that were downed although they could be reached, as by an operator. */
+  private final Newest<Address> downed = new Newest<>(REMEMBERED, node -> {});
 
   /** Members that have registered a worker. */
   private final Set<Address> working = new HashSet<>();
@@ -136,6 +140,7 @@ final class MemberMonitor {
       case UP -> {
         // A new process may be reusing the address.
         leaving.remove(m.node());
+        downed.remove(m.node());
         unreachable.remove(m.node());
         others.add(m.node());
         log.event(Metric.RunKind.MEMBER, "node " + node + " is a member");
@@ -156,16 +161,20 @@ final class MemberMonitor {
         others.remove(m.node());
         publishWarning();
         log.live().reachable(node, true);
-        log.event(
-            Metric.RunKind.MEMBER,
-            "node "
-                + node
-                + (leaving.contains(m.node()) ? " has left" : " was removed as unreachable"));
+        String how =
+            leaving.contains(m.node())
+                ? "has left"
+                : downed.contains(m.node()) ? "was downed" : "was removed as unreachable";
+        log.event(Metric.RunKind.MEMBER, "node " + node + " " + how);
         if (!working.remove(m.node()) && !hadHost.test(m.node())) {
           goneWithoutWorker(m.member(), node);
         }
       }
-      case OTHER -> {}
+      case OTHER -> {
+        if (m.member().status().equals(MemberStatus.down()) && !unreachable.contains(m.node())) {
+          downed.add(m.node());
+        }
+      }
     }
   }
 
@@ -226,6 +235,9 @@ final class MemberMonitor {
     Address node = worker.actor().path().address();
     if (leaving.contains(node)) {
       return Cause.LEFT;
+    }
+    if (downed.contains(node)) {
+      return new Cause("its node was downed", false);
     }
     return node.hasGlobalScope() && unreachable.contains(node)
         ? Cause.UNREACHABLE

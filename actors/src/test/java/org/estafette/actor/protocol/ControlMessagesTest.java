@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import org.estafette.actor.control.Dismissal;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.model.Sampling;
@@ -193,6 +194,8 @@ final class ControlMessagesTest {
         new ServerMessage.LinkReport(
             1, 2, Long.MIN_VALUE, 3, 4, "8-bit", "padding", new Line.End(0.25, 212_992)),
         new ServerMessage.LinkReport(1, 2, null, 0, 0, null, null, null),
+        new ServerMessage.BadPath("10.0.0.1:1", "10.0.0.2:2", 1216),
+        new Dismissal(true),
         new WorkerMessage.RunNamed("tour"),
         new WorkerMessage.Ping(-5, "it is slow", "padding", 7),
         new WorkerMessage.EvaluateCopy(3),

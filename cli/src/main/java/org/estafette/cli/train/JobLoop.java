@@ -87,6 +87,9 @@ final class JobLoop {
   /** Whether this task has been the run's coordinator. */
   private boolean coordinated;
 
+  /** Whether an operator has told this task to leave, or has downed it. */
+  private boolean dismissed;
+
   /** Between the election and the start of the coordinator; otherwise null. */
   private @Nullable JobTenure won;
 
@@ -195,6 +198,11 @@ final class JobLoop {
             var _ = wins(seen);
           } else {
             follow(seen);
+          }
+          if (dismissed) {
+            // Whether the job is to be requeued is for the other tasks to say.
+            out.println(Notice.of(Label.JOB, "the run goes on without this task").indented());
+            return ExitStatus.OK.code();
           }
           if (won != null) {
             coordinate(won);
@@ -333,6 +341,7 @@ final class JobLoop {
         node.run();
       }
       doneWith = followed;
+      dismissed = node.dismissed();
     } catch (RuntimeException e) {
       if (!isLoss(e)) {
         throw e;

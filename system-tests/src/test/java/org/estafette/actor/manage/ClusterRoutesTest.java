@@ -3,9 +3,13 @@ package org.estafette.actor.manage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import akka.management.HealthCheckSettings;
+import akka.management.NamedHealthCheck;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.typesafe.config.Config;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.List;
 import org.estafette.training.text.Json;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,11 +19,22 @@ import org.junit.jupiter.api.Test;
 final class ClusterRoutesTest {
   @Test
   void shouldListMembersAndBeReadyOnceAllChecksPass() throws Exception {
-    try (FakeNode node = FakeNode.withRun(new FakeRun(), false)) {
+    try (FakeNode node = FakeNode.withRun(new FakeRun(), true)) {
       await().atMost(Duration.ofSeconds(30)).until(() -> node.get("/ready").statusCode() == 200);
       JsonNode members = Json.LINES.readTree(node.get("/cluster/members").body());
       assertThat(members.path("members")).hasSize(1);
       assertThat(members.path("members").get(0).path("status").asText()).isEqualTo("Up");
+      String printed = members.path("selfNode").asText();
+      for (String address : List.of(printed, printed.replace("/", "%2F"), printed.substring(7))) {
+        assertThat(node.get("/cluster/members/" + address).body()).contains("\"Up\"");
+        assertThat(node.send(node.request("/cluster/members/" + address).DELETE()).statusCode())
+            .as("the coordinator stays")
+            .isEqualTo(409);
+      }
+      Config checks = node.system.settings().config().getConfig("akka.management.health-checks");
+      assertThat(HealthCheckSettings.create(checks).getReadinessChecks())
+          .map(NamedHealthCheck::name)
+          .containsExactlyInAnyOrder("cluster-membership", "estafette");
       assertThat(node.get("/alive").statusCode()).isEqualTo(200);
       node.health.model = false;
       HttpResponse<String> notReady = node.get("/ready");

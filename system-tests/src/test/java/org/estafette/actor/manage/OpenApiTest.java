@@ -189,6 +189,10 @@ final class OpenApiTest {
     d.check(template, node.send(leave(node, member, "dance")));
     d.check(template, node.send(leave(node, member, "leave")));
     d.check(template, node.send(node.request(member).DELETE()));
+    try (FakeNode worker = FakeNode.worker(null)) {
+      d.check(template, worker.send(leave(worker, member(worker), "leave")));
+      d.check(template, worker.send(worker.request(member(worker)).DELETE()));
+    }
   }
 
   private static void elsewhere(OpenApiChecker d) throws Exception {
