@@ -6,10 +6,6 @@ import akka.http.javadsl.ConnectionContext;
 import akka.http.javadsl.Http;
 import akka.http.javadsl.ServerBinding;
 import akka.http.javadsl.ServerBuilder;
-import akka.http.javadsl.model.HttpRequest;
-import akka.http.javadsl.model.HttpResponse;
-import akka.japi.function.Function;
-import akka.management.javadsl.AkkaManagement;
 import akka.stream.Materializer;
 import java.io.IOException;
 import java.net.BindException;
@@ -21,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -108,7 +103,7 @@ public final class Management implements AutoCloseable {
                     call.path().equals(DashboardFiles.PREFIX)
                         ? NodeEndpoints.dashboardElsewhere(managed, call)
                         : null,
-            akka(system, config.writes()),
+            AkkaRoutes.of(system, config.writes()),
             materializer);
     try {
       ServerBinding binding = bind(system, config, access, router);
@@ -132,13 +127,6 @@ public final class Management implements AutoCloseable {
       all.addAll(ControlEndpoints.of(run, writes));
     }
     return List.copyOf(all);
-  }
-
-  private static Function<HttpRequest, CompletionStage<HttpResponse>> akka(
-      ActorSystem<?> system, boolean writes) {
-    return AkkaManagement.get(system)
-        .getRoutes(settings -> settings.withReadOnly(!writes))
-        .function(system);
   }
 
   private static ServerBinding bind(

@@ -428,7 +428,10 @@ public final class NodeCommand implements Callable<Integer>, TrainingProgram.Own
       }
       node.run();
       plan.notices().accept(Notice.plain(node.left() ? "left the run" : "the run is over"));
-      return node.left() ? ExitStatus.INTERRUPTED.code() : ExitStatus.OK.code();
+      // A service manager would restart a node with another status, and a launcher takes 0 for
+      // the end of the data.
+      boolean done = !node.left() || (node.dismissed() && parent == null);
+      return (done ? ExitStatus.OK : ExitStatus.INTERRUPTED).code();
     } catch (JoinException e) {
       if (waitingParent == null || e.isPermanent()) {
         throw e;

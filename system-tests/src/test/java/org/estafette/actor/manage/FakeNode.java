@@ -46,8 +46,6 @@ public final class FakeNode implements AutoCloseable {
       """
       akka.remote.artery.canonical { hostname = 127.0.0.1, port = 0 }
       akka.loglevel = WARNING
-      # A node that a test asks to leave stays in that state, and so keeps answering.
-      akka.cluster.leader-actions-interval = 1h
       akka.coordinated-shutdown.run-by-actor-system-terminate = off
       """;
 
@@ -75,19 +73,21 @@ public final class FakeNode implements AutoCloseable {
       ManagementSection config,
       SecuritySection security,
       java.util.function.Function<Health, ManagedNode> managed) {
+    health = new Health();
+    ManagedNode node = managed.apply(health);
     system =
         ActorSystem.create(
             Behaviors.<Void>empty(),
             "estafette",
-            ConfigFactory.parseString(AKKA)
+            ConfigFactory.parseString(
+                    AKKA + (node.run() == null ? "" : "akka.cluster.roles = [server]"))
                 .withFallback(ConfigFactory.parseResources("estafette-akka.conf"))
                 .withFallback(ConfigFactory.defaultReference())
                 .resolve());
     Cluster cluster = Cluster.get(system);
     cluster.manager().tell(new JoinSeedNodes(List.of(cluster.selfMember().address())));
-    health = new Health();
     try {
-      management = Management.start(system, config, security, managed.apply(health));
+      management = Management.start(system, config, security, node);
     } catch (RuntimeException e) {
       system.terminate();
       throw e;
