@@ -318,6 +318,25 @@ final class DirectExchangeTest {
     assertThat(apart.steps("worker-2")).isGreaterThan(apart.steps("worker-0") / 2);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {4, 11, 20})
+  void noMemberShouldWaitForItsTimeoutWhenAllPathsBreakAtOnce(int at) throws Exception {
+    String cut =
+        "{ kind = cut, from = worker-%d, to = worker-%d, both = true, at = %d, seconds = 1e6 }";
+    Outcome apart =
+        run(
+            "workers.count=3 @first-beside=false tokens=24000 workers.timeout=100s"
+                + " workers.step-seconds=0.7 @upload=50e6 @download=50e6 @coordinator-upload=50e6"
+                + " @coordinator-download=50e6",
+            cut.formatted(0, 1, at),
+            cut.formatted(0, 2, at),
+            cut.formatted(1, 2, at));
+
+    for (String worker : List.of("worker-0", "worker-1", "worker-2")) {
+      assertThat(apart.longestRound(worker, 0, apart.seconds())).as(worker).isLessThan(60);
+    }
+  }
+
   @Test
   void aSlowLineShouldLeaveTheGroupInsteadOfSettingItsPace() throws Exception {
     Outcome fast = run("");

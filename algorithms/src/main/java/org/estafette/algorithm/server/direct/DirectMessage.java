@@ -91,6 +91,9 @@ sealed interface DirectMessage {
    */
   record Changes(List<Change> changes, double patience) implements DirectMessage {}
 
-  /** Asks the server for sums that have not come from their owners. */
+  /**
+   * Asks the server for sums that have not come from their owners. The server sends it back if it
+   * no longer has them all.
+   */
   record Want(List<Place> places) implements DirectMessage {}
 }

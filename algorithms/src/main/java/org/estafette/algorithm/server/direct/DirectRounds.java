@@ -405,8 +405,15 @@ public final class DirectRounds {
           now);
     } else if (read != null && read.message() instanceof Want want) {
       recent.forEach(exchange -> sendAgain(exchange, sender, want, now, effects));
+      if (!want.places().stream().allMatch(this::isKept)) {
+        effects.send(sender, wire.share(self, want));
+      }
     }
     share.discard();
+  }
+
+  private boolean isKept(Place place) {
+    return recent.stream().anyMatch(exchange -> exchange.number == place.exchange());
   }
 
   /**

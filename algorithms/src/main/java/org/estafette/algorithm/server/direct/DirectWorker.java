@@ -20,6 +20,7 @@ import org.estafette.algorithm.codec.AutoFormats;
 import org.estafette.algorithm.codec.AutoFormats.Format;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.server.ForwardingWorker;
+import org.estafette.algorithm.server.LocalSgdWorker;
 import org.estafette.algorithm.server.Outline;
 import org.estafette.algorithm.server.ServerWorker;
 import org.estafette.algorithm.server.direct.DirectMessage.Call;
@@ -125,6 +126,7 @@ public final class DirectWorker extends ForwardingWorker {
           sums.add(m.place(), share.values().retain(), Objects.requireNonNull(read).tensor());
       case Call m when from.sender().isServer() -> owner.called(m, now, effects);
       case Orders m when from.sender().isServer() -> follow(m);
+      case Want m when from.sender().isServer() -> giveUp(m, effects);
       case null, default -> {}
     }
     share.discard();
@@ -190,6 +192,15 @@ public final class DirectWorker extends ForwardingWorker {
       // If this is lost too, the worker's own timeout brings whole parameters.
       effects.send(
           PeerId.SERVER, wire.share(self(), new Want(sums.lacking(due.changes().changes()))));
+    }
+  }
+
+  /** The sums will never come, so the worker within need not wait for its timeout. */
+  private void giveUp(Want refused, Effects effects) {
+    if (due != null
+        && sums.lacking(due.changes().changes()).stream().anyMatch(refused.places()::contains)) {
+      dropDue(effects);
+      super.on(new Event.TimerFired(LocalSgdWorker.TIMEOUT, now), new Slicing(effects));
     }
   }
 
