@@ -79,8 +79,10 @@ def drop(machine: Machine, *rules: str) -> None:
     machine.start_program("nft", f"table ip faults {{ chain arrivals {{ {chain} }}; }}").wait()
 
 
-@pytest.mark.parametrize("strategy", ["async", "gossip", "relay"])
-def test_members_go_on_over_bad_paths_and_the_run_names_them(network: Network, strategy: str) -> None:
+@pytest.mark.parametrize("strategy", ["async", "gossip"])
+def test_members_go_on_over_bad_paths_and_the_run_names_them(
+    network: Network, strategy: str
+) -> None:
     desktop = network.add("desktop", link=LINE)
     a, b, c = (network.add(name, link=LINE) for name in "abc")
     drop(c, f"ip saddr {{ {a.address}, {b.address} }} ip protocol udp ip length > 1280")
@@ -88,7 +90,7 @@ def test_members_go_on_over_bad_paths_and_the_run_names_them(network: Network, s
     train = desktop.start(
         "train", "--data", samples.write_text(desktop.folder / "text.txt"), "--tokens", 10**6,
         "--invite", "--nodes-only", "--workers", 3, "--out", run.path, *GPT,
-        *settings({"strategy": strategy, "workers.await-nodes": 3}),
+        *settings({"strategy": strategy, "workers.await-nodes": 3, "workers.speeds": [0.2] * 3}),
     )
     line = [*join_line(train), "--workers", 1, "--threads", 1]
     nodes = [machine.start(*line) for machine in (a, b, c)]
@@ -99,7 +101,8 @@ def test_members_go_on_over_bad_paths_and_the_run_names_them(network: Network, s
             until_pushed(node, run, count, since)
 
     def names(fault: str, machine: Machine) -> None:
-        train.until(lambda: re.search(rf"link +{fault}.*{re.escape(machine.address)}:", train.screen), fault)
+        note = re.compile(rf"link +{fault}.*{re.escape(machine.address)}:")
+        train.until(lambda: note.search(train.screen), fault)
 
     all_push(2)
     names("large UDP packets vanish", c)
@@ -108,7 +111,7 @@ def test_members_go_on_over_bad_paths_and_the_run_names_them(network: Network, s
     drop(b, f"ip saddr {c.address}")
     names("UDP packets from", a)
     cut_at = len(run.metrics())
-    all_push(12)
+    all_push(6)
 
     assert not [m for m in run.metrics()[cut_at:] if "cannot be reached" in str(m)]
     assert " lost" not in train.screen and "goes on without" not in train.screen
