@@ -26,8 +26,10 @@ final class RouteDoubtTest {
 
   @Test
   void oneByteShouldOutweighTheFailuresBeforeIt() {
-    assertThat(doubt.failed(0) || doubt.failed(0)).isFalse();
+    assertThat(doubt.failed(0)).isFalse();
+    assertThat(doubt.failed(0)).isFalse();
     assertThat(doubt.isProvedBy(1)).isTrue();
-    assertThat(doubt.failed(1) || doubt.failed(1)).isFalse();
+    assertThat(doubt.failed(1)).isFalse();
+    assertThat(doubt.failed(1)).isFalse();
   }
 }
