@@ -159,27 +159,19 @@ public final class Network {
 
   /** The largest receive buffer of a UDP socket, up to {@code wanted} bytes. */
   public int receiveBuffer(int wanted) {
-    return buffer(wanted, "rmem_max", StandardSocketOptions.SO_RCVBUF);
+    return granted(wanted, StandardSocketOptions.SO_RCVBUF);
   }
 
   /** The same for its send buffer. */
   public int sendBuffer(int wanted) {
-    return buffer(wanted, "wmem_max", StandardSocketOptions.SO_SNDBUF);
+    return granted(wanted, StandardSocketOptions.SO_SNDBUF);
   }
 
-  private int buffer(int wanted, String setting, SocketOption<Integer> option) {
-    if (os != Platform.Os.LINUX) {
-      return granted(wanted, option);
-    }
-    Path limit = root.resolve("proc/sys/net/core").resolve(setting);
-    try {
-      return (int) Math.min(wanted, Long.parseLong(KernelSetting.read(limit)));
-    } catch (IOException | NumberFormatException e) {
-      return Math.min(wanted, SMALL_BUFFER);
-    }
-  }
-
-  /** Tries it on an unbound socket. macOS refuses a size above its limit instead of reducing it. */
+  /**
+   * Tries it on an unbound socket, because many containers do not show the kernel's settings. Linux
+   * reports twice the size, which Java halves again. macOS refuses a size above its limit instead
+   * of reducing it.
+   */
   private static int granted(int wanted, SocketOption<Integer> option) {
     try (DatagramChannel socket = DatagramChannel.open()) {
       return Math.min(wanted, socket.setOption(option, wanted).getOption(option));

@@ -1,6 +1,7 @@
 package org.estafette.platform;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -45,12 +46,9 @@ final class NetworkTest {
         20010db80000000000000000000000aa 03 40 00 01    wlan0
         20010db8000000000000000000000001 03 40 00 80    wlan0
         """);
-    write("proc/sys/net/core/rmem_max", "212992\n");
     Network linux = network(Platform.LINUX_X86_64, "");
     assertThat(linux.defaultInterface()).isEqualTo("wlan0");
     assertThat(linux.shortLivedAddresses()).containsExactly("20010db80000000000000000000000aa");
-    assertThat(linux.receiveBuffer(4 << 20)).isEqualTo(212992);
-    assertThat(linux.sendBuffer(4 << 20)).isEqualTo(128 << 10);
     assertThat(linux.isBridge("docker0")).isTrue();
   }
 
@@ -91,10 +89,19 @@ final class NetworkTest {
   }
 
   @Test
-  void otherSystemsShouldGetTheBufferThatASocketIsGranted() {
-    Network mac = network(Platform.MACOS_ARM64, "");
-    assertThat(mac.receiveBuffer(150_000)).isEqualTo(150_000);
-    assertThat(mac.sendBuffer(150_000)).isEqualTo(150_000);
+  void aContainerThatHidesTheSettingsShouldGetTheBufferThatASocketIsGranted() {
+    Network linux = network(Platform.LINUX_X86_64, "");
+    assertThat(linux.receiveBuffer(150_000)).isEqualTo(150_000);
+    assertThat(linux.sendBuffer(150_000)).isEqualTo(150_000);
+  }
+
+  @Test
+  void aBufferShouldBeTheLimitOfLinuxAndNotTwiceThat() throws IOException {
+    Path setting = Path.of("/proc/sys/net/core/rmem_max");
+    assumeThat(setting).matches(Files::isReadable);
+    int limit = Integer.parseInt(KernelSetting.read(setting));
+    assertThat(network(Platform.LINUX_X86_64, "").receiveBuffer(1 << 29))
+        .isEqualTo(Math.min(limit, 1 << 29));
   }
 
   @Test
