@@ -1,5 +1,6 @@
 package org.estafette.channel;
 
+import io.aeron.CommonContext;
 import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
@@ -72,7 +73,7 @@ final class EmbeddedDriver implements AutoCloseable {
     int receiveBuffer = network.receiveBuffer(SOCKET_BUFFER);
     long clientTimeout = config.clientTimeout().toNanos();
     long timer = Math.min(TimeUnit.SECONDS.toNanos(1), clientTimeout / 4);
-    CongestionWindow.All windows = new CongestionWindow.All();
+    IncomingStreams streams = new IncomingStreams(Math.min(ReceiveWindow.WANTED, receiveBuffer));
     return new MediaDriver.Context()
         .aeronDirectoryName(config.directory().toString())
         .dirDeleteOnStart(true)
@@ -95,13 +96,18 @@ final class EmbeddedDriver implements AutoCloseable {
         // later.
         .termBufferSparseFile(false)
         .lowStorageWarningThreshold(0)
-        .initialWindowLength(
-            Math.min(ReceiveWindow.WANTED, Math.min(config.termLength() / 2, receiveBuffer)))
-        .congestControlSupplier((_, _, _, _, term, mtu, _, _, clock, driver, _) ->
-            windows.open(mtu, Math.min(term / 2, driver.initialWindowLength()), clock.nanoTime()))
-        .unicastFeedbackDelayGenerator(windows)
+        .initialWindowLength(Math.min(config.termLength() / 2, streams.buffer()))
+        .congestControlSupplier((_, _, stream, session, term, mtu, _, _, clock, _, _) ->
+            streams.open(session, stream, mtu, term, clock.nanoTime()))
+        .unicastFlowControlSupplier((channel, _, _) ->
+            new Pacer(
+                Integer.parseInt(
+                    channel
+                        .channelUri()
+                        .get(
+                            CommonContext.MTU_LENGTH_PARAM_NAME, String.valueOf(config.udpMtu())))))
         .receiveChannelEndpointSupplier((channel, dispatcher, status, driver) ->
-            new ProbedEndpoint(channel, dispatcher, status, driver, config.run()))
+            new ProbedEndpoint(channel, dispatcher, status, driver, config.run(), streams))
         .socketRcvbufLength(receiveBuffer)
         .socketSndbufLength(network.sendBuffer(SOCKET_BUFFER))
         .imageLivenessTimeoutNs(config.peerTimeout().toNanos())

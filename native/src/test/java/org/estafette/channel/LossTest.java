@@ -3,7 +3,7 @@ package org.estafette.channel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.ext.DebugReceiveChannelEndpoint;
+import io.aeron.driver.ext.DebugSendChannelEndpoint;
 import io.aeron.driver.ext.LossGenerator;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
@@ -22,7 +22,7 @@ class LossTest {
   private static final long SEED = 31;
   private static final int BYTES = 300_007;
 
-  /** Drops data and control datagrams. */
+  /** Drops data and control datagrams at the sender, so that the receiver is the real one. */
   private static final class Loss implements ChannelHooks, LossGenerator {
     private final Random random = new Random(SEED);
     private final AtomicLong dropped = new AtomicLong();
@@ -30,8 +30,8 @@ class LossTest {
 
     @Override
     public void driver(MediaDriver.Context context) {
-      context.receiveChannelEndpointSupplier((channel, dispatcher, status, c) ->
-          new DebugReceiveChannelEndpoint(channel, dispatcher, status, c, this, this));
+      context.sendChannelEndpointSupplier(
+          (channel, status, c) -> new DebugSendChannelEndpoint(channel, status, c, this, this));
     }
 
     @Override
@@ -72,8 +72,8 @@ class LossTest {
   @Test
   void shouldDeliverAllFramesInOrderAtOnePercentLoss() {
     Loss loss = new Loss();
-    try (TestNode from = TestNode.open(config());
-        TestNode to = TestNode.open(config(), loss)) {
+    try (TestNode from = TestNode.open(config(), loss);
+        TestNode to = TestNode.open(config())) {
       loss.rate = 0.01;
       send(from, to, 0, 12);
       assertAllInOrder(to, 12);
@@ -94,8 +94,8 @@ class LossTest {
 
   private static void deliverAfterOutageOf(long millis) throws Exception {
     Loss loss = new Loss();
-    try (TestNode from = TestNode.open(config());
-        TestNode to = TestNode.open(config(), loss)) {
+    try (TestNode from = TestNode.open(config(), loss);
+        TestNode to = TestNode.open(config())) {
       send(from, to, 0, 3);
       to.awaitArrivals(1);
       loss.rate = 1;
