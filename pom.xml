@@ -337,11 +337,6 @@
         <version>${akka.management.version}</version>
       </dependency>
       <dependency>
-        <groupId>com.lightbend.akka.discovery</groupId>
-        <artifactId>akka-discovery-kubernetes-api_${scala.binary}</artifactId>
-        <version>${akka.management.version}</version>
-      </dependency>
-      <dependency>
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-registry-prometheus</artifactId>
         <version>${micrometer.version}</version>

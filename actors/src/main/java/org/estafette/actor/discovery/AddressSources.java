@@ -18,7 +18,6 @@ public final class AddressSources {
   /**
    * @param text the value
    * @param akka configuration of this node, whose {@code akka} section may have settings for DNS
-   *     and Kubernetes
    * @throws ConfigException if it has none of the valid forms
    */
   public static AddressSource parse(String text, Config akka) {
@@ -29,7 +28,7 @@ public final class AddressSources {
       return DnsLookup.of(text, akka);
     }
     if (text.startsWith("kubernetes:") && text.length() > 11) {
-      return new KubernetesLookup(text.substring(11), akka);
+      return new KubernetesLookup(text.substring(11), KubernetesLookup.ACCOUNT, System.getenv());
     }
     return new SeedList(text, addresses(text));
   }

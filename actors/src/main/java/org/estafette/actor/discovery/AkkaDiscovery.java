@@ -6,9 +6,6 @@ import akka.discovery.Lookup;
 import akka.discovery.ServiceDiscovery;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Akka's service discovery in a separate actor system, because the node's own can start only when
+ * Akka's discovery by DNS in a separate actor system, because the node's own can start only when
  * its address is known.
  */
 final class AkkaDiscovery implements AutoCloseable {
@@ -27,11 +24,9 @@ final class AkkaDiscovery implements AutoCloseable {
   private final ServiceDiscovery discovery;
 
   /**
-   * @param method name of Akka's discovery method
-   * @param settings for Akka, which take precedence
-   * @param node configuration of the node, whose {@code akka} section is used next
+   * @param node configuration of the node, whose {@code akka} section is used
    */
-  AkkaDiscovery(String method, Map<String, Object> settings, Config node) {
+  AkkaDiscovery(Config node) {
     Config always =
         ConfigFactory.parseMap(
             Map.of(
@@ -44,12 +39,11 @@ final class AkkaDiscovery implements AutoCloseable {
         ActorSystem.create(
             "estafette-discovery",
             always
-                .withFallback(ConfigFactory.parseMap(settings))
                 .withFallback(akka)
                 .withFallback(ConfigFactory.parseResources("estafette-akka.conf"))
                 .withFallback(ConfigFactory.defaultReference())
                 .resolve());
-    this.discovery = Discovery.get(system).loadServiceDiscovery(method);
+    this.discovery = Discovery.get(system).loadServiceDiscovery("akka-dns");
   }
 
   /**
@@ -68,15 +62,6 @@ final class AkkaDiscovery implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new LookupException("interrupted");
-    }
-  }
-
-  /** The contents of the file named by an Akka setting; empty if it cannot be read. */
-  String textOf(String setting) {
-    try {
-      return Files.readString(Path.of(system.settings().config().getString(setting)));
-    } catch (IOException e) {
-      return "";
     }
   }
 

@@ -6,7 +6,6 @@ import com.typesafe.config.Config;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -88,7 +87,7 @@ final class DnsLookup implements AddressSource {
   /** Empty if DNS has none or does not answer; the caller then looks up addresses. */
   private List<HostPort> services(String of, String service, String protocol) {
     if (discovery == null) {
-      discovery = new AkkaDiscovery("akka-dns", Map.of(), node);
+      discovery = new AkkaDiscovery(node);
     }
     TreeSet<HostPort> all = new TreeSet<>();
     try {

@@ -1,82 +1,73 @@
 package org.estafette.actor.discovery;
 
-import akka.discovery.Lookup;
-import akka.discovery.ServiceDiscovery;
-import com.typesafe.config.Config;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.TrustManagerFactory;
+import org.estafette.training.text.Json;
 
 /**
  * Finds the pods with a label through the API of the Kubernetes cluster in which this node runs. An
  * address consists of a pod's IP address and its port named {@value #PORT}.
+ *
+ * <p>Akka's discovery for Kubernetes speaks only TLS 1.2, which an API server may refuse.
  */
 final class KubernetesLookup implements AddressSource {
   /** Name of a pod's port for control messages. */
   static final String PORT = "control";
 
-  private static final String TOKEN = "akka.discovery.kubernetes-api.api-token-path";
+  /** Where Kubernetes mounts a pod's service account. */
+  static final Path ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
+
+  private static final String HOST_VARIABLE = "KUBERNETES_SERVICE_HOST";
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final String selector;
-  private final Config node;
-  private @Nullable AkkaDiscovery discovery;
-  private String token = "";
-  private boolean closed;
+  private final Path account;
+  private final Map<String, String> environment;
 
-  KubernetesLookup(String selector, Config node) {
+  KubernetesLookup(String selector, Path account, Map<String, String> environment) {
     this.selector = selector;
-    this.node = node;
-  }
-
-  private AkkaDiscovery begin() {
-    return new AkkaDiscovery(
-        "kubernetes-api",
-        Map.of(
-            "akka.discovery.kubernetes-api.pod-label-selector",
-            selector.replace("%", "%%"),
-            "akka.discovery.kubernetes-api.use-raw-ip",
-            true),
-        node);
-  }
-
-  /**
-   * Akka reads the service account's token only once, but Kubernetes replaces it before it expires.
-   */
-  private synchronized AkkaDiscovery withCurrentToken() throws LookupException {
-    if (closed) {
-      throw new LookupException("this node is shutting down");
-    }
-    AkkaDiscovery known = discovery;
-    if (known != null && known.textOf(TOKEN).equals(token)) {
-      return known;
-    }
-    if (known != null) {
-      known.close();
-    }
-    AkkaDiscovery fresh = begin();
-    discovery = fresh;
-    token = fresh.textOf(TOKEN);
-    return fresh;
+    this.account = account;
+    this.environment = environment;
   }
 
   @Override
   public List<HostPort> lookUp() throws LookupException {
-    List<ServiceDiscovery.ResolvedTarget> found;
-    try {
-      found = withCurrentToken().lookUp(Lookup.create("estafette").withPortName(PORT));
-    } catch (LookupException e) {
-      throw new LookupException(
-          "the Kubernetes API returned no pods for "
-              + selector
-              + ": "
-              + e.getMessage()
-              + "; is this pod's service account allowed to list pods (conf/k8s/rbac.yaml), and"
-              + " does it run in Kubernetes?");
-    }
     TreeSet<HostPort> all = new TreeSet<>();
-    for (ServiceDiscovery.ResolvedTarget target : found) {
-      all.add(new HostPort(target.host(), (int) target.getPort().orElse(HostPort.DEFAULT_PORT)));
+    for (JsonNode pod : pods().path("items")) {
+      String address = pod.at("/status/podIP").asText();
+      if (!address.isEmpty()
+          && pod.at("/status/phase").asText().equals("Running")
+          && !pod.path("metadata").hasNonNull("deletionTimestamp")) {
+        pod.at("/spec/containers")
+            .valueStream()
+            .flatMap(container -> container.path("ports").valueStream())
+            .filter(port -> port.path("name").asText().equals(PORT))
+            .forEach(port -> all.add(new HostPort(address, port.path("containerPort").asInt())));
+      }
     }
     if (all.isEmpty()) {
       throw new LookupException(
@@ -89,12 +80,101 @@ final class KubernetesLookup implements AddressSource {
     return List.copyOf(all);
   }
 
-  @Override
-  public synchronized void close() {
-    closed = true;
-    if (discovery != null) {
-      discovery.close();
+  private JsonNode pods() throws LookupException {
+    String host = environment.get(HOST_VARIABLE);
+    if (host == null) {
+      throw failure(HOST_VARIABLE + " is not set; does this node run in Kubernetes?");
     }
+    String api =
+        "https://"
+            + (host.contains(":") ? "[" + host + "]" : host)
+            + ":"
+            + environment.getOrDefault("KUBERNETES_SERVICE_PORT", "443");
+    try {
+      HttpResponse<byte[]> answer = ask(api);
+      String status = api + " answers with status " + answer.statusCode();
+      return switch (answer.statusCode()) {
+        case 200 -> Json.LINES.readTree(answer.body());
+        case 400 -> throw failure(status + " (expected a selector such as app=estafette)");
+        case 401, 403 ->
+            throw failure(
+                status
+                    + "; is this pod's service account allowed to list pods (conf/k8s/rbac.yaml)?");
+        default -> throw failure(status + " (expected 200); check the API server");
+      };
+    } catch (NoSuchFileException e) {
+      throw failure(e.getFile() + " is missing; set automountServiceAccountToken for this pod");
+    } catch (ExecutionException | TimeoutException e) {
+      throw failure(
+          e.getCause() instanceof SSLException tls
+              ? "TLS with "
+                  + api
+                  + " has failed: "
+                  + tls.getMessage()
+                  + " (expected a certificate of the authority in "
+                  + account.resolve("ca.crt")
+                  + ")"
+              : api + " does not answer; does a network policy keep this pod from it?");
+    } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
+      throw failure(
+          "the request to "
+              + api
+              + " has failed with "
+              + e.getClass().getSimpleName()
+              + "; check the files in "
+              + account);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new LookupException("interrupted");
+    }
+  }
+
+  /** Reads the account's files each time, because Kubernetes replaces them before they expire. */
+  private HttpResponse<byte[]> ask(String api)
+      throws IOException,
+          GeneralSecurityException,
+          InterruptedException,
+          ExecutionException,
+          TimeoutException {
+    String path = "/api/v1/namespaces/" + text("namespace") + "/pods?labelSelector=";
+    HttpRequest request =
+        HttpRequest.newBuilder(
+                URI.create(api + path + URLEncoder.encode(selector, StandardCharsets.UTF_8)))
+            .header("Authorization", "Bearer " + text("token"))
+            .build();
+    HttpClient client =
+        HttpClient.newBuilder().sslContext(tls()).proxy(HttpClient.Builder.NO_PROXY).build();
+    try {
+      return client
+          .sendAsync(request, HttpResponse.BodyHandlers.ofByteArray())
+          .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    } finally {
+      client.shutdownNow();
+    }
+  }
+
+  private String text(String file) throws IOException {
+    return Files.readString(account.resolve(file)).strip();
+  }
+
+  private SSLContext tls() throws IOException, GeneralSecurityException {
+    KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
+    authorities.load(null, null);
+    try (InputStream pem = Files.newInputStream(account.resolve("ca.crt"))) {
+      for (Certificate one : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
+        authorities.setCertificateEntry("ca-" + authorities.size(), one);
+      }
+    }
+    TrustManagerFactory trust =
+        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+    trust.init(authorities);
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(null, trust.getTrustManagers(), null);
+    return context;
+  }
+
+  private LookupException failure(String why) {
+    return new LookupException("the Kubernetes API returned no pods for " + selector + ": " + why);
   }
 
   @Override

@@ -1,10 +1,12 @@
 package org.estafette.actor.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
-import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -17,11 +19,9 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Date;
-import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.bouncycastle.asn1.x500.X500Name;
@@ -32,17 +32,14 @@ import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
-import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Uses a fake API server. Runs in a subprocess, because the server's address comes from the
- * environment.
- */
-@Timeout(120)
-@Tag("system")
+/** Uses a fake API server. */
 final class KubernetesLookupTest {
   private static final String PODS =
       """
@@ -62,95 +59,61 @@ final class KubernetesLookupTest {
 
   @TempDir Path dir;
 
-  /**
-   * Arguments: configuration, token file, and selectors. Looks each up before and after the token
-   * is rotated.
-   */
-  public static void main(String[] args) throws Exception {
-    for (String join : List.of(args).subList(2, args.length)) {
-      try (AddressSource source = AddressSources.parse(join, ConfigFactory.parseString(args[0]))) {
-        System.out.println("found " + source.lookUp());
-        Files.writeString(Path.of(args[1]), "next-token-of-the-pod");
-        System.out.println("again " + source.lookUp());
-      } catch (LookupException e) {
-        System.out.println("nothing: " + e.getMessage());
-      }
-    }
-    System.out.flush();
-    System.exit(0);
+  private final Queue<String> asked = new ConcurrentLinkedQueue<>();
+  private HttpsServer api;
+
+  @BeforeEach
+  void mountTheAccount() throws IOException {
+    Files.writeString(dir.resolve("token"), "token-of-the-pod");
+    Files.writeString(dir.resolve("namespace"), "training\n");
+  }
+
+  @AfterEach
+  void stop() {
+    api.stop(0);
+  }
+
+  private KubernetesLookup lookup(String selector) {
+    String port = Integer.toString(api.getAddress().getPort());
+    return new KubernetesLookup(
+        selector,
+        dir,
+        Map.of("KUBERNETES_SERVICE_HOST", "127.0.0.1", "KUBERNETES_SERVICE_PORT", port));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+  void runningPodsShouldBeFoundWithTheCurrentTokenAndEitherVersionOfTls(String protocol)
+      throws Exception {
+    api = server(protocol);
+    KubernetesLookup lookup = lookup("app=estafette,role in (coordinator)");
+    assertThat(lookup.lookUp()).containsExactly(new HostPort("10.4.0.7", 25520));
+    Files.writeString(dir.resolve("token"), "next-token");
+    assertThat(lookup.lookUp()).hasSize(1);
+    String request =
+        "/api/v1/namespaces/training/pods?labelSelector=app%3Destafette%2Crole+in+%28coordinator%29";
+    assertThat(asked)
+        .containsExactly(request + " Bearer token-of-the-pod", request + " Bearer next-token");
   }
 
   @Test
-  void shouldFindRunningPodsAndReportMissingPermissions() throws Exception {
-    Queue<String> asked = new ConcurrentLinkedQueue<>();
-    HttpsServer api = server(asked);
-    try {
-      String output =
-          lookUp(api, "kubernetes:app=estafette,role=coordinator", "kubernetes:app=forbidden");
-      assertThat(output).contains("found [10.4.0.7:25520]", "again [10.4.0.7:25520]");
-      assertThat(asked)
-          .anySatisfy(request ->
-              assertThat(request)
-                  .contains("/api/v1/namespaces/training/pods")
-                  .contains("labelSelector=app%3Destafette,role%3Dcoordinator")
-                  .contains("Bearer token-of-the-pod"))
-          .anySatisfy(request ->
-              assertThat(request).contains("app%3Destafette", "Bearer next-token-of-the-pod"));
-      assertThat(output)
-          .contains("nothing: the Kubernetes API returned no pods for app=forbidden")
-          .contains("rbac.yaml");
-    } finally {
-      api.stop(0);
-    }
+  void eachFailureShouldNameItsOwnCause() throws Exception {
+    api = server("TLSv1.3");
+    assertThatThrownBy(lookup("app=forbidden")::lookUp).hasMessageContainingAll("403", "rbac.yaml");
+    assertThatThrownBy(new KubernetesLookup("app=a", dir, Map.of())::lookUp)
+        .hasMessageContaining("does this node run in Kubernetes?");
+
+    KubernetesLookup lookup = lookup("app=a");
+    server("TLSv1.3").stop(0); // The account now has another authority.
+    assertThatThrownBy(lookup::lookUp).hasMessageContainingAll("TLS with", "ca.crt");
+    api.stop(0);
+    assertThatThrownBy(lookup::lookUp).hasMessageContaining("does not answer");
+    Files.delete(dir.resolve("token"));
+    assertThatThrownBy(lookup::lookUp).hasMessageContaining("automountServiceAccountToken");
   }
 
-  private String lookUp(HttpsServer api, String first, String second) throws Exception {
-    Path token = Files.writeString(dir.resolve("token"), "token-of-the-pod");
-    Path namespace = Files.writeString(dir.resolve("namespace"), "training");
-    String config =
-        "akka { loglevel = OFF, stdout-loglevel = OFF, discovery.kubernetes-api { api-ca-path = \""
-            + dir.resolve("ca.crt")
-            + "\", api-token-path = \""
-            + token
-            + "\", pod-namespace-path = \""
-            + namespace
-            + "\" } }";
-    ProcessBuilder builder =
-        new ProcessBuilder(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "@" + Path.of(System.getProperty("estafette.root", ".."), "conf", "jvm.options"),
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-Xmx256m",
-                "-cp",
-                System.getProperty("java.class.path"),
-                KubernetesLookupTest.class.getName(),
-                config,
-                token.toString(),
-                first,
-                second));
-    builder
-        .environment()
-        .putAll(
-            Map.of(
-                "KUBERNETES_SERVICE_HOST",
-                "127.0.0.1",
-                "KUBERNETES_SERVICE_PORT",
-                Integer.toString(api.getAddress().getPort())));
-    Process process = builder.redirectErrorStream(true).start();
-    try {
-      String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
-      return out;
-    } finally {
-      process.destroyForcibly();
-    }
-  }
-
-  private HttpsServer server(Queue<String> asked) throws Exception {
-    KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
-    generator.initialize(2048);
+  private HttpsServer server(String protocol) throws Exception {
+    KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
     KeyPair keys = generator.generateKeyPair();
     X500Name name = new X500Name("CN=fake API");
     Instant now = Instant.now();
@@ -169,7 +132,8 @@ final class KubernetesLookupTest {
                         Extension.subjectAlternativeName,
                         false,
                         new GeneralNames(new GeneralName(GeneralName.iPAddress, "127.0.0.1")))
-                    .build(new JcaContentSignerBuilder("SHA256withRSA").build(keys.getPrivate())));
+                    .build(
+                        new JcaContentSignerBuilder("SHA256withECDSA").build(keys.getPrivate())));
     Files.writeString(
         dir.resolve("ca.crt"),
         "-----BEGIN CERTIFICATE-----\n"
@@ -184,9 +148,15 @@ final class KubernetesLookupTest {
     managers.init(store, password);
     SSLContext tls = SSLContext.getInstance("TLS");
     tls.init(managers.getKeyManagers(), null, null);
-    HttpsServer api = HttpsServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
-    api.setHttpsConfigurator(new HttpsConfigurator(tls));
-    api.createContext(
+    HttpsServer server = HttpsServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    server.setHttpsConfigurator(
+        new HttpsConfigurator(tls) {
+          @Override
+          public void configure(HttpsParameters parameters) {
+            parameters.setProtocols(new String[] {protocol});
+          }
+        });
+    server.createContext(
         "/",
         exchange -> {
           String request =
@@ -202,7 +172,7 @@ final class KubernetesLookupTest {
           exchange.getResponseBody().write(body);
           exchange.close();
         });
-    api.start();
-    return api;
+    server.start();
+    return server;
   }
 }
