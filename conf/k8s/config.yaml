@@ -12,9 +12,8 @@ data:
       recipe = async-local-sgd
       workers.count = 3
       # Whether those who have the password may pause, change and stop the run.
-      management.writes = false
+      management.writes = true
       # The ConfigMap estafette-data, or a volume that all pods mount.
       data.path = "/data"
-      # The pod network's MTU is 1500 bytes; larger datagrams would be fragmented.
-      channel { mtu = 1408,  port = 25521 }
+      channel.port = 25521
     }

@@ -1,24 +1,39 @@
-apiVersion: apps/v1
-kind: StatefulSet
+# Kubernetes replaces the pod of a Job until it exits with status 0, which means that the run has
+# finished or was stopped.
+apiVersion: batch/v1
+kind: Job
 metadata:
   name: estafette-coordinator
   labels:
     app: estafette
     role: coordinator
 spec:
-  # A second replica would be another run. A StatefulSet never starts a pod while its predecessor exists.
-  replicas: 1
-  serviceName: estafette-coordinator
-  selector:
-    matchLabels:
-      app: estafette
-      role: coordinator
+  # A pod starts only when its predecessor has ended, and so has written its checkpoint.
+  podReplacementPolicy: Failed
+  backoffLimit: 10
+  # See docs/exit-statuses.md.
+  podFailurePolicy:
+    rules:
+      # An eviction or a signal is no failure of the run.
+      - action: Ignore
+        onPodConditions:
+          - type: DisruptionTarget
+      - action: Ignore
+        onExitCodes:
+          operator: In
+          values: [130, 143]
+      # Wrong settings and a divergence need a person.
+      - action: FailJob
+        onExitCodes:
+          operator: In
+          values: [2, 7]
   template:
     metadata:
       labels:
         app: estafette
         role: coordinator
     spec:
+      restartPolicy: Never
       serviceAccountName: estafette
       automountServiceAccountToken: false
       # Time for the last checkpoint and validation, and for the nodes to leave.
@@ -27,6 +42,8 @@ spec:
         runAsNonRoot: true
         runAsUser: 10001
         fsGroup: 10001
+        # Otherwise each new pod opens all private files of the run to the group.
+        fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
       containers:
@@ -34,13 +51,14 @@ spec:
           image: localhost/estafette:latest
           # Otherwise :latest is pulled at each start, though the machine has the image.
           imagePullPolicy: IfNotPresent
-          # --job begins the run or resumes it. --resume lets a changed run.conf change it.
+          # --job begins the run, or goes on with it if work is left.
           command: ["/opt/estafette/bin/estafette"]
           args:
             - train
             - /etc/estafette/run.conf
             - --job
-            - --resume
+            # To go on after a stop or a divergence, or with a changed run.conf:
+            # - --resume
             - --plain
             - --out=/runs/run
             - --nodes-only
@@ -59,6 +77,9 @@ spec:
             # Native libraries are unpacked there: the root file system cannot be written to.
             - name: XDG_CACHE_HOME
               value: /tmp
+            # The next pod need not download and tokenize again.
+            - name: ESTAFETTE_CACHE
+              value: /runs/cache
           ports:
             - name: control
               containerPort: 25520
@@ -69,13 +90,14 @@ spec:
             - name: management
               containerPort: 8558
               protocol: TCP
+          # The port opens once the data and the model are ready, for which this allows a week.
           startupProbe:
             httpGet:
               path: /alive
               port: management
               scheme: HTTPS
             periodSeconds: 5
-            failureThreshold: 60
+            failureThreshold: 120960
           livenessProbe:
             httpGet:
               path: /alive
@@ -119,6 +141,9 @@ spec:
             - name: tmp
               mountPath: /tmp
       volumes:
+        - name: runs
+          persistentVolumeClaim:
+            claimName: runs-estafette-coordinator-0
         - name: run-conf
           configMap:
             name: estafette
@@ -137,11 +162,3 @@ spec:
             sizeLimit: 1Gi
         - name: tmp
           emptyDir: {}
-  volumeClaimTemplates:
-    - metadata:
-        name: runs
-      spec:
-        accessModes: ["ReadWriteOnce"]
-        resources:
-          requests:
-            storage: 20Gi

@@ -1,4 +1,5 @@
-# Draining a node may evict one worker at a time. The coordinator must be moved by hand.
+# Draining a node evicts one worker at a time. The coordinator has no budget: it writes a checkpoint,
+# and its next pod goes on from there.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -7,20 +8,9 @@ metadata:
     app: estafette
 spec:
   maxUnavailable: 1
+  # Workers that wait for a run are not ready, and would otherwise block every drain.
+  unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:
       app: estafette
       role: worker
----
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: estafette-coordinator
-  labels:
-    app: estafette
-spec:
-  maxUnavailable: 0
-  selector:
-    matchLabels:
-      app: estafette
-      role: coordinator

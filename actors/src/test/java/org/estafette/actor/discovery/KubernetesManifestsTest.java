@@ -12,7 +12,10 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.HTTPGetAction;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.Probe;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Service;
@@ -24,6 +27,7 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -60,9 +64,27 @@ final class KubernetesManifestsTest {
   private record RoleBinding(
       String apiVersion, String kind, Meta metadata, List<Subject> subjects, RoleRef roleRef) {}
 
-  private record Budget(Integer maxUnavailable, Labels selector) {}
+  private record Budget(
+      Integer maxUnavailable, String unhealthyPodEvictionPolicy, Labels selector) {}
 
   private record PodDisruptionBudget(String apiVersion, String kind, Meta metadata, Budget spec) {}
+
+  private record ExitCodes(String operator, List<Integer> values) {}
+
+  private record Condition(String type) {}
+
+  private record FailureRule(
+      String action, ExitCodes onExitCodes, List<Condition> onPodConditions) {}
+
+  private record FailurePolicy(List<FailureRule> rules) {}
+
+  private record JobSpec(
+      String podReplacementPolicy,
+      int backoffLimit,
+      FailurePolicy podFailurePolicy,
+      PodTemplateSpec template) {}
+
+  private record Job(String apiVersion, String kind, Meta metadata, JobSpec spec) {}
 
   private record Peer(Labels podSelector) {}
 
@@ -75,15 +97,21 @@ final class KubernetesManifestsTest {
   private record NetworkPolicy(String apiVersion, String kind, Meta metadata, Policy spec) {}
 
   private static final Map<String, Class<?>> KINDS =
-      Map.of(
-          "v1/Service", Service.class,
-          "v1/ServiceAccount", ServiceAccount.class,
-          "v1/ConfigMap", ConfigMap.class,
-          "apps/v1/StatefulSet", StatefulSet.class,
-          "rbac.authorization.k8s.io/v1/Role", Role.class,
-          "rbac.authorization.k8s.io/v1/RoleBinding", RoleBinding.class,
-          "policy/v1/PodDisruptionBudget", PodDisruptionBudget.class,
-          "networking.k8s.io/v1/NetworkPolicy", NetworkPolicy.class);
+      Map.ofEntries(
+          Map.entry("v1/Service", Service.class),
+          Map.entry("v1/ServiceAccount", ServiceAccount.class),
+          Map.entry("v1/ConfigMap", ConfigMap.class),
+          Map.entry("v1/Pod", Pod.class),
+          Map.entry("v1/PersistentVolumeClaim", PersistentVolumeClaim.class),
+          Map.entry("batch/v1/Job", Job.class),
+          Map.entry("apps/v1/StatefulSet", StatefulSet.class),
+          Map.entry("rbac.authorization.k8s.io/v1/Role", Role.class),
+          Map.entry("rbac.authorization.k8s.io/v1/RoleBinding", RoleBinding.class),
+          Map.entry("policy/v1/PodDisruptionBudget", PodDisruptionBudget.class),
+          Map.entry("networking.k8s.io/v1/NetworkPolicy", NetworkPolicy.class));
+
+  /** Manifests that have commands of their own. */
+  private static final List<String> APART = List.of("volume.yaml", "files.yaml");
 
   private final List<Object> all = new ArrayList<>();
 
@@ -92,6 +120,9 @@ final class KubernetesManifestsTest {
     JsonNode list = YAML.readTree(FOLDER.resolve("kustomization.yaml").toFile());
     for (JsonNode file : list.get("resources")) {
       all.addAll(parse(Files.readString(FOLDER.resolve(file.asText()))));
+    }
+    for (String file : APART) {
+      all.addAll(parse(Files.readString(FOLDER.resolve(file))));
     }
   }
 
@@ -103,7 +134,7 @@ final class KubernetesManifestsTest {
         String kind = one.get("apiVersion").asText() + "/" + one.get("kind").asText();
         assertThat(KINDS).as("a kind that this test knows").containsKey(kind);
         Object typed = YAML.treeToValue(one, KINDS.get(kind));
-        unknown(typed, kind, new HashSet<>());
+        unknown(typed instanceof Job job ? job.spec().template() : typed, kind, new HashSet<>());
         parsed.add(typed);
       }
     }
@@ -139,8 +170,20 @@ final class KubernetesManifestsTest {
     return all.stream().filter(kind::isInstance).map(kind::cast).toList();
   }
 
-  private static Container container(StatefulSet set) {
-    return set.getSpec().getTemplate().getSpec().getContainers().getFirst();
+  private PodTemplateSpec coordinator() {
+    return every(Job.class).getFirst().spec().template();
+  }
+
+  private PodTemplateSpec worker() {
+    return every(StatefulSet.class).getFirst().getSpec().getTemplate();
+  }
+
+  private List<PodTemplateSpec> nodes() {
+    return List.of(coordinator(), worker());
+  }
+
+  private static Container container(PodTemplateSpec node) {
+    return node.getSpec().getContainers().getFirst();
   }
 
   @Test
@@ -157,7 +200,7 @@ final class KubernetesManifestsTest {
   @Test
   void shouldListEveryManifest() throws Exception {
     JsonNode list = YAML.readTree(FOLDER.resolve("kustomization.yaml").toFile());
-    List<String> listed = new ArrayList<>();
+    List<String> listed = new ArrayList<>(APART);
     list.get("resources").forEach(f -> listed.add(f.asText()));
     try (Stream<Path> files = Files.list(FOLDER)) {
       assertThat(
@@ -170,22 +213,16 @@ final class KubernetesManifestsTest {
 
   @Test
   void shouldSelectThePodsThatExist() {
-    List<StatefulSet> sets = every(StatefulSet.class);
-    assertThat(sets).hasSize(2);
-    List<Map<String, String>> pods = new ArrayList<>();
-    for (StatefulSet set : sets) {
-      Map<String, String> labels = set.getSpec().getTemplate().getMetadata().getLabels();
-      assertThat(labels).isEqualTo(set.getSpec().getSelector().getMatchLabels());
-      assertThat(every(Service.class))
-          .as("governing service of " + set.getMetadata().getName())
-          .anyMatch(s ->
-              s.getMetadata().getName().equals(set.getSpec().getServiceName())
-                  && s.getSpec().getClusterIP().equals("None")
-                  && s.getSpec().getSelector().equals(labels));
-      assertThat(every(PodDisruptionBudget.class))
-          .anyMatch(b -> b.spec().selector().matchLabels().equals(labels));
-      pods.add(labels);
-    }
+    List<Map<String, String>> pods =
+        nodes().stream().map(n -> n.getMetadata().getLabels()).toList();
+    assertThat(every(Service.class))
+        .allMatch(s -> s.getSpec().getClusterIP().equals("None"))
+        .extracting(s -> s.getSpec().getSelector())
+        .isEqualTo(pods);
+    StatefulSet set = every(StatefulSet.class).getFirst();
+    assertThat(set.getSpec().getSelector().getMatchLabels()).isEqualTo(pods.getLast());
+    assertThat(set.getSpec().getServiceName())
+        .isEqualTo(every(Service.class).getLast().getMetadata().getName());
     for (NetworkPolicy policy : every(NetworkPolicy.class)) {
       assertThat(pods)
           .allMatch(
@@ -194,11 +231,53 @@ final class KubernetesManifestsTest {
   }
 
   @Test
+  void aRunThatWasStoppedOrHasDivergedShouldStayEnded() {
+    assertThat(container(coordinator()).getArgs()).contains("--job").doesNotContain("--resume");
+    assertThat(coordinator().getSpec().getRestartPolicy()).isEqualTo("Never");
+    assertThat(every(Job.class).getFirst().spec().podFailurePolicy().rules())
+        .filteredOn(rule -> rule.onExitCodes() != null)
+        .anyMatch(r -> r.action().equals("FailJob") && r.onExitCodes().values().contains(7))
+        .anyMatch(r -> r.action().equals("Ignore") && r.onExitCodes().values().contains(130));
+  }
+
+  @Test
+  void theRunShouldBeCollectedFromTheVolumeToWhichItWasWritten() {
+    String claim = every(PersistentVolumeClaim.class).getFirst().getMetadata().getName();
+    for (PodSpec pod : List.of(coordinator().getSpec(), every(Pod.class).getFirst().getSpec())) {
+      assertThat(pod.getVolumes().getFirst().getPersistentVolumeClaim().getClaimName())
+          .isEqualTo(claim);
+      assertThat(pod.getSecurityContext().getRunAsUser()).isEqualTo(10001);
+    }
+  }
+
+  @Test
+  void noBudgetShouldBlockADrainForEver() {
+    assertThat(every(PodDisruptionBudget.class))
+        .extracting(PodDisruptionBudget::spec)
+        .containsExactly(
+            new Budget(1, "AlwaysAllow", new Labels(worker().getMetadata().getLabels())));
+  }
+
+  @Test
+  void theCoordinatorShouldHaveDaysToPrepareItsData() {
+    Probe start = container(coordinator()).getStartupProbe();
+    assertThat(
+            Duration.ofSeconds(start.getPeriodSeconds()).multipliedBy(start.getFailureThreshold()))
+        .isGreaterThan(Duration.ofDays(1));
+  }
+
+  @Test
+  void thePacketSizeShouldBeLeftToTheSearch() {
+    assertThat(every(ConfigMap.class).getFirst().getData().get("run.conf")).doesNotContain("mtu");
+    assertThat(nodes()).flatMap(n -> container(n).getArgs()).noneMatch(a -> a.contains("mtu"));
+  }
+
+  @Test
   void shouldNamePortsAsTheyAreUsed() {
     Map<String, ContainerPort> expected = Map.of();
-    for (StatefulSet set : every(StatefulSet.class)) {
+    for (PodTemplateSpec node : nodes()) {
       Map<String, ContainerPort> ports =
-          container(set).getPorts().stream()
+          container(node).getPorts().stream()
               .collect(Collectors.toMap(ContainerPort::getName, p -> p));
       assertThat(ports.get(KubernetesLookup.PORT).getContainerPort())
           .isEqualTo(HostPort.DEFAULT_PORT);
@@ -223,8 +302,8 @@ final class KubernetesManifestsTest {
 
   @Test
   void shouldProbeTheManagement() {
-    for (StatefulSet set : every(StatefulSet.class)) {
-      Container c = container(set);
+    for (PodTemplateSpec node : nodes()) {
+      Container c = container(node);
       assertProbe(c.getLivenessProbe(), "/alive");
       assertProbe(c.getStartupProbe(), "/alive");
       assertProbe(c.getReadinessProbe(), "/ready");
@@ -240,18 +319,14 @@ final class KubernetesManifestsTest {
 
   @Test
   void shouldMountExistingVolumesAndEnoughSharedMemory() {
-    for (StatefulSet set : every(StatefulSet.class)) {
-      PodSpec pod = set.getSpec().getTemplate().getSpec();
-      Container c = container(set);
+    for (PodTemplateSpec node : nodes()) {
+      PodSpec pod = node.getSpec();
+      Container c = container(node);
       Map<String, Volume> volumes =
           pod.getVolumes().stream().collect(Collectors.toMap(Volume::getName, v -> v));
-      Set<String> names = new HashSet<>(volumes.keySet());
-      set.getSpec()
-          .getVolumeClaimTemplates()
-          .forEach(claim -> names.add(claim.getMetadata().getName()));
       assertThat(c.getVolumeMounts())
           .extracting(VolumeMount::getName)
-          .containsExactlyInAnyOrderElementsOf(names);
+          .containsExactlyInAnyOrderElementsOf(volumes.keySet());
       VolumeMount shm =
           c.getVolumeMounts().stream()
               .filter(m -> m.getMountPath().equals("/dev/shm"))
@@ -273,8 +348,8 @@ final class KubernetesManifestsTest {
   void shouldNameDataAndFoldersThatThePodsHave(@TempDir Path dir) throws Exception {
     String conf = every(ConfigMap.class).getFirst().getData().get("run.conf");
     var config = ConfigReader.read(Files.writeString(dir.resolve("run.conf"), conf), Map.of());
-    for (StatefulSet set : every(StatefulSet.class)) {
-      Container c = container(set);
+    for (PodTemplateSpec node : nodes()) {
+      Container c = container(node);
       List<String> mounted = c.getVolumeMounts().stream().map(VolumeMount::getMountPath).toList();
       assertThat(c.getSecurityContext().getReadOnlyRootFilesystem()).isTrue();
       assertThat(mounted).contains(config.data().path());
@@ -288,11 +363,11 @@ final class KubernetesManifestsTest {
 
   @Test
   void shouldGrantAGracePeriodAndMinimalPrivileges() {
-    for (StatefulSet set : every(StatefulSet.class)) {
-      PodSpec pod = set.getSpec().getTemplate().getSpec();
+    for (PodTemplateSpec node : nodes()) {
+      PodSpec pod = node.getSpec();
       assertThat(pod.getTerminationGracePeriodSeconds()).isGreaterThanOrEqualTo(60L);
       assertThat(pod.getSecurityContext().getRunAsNonRoot()).isTrue();
-      assertThat(container(set).getSecurityContext().getAllowPrivilegeEscalation()).isFalse();
+      assertThat(container(node).getSecurityContext().getAllowPrivilegeEscalation()).isFalse();
       String account = pod.getServiceAccountName();
       assertThat(every(ServiceAccount.class))
           .anyMatch(a -> a.getMetadata().getName().equals(account));
@@ -316,7 +391,7 @@ final class KubernetesManifestsTest {
             .findFirst()
             .orElseThrow();
     assertThat(worker.getSpec().getReplicas()).isEqualTo(config.workers().count());
-    List<String> args = container(worker).getArgs();
+    List<String> args = container(worker()).getArgs();
     Map<String, String> settings = new java.util.LinkedHashMap<>();
     for (int i = 0; i + 1 < args.size(); i++) {
       if (args.get(i).equals("--set")) {
