@@ -347,6 +347,11 @@ public final class LiveRun implements RunView, Consumer<Metric> {
         stages.isEmpty() ? null : stages);
   }
 
+  @Override
+  public boolean isDiverging() {
+    return monitor.lossWatch().isDiverging() || monitor.lossWatch().health().isFailing();
+  }
+
   private RunState state(RunMonitor.Snapshot s) {
     if (!ended.isEmpty()) {
       return RunState.ENDED;

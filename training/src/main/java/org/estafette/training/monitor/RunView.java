@@ -9,6 +9,11 @@ public interface RunView {
   /** The run's current status. */
   RunStatus status();
 
+  /** Whether the loss is far above an earlier one, or no worker's rounds can be used any more. */
+  default boolean isDiverging() {
+    return false;
+  }
+
   /** The statistics of every worker that ever took part, ordered by slot. */
   List<WorkerStatus> workers();
 
