@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.DoubleStream;
+import org.estafette.actor.protocol.RunEnd;
 import org.estafette.training.monitor.LiveEvent;
 import org.estafette.training.monitor.RunState;
 import org.estafette.training.monitor.RunStatus;
@@ -40,6 +41,7 @@ final class TrainingMeters implements AutoCloseable {
   private final RunView view;
   private final MeterRegistry registry;
   private final WorkerMeters workers;
+  private final MultiGauge reports;
   private final MultiGauge stages;
   private final MultiGauge figures;
   private final DistributionSummary staleness;
@@ -56,6 +58,11 @@ final class TrainingMeters implements AutoCloseable {
     this.registry = registry;
     this.status = view.status();
     this.workers = new WorkerMeters(registry, roundSeconds);
+    this.reports =
+        MultiGauge.builder("estafette.run.report.timestamp.seconds")
+            .description(
+                "Time of this scrape; the labels say which run it is, and how it has ended")
+            .register(registry);
     this.stages =
         MultiGauge.builder("estafette.stage.busy.ratio")
             .description("Share of its recent time in which a stage computed")
@@ -107,6 +114,7 @@ final class TrainingMeters implements AutoCloseable {
         "run.eta.seconds",
         "Time until the budget is used up at the current throughput",
         s -> orNaN(s.progress().etaSeconds()));
+    gauge("run.diverging", "1 while the run is diverging", _ -> view.isDiverging() ? 1 : 0);
     gauge("run.warnings", "Active warnings", s -> s.warnings().size());
     counter("tokens", "Tokens trained on by all workers", r -> r.progress().tokens());
     gauge("tokens.budget", "Length of the run", r -> r.progress().budgetTokens());
@@ -251,9 +259,29 @@ final class TrainingMeters implements AutoCloseable {
     }
   }
 
+  /** A failure's own words stay out, since they may quote the data. */
+  private static String end(RunStatus status) {
+    if (status.state() != RunState.ENDED) {
+      return "none";
+    }
+    return switch (RunEnd.parse(status.reason())) {
+      case RunEnd.Finished _ -> "finished";
+      case RunEnd.Stopped _ -> "stopped";
+      case RunEnd.Interrupted _ -> "interrupted";
+      case RunEnd.Other _ -> "failed";
+    };
+  }
+
+  /** Whether the run has ended by now. */
+  boolean hasEnded() {
+    return view.status().state() == RunState.ENDED;
+  }
+
   /** Reads the current values, and registers metrics for new workers and reasons. */
   void refresh() {
     status = view.status();
+    Tags run = Tags.of("run", status.identity().name(), "end", end(status));
+    reports.register(List.of(MultiGauge.Row.of(run, System.currentTimeMillis() / 1e3)), true);
     if (status.exchanges() != null && !withoutServer) {
       withoutServer = true;
       exchanges();
