@@ -326,6 +326,11 @@ public final class Coordinator extends Role implements AutoCloseable {
     tell(new ServerMessage.StopAfterRounds());
   }
 
+  /** Waits until each Prometheus has seen the run's end, as {@link #close} does without a word. */
+  public void awaitLastScrapes() {
+    node.awaitLastScrapes();
+  }
+
   /** URL of this node's management, without a trailing slash; null if it has none. */
   public @Nullable String management() {
     return node.management();

@@ -151,6 +151,13 @@ public final class Node implements JoinedNode {
     }
   }
 
+  void awaitLastScrapes() {
+    Management own = management;
+    if (own != null) {
+      own.awaitLastScrapes();
+    }
+  }
+
   /** URL of this node's management, without a trailing slash; null if it has none. */
   public @Nullable String management() {
     Management own = management;

@@ -245,9 +245,15 @@ public final class Management implements AutoCloseable {
     return router.endpoints();
   }
 
+  /** If the run has ended, waits until each Prometheus that scrapes it has seen that. */
+  public void awaitLastScrapes() {
+    metrics.awaitLastScrapes();
+  }
+
   /** Completes current requests and accepts no more. */
   @Override
   public void close() {
+    awaitLastScrapes();
     readers.end();
     try {
       binding

@@ -26,6 +26,7 @@ final class PrometheusExport implements AutoCloseable {
   private final JvmGcMetrics gc = new JvmGcMetrics();
   private final @Nullable TrainingMeters run;
   private final NodeMeters node;
+  private final Scrapers scrapers = new Scrapers(System::nanoTime);
 
   PrometheusExport(ManagedNode managed) {
     // Prometheus's own linter objects to these names.
@@ -51,7 +52,17 @@ final class PrometheusExport implements AutoCloseable {
   HttpResponse answer(AuthorizedRequest call) {
     boolean open = call.header("Accept").orElse("").contains("application/openmetrics-text");
     String type = open ? OPEN_METRICS : TEXT;
+    if (run != null && call.header(Scrapers.HEADER).isPresent()) {
+      scrapers.scraped(call.by(), run.hasEnded());
+    }
     return Responses.text(ContentTypes.parse(type), scrape(type));
+  }
+
+  /** If the run has ended, waits until those who have scraped it regularly have seen that. */
+  void awaitLastScrapes() {
+    if (run != null && run.hasEnded()) {
+      scrapers.await();
+    }
   }
 
   private String scrape(String type) {

@@ -679,6 +679,9 @@ public final class TrainCommand implements Callable<Integer>, TrainingProgram.Ow
           children.start(parts.localStages().orElse(null));
         }
         ended = ProgressPrinter.await(coordinator.result(), display, run.monitor(), began);
+        try (var _ = LongWait.during("Prometheus to see the run's end", display::show)) {
+          coordinator.awaitLastScrapes();
+        }
       } catch (ExecutionException e) {
         // A run that could not even start would fail again.
         if (run.monitor().now().version() > (resumed == null ? 0 : resumed.from().version())) {
