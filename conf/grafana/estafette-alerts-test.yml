@@ -63,17 +63,15 @@ tests:
         alertname: EstafetteStandsStill
       - eval_time: 50m
         alertname: EstafetteCheckpointOld
-  - name: refusals, a loss that is no number, a checkpoint that failed
+  - name: refusals, a divergence, a checkpoint that failed
     interval: 1m
     input_series:
       - series: estafette_pushes_total{job="estafette", instance="a:8558", outcome="accepted", reason=""}
         values: "0+90x60"
       - series: estafette_pushes_total{job="estafette", instance="a:8558", outcome="refused", reason="not-finite"}
         values: "0x20 0+10x40"
-      - series: estafette_model_version{job="estafette", instance="a:8558"}
-        values: "0+90x60"
-      - series: estafette_train_loss{job="estafette", instance="a:8558"}
-        values: "2x30 NaN NaN NaN NaN NaN NaN NaN NaN"
+      - series: estafette_run_diverging{job="estafette", instance="a:8558"}
+        values: "0x30 1x30"
       - series: estafette_checkpoints_total{job="estafette", instance="a:8558", outcome="failed"}
         values: "0x30 1x30"
       - series: estafette_checkpoints_total{job="estafette", instance="a:8558", outcome="written"}
@@ -89,14 +87,14 @@ tests:
               summary: 10% of the updates are refused
               description: "The panel of reasons tells why: too stale, not finite, backlog."
       - eval_time: 25m
-        alertname: EstafetteNotFinite
+        alertname: EstafetteDiverges
       - eval_time: 35m
-        alertname: EstafetteNotFinite
+        alertname: EstafetteDiverges
         exp_alerts:
           - exp_labels: { severity: critical, job: estafette, instance: "a:8558" }
             exp_annotations:
-              summary: The training loss is no number
-              description: "Checkpoints with such values are never promoted: lower inner.rate or outer.rate and resume."
+              summary: The loss has risen far, or the rounds of all workers give NaN or far too large updates
+              description: Stop the run, and go back to a healthy checkpoint with a lower --lr, as it prints.
       - eval_time: 25m
         alertname: EstafetteCheckpointFailed
       - eval_time: 35m
@@ -106,3 +104,39 @@ tests:
             exp_annotations:
               summary: A checkpoint could not be written
               description: The run's warnings name the reason; the last good one is kept.
+  - name: a coordinator dies, another finishes the run, and a node then waits for the next
+    interval: 1m
+    input_series:
+      - series: estafette_run_report_timestamp_seconds{job="estafette", instance="a:8558", run="r", end="none"}
+        values: "0+60x10 stale"
+      - series: estafette_run_report_timestamp_seconds{job="estafette", instance="b:8558", run="r", end="none"}
+        values: "_x20 1200+60x10 stale"
+      - series: estafette_run_report_timestamp_seconds{job="estafette", instance="b:8558", run="r", end="finished"}
+        values: "_x31 1860 stale"
+      - series: estafette_run_state{job="estafette", instance="b:8558", state="training"}
+        values: "_x20 1x10 0 stale"
+      - series: estafette_node_ready{job="estafette", instance="c:8558", check="joined"}
+        values: "1x10 0x50"
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: EstafetteRunGone
+        exp_alerts:
+          - exp_labels: { severity: critical, job: estafette, instance: "a:8558", run: r, end: none }
+            exp_annotations:
+              summary: The run r has not ended, but a:8558 no longer answers
+              description: Its coordinator has died or is cut off. Look at its output, and resume the run.
+      - eval_time: 25m
+        alertname: EstafetteRunGone
+      - eval_time: 25m
+        alertname: EstafetteNodeNotReady
+        exp_alerts:
+          - exp_labels: { severity: warning, job: estafette, instance: "c:8558", check: joined }
+            exp_annotations:
+              summary: "c:8558 is not ready: joined"
+              description: GET /estafette/health on that node says what was seen and what to do.
+      - eval_time: 50m
+        alertname: EstafetteRunGone
+      - eval_time: 50m
+        alertname: EstafetteRunFailed
+      - eval_time: 50m
+        alertname: EstafetteNodeNotReady

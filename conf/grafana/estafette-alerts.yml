@@ -5,8 +5,33 @@
 groups:
   - name: estafette
     rules:
+      # The newest report of each run counts, since a run may go on at another address. `up` cannot
+      # tell a death from an end, and is gone together with a pod.
+      - alert: EstafetteRunGone
+        expr: >
+          topk by (job, namespace, run) (1, max_over_time(estafette_run_report_timestamp_seconds[6h]))
+          and max_over_time(estafette_run_report_timestamp_seconds{end="none"}[6h])
+          unless on (job, namespace, run) estafette_run_report_timestamp_seconds
+        for: 3m
+        labels: { severity: critical }
+        annotations:
+          summary: "The run {{ $labels.run }} has not ended, but {{ $labels.instance }} no longer answers"
+          description: "Its coordinator has died or is cut off. Look at its output, and resume the run."
+
+      - alert: EstafetteRunFailed
+        expr: >
+          topk by (job, namespace, run) (1, max_over_time(estafette_run_report_timestamp_seconds[6h]))
+          and max_over_time(estafette_run_report_timestamp_seconds{end="failed"}[6h])
+        labels: { severity: critical }
+        annotations:
+          summary: "The run {{ $labels.run }} has ended because it could not go on"
+          description: "Its coordinator's output says why, for example that all workers have diverged."
+
+      # A node that waits for the next run is not ready either.
       - alert: EstafetteNodeNotReady
-        expr: min by (job, instance, check) (estafette_node_ready) == 0
+        expr: >
+          min by (job, instance, check) (estafette_node_ready) == 0
+          and on (job) (estafette_run_state{state=~"waiting|training|paused"} == 1)
         for: 2m
         labels: { severity: warning }
         annotations:
@@ -62,15 +87,13 @@ groups:
           summary: "{{ $value | humanizePercentage }} of the updates are refused"
           description: "The panel of reasons tells why: too stale, not finite, backlog."
 
-      - alert: EstafetteNotFinite
-        expr: >
-          (estafette_train_loss != estafette_train_loss)
-          and on (job, instance) (estafette_model_version > 0)
+      - alert: EstafetteDiverges
+        expr: estafette_run_diverging == 1
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "The training loss is no number"
-          description: "Checkpoints with such values are never promoted: lower inner.rate or outer.rate and resume."
+          summary: "The loss has risen far, or the rounds of all workers give NaN or far too large updates"
+          description: "Stop the run, and go back to a healthy checkpoint with a lower --lr, as it prints."
 
       - alert: EstafetteLossRises
         expr: estafette_validation_loss > 1.2 * min_over_time(estafette_validation_loss[6h])
