@@ -8,6 +8,7 @@ All are plugged into one bridge, directly or through a masquerading router of th
 from __future__ import annotations
 
 import itertools
+import json
 import os
 import shutil
 import signal
@@ -56,6 +57,10 @@ class Link:
 
     megabits: float
     round_trip_ms: float
+    #: A packet that would have to wait longer is dropped.
+    queue_ms: float = 100
+    #: The share of packets that vanish at random, in each direction.
+    loss: float = 0
 
 
 @dataclass(frozen=True)
@@ -148,11 +153,26 @@ class Machine(Estafette):
         counts = list(map(int, row.split()))
         return counts[0] - HEADERS * counts[1], counts[8] - HEADERS * counts[9]
 
+    def dropped(self) -> int:
+        """The packets for this machine that met a full queue, or a full UDP socket."""
+        queues = json.loads(self._wiring.hub.run(f"tc -s -j qdisc show dev {self._wiring.port}"))
+        lines = Path(f"/proc/{self._wiring.holder}/net/snmp").read_text().splitlines()
+        udp = dict(zip(*(line.split() for line in lines if line.startswith("Udp:"))))
+        return int(queues[0]["drops"]) + int(udp["RcvbufErrors"])
+
+    def send_single_packets(self) -> None:
+        """Otherwise TCP hands over many packets as one, which a queue or a loss takes together."""
+        self._wiring.own.run("ip link set eth0 gso_max_segs 1")
+
+    def open_program(self, *arguments: object) -> subprocess.Popen[bytes]:
+        """Starts a program with pipes for its input and output. The caller ends it."""
+        return subprocess.Popen(
+            [*self._prefix, *map(str, arguments)], bufsize=0,
+            stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+        )
+
     def _drop(self, name: str, *matches: str) -> None:
-        port = self._wiring.port
-        rules = [f"{way} {port} {m} drop;" for way in ("iifname", "oifname") for m in matches]
-        chain = f"chain filter_ {{ type filter hook forward priority 0; {' '.join(rules)} }}"
-        self._wiring.hub.run("nft -f -", f"table bridge {name}_{port} {{\n{chain}\n}}\n")
+        _drop(self._wiring.hub, self._wiring.port, name, *matches)
 
 
 class Network:
@@ -215,7 +235,10 @@ class Network:
             self._hub.run(f"ip link set eth0 netns {namespace.name}")
             for side, device in (self._hub, port), (namespace, "eth0"):
                 side.run(f"tc qdisc add dev {device} root tbf rate {link.megabits}mbit"
-                         f" burst {max(4000, round(link.megabits * 500))} latency 100ms")
+                         f" burst {max(4000, round(link.megabits * 500))}"
+                         f" latency {link.queue_ms}ms")
+            if link.loss:
+                _drop(self._hub, port, "loss", f"numgen random mod 10000 < {link.loss * 10000:.0f}")
         self._hub.run(f"ip link set {port} master bridge up")
 
     def _start_helper(self, command: list[str], folder: Path | None = None) -> int:
@@ -243,6 +266,12 @@ class Network:
             helper.communicate()
         for namespace in self._namespaces:
             subprocess.run(["ip", "netns", "del", namespace.name], check=True)
+
+
+def _drop(hub: Namespace, port: str, name: str, *matches: str) -> None:
+    rules = [f"{way} {port} {m} drop;" for way in ("iifname", "oifname") for m in matches]
+    chain = f"chain filter_ {{ type filter hook forward priority 0; {' '.join(rules)} }}"
+    hub.run("nft -f -", f"table bridge {name}_{port} {{\n{chain}\n}}\n")
 
 
 def _masquerade(router: Namespace, inside: Namespace, address: str) -> None:

@@ -20,7 +20,7 @@ from launcher import ROOT, Command, Estafette, settings
 pytestmark = [pytest.mark.nightly, pytest.mark.scalar_kernels]
 
 FAILED = 7
-#: Its argument says what goes wrong once the file `now` exists.
+#: Its argument says what goes wrong once the file `now` exists. Without a loss, it then finishes.
 SCRIPT = """
 import os, sys, time
 import estafette, numpy
@@ -31,7 +31,8 @@ while not worker.should_stop:
     fault = sys.argv[1] if os.path.exists("now") else ""
     weights["w"] += numpy.nan if fault == "nan" else 0.01
     loss = min(1.1 * loss, 1000) if fault == "rise" else loss
-    worker.step(None if sys.argv[1] == "no-loss" else loss, tokens=10**6 if fault == "no-loss" else 1)
+    tokens = 10**6 if fault == "no-loss" else 1
+    worker.step(None if sys.argv[1] == "no-loss" else loss, tokens=tokens)
 """
 
 
@@ -49,7 +50,8 @@ class Watched:
         self._address = f"127.0.0.1:{free_port()}"
         folder = estafette.folder
         rules = (ROOT / "conf/grafana/estafette-alerts.yml").read_text()
-        faster = re.sub(r"(for: \d+|\[\d+)([mh])", lambda m: m[1] + {"m": "s", "h": "m"}[m[2]], rules)
+        smaller = {"m": "s", "h": "m"}
+        faster = re.sub(r"(for: \d+|\[\d+)([mh])", lambda m: m[1] + smaller[m[2]], rules)
         (folder / "rules.yml").write_text(faster)
         (folder / "script.py").write_text(SCRIPT)
         targets = [{"targets": [f"127.0.0.1:{port}" for port in self.ports]}]
@@ -110,7 +112,8 @@ def test_a_script_without_a_loss_trains_and_finishes_without_an_alert(watched: W
     watched.begin_fault()
     train.wait()
     assert watched.fired() == set()
-    assert watched.query('max_over_time(estafette_run_report_timestamp_seconds{end="finished"}[1h])')
+    end = 'estafette_run_report_timestamp_seconds{end="finished"}'
+    assert watched.query(f"max_over_time({end}[1h])")
 
 
 def test_a_death_fires_until_the_run_goes_on_elsewhere_and_a_stop_does_not(

@@ -63,7 +63,8 @@ class Pods:
 
     def execute(self, machine: Machine, command: str) -> None:
         """Runs the README's `kubectl exec` with that command."""
-        line = re.search(rf"kubectl exec .* -- \S+ ({command} .*)", (MANIFESTS / "README.md").read_text())
+        readme = (MANIFESTS / "README.md").read_text()
+        line = re.search(rf"kubectl exec .* -- \S+ ({command} .*)", readme)
         assert line
         service = f"echo {machine.address} estafette-coordinator >>/etc/hosts"
         machine.start_program("sh", "-c", service).wait()
@@ -81,7 +82,8 @@ def probe(machine: Machine, path: str) -> str:
 
 def answer_of_job(status: int) -> str:
     rules = manifest("coordinator.yaml")["spec"]["podFailurePolicy"]["rules"]
-    return str(next(r["action"] for r in rules if status in r.get("onExitCodes", {}).get("values", [])))
+    by_status = [rule for rule in rules if "onExitCodes" in rule]
+    return str(next(r["action"] for r in by_status if status in r["onExitCodes"]["values"]))
 
 
 def test_a_run_survives_its_pod_stays_stopped_and_goes_on_with_other_settings(

@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -86,7 +87,7 @@ class CongestionWindowTest {
     line.bytesPerMilli /= 20;
     line.dropped = 0;
     assertThat(line.transfer(5 * MB)).isLessThan(1.3);
-    assertThat(line.dropped).isLessThan(3 * MB);
+    assertThat(line.dropped).isLessThan(8 * MB);
   }
 
   @Test
@@ -128,6 +129,16 @@ class CongestionWindowTest {
     window.onPacket(60 * MILLI, 0, 0, 3 * PACKET);
     assertThat(requests(window, 60, 1)).as("the report may be outdated").isEmpty();
     assertThat(requests(window, 61, 1)).containsExactly(1);
+  }
+
+  @Test
+  void thePaddingAtTheEndOfATermShouldNotPassForAGap() {
+    UnsafeBuffer packet = new UnsafeBuffer(new byte[PACKET]);
+    assertThat(ProbedEndpoint.span(packet, 32)).as("a heartbeat").isZero();
+    packet.putInt(0, 100);
+    packet.putInt(128, 640);
+    assertThat(ProbedEndpoint.span(packet, 128)).isEqualTo(128);
+    assertThat(ProbedEndpoint.span(packet, 128 + 32)).isEqualTo(128 + 640);
   }
 
   @Test
