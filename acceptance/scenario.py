@@ -159,7 +159,8 @@ class Scenario:
         if self.guests:
             place = ["--nodes-only", "--invite"]
         elif isinstance(self.coordinator, Machine):
-            place = ["--nodes-only", "--host", self.coordinator.address, "--port", "25520", "--open"]
+            place = ["--nodes-only", "--open", "--host", self.coordinator.address]
+            place += ["--port", "25520"]
         self.train = self.coordinator.start(
             "train", "--plain", "--out", self.folder.path, *options,
             *(place or []), *(["--standby"] if self.standby else []), *self.options.program(),

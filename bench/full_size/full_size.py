@@ -110,7 +110,8 @@ class Run:
         if self.way != "guest":
             while not (self.folder / "run/metrics.jsonl").exists():
                 self._sleep(0.5)
-            return [*words, f"{self.address}:{PORT}", "--keys", str(self.folder / "run/gateway/keys")]
+            keys = self.folder / "run/gateway/keys"
+            return [*words, f"{self.address}:{PORT}", "--keys", str(keys)]
         invitation = self.folder / "run/invitation.txt"
         while not (invitation.exists() and invitation.read_text().endswith("\n")):
             self._sleep(0.5)
