@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What SECURITY.md says of tensors in shared memory. */
+/** What docs/security.md says of tensors in shared memory. */
 @Timeout(value = 1, unit = TimeUnit.MINUTES)
 class DirectoryPermissionsTest {
   @Test
