@@ -5,6 +5,7 @@ import org.estafette.channel.ChannelConfig;
 import org.estafette.channel.ChannelListener;
 import org.estafette.channel.Endpoint;
 import org.estafette.channel.FrameHeader;
+import org.estafette.channel.FrameKey;
 import org.estafette.channel.SendCallback;
 import org.estafette.channel.TensorChannel;
 import org.estafette.memory.Float32Vector;
@@ -17,6 +18,7 @@ import org.estafette.memory.Lease;
  */
 public final class ChannelEnd implements ChannelListener {
   private static final long RUN = 1;
+  private static final FrameKey KEY = FrameKey.of(new byte[32]);
 
   /** What a node's search for the packet size finds on Ethernet. */
   private static final int MTU = 1472;
@@ -34,7 +36,7 @@ public final class ChannelEnd implements ChannelListener {
     ChannelEnd end = new ChannelEnd(bytes);
     List<TensorChannel> channels = new ArrayList<>();
     for (int i = 0; i < (sends ? Integer.parseInt(args[3]) : 1); i++) {
-      ChannelConfig.Builder config = ChannelConfig.builder("end-" + i, RUN).udp(args[2], 0);
+      ChannelConfig.Builder config = ChannelConfig.builder("end-" + i, RUN).key(KEY).udp(args[2], 0);
       channels.add(
           TensorChannel.open(config.udpMtu(MTU).termLength(term).expectedLinks(1).build(), end));
     }

@@ -12,7 +12,7 @@ import org.estafette.channel.FrameKey;
 
 /** The benchmark's options, which are the same in both JVMs. */
 record Settings(Map<String, String> values) {
-  /** Any key: the cost of authentication does not depend on it. */
+  /** Any key: the cost of encryption does not depend on it. */
   private static final FrameKey KEY = FrameKey.of(new byte[32]);
 
   static Settings parse(String[] args) {
@@ -25,7 +25,7 @@ record Settings(Map<String, String> values) {
     values.put("--term", "2097152");
     values.put("--driver", "SAME_THREAD");
     values.put("--idle", "ADAPTIVE");
-    values.put("--key", "false");
+    values.put("--key", "true");
     values.put("--paths", "ipc,udp,tcp,tcp-4m,tcp-polling,ring");
     values.put("--idle-seconds", "10");
     values.put("--ipc", "");
