@@ -47,10 +47,12 @@ class TrainOptions(TypedDict, total=False):
     route: str
     machines: bool
     invite: bool
+    members: bool
     host: str
     port: int
     nodes_only: bool
     keys: File
+    open: bool
     join: str
     regions: str
     engine: str
