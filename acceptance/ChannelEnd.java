@@ -36,7 +36,8 @@ public final class ChannelEnd implements ChannelListener {
     ChannelEnd end = new ChannelEnd(bytes);
     List<TensorChannel> channels = new ArrayList<>();
     for (int i = 0; i < (sends ? Integer.parseInt(args[3]) : 1); i++) {
-      ChannelConfig.Builder config = ChannelConfig.builder("end-" + i, RUN).key(KEY).udp(args[2], 0);
+      ChannelConfig.Builder config =
+          ChannelConfig.builder("end-" + i, RUN).key(KEY).udp(args[2], 0);
       channels.add(
           TensorChannel.open(config.udpMtu(MTU).termLength(term).expectedLinks(1).build(), end));
     }

@@ -109,7 +109,7 @@ public final class OwnerOnly {
     Path real = folder.toRealPath();
     Path above = real.getParent();
     for (String used : List.of("", System.getProperty("user.home", ""))) {
-      Path path = folder.getFileSystem().getPath(used);
+      Path path = Path.of(used);
       if (Files.exists(path) && path.toRealPath().startsWith(real)) {
         return true;
       }

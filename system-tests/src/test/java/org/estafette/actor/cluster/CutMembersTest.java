@@ -21,6 +21,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.run.TestKeys;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,12 +34,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("system")
 final class CutMembersTest {
   private static final RunConfig CONFIG =
-      ConfigReader.read(
-          null,
-          Map.of(
-              "cluster.failure-detection", "quick",
-              "akka.cluster.failure-detector.acceptable-heartbeat-pause", "4s",
-              "akka.remote.artery.advanced.test-mode", "on"));
+      TestKeys.in(
+          ConfigReader.read(
+              null,
+              Map.of(
+                  "cluster.failure-detection", "quick",
+                  "akka.cluster.failure-detector.acceptable-heartbeat-pause", "4s",
+                  "akka.remote.artery.advanced.test-mode", "on")));
 
   private final List<Node> nodes = new ArrayList<>();
   private volatile Supplier<Duration> silenceInFolder = () -> Duration.ZERO;

@@ -9,6 +9,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
@@ -125,6 +126,14 @@ public final class FakeNode implements AutoCloseable {
                     elsewhere == null
                         ? null
                         : ManagedNode.Elsewhere.from(host, elsewhere, "10.0.0.5")));
+  }
+
+  /** A node without the run, whose management has a password. */
+  static FakeNode workerWith(Path password) {
+    return new FakeNode(
+        settings(true, OptionalInt.of(0), password.toString()),
+        NO_KEYS,
+        health -> ManagedNode.worker(health, GAUGES, () -> null));
   }
 
   public static ManagementSection settings(boolean writes, OptionalInt port, String passwordFile) {

@@ -178,7 +178,7 @@ final class OpenApiTest {
     }
   }
 
-  private static void cluster(OpenApiChecker d, FakeNode node) throws Exception {
+  private void cluster(OpenApiChecker d, FakeNode node) throws Exception {
     String template = "/cluster/members/{address}";
     String member = member(node);
     String unknown = "/cluster/members/" + encoded("estafette@127.0.0.9:1");
@@ -189,9 +189,20 @@ final class OpenApiTest {
     d.check(template, node.send(leave(node, member, "dance")));
     d.check(template, node.send(leave(node, member, "leave")));
     d.check(template, node.send(node.request(member).DELETE()));
-    try (FakeNode worker = FakeNode.worker(null)) {
-      d.check(template, worker.send(leave(worker, member(worker), "leave")));
-      d.check(template, worker.send(worker.request(member(worker)).DELETE()));
+    try (FakeNode open = FakeNode.worker(null)) {
+      assertThat(open.send(leave(open, member(open), "leave")).statusCode()).isEqualTo(405);
+    }
+    try (FakeNode worker =
+        FakeNode.workerWith(Files.writeString(folder.resolve("password"), "secret\n"))) {
+      String own = "/cluster/members/" + worker.system.address().hostPort();
+      await()
+          .until(() ->
+              worker.send(worker.request(own).header("Authorization", "Bearer secret")).statusCode()
+                  == 200);
+      for (HttpRequest.Builder request :
+          List.of(leave(worker, own, "leave"), worker.request(own).DELETE())) {
+        d.check(template, worker.send(request.header("Authorization", "Bearer secret")));
+      }
     }
   }
 
