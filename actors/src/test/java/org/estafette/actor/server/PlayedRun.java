@@ -53,6 +53,7 @@ import org.estafette.training.monitor.RunControl;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.run.PausableClock;
 import org.estafette.training.run.RunParts;
+import org.estafette.training.run.TestKeys;
 import org.estafette.training.run.TinyRuns;
 import org.estafette.training.transport.ChannelSettings;
 import org.estafette.training.transport.TensorPort;
@@ -80,7 +81,7 @@ final class PlayedRun implements AutoCloseable {
     ActorSystem<Void> system =
         NodeActorSystem.start(
             Behaviors.empty(),
-            ConfigReader.read(null, Map.of()),
+            TestKeys.in(ConfigReader.read(null, Map.of())),
             "127.0.0.1",
             0,
             List.of("server", "worker"));
