@@ -78,6 +78,7 @@ public final class Node implements JoinedNode {
       throw e;
     }
     system.getWhenTerminated().whenComplete((done, why) -> stopped.complete(null));
+    var _ = stopped.thenRun(() -> NodeActorSystem.limitFarewell(system));
     boolean fixedPort = config.network().cluster().bindPort().orElse(port) != 0;
     Node node = new Node(config, system, result, roles, stopped, fixedPort);
     try {

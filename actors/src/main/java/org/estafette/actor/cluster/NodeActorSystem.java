@@ -2,6 +2,7 @@ package org.estafette.actor.cluster;
 
 import akka.actor.BootstrapSetup;
 import akka.actor.CoordinatedShutdown;
+import akka.actor.PoisonPill;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
@@ -68,6 +69,9 @@ public final class NodeActorSystem {
   private static final Logger LOG = LoggerFactory.getLogger(NodeActorSystem.class);
 
   private static final Duration TERMINATION_TIMEOUT = Duration.ofSeconds(20);
+
+  /** Akka takes a second at most to say goodbye to the other nodes. */
+  private static final Duration FAREWELL = Duration.ofSeconds(2);
 
   private NodeActorSystem() {}
 
@@ -206,6 +210,23 @@ public final class NodeActorSystem {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /**
+   * Call this when a member's own actors have stopped. Akka now and then waits for good for its TLS
+   * connections to close, and keeps its port meanwhile, so their streams are aborted after a while.
+   */
+  static void limitFarewell(ActorSystem<?> system) {
+    Runnable abort =
+        () -> {
+          if (!system.whenTerminated().isCompleted()) {
+            system
+                .classicSystem()
+                .actorSelection("/system/Materializers/*")
+                .tell(PoisonPill.getInstance(), null);
+          }
+        };
+    CompletableFuture.delayedExecutor(FAREWELL.toMillis(), TimeUnit.MILLISECONDS).execute(abort);
   }
 
   /** Terminates the system of a node that has lost its cluster, which cannot let it leave. */

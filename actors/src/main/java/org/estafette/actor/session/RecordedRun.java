@@ -2,6 +2,8 @@ package org.estafette.actor.session;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -251,6 +253,14 @@ public final class RecordedRun implements AutoCloseable {
   }
 
   /**
+   * A number for a start of a run. It names the run's shared memory, and a script may start two
+   * runs within a millisecond.
+   */
+  public static long newNumber() {
+    return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
+  }
+
+  /**
    * The plan with which a coordinator starts the run.
    *
    * @param here workers in this JVM
@@ -258,7 +268,7 @@ public final class RecordedRun implements AutoCloseable {
    */
   public Coordinator.Plan plan(int here, int elsewhere) {
     return new Coordinator.Plan(
-        System.currentTimeMillis(),
+        newNumber(),
         parts,
         monitor,
         checkpoints,

@@ -13,6 +13,7 @@ import org.estafette.actor.cluster.LauncherRole;
 import org.estafette.actor.cluster.Node;
 import org.estafette.actor.session.InvitedRun;
 import org.estafette.actor.session.OpenedRun;
+import org.estafette.actor.session.RecordedRun;
 import org.estafette.actor.session.RunSecrets;
 import org.estafette.channel.SharedDriver;
 import org.estafette.cli.client.ManagementFile;
@@ -100,7 +101,7 @@ final class LauncherProcess {
     // An existing summary would signal that the run is over.
     Platform.current().files().deleteIfExists(folder.summary());
     Platform.current().files().deleteIfExists(ManagementFile.in(folder.path()));
-    long id = System.currentTimeMillis();
+    long id = RecordedRun.newNumber();
     try (SharedDriver driver = driver(config, id);
         Node node = LauncherRole.start(config, folder.checkpoints());
         ServerChildren servers =

@@ -19,6 +19,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.estafette.actor.discovery.HostPort;
+import org.estafette.actor.discovery.PortProbe;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.run.TestKeys;
@@ -33,20 +35,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(180)
 @Tag("system")
 final class CutMembersTest {
-  private static final RunConfig CONFIG =
-      TestKeys.in(
-          ConfigReader.read(
-              null,
-              Map.of(
-                  "cluster.failure-detection", "quick",
-                  "akka.cluster.failure-detector.acceptable-heartbeat-pause", "4s",
-                  "akka.remote.artery.advanced.test-mode", "on")));
-
+  private RunConfig config = config("1s");
   private final List<Node> nodes = new ArrayList<>();
   private volatile Supplier<Duration> silenceInFolder = () -> Duration.ZERO;
 
   /** Its address is the highest, so that another member is Akka's leader. */
   private final Node coordinator = start("127.0.0.9", FailoverNotice.SERVER);
+
+  private static RunConfig config(String farewell) {
+    return TestKeys.in(
+        ConfigReader.read(
+            null,
+            Map.of(
+                "cluster.failure-detection", "quick",
+                "akka.cluster.failure-detector.acceptable-heartbeat-pause", "4s",
+                "akka.remote.artery.advanced.shutdown-flush-timeout", farewell,
+                "akka.remote.artery.advanced.test-mode", "on")));
+  }
 
   private Node start(String host, String name) {
     Role role =
@@ -62,7 +67,7 @@ final class CutMembersTest {
                 .filter(_ -> name.equals(FailoverNotice.SERVER));
           }
         };
-    nodes.add(Node.start(CONFIG, host, 0, new CompletableFuture<>(), List.of(role)));
+    nodes.add(Node.start(config, host, 0, new CompletableFuture<>(), List.of(role)));
     return nodes.getLast();
   }
 
@@ -124,6 +129,20 @@ final class CutMembersTest {
     b.close();
     awaitMembers(coordinator, a, late);
     awaitMembers(a, late, coordinator);
+  }
+
+  @Test
+  void aNodeShouldFreeItsPortEvenIfItsFarewellHangs() {
+    enter(coordinator);
+    config = config("90s");
+    Node node = join(WorkerRole.CLUSTER_ROLE);
+    HostPort port = HostPort.parse(node.address()).orElseThrow();
+    cut(node, Direction.bothDirection(), coordinator);
+    nodes.remove(node);
+
+    NodeActorSystem.abandon(node.system());
+
+    await().atMost(Duration.ofSeconds(60)).until(() -> PortProbe.isFree(port));
   }
 
   @Test
