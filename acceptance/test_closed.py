@@ -47,7 +47,7 @@ def train(place: Estafette, *options: object) -> tuple[Command, RunFolder]:
 
 
 def overheard(a: Machine, b: Machine, *options: object) -> tuple[int, int, Command]:
-    """How many samples of the weights and of the text cross the line until a node has pushed."""
+    """The percentages of the weights and of the tokens on the line, until a node has pushed."""
     listener = a.start_program(sys.executable, "-c", LISTEN)
     coordinator, run = train(a, "--host", a.address, *options)
     node = b.start(*join_line(coordinator), "--workers", 1)
@@ -56,17 +56,21 @@ def overheard(a: Machine, b: Machine, *options: object) -> tuple[int, int, Comma
     packets = (a.folder / "packets").read_bytes()
     weights = (a.folder / "base/model.safetensors").read_bytes()
     assert len(packets) > len(weights)
-    pieces = [weights[at : at + 32] for at in range(len(weights) - 32, 10_000, -10_000)]
-    lines = (a.folder / "text.txt").read_bytes().splitlines()[::50]
-    return sum(p in packets for p in pieces), sum(line in packets for line in lines), node
+    tokens = next(b.home.rglob("estafette.samples")).read_bytes()
+    return percent_seen(weights[10_000:], packets), percent_seen(tokens, packets), node
+
+
+def percent_seen(secret: bytes, packets: bytes) -> int:
+    step = len(secret) // 101
+    return sum(secret[i * step : i * step + 32] in packets for i in range(1, 101))
 
 
 @pytest.mark.scalar_kernels
 def test_the_line_to_a_member_shows_nothing_nor_does_its_command_line(network: Network) -> None:
     a, b = network.add("a"), network.add("b")
-    weights, lines, node = overheard(a, b, "--members")
+    weights, tokens, node = overheard(a, b, "--members")
     assert "over UDP" in node.screen
-    assert (weights, lines) == (0, 0)
+    assert (weights, tokens) == (0, 0)
     invitation = (a.folder / "run/invitation.txt").read_text().strip()
     assert invitation not in Path(f"/proc/{node.process.pid}/cmdline").read_text()
 
@@ -74,17 +78,17 @@ def test_the_line_to_a_member_shows_nothing_nor_does_its_command_line(network: N
 @pytest.mark.nightly
 @pytest.mark.scalar_kernels
 def test_the_line_of_an_open_cluster_shows_all(network: Network) -> None:
-    weights, lines, _ = overheard(network.add("a"), network.add("b"), "--open")
-    assert weights > 50 and lines > 10
+    weights, tokens, _ = overheard(network.add("a"), network.add("b"), "--open")
+    assert weights > 50 and tokens > 50
 
 
 @pytest.mark.nightly
 @pytest.mark.scalar_kernels
 def test_an_address_admits_nobody_and_an_invitation_only_a_guest(network: Network) -> None:
     a, b = network.add("a"), network.add("b")
-    weights, lines, node = overheard(a, b, "--port", 25520)
+    weights, tokens, node = overheard(a, b, "--port", 25520)
     assert "over TLS" in node.screen and "--members" in node.screen
-    assert (weights, lines) == (0, 0)
+    assert (weights, tokens) == (0, 0)
     for more in [], ["--open"]:
         stranger = b.run("node", "--join", f"{a.address}:25520", *more, status=USAGE)
         assert "admits only nodes with its keys" in stranger.screen

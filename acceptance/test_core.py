@@ -60,8 +60,8 @@ def test_a_member_and_a_guest_train_only_the_core(network: Network) -> None:
     }
     run = RunFolder(a.folder / "run")
     train = a.start(
-        "train", "--data", samples.write_text(a.folder / "text.txt"), "--invite", "--workers", 1,
-        "--tokens", 10**9, "--out", run.path, *settings(keys),
+        "train", "--data", samples.write_text(a.folder / "text.txt"), "--invite", "--members",
+        "--workers", 1, "--tokens", 10**9, "--out", run.path, *settings(keys),
     )
 
     for node in [machine.start(*join_line(train), "--core", "--workers", 1) for machine in weak]:

@@ -49,6 +49,9 @@ class Members:
             tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
             tls.check_hostname = False
             tls.load_verify_locations(keys / "ca.crt")
+        else:
+            token = Path(management["password_file"]).read_text().strip()
+            self._headers["Authorization"] = f"Bearer {token}"
         self._opener = request.build_opener(
             request.ProxyHandler({}), request.HTTPSHandler(context=tls)
         )

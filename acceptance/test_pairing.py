@@ -237,7 +237,7 @@ def test_a_name_leads_to_the_coordinator_where_mdns_does_not(network: Network) -
 @pytest.mark.parametrize("direct", ["never", "private"])
 def test_an_invited_node_finds_a_run_that_has_a_new_address(network: Network, direct: str) -> None:
     desktop, laptop = Desktop(network.add("desktop")), network.add("laptop")
-    train = desktop.train(*ENDLESS, "--invite", "--set", f"gateway.direct={direct}")
+    train = desktop.train(*ENDLESS, "--invite", "--members", "--set", f"gateway.direct={direct}")
     laptop.start(*join_line(train))
     desktop.until_pushed(laptop)
     desktop.machine.change_address()

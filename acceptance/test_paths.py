@@ -28,7 +28,7 @@ def test_a_path_of_a_pretrained_model_from_module_servers_has_learned_in_transfo
     run = RunFolder(a.folder / "run")
     train = a.start(
         "train", "--model", pretrained.on(a), "--data", text, "--lora", "--paths", "1x2",
-        "--invite", "--tokens", 24 * 64, "--out", run.path, *settings(keys),
+        "--invite", "--members", "--tokens", 24 * 64, "--out", run.path, *settings(keys),
     )
     servers = [machine.start(*join_line(train), "--modules") for machine in (member, guest)]
     for command in train, *servers:

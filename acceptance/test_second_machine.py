@@ -173,7 +173,7 @@ def test_a_laptop_comes_back_after_sleep_and_with_a_new_address(
 ) -> None:
     # The laptop has the lower address, which is what Akka's own rule would let survive.
     laptop, a = network.add("laptop", behind_router=behind_router), network.add("a")
-    run = Run(a, "--invite")
+    run = Run(a, "--invite", "--members")
     node = laptop.start(*run.join, "--workers", 1)
     run.until_pushed(node)
     assert route(node) == ("TLS" if behind_router else "UDP")
@@ -200,7 +200,7 @@ def test_a_node_takes_the_way_that_works(network: Network, invited: bool) -> Non
     a, office, vpn = network.add("a"), network.add("office"), network.add("vpn")
     office.drop_udp()
     vpn.limit_packets(1280)
-    run = Run(a, *(["--invite"] if invited else without_invitation(a)))
+    run = Run(a, *(["--invite", "--members"] if invited else without_invitation(a)))
     for machine, way in (office, "TLS"), (vpn, "UDP, packets of 1248 bytes"):
         node = machine.start(*run.join, "--workers", 1)
         run.until_pushed(node)

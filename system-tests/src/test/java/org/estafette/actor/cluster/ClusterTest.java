@@ -40,6 +40,7 @@ import org.estafette.training.run.FailingModel;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.run.SlowModel;
 import org.estafette.training.run.StateCheckpoints;
+import org.estafette.training.run.TestKeys;
 import org.estafette.training.run.TinyRuns;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -442,7 +443,14 @@ final class ClusterTest {
   @Test
   @Tag("nightly") // It waits for the first diagnosis.
   void shouldGiveNoAdviceToANodeWhoseCoordinatorIsOnlySlow() throws Exception {
-    Map<String, String> quiet = Map.of("akka.loglevel", "OFF", "management.enabled", "false");
+    Map<String, String> quiet =
+        Map.of(
+            "akka.loglevel",
+            "OFF",
+            "management.enabled",
+            "false",
+            "security.keys",
+            TestKeys.folder().toString());
     // It listens, but lets nobody join yet.
     ActorSystem<Void> slow =
         NodeActorSystem.start(
