@@ -62,7 +62,9 @@ def overheard(a: Machine, b: Machine, *options: object) -> tuple[int, int, Comma
 
 def percent_seen(secret: bytes, packets: bytes) -> int:
     step = len(secret) // 101
-    return sum(secret[i * step : i * step + 32] in packets for i in range(1, 101))
+    pieces = (secret[i * step : i * step + 32] for i in range(1, 101))
+    # Aeron's own headers have runs of zeros too.
+    return sum(len(set(piece)) > 8 and piece in packets for piece in pieces)
 
 
 @pytest.mark.scalar_kernels

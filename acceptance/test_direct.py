@@ -89,7 +89,7 @@ def test_members_go_on_over_bad_paths_and_the_run_names_them(
     run = RunFolder(desktop.folder / "run")
     train = desktop.start(
         "train", "--data", samples.write_text(desktop.folder / "text.txt"), "--tokens", 10**6,
-        "--invite", "--nodes-only", "--workers", 3, "--out", run.path, *GPT,
+        "--invite", "--members", "--nodes-only", "--workers", 3, "--out", run.path, *GPT,
         *settings({"strategy": strategy, "workers.await-nodes": 3, "workers.speeds": [0.2] * 3}),
     )
     line = [*join_line(train), "--workers", 1, "--threads", 1]

@@ -572,4 +572,5 @@ def test_a_machine_gets_no_test_split_of_plain_text(network: Network) -> None:
     samples.write_text(folder / "train.txt", seed=7)
     samples.write_text(folder / "test.txt", seed=8)
     desktop.train(*SHORT, "--machines", "--data", folder).wait()
-    assert [file.stat().st_size for file in laptop.home.glob(".cache/**/test.txt")] == [0]
+    fetched = [file.name for file in laptop.home.glob(".cache/estafette/files/*/content/**/*")]
+    assert "estafette.samples" in fetched and "test.txt" not in fetched

@@ -233,7 +233,11 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     Consumer<String> linkNotes =
         text -> setup.log().event(Metric.RunKind.NOTE, EventTopic.LINK.text(text));
     LineAdvice advice =
-        new LineAdvice(setup.parts().model().layout().length(), !withoutServer, linkNotes);
+        new LineAdvice(
+            setup.parts().model().layout().length(),
+            !withoutServer,
+            id -> Optional.ofNullable(workers.find(id)).filter(RegisteredWorker::guest).isPresent(),
+            linkNotes);
     this.badPaths = new BadPaths(() -> workers.all().stream(), linkNotes);
     timers.startTimerWithFixedDelay(new ServerMessage.PingDue(), LinkMonitor.INTERVAL);
     this.model =

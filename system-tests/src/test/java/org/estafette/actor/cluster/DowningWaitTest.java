@@ -32,7 +32,10 @@ final class DowningWaitTest {
   private ActorSystem<Void> start(Map<String, String> settings) {
     ActorSystem<Void> system =
         NodeActorSystem.start(
-            Behaviors.empty(),
+            Behaviors.<Void>setup(context -> {
+              context.spawn(Heartbeats.create(), "heartbeats");
+              return Behaviors.empty();
+            }),
             TestKeys.in(ConfigReader.read(null, settings)),
             "127.0.0.1",
             0,

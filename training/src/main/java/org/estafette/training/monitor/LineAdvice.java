@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.estafette.algorithm.PeerId;
@@ -41,6 +42,10 @@ public final class LineAdvice {
 
   private static final int MOST_NAMES = 4;
 
+  private static final String MEMBERS =
+      "members in place of guests, since those can exchange directly (invite your own machines with"
+          + " --members),";
+
   /** A worker's exchange over its line. */
   private record Use(PeerId worker, Transfer exchange, Line line) {}
 
@@ -48,6 +53,7 @@ public final class LineAdvice {
 
   private final long parameters;
   private final boolean withServer;
+  private final Predicate<PeerId> isGuest;
   private final Consumer<String> say;
   private final Set<String> said = new HashSet<>();
   private String suspected = "";
@@ -56,7 +62,9 @@ public final class LineAdvice {
   /**
    * @param parameters that travel in an exchange
    */
-  public LineAdvice(long parameters, boolean withServer, Consumer<String> say) {
+  public LineAdvice(
+      long parameters, boolean withServer, Predicate<PeerId> isGuest, Consumer<String> say) {
+    this.isGuest = isGuest;
     this.parameters = parameters;
     this.withServer = withServer;
     this.say = say;
@@ -187,12 +195,17 @@ public final class LineAdvice {
                         < use.line().bytesPerSecond() / (withServer ? 1 : ROUGHLY)))
             .toList();
     if (!narrow.isEmpty()) {
+      // Guests disturb each other's probes, so a full line of the coordinator can look like theirs.
+      boolean guests = narrow.stream().map(Use::worker).filter(isGuest).count() > 1;
       return new Finding(
           (narrow.size() == 1 ? "the line of " : "the lines of ") + names(narrow),
           "only "
               + megabits(narrow.stream().mapToDouble(this::speed).min().orElseThrow())
               + " get through",
-          "a faster line or fewer trained parameters, as with LoRA,");
+          guests
+              ? "a faster line, fewer trained parameters or, if they share the coordinator's line, "
+                  + MEMBERS
+              : "a faster line or fewer trained parameters, as with LoRA,");
     }
     // A line that is full carries at least as much for all workers as it does for one probe.
     double together = slow.stream().mapToDouble(this::carried).sum();
@@ -200,8 +213,7 @@ public final class LineAdvice {
         ? new Finding(
             "the coordinator's line",
             slow.size() + " workers share " + megabits(together),
-            "a coordinator with a faster line, or members in place of guests, since those can"
-                + " exchange directly (invite your own machines with --members),")
+            "a coordinator with a faster line, or " + MEMBERS)
         : null;
   }
 
@@ -218,8 +230,7 @@ public final class LineAdvice {
       return probed;
     }
     // Two peers send half as much as a crowd does, each way. In a direct exchange, the slices may
-    // have
-    // arrived before the server starts its clock, so only the sums are sure to be timed.
+    // have arrived before the server starts its clock, so only the sums are sure to be timed.
     return withServer && use.line().load() == 1 ? carried(use) : Math.max(probed, carried(use) / 2);
   }
 

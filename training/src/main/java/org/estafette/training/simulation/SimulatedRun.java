@@ -199,6 +199,7 @@ public final class SimulatedRun implements AutoCloseable {
         new LineAdvice(
             Math.round(scale * parts.model().layout().length()),
             !config.withoutServer(),
+            _ -> false,
             text -> monitor.event(now(), Metric.RunKind.NOTE, EventTopic.LINK.text(text)));
 
     this.peers =

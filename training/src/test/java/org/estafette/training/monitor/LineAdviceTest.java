@@ -14,9 +14,11 @@ import org.junit.jupiter.api.Test;
 /** An exchange has a megabit each way, and the fastest step takes a second. */
 final class LineAdviceTest {
   private static final double MEGABIT = 125_000;
+  private static final int FIRST_GUEST = 10;
 
   private final List<String> said = new ArrayList<>();
-  private final LineAdvice advice = new LineAdvice(1_000_000, true, said::add);
+  private final LineAdvice advice =
+      new LineAdvice(1_000_000, true, id -> id.slot() >= FIRST_GUEST, said::add);
   private final Map<PeerId, Transfer> times = new TreeMap<>();
   private final Map<PeerId, Line> lines = new TreeMap<>();
   private double now;
@@ -57,6 +59,19 @@ final class LineAdviceTest {
         .singleElement()
         .asString()
         .contains("the coordinator's line: 8 workers share 2 Mbit/s", "members in place of guests");
+  }
+
+  @Test
+  void onlyGuestsWithNarrowLinesShouldBeToldOfMembers() {
+    worker(0, 4, 0.5, 0.01);
+    worker(FIRST_GUEST, 4, 0.5, 0.01);
+    review(2);
+    worker(FIRST_GUEST + 1, 4, 0.5, 0.01);
+    review(2);
+
+    assertThat(said).hasSize(2).allMatch(text -> text.contains("the lines of"));
+    assertThat(said.getFirst()).doesNotContain("--members");
+    assertThat(said.getLast()).contains("--members");
   }
 
   @Test
