@@ -41,7 +41,10 @@ final class GuestStormTest {
           int joined = i - 2;
           await().atMost(LONG).pollDelay(Duration.ZERO).until(() -> live(run) >= joined);
         }
-        await().atMost(LONG).until(() -> live(run) == GUESTS);
+        await()
+            .atMost(LONG)
+            .failFast(() -> assertThat(failures).isEmpty())
+            .until(() -> live(run) == GUESTS);
         run.coordinator.control().checkpoint("test").toCompletableFuture().get();
       }
       Thread.sleep(Duration.ofSeconds(20)); // A restart takes a while.

@@ -35,6 +35,7 @@ import org.estafette.training.config.ConfigReader;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.run.StateCheckpoints;
+import org.estafette.training.run.TestKeys;
 import org.estafette.training.run.TinyRuns;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -246,7 +247,14 @@ final class RejoinTest {
       ActorSystem<Void> starting = cluster(parts, FailoverNotice.SERVER);
       ActorSystem<Void> orphaned = cluster(parts, WorkerRole.CLUSTER_ROLE);
       try {
-        Map<String, String> own = Map.of(MIN_MEMBERS, "9", "cluster.timeout", "40s");
+        Map<String, String> own =
+            Map.of(
+                MIN_MEMBERS,
+                "9",
+                "cluster.timeout",
+                "40s",
+                "security.keys",
+                TestKeys.folder().toString());
         Joiner waiting = join(NodeActorSystem.address(starting), "one", own);
         Joiner leaving = join(NodeActorSystem.address(orphaned), "two", own);
         assertThatThrownBy(() -> leaving.ended().get(90, TimeUnit.SECONDS))
