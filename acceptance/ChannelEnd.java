@@ -42,9 +42,9 @@ public final class ChannelEnd implements ChannelListener {
           TensorChannel.open(config.udpMtu(MTU).termLength(term).expectedLinks(1).build(), end));
     }
     Endpoint own = channels.getFirst().endpoint();
-    IO.println(own.stream() + " " + own.udp());
+    IO.println(String.join(" ", own.host(), own.directory(), "" + own.stream(), own.udp()));
     for (long sequence = 0; IO.readln() != null; sequence++) {
-      Endpoint to = new Endpoint("elsewhere", "", Integer.parseInt(args[4]), args[5]);
+      Endpoint to = new Endpoint(args[4], args[5], Integer.parseInt(args[6]), args[7]);
       FrameHeader header = new FrameHeader(RUN, 1, 1, sequence, 0);
       for (TensorChannel channel : channels) {
         channel.send(to, header, new byte[0], end.vector, bytes, SendCallback.IGNORE);
