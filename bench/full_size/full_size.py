@@ -111,7 +111,8 @@ class Run:
             while not (self.folder / "run/metrics.jsonl").exists():
                 self._sleep(0.5)
             keys = self.folder / "run/gateway/keys"
-            return [*words, f"{self.address}:{PORT}", "--keys", str(keys)]
+            # A release that is measured beside this one may make no keys.
+            return [*words, f"{self.address}:{PORT}", *["--keys", str(keys)] * keys.exists()]
         invitation = self.folder / "run/invitation.txt"
         while not (invitation.exists() and invitation.read_text().endswith("\n")):
             self._sleep(0.5)
