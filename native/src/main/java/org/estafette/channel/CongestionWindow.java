@@ -209,8 +209,10 @@ final class CongestionWindow implements CongestionControl {
     }
     excessLoss += bytes;
     if (excessLoss > MIN_PACKETS * mtu || queueing() > Math.max(NOISE, idleRoundTrip() / 8)) {
-      // A window that doubles has done so once more since the lost packet left.
-      shrink(now, sentAfter, doubles ? 0.5 : AFTER_LOSS);
+      // A window that doubles has done so once more since the lost packet left. A stream that lacks
+      // more than a whole window has a line that has become much slower.
+      boolean farTooLarge = doubles || gaps.missing() > window;
+      shrink(now, sentAfter, farTooLarge ? 0.5 : AFTER_LOSS);
     }
   }
 

@@ -87,7 +87,7 @@ class CongestionWindowTest {
     line.bytesPerMilli /= 20;
     line.dropped = 0;
     assertThat(line.transfer(5 * MB)).isLessThan(1.3);
-    assertThat(line.dropped).isLessThan(8 * MB);
+    assertThat(line.dropped).isLessThan(3 * MB);
   }
 
   @Test
