@@ -20,9 +20,6 @@ import javax.crypto.spec.GCMParameterSpec;
  * <p>The first long is the nonce. A sender draws the salt at random, so no two streams share a key,
  * even after a restart, and within a stream the numbers only grow. Each fragment is authenticated
  * by itself, so a receiver uses no byte before it has verified it.
- *
- * <p>On one core of an AMD EPYC, the JDK's AES-GCM passes 1.5 GB/s in fragments of 1,352 bytes, and
- * its ChaCha20-Poly1305 0.3.
  */
 final class FragmentCipher {
   static final int SALT_BYTES = 16;

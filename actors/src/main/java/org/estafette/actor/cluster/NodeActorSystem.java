@@ -213,8 +213,8 @@ public final class NodeActorSystem {
   }
 
   /**
-   * Call this when a member's own actors have stopped. Akka now and then waits for good for its TLS
-   * connections to close, and keeps its port meanwhile, so their streams are aborted after a while.
+   * Call this when a member's own actors have stopped. With TLS, Akka's transport now and then
+   * fails to shut down, and keeps its port meanwhile, so its streams are aborted after a while.
    */
   static void limitFarewell(ActorSystem<?> system) {
     Runnable abort =
