@@ -52,7 +52,13 @@ public enum Reading {
   FLAT_RECORDS,
 
   /** Columns of chats that have the type JSON stay texts. */
-  UNDECODED_JSON;
+  UNDECODED_JSON,
+
+  /**
+   * Data that teaches the wrong thing is not refused, such as tool calls that the template drops,
+   * empty prompts, loss masks and padding. Validation keeps the examples that are trained on.
+   */
+  UNCHECKED_DATA;
 
   public static final Option<String> KEY =
       Option.text(
@@ -90,6 +96,11 @@ public enum Reading {
   /** The reverse of {@link #parse}. */
   public static String value(Collection<Reading> all) {
     return all.stream().sorted().map(Reading::word).collect(Collectors.joining(" "));
+  }
+
+  /** Whether data that would teach the wrong thing is refused; measuring on it does no harm. */
+  public static boolean checksData(DatasetRequest request) {
+    return !request.measuring() && !UNCHECKED_DATA.isIn(request);
   }
 
   public boolean isIn(DatasetRequest request) {

@@ -34,6 +34,7 @@ public final class ChatReader {
   private final FieldNames usualNames;
   private final int context;
   private final boolean skipsBad;
+  private final boolean checked;
   private final BadRecords bad;
 
   private final Set<ChatShape> shapes = EnumSet.noneOf(ChatShape.class);
@@ -71,8 +72,11 @@ public final class ChatReader {
   /**
    * @param context tokens within which counted ones are marked
    * @param skipsBad whether records that cannot be trained on are left out
+   * @param checked whether those that would teach the wrong thing are among them
    */
-  public ChatReader(ChatTokenizer tokenizer, FieldNames names, int context, boolean skipsBad) {
+  public ChatReader(
+      ChatTokenizer tokenizer, FieldNames names, int context, boolean skipsBad, boolean checked) {
+    this.checked = checked;
     this.tokenizer = tokenizer;
     this.encoder = new ChatEncoder(tokenizer, names.verbatim());
     this.names = names;
@@ -139,6 +143,14 @@ public final class ChatReader {
     bad.check();
   }
 
+  /**
+   * Whether the template ends the answers so far with nothing that could stop the model, although
+   * the tokenizer has such a token.
+   */
+  public boolean lacksStopToken() {
+    return templated && encoder.endOfTurn().isEmpty() && !tokenizer.end().isEmpty();
+  }
+
   /** The number of bad records so far. */
   public long badRecords() {
     return bad.count();
@@ -184,6 +196,10 @@ public final class ChatReader {
     }
     try {
       ChatRecord content = shape.read(fields, templatesTexts(shape, fields));
+      Optional<String> prompt = checked ? shape.emptyPrompt(fields, content) : Optional.empty();
+      if (prompt.isPresent()) {
+        return new Empty(prompt.get());
+      }
       if (tokenizer.origin() == ChatTokenizer.Origin.NONE
           && !(content instanceof ChatRecord.Untemplated)) {
         return new Failed(
@@ -198,7 +214,12 @@ public final class ChatReader {
         // Learning only the first of several answers is a guess, which this option declines.
         return new Failed("the answer is a list (expected one answer with --skip-bad-records)");
       }
-      return new Read(shape, fields, content, encoder.encode(content, context));
+      ChatEncoder.Encoding encoding = encoder.encode(content, context);
+      if (checked) {
+        Marks.checkRecord(fields);
+        UnusedParts.check(encoding.leftOut());
+      }
+      return new Read(shape, fields, content, encoding);
     } catch (IllegalArgumentException e) {
       return new Failed(VisibleText.of(String.valueOf(e.getMessage())));
     }

@@ -72,6 +72,15 @@ enum ChatShape {
         .flatMap(record::mention);
   }
 
+  /** The field of the prompt, if a chat of this shape has an answer and nothing before it. */
+  Optional<String> emptyPrompt(RecordFields record, ChatRecord content) {
+    boolean empty =
+        (this == COMPLETION || this == ALPACA)
+            && content instanceof ChatRecord.Single(Chat chat)
+            && chat.turns().stream().allMatch(turn -> turn.learned() || turn.text().isBlank());
+    return empty ? record.mention(required.getFirst()) : Optional.empty();
+  }
+
   /** Beside a whole chat, a text without an answer only repeats the chat's first question. */
   private static boolean isProblem(RecordFields record, List<ChatShape> fitting) {
     List<String> named = record.names().named();

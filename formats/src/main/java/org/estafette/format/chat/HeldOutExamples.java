@@ -7,7 +7,11 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.random.CounterRandom;
 
@@ -86,6 +90,22 @@ public final class HeldOutExamples {
         .limit(end <= 2L * wanted && end < records ? end : wanted)
         .forEach(heldOut::set);
     return heldOut;
+  }
+
+  /**
+   * The records that would flatter a validation, since their prompts are trained on. If that is
+   * most of them, the prompts are tasks, like "Write a poem", and only copies count. If all are
+   * copies, there is nothing else to validate on.
+   */
+  public static Predicate<Row> trainedOn(List<Row> training, List<Row> validation) {
+    Set<Long> prompts = training.stream().map(Row::prompt).collect(Collectors.toSet());
+    Predicate<Row> asked = row -> prompts.contains(row.prompt());
+    if (2 * validation.stream().filter(asked).count() <= validation.size()) {
+      return asked;
+    }
+    Set<Long> examples = LongStream.of(keys(training, 0)).boxed().collect(Collectors.toSet());
+    Predicate<Row> copy = row -> examples.contains(key(row.examples().getFirst(), 0));
+    return validation.stream().allMatch(copy) ? _ -> false : copy;
   }
 
   private static int wanted(int records, double share) {

@@ -58,6 +58,25 @@ final class Marks {
     return learned && (masked == null || !isOn(MASKED, masked));
   }
 
+  /**
+   * A record's "weight" or "loss" may be any column of the data, but the longer names can only be
+   * meant for training.
+   *
+   * @throws IllegalArgumentException if such a mark cannot be honoured
+   */
+  static void checkRecord(RecordFields record) {
+    for (String name : NAMES) {
+      if (name.contains("loss_")
+          && record.isFilled(name)
+          && truth(record.peek(name), true) == null) {
+        throw record.wrong(
+            name,
+            record.peek(name),
+            "0 or 1; mark single answers in their messages, or remove the field");
+      }
+    }
+  }
+
   /** Whether a typed part is learned. */
   static boolean isLearned(Map<?, ?> part) {
     Map<String, Object> fields = new HashMap<>();

@@ -20,6 +20,9 @@ final class UnusedParts {
 
   private static final String TOOLS = "tools";
   private static final String CALLS = "tool_calls";
+  private static final String FURTHER_CALLS = "further tool_calls of an answer";
+  private static final List<String> NEEDED =
+      List.of(CALLS, FURTHER_CALLS, "tool turns", "user turns");
 
   private final ChatRenderer renderer;
   private final Map<String, Boolean> named = new ConcurrentHashMap<>();
@@ -50,6 +53,22 @@ final class UnusedParts {
   }
 
   /**
+   * Without its calls, a chat teaches the model not to call. Without their results or the user's
+   * words, it teaches the model to make its answers up.
+   *
+   * @throws IllegalArgumentException if the template leaves out any of these
+   */
+  static void check(Set<String> leftOut) {
+    List<String> needed = NEEDED.stream().filter(leftOut::contains).toList();
+    if (!needed.isEmpty()) {
+      throw new IllegalArgumentException(
+          "the chat template leaves out "
+              + VisibleText.listed(needed)
+              + " (expected a template that writes them; give one with --chat-template)");
+    }
+  }
+
+  /**
    * Whether an answer is written with its tool calls, if it has any. Without them, it would teach
    * the model not to call.
    *
@@ -70,7 +89,7 @@ final class UnusedParts {
       return !leftOut.contains(CALLS);
     }
     if (shown < calls.size()) {
-      leftOut.add("further tool_calls of an answer");
+      leftOut.add(FURTHER_CALLS);
     } else if (!turn.text().contains(Thinking.CLOSE) && !written.contains(turn.text().strip())) {
       leftOut.add("text beside tool_calls");
     }

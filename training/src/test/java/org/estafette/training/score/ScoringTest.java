@@ -141,7 +141,7 @@ final class ScoringTest {
           .hasSize(5)
           .doesNotContainAnyElementsOf(prompts(split.training()));
       assertThat(told).doesNotContain("also in the training data");
-      var _ = new Run(file, reward, "data.reading", "flat-records");
+      var _ = new Run(file, reward, "data.reading", "flat-records unchecked-data");
       assertThat(told).contains("held-out prompts are also in the training data");
       told.setLength(0);
     }

@@ -30,7 +30,7 @@ public final class ChatFuzz {
 
   /** JSON lines. */
   public static void fuzzerTestOneInput(byte[] data) throws IOException {
-    ChatReader reader = new ChatReader(TOKENIZER, NAMES, 64, false);
+    ChatReader reader = new ChatReader(TOKENIZER, NAMES, 64, false, true);
     try (JsonRecords records =
         new JsonRecords(
             "f", new ByteArrayInputStream(data), StandardCharsets.UTF_8, NAMES.wanted())) {

@@ -119,7 +119,13 @@ public final class ChatData implements AutoCloseable {
     this.names = names(request);
     this.today = parsedDate(request.get(DATE));
     this.tokenizer = new ChatTokenizer(base, request.get(TextRequest.CHAT_TEMPLATE), today);
-    this.reader = new ChatReader(tokenizer, names, request.sequenceLength(), request.get(SKIP_BAD));
+    this.reader =
+        new ChatReader(
+            tokenizer,
+            names,
+            request.sequenceLength(),
+            request.get(SKIP_BAD),
+            Reading.checksData(request));
     this.tally = new ChatTally(request.sequenceLength());
   }
 
@@ -214,6 +220,21 @@ public final class ChatData implements AutoCloseable {
     return columns;
   }
 
+  private void leaveOutTrained(List<Row> training, List<Row> validation) {
+    int all = validation.size();
+    if (validation.removeIf(HeldOutExamples.trainedOn(training, validation))) {
+      report(
+          Notice.of(
+              Label.CHATS,
+              String.format(
+                  Locale.ROOT,
+                  "%,d of %,d records for validation are left out, because the training data has"
+                      + " them or their prompts",
+                  all - validation.size(),
+                  all)));
+    }
+  }
+
   private void checkHeldOut(List<Row> training, List<Row> validation) {
     Set<Long> prompts = training.stream().map(Row::prompt).collect(Collectors.toSet());
     Set<Long> asked = validation.stream().map(Row::prompt).collect(Collectors.toSet());
@@ -276,6 +297,9 @@ public final class ChatData implements AutoCloseable {
           "it has only one example (expected another to hold out, or data in --validation)");
     } else {
       training.addAll(toSplit);
+    }
+    if (Reading.checksData(request)) {
+      leaveOutTrained(training, validation);
     }
     checkHeldOut(training, validation);
     return new Examples(
@@ -417,6 +441,13 @@ public final class ChatData implements AutoCloseable {
       reader.checkRecords();
     } catch (BadRecordException e) {
       throw unreadable(e);
+    }
+    if (Reading.checksData(request) && !names.problems() && reader.lacksStopToken()) {
+      throw new UnreadableDataException(
+          sources.main().path().toString(),
+          "the chat template ends an answer with no special token of this tokenizer, so the model"
+              + " would not learn to stop (expected one, such as {{ eos_token }}): give"
+              + " --chat-template a template that has it");
     }
   }
 

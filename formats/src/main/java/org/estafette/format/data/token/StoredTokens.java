@@ -16,6 +16,7 @@ import java.util.Set;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.TokenCorpus;
 import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.format.Reading;
 import org.estafette.format.data.corpus.TextSources;
 import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.format.data.folder.SplitUse;
@@ -73,6 +74,10 @@ public final class StoredTokens {
 
   private static TokenSelection.Options selection(DatasetRequest request, Tokenizer tokenizer) {
     return new TokenSelection.Options(
-        tokenizer, validation(request), byteLimit(request), notices(request));
+        tokenizer,
+        validation(request),
+        byteLimit(request),
+        Reading.checksData(request),
+        notices(request));
   }
 }

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.data.TokenCorpus;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
@@ -42,9 +43,6 @@ final class TokenColumn {
 
   /** This many rows at the beginning show whether rows are packed. */
   private static final int SURVEY = 1000;
-
-  /** A row that ends with one token this often looks padded. */
-  private static final int PADDING = 8;
 
   /** A file of records, with the stream that opens it. */
   private record Source(CorpusStream corpus, DocumentCandidate file, boolean validation) {}
@@ -203,7 +201,7 @@ final class TokenColumn {
               while (lengths.size() < SURVEY && rows.next()) {
                 int[] tokens = row.read(rows);
                 lengths.add(tokens.length);
-                padded[0] += looksPadded(tokens) ? 1 : 0;
+                padded[0] += isPadded(tokens) ? 1 : 0;
               }
               return true;
             });
@@ -218,23 +216,18 @@ final class TokenColumn {
     }
     boolean packed = inner.equals(Set.of(longest)) && Collections.frequency(lengths, longest) > 1;
     if (packed && 10 * padded[0] > lengths.size()) {
-      options
-          .notices()
-          .accept(
-              Notice.caution(
-                  "the rows of "
-                      + corpus.path()
-                      + " seem to be padded, and the padding is trained on; keep the column"
-                      + " attention_mask, or tokenize without padding"));
+      options.refuse(
+          corpus.path(),
+          "its rows are padded, and have no attention_mask (expected that column, because padding"
+              + " must not count in the loss): keep the column, or tokenize without padding");
     }
     return packed;
   }
 
-  private static boolean looksPadded(int[] tokens) {
-    int length = tokens.length;
-    return length > PADDING
-        && (Arrays.stream(tokens, 0, PADDING).distinct().count() == 1
-            || Arrays.stream(tokens, length - PADDING, length).distinct().count() == 1);
+  private boolean isPadded(int[] tokens) {
+    return tokens.length > Padding.LENGTH
+        && IntStream.of(0, tokens.length - Padding.LENGTH)
+            .anyMatch(from -> Padding.beginsAt(from, at -> tokens[(int) at], options.tokenizer()));
   }
 
   private void write(Path folder, List<CorpusStream> packed, ReadProgress progress)

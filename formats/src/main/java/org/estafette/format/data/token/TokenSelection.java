@@ -1,6 +1,7 @@
 package org.estafette.format.data.token;
 
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -11,6 +12,8 @@ import org.estafette.algorithm.data.TokenArray;
 import org.estafette.algorithm.data.TokenCorpus;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.format.data.corpus.DataPaths;
+import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.notice.Notice;
 
 /** Which stored tokens are trained on, and which are held out. */
@@ -30,7 +33,16 @@ public record TokenSelection(
    * @param share held out if no tokens are stored for validation; 1 for all
    * @param maxBytes data.max-bytes, which counts the text that the tokens stand for
    */
-  record Options(Tokenizer tokenizer, double share, long maxBytes, Consumer<Notice> notices) {}
+  record Options(
+      Tokenizer tokenizer, double share, long maxBytes, boolean checked, Consumer<Notice> notices) {
+    /** Refuses tokens that would teach the wrong thing, unless a stored run has begun with them. */
+    void refuse(Path file, String why) throws UnreadableDataException {
+      if (checked) {
+        throw new UnreadableDataException(file.toString(), why);
+      }
+      notices.accept(Notice.caution(DataPaths.fileName(file) + ": " + why));
+    }
+  }
 
   /** A file or a range of it, and how many tokens come from there. */
   record Origin(String file, long offset, long bytes, long tokens) {}

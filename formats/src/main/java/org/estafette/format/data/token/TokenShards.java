@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.stream.LongStream;
 import org.estafette.algorithm.data.TokenArray;
 import org.estafette.algorithm.data.TokenCorpus;
 import org.estafette.algorithm.random.CounterRandom;
@@ -31,10 +30,8 @@ final class TokenShards {
   /** Each file is mapped, and Linux allows a process 65,530 mappings. */
   private static final int MAX_FILES = 30_000;
 
-  /** Padding is sought at so many places of a file, as so many equal tokens. */
+  /** Padding is sought at so many places of a file. */
   private static final int PLACES = 32;
-
-  private static final int REPEATS = 16;
 
   private TokenShards() {}
 
@@ -83,6 +80,9 @@ final class TokenShards {
             files.stream().limit(training).mapToLong(TokenFile::count).sum(),
             options);
     TokenCheck.run(files, selection, options.notices());
+    for (TokenFile file : files) {
+      checkCounted(file, options);
+    }
     cautions(files, tokenizer).forEach(options.notices());
     return selection.corpus(origins);
   }
@@ -126,27 +126,36 @@ final class TokenShards {
         "the documents of %s lack the tokenizer's end token, so the model does not learn to stop;"
             + " Megatron writes it with --append-eod",
         all);
-    caution(
-        files,
-        file -> Files.exists(DatatroveFile.lossMask(file.path())),
-        "the loss masks (.loss) of %s are not used: every token counts in the loss",
-        all);
-    caution(
-        files,
-        TokenShards::looksPadded,
-        "the tokens of %s seem to be padded, and the padding is trained on; tokenize without"
-            + " padding, or save the columns input_ids and attention_mask as a data set",
-        all);
     return all;
   }
 
-  /** Whether one token is repeated many times at more than a tenth of some places. */
-  private static boolean looksPadded(TokenFile file) {
+  /** Every token counts in the loss, so the files must hold none that should not. */
+  private static void checkCounted(TokenFile file, TokenSelection.Options options)
+      throws UnreadableDataException {
+    Path mask = DatatroveFile.lossMask(file.path());
+    if (Files.exists(mask)) {
+      options.refuse(
+          file.path(),
+          "it has the loss mask "
+              + DataPaths.fileName(mask)
+              + " (expected none, because every token counts in the loss): to learn only answers,"
+              + " give the data as chats; to learn all tokens, remove the .loss files");
+    }
+    if (isPadded(file, options.tokenizer())) {
+      options.refuse(
+          file.path(),
+          "its tokens are padded (expected no padding, because every token counts in the loss):"
+              + " tokenize without padding, or save the columns input_ids and attention_mask as a"
+              + " data set");
+    }
+  }
+
+  /** Whether there is padding at more than a tenth of some places. */
+  private static boolean isPadded(TokenFile file, Tokenizer tokenizer) {
     int padded = 0;
-    for (int place = 0; place < PLACES && file.count() >= PLACES * REPEATS; place++) {
-      long from = CounterRandom.below(0, place, file.count() - REPEATS);
-      padded +=
-          LongStream.range(from, from + REPEATS).map(file::get).distinct().count() == 1 ? 1 : 0;
+    for (int place = 0; place < PLACES && file.count() >= PLACES * Padding.LENGTH; place++) {
+      long from = CounterRandom.below(0, place, file.count() - Padding.LENGTH);
+      padded += Padding.beginsAt(from, at -> (int) file.get(at), tokenizer) ? 1 : 0;
     }
     return 10 * padded > PLACES;
   }

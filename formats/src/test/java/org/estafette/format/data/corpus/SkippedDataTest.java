@@ -78,16 +78,19 @@ class SkippedDataTest {
   }
 
   @Test
-  void paddingAndTokenFilesThatAreLeftOutShouldGetACaution() throws IOException {
+  void tokenFilesThatAreLeftOutShouldBeNamedAndPaddingRefused() throws IOException {
     int[] tokens = new Random(1).ints(4000, 260, 512).toArray();
     data.write("web/a.ds", TokenForms.raw(2, tokens));
     data.write("code/a.bin", TokenForms.raw(2, Arrays.copyOf(tokens, 1000)));
     data.open(data.path, "tokenizer", LLAMA);
     assertThat(data.notices).anyMatch(line -> line.contains("left out, such as those of code/a"));
-    assertThat(data.notices).noneMatch(line -> line.contains("padded"));
-    data.write("web/a.ds", TokenForms.raw(2, Arrays.copyOf(tokens, 8000)));
+    int[] repeated = Arrays.copyOf(tokens, 8000);
+    Arrays.fill(repeated, 4000, 8000, 400);
+    data.write("web/a.ds", TokenForms.raw(2, repeated));
     data.open(data.path, "tokenizer", LLAMA);
-    assertThat(data.notices).anyMatch(line -> line.contains("a.ds seem to be padded"));
+    data.write("web/a.ds", TokenForms.raw(2, Arrays.copyOf(tokens, 8000)));
+    assertThatThrownBy(() -> data.open(data.path, "tokenizer", LLAMA))
+        .hasMessageContainingAll("a.ds", "are padded");
   }
 
   @Test

@@ -82,12 +82,12 @@ class TokenColumnTest {
   }
 
   @Test
-  void paddingWithoutAMaskShouldBeDroppedByTheLabelsOrNamed() throws IOException {
+  void paddingWithoutAMaskShouldBeDroppedByTheLabelsOrRefused() throws IOException {
     Path path = rows("a.jsonl", "{'input_ids': [1, 300, 0, 0], 'labels': [1, 300, -100, -100]}");
     assertThat(read(path, "text")).containsExactly(1, 300, 2);
     String row = "{'input_ids': [1, 300" + ", 0".repeat(20) + "]}";
-    read(rows("b.jsonl", row, row), "text");
-    assertThat(data.notices).anyMatch(line -> line.contains("seem to be padded"));
+    assertThatThrownBy(() -> data.open(rows("b.jsonl", row, row), "tokenizer", LLAMA))
+        .hasMessageContaining("rows are padded");
   }
 
   @ParameterizedTest

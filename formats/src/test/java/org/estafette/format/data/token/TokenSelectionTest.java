@@ -41,7 +41,7 @@ class TokenSelectionTest {
     return TokenSelection.of(
         TokenArray.of(MemorySegment.ofArray(TokenForms.raw(2, tokens)), TokenType.unsigned(2)),
         boundary,
-        new TokenSelection.Options(tokenizer, share, maxBytes, _ -> {}));
+        new TokenSelection.Options(tokenizer, share, maxBytes, true, _ -> {}));
   }
 
   @ParameterizedTest

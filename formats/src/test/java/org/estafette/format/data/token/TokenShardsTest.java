@@ -142,7 +142,7 @@ class TokenShardsTest {
     try (RandomAccessFile sparse = new RandomAccessFile(file.toFile(), "rw")) {
       sparse.setLength(size);
       Files.setLastModifiedTime(file, FileTime.fromMillis(0));
-      assertThat(((TracedData) open(file)).pieces())
+      assertThat(((TracedData) open(file, "reading", "unchecked-data")).pieces())
           .extracting(piece -> List.of(piece.offset(), piece.bytes()))
           .containsExactly(List.of(0L, size / 2), List.of(size / 2, size / 2));
       sparse.seek(100);
@@ -182,7 +182,6 @@ class TokenShardsTest {
   void nodesShouldGetTheFilesThatDescribeTheTokens() throws IOException {
     TokenForms.datatrove(data.path, "train/a.ds", 4, DOCUMENTS);
     TokenForms.megatron(data.path, "val_text_document", 8, DOCUMENTS);
-    data.write("train/a.ds.loss", new byte[ALL.length]);
     assertThat(served())
         .containsExactly(
             "train/a.ds",
@@ -193,7 +192,15 @@ class TokenShardsTest {
     assertThat(((TracedData) open(data.path)).pieces())
         .extracting(piece -> Path.of(piece.file()))
         .isEqualTo(served().stream().map(data.path::resolve).toList());
-    assertThat(data.notices).anyMatch(line -> line.contains("loss masks (.loss) of a.ds"));
+  }
+
+  @Test
+  void aLossMaskShouldBeRefusedUnlessAStoredRunHasBegunWithIt() throws IOException {
+    TokenForms.datatrove(data.path, "a.ds", 4, DOCUMENTS);
+    data.write("a.ds.loss", new byte[ALL.length]);
+    assertThatThrownBy(() -> open(data.path)).hasMessageContainingAll("a.ds.loss", "as chats");
+    open(data.path, "reading", "unchecked-data");
+    assertThat(data.notices).anyMatch(line -> line.contains("has the loss mask"));
   }
 
   @Test
