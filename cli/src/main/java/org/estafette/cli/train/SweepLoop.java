@@ -13,6 +13,7 @@ import org.estafette.cli.process.Failures;
 import org.estafette.cli.process.InterruptHandler;
 import org.estafette.cli.process.RunFailedException;
 import org.estafette.notice.Notice;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.record.LongWait;
 import org.estafette.training.sweep.SearchSpace;
 import org.estafette.training.sweep.Standings;
@@ -20,6 +21,7 @@ import org.estafette.training.sweep.SweepFolder;
 import org.estafette.training.sweep.SweepPlan;
 import org.estafette.training.sweep.SweepReport;
 import org.estafette.training.sweep.Trial;
+import org.estafette.training.sweep.TrialInputs;
 
 /** Runs and records the trials of a sweep that are missing from its folder. */
 final class SweepLoop {
@@ -55,6 +57,10 @@ final class SweepLoop {
       report().write();
     }
     try {
+      if (hasMore()) {
+        folder.discard(trials.size() + 1);
+        checkInputs();
+      }
       while (!runner.stopped() && hasMore()) {
         next();
       }
@@ -120,6 +126,7 @@ final class SweepLoop {
     }
     Trial trial = ended.get();
     checkScore(trial);
+    checkInputs();
     List<Trial> candidates = standings().best().map(b -> List.of(b, trial)).orElse(List.of(trial));
     trials.add(trial);
     folder.record(trials);
@@ -148,6 +155,18 @@ final class SweepLoop {
               ? "trial " + number + " to move on; " + output + " says what it is waiting for"
               : "");
     };
+  }
+
+  /** Compares the trial that is next in the list with the best one, which has kept its files. */
+  private void checkInputs() throws IOException, TrialRunner.Obstacle {
+    Optional<Trial> best = standings().best();
+    try {
+      if (best.isPresent()) {
+        TrialInputs.check(folder.run(best.get().number()), folder.run(trials.size() + 1));
+      }
+    } catch (ConfigException e) {
+      throw new TrialRunner.Obstacle(ExitStatus.USAGE.code(), String.valueOf(e.getMessage()));
+    }
   }
 
   private void checkScore(Trial trial) throws TrialRunner.Obstacle {

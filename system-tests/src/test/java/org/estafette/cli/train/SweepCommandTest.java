@@ -112,6 +112,31 @@ final class SweepCommandTest {
   }
 
   @Test
+  void shouldRefuseToRankLossesOnOtherText() throws IOException {
+    Path folder = dir.resolve("changed");
+    Path text = Files.writeString(dir.resolve("text.txt"), "A tale of two texts.\n".repeat(500));
+    Result begun =
+        sweep(
+            folder,
+            "--data=" + text,
+            "--tokens=64",
+            "--context=8",
+            "--workers=1",
+            "--set=model.gpt.layers=1",
+            "--set=model.gpt.width=16",
+            "--set=evaluation.sample=0",
+            "--range=inner.rate=0.001..0.01",
+            "--trials=1");
+    assertThat(begun.status()).as(begun.err()).isZero();
+
+    Files.writeString(text, "Some other words.\n".repeat(500));
+    Result resumed = sweep(folder, "--resume", "--trials=2");
+    assertThat(resumed.status()).isEqualTo(ExitStatus.USAGE.code());
+    assertThat(resumed.err()).contains("had other data", "text.txt", "begin a new sweep");
+    assertThat(folder.resolve("trials.jsonl")).content().hasLineCount(1);
+  }
+
+  @Test
   void shouldRefuseAFolderThatIsInUse() throws IOException {
     try (var _ = SweepFolder.open(done)) {
       assertThat(sweep(done, "--resume").err()).contains("in use by another");

@@ -34,7 +34,10 @@ public final class DataCheck {
     /** A task or a standby goes on with the run, or finds that it was stopped. */
     TAKEOVER,
     /** A task finds that its job has finished. */
-    FINISHED
+    FINISHED,
+
+    /** A sweep is about to rank another trial against this one. */
+    TRIAL
   }
 
   private DataCheck() {}
@@ -196,6 +199,15 @@ public final class DataCheck {
 
   private static ConfigException refusal(
       DataChange change, Occasion occasion, RunFolder folder, RunConfig config, Dataset dataset) {
+    if (occasion == Occasion.TRIAL) {
+      return new ConfigException(
+          "the trial in "
+              + folder.path()
+              + " had other data: "
+              + change.what()
+              + " (expected no change, so that the trials compare); put the data back as it was, or"
+              + " begin a new sweep");
+    }
     String otherwise =
         occasion == Occasion.FINISHED || isFixed(change, config, dataset)
             ? "choose another --out for a run on the new data"
