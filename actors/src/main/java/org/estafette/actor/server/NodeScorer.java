@@ -94,6 +94,7 @@ final class NodeScorer implements Scorer {
   private @Nullable RegisteredWorker loaded;
 
   private boolean hasCopy;
+  private boolean measuredCopy;
 
   /**
    * @param servesData whether a node without the run's data may see the held-out part
@@ -108,8 +109,9 @@ final class NodeScorer implements Scorer {
   @Override
   public void load(Float32Vector next) {
     String ofNext = VectorDigests.of(next);
-    if (!ofNext.equals(digest)) {
+    if (!ofNext.equals(digest) || parameters == null) {
       unload();
+      measuredCopy = false;
     }
     parameters = next;
     digest = ofNext;
@@ -226,7 +228,14 @@ final class NodeScorer implements Scorer {
     hasCopy = showsCopy(ready, 0);
     if (!(toMake || ownCopy) || !scored(ready).loaded()) {
       checked(present(nodes.send(worker, model)));
+    } else {
+      measuredCopy |= ownCopy;
     }
+  }
+
+  @Override
+  public boolean measuredCopy() {
+    return measuredCopy;
   }
 
   /** Whether the parameters are new adapters, which a node can make from the seed. */

@@ -59,7 +59,7 @@ final class WorkerEvaluator implements ModelEvaluator {
   /** The untrained model's loss on each worker's data, as far as it was asked for; NaN for none. */
   private final Map<PeerId, Double> untrained = new HashMap<>();
 
-  private record Measured(Score score, @Nullable Double before) {}
+  private record Measured(Score score, boolean ofCopy, @Nullable Double before) {}
 
   /**
    * @param doubted the guest whose answer another node is to confirm, if there is one
@@ -73,7 +73,7 @@ final class WorkerEvaluator implements ModelEvaluator {
   /** Those of the pending request. */
   private @Nullable Lease pending;
 
-  /** Whether the best model of an earlier start, if there is one, has been measured in this one. */
+  /** False while the best model has yet to be measured: after a resume, or in place of a copy. */
   private boolean bestIsCurrent;
 
   /** That of the latest validation; NaN before the first. */
@@ -103,6 +103,7 @@ final class WorkerEvaluator implements ModelEvaluator {
   public CompletionStage<@Nullable Validation> validate(
       Lease parameters, long version, long tokens, RunConfig config, boolean last) {
     CompletableFuture<@Nullable Measured> result = new CompletableFuture<>();
+    bestIsCurrent &= !(last && lowest.isEstimated());
     ask(new Request(parameters, last, result, new HashSet<>()));
     // A result leaves the lease open, since the model may be the best so far.
     return result.thenApplyAsync(
@@ -113,7 +114,9 @@ final class WorkerEvaluator implements ModelEvaluator {
           try (parameters) {
             ModelAt model = new ModelAt(parameters.vector(), version, tokens);
             return new Validation(measured.score(), null, null, null)
-                .with(lowest.compare(model, measured.score(), 0, measured.before(), last));
+                .with(
+                    lowest.compare(
+                        model, measured.score(), 0, measured.ofCopy(), measured.before(), last));
           }
         },
         io);
@@ -171,7 +174,7 @@ final class WorkerEvaluator implements ModelEvaluator {
                       : m.failure().equals(WorkerMessage.EvaluateCopy.NO_COPY))) {
                 send(worker, request);
               } else {
-                answered(worker, m, request);
+                answered(worker, m, true, request);
               }
             });
     lastRequests.put(worker.id(), id);
@@ -201,7 +204,7 @@ final class WorkerEvaluator implements ModelEvaluator {
               if (slow && m != null && m.measured()) {
                 lineFreeAt = askedAt + (clock.getAsDouble() - askedAt) / SHARE_OF_LINE;
               }
-              answered(worker, m, request);
+              answered(worker, m, false, request);
             });
     lastRequests.put(worker.id(), id);
     requests.send(worker, id, parameters.retain(), ModelPurpose.EVALUATE);
@@ -228,7 +231,7 @@ final class WorkerEvaluator implements ModelEvaluator {
                 withData.add(worker);
                 ask(request);
               } else {
-                answered(worker, m, request);
+                answered(worker, m, false, request);
               }
             });
     requests.send(worker, id, VectorPool.adopt("best model", best), ModelPurpose.EVALUATE);
@@ -263,7 +266,10 @@ final class WorkerEvaluator implements ModelEvaluator {
 
   /** Asks another worker if this one has left, or has no data. */
   private void answered(
-      RegisteredWorker worker, ServerMessage.@Nullable Evaluated m, Request request) {
+      RegisteredWorker worker,
+      ServerMessage.@Nullable Evaluated m,
+      boolean ofCopy,
+      Request request) {
     pending = null;
     if (m == null) {
       ask(request);
@@ -284,6 +290,7 @@ final class WorkerEvaluator implements ModelEvaluator {
           .complete(
               new Measured(
                   new Score(m.loss(), m.accuracy()),
+                  ofCopy,
                   before == null || before.isNaN() ? null : before));
     } else {
       withoutData.add(worker);

@@ -33,6 +33,7 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.training.feed.DataUse;
 import org.estafette.training.feed.RunData;
 import org.estafette.training.monitor.Validation;
+import org.estafette.training.record.summary.Trend;
 import org.estafette.training.run.RunBuilder;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.run.StagedRuns;
@@ -327,5 +328,47 @@ final class NodeScorerTest {
 
     assertThat(remote(parts, true).score(2)).isEqualTo(local(parts).score(2));
     assertThat(node.models).isZero();
+  }
+
+  /** The copy has the untrained model's loss, and so seems better than any of the run's models. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theBestCheckpointShouldEndWithItsOwnLossAndNotACopys(boolean fineTunes) throws IOException {
+    RunParts parts = fineTunes ? fineTune() : scratch();
+    Node node = new Node(parts);
+    var checkpoints = parts.checkpoints(dir.resolve("checkpoints"), 1, "tiny");
+    checkpoints.claim("test", 1);
+    List<Trend> trends = new ArrayList<>();
+    for (int version = 1; version <= 2; version++) {
+      // The second validator is that of a resumed run.
+      try (Validator validator =
+          Validator.of(
+              parts,
+              () -> new NodeScorer(new InOrder(), parts, true),
+              checkpoints,
+              false,
+              _ -> {})) {
+        node.copy = null;
+        if (fineTunes) {
+          validator.validateUntrained(parts.config(), _ -> {});
+        }
+        node.copy = version == 1 ? parts.model().initialParameters() : null;
+        Float32Vector model = Float32Vector.allocate(parts.model().layout().length());
+        for (long i = 0; i < model.length(); i++) {
+          model.set(i, Math.sin(i));
+        }
+        trends.add(
+            validator
+                .validate(new ModelAt(model, version, version), parts.config(), false, version == 2)
+                .trend());
+      }
+    }
+
+    assertThat(trends.getFirst().best().estimated()).isTrue();
+    Trend last = trends.getLast();
+    assertThat(last.best().estimated()).isFalse();
+    assertThat(last.best().loss())
+        .isEqualTo(last.after())
+        .isGreaterThan(trends.getFirst().best().loss());
   }
 }

@@ -22,6 +22,11 @@ public interface Scorer extends AutoCloseable {
   /** The measurement of any batch. */
   Measurement measure(Batch batch);
 
+  /** Whether it has measured a worker's copy of the loaded parameters, which is nearly the same. */
+  default boolean measuredCopy() {
+    return false;
+  }
+
   /** Continues texts with the loaded parameters; null if the model writes none. */
   @Nullable TextGenerator generator();
 

@@ -121,9 +121,10 @@ public final class SummaryPrinter {
     } else if (best != null) {
       out.printf(
           Locale.ROOT,
-          "  best      %s (validation loss %.3f, after %,d tokens)%n",
+          "  best      %s (validation loss %.3f%s, after %,d tokens)%n",
           folder.best(),
           best.loss(),
+          best.estimated() ? " on a worker's copy" : "",
           best.tokens());
     } else if (verdict.recommended() == Verdict.Recommended.BEST) {
       out.println("  best      " + folder.best());

@@ -148,6 +148,11 @@ final class BatchScorer implements AutoCloseable {
     return Cancellation.call(() -> cancelled, () -> work.apply(load(parameters)));
   }
 
+  /** See {@link Scorer#measuredCopy}; for the parameters that were loaded last. */
+  boolean measuredCopy() {
+    return own != null && own.measuredCopy();
+  }
+
   /** Whether each batch comes from one of several sources. */
   boolean hasSources() {
     return dataset instanceof StreamedText text && text.sourceOfValidation(0).isPresent();

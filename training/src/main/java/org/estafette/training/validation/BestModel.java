@@ -19,9 +19,15 @@ import org.jspecify.annotations.Nullable;
  * The best checkpoint of a run. It holds its own scores, so the two cannot disagree after a crash.
  *
  * @param task the score of its answers; null unless that has chosen it
+ * @param estimated whether the scores are those of a worker's copy, until the end of the run
+ *     measures the model itself
  */
 record BestModel(
-    StoredCheckpoint checkpoint, List<BatchScore> scores, RunScores.@Nullable Saved task) {
+    StoredCheckpoint checkpoint,
+    List<BatchScore> scores,
+    RunScores.@Nullable Saved task,
+    boolean estimated) {
+  private static final String ESTIMATED = "estimated.json";
   private static final String TASK = "task-score.json";
   private static final String SCORES = "scores.json";
 
@@ -36,7 +42,8 @@ record BestModel(
             best.files().contains(TASK)
                 ? Json.LINES.readValue(
                     EarlierFields.complete(best.file(TASK)), RunScores.Saved.class)
-                : null);
+                : null,
+            best.files().contains(ESTIMATED));
   }
 
   /** Replaces the best checkpoint. */
@@ -44,26 +51,36 @@ record BestModel(
       StateCheckpoints checkpoints,
       ModelAt model,
       List<BatchScore> scores,
-      RunScores.@Nullable Saved task)
+      RunScores.@Nullable Saved task,
+      boolean estimated)
       throws IOException {
     Map<String, byte[]> files = new TreeMap<>(Map.of(SCORES, Json.LINES.writeValueAsBytes(scores)));
     if (task != null) {
       files.put(TASK, Json.LINES.writeValueAsBytes(task));
+    }
+    if (estimated) {
+      files.put(ESTIMATED, Json.LINES.writeValueAsBytes(true));
     }
     return new BestModel(
         model.modules() == null
             ? checkpoints.writeBest(model.dense(), model.version(), model.tokens(), files)
             : checkpoints.writeBest(model.modules(), model.version(), model.tokens(), files),
         scores,
-        task);
+        task,
+        estimated);
   }
 
   BestModel with(List<BatchScore> others) {
-    return new BestModel(checkpoint, others, task);
+    return new BestModel(checkpoint, others, task, estimated);
   }
 
   BestModel with(RunScores.Saved other) {
-    return new BestModel(checkpoint, scores, other);
+    return new BestModel(checkpoint, scores, other, estimated);
+  }
+
+  /** The same without any scores, for measuring the model itself. */
+  BestModel unmeasured() {
+    return new BestModel(checkpoint, List.of(), null, false);
   }
 
   FineTuneResult.Best describe(double loss) {
@@ -71,7 +88,8 @@ record BestModel(
         loss,
         tokens(),
         RunFolder.BEST + "/" + checkpoint.folder().getFileName(),
-        task == null ? null : task.score());
+        task == null ? null : task.score(),
+        estimated);
   }
 
   /** The tokens that it was trained on. */

@@ -165,7 +165,7 @@ final class FineTuneValidator implements Validator {
             last,
             () -> {
               List<BatchScore> own = scorer.extend(List.of(), now, count, job);
-              keepIfBest(now, own, plan.curve());
+              keepIfBest(now, own, plan.curve(), last);
               completeUntrained(count);
               ofCore = scorer.scoreOfCore(now, count);
               if (last && task.isWanted()) {
@@ -226,10 +226,15 @@ final class FineTuneValidator implements Validator {
     }
   }
 
-  private void keepIfBest(ModelAt now, List<BatchScore> scores, int curve) {
+  private void keepIfBest(ModelAt now, List<BatchScore> scores, int curve, boolean last) {
+    boolean estimated = scorer.measuredCopy();
     try {
+      if (last && best != null && best.estimated()) {
+        BestModel exact = best.unmeasured();
+        best = exact.with(extend(exact, scores.size()));
+      }
       if (Double.isFinite(loss(scores, scores.size())) && beatsBest(scores, curve)) {
-        best = BestModel.write(checkpoints, now, scores, null);
+        best = BestModel.write(checkpoints, now, scores, null, estimated);
       }
     } catch (IOException | UncheckedIOException e) {
       LOG.error("the best checkpoint is not updated, training continues: {}", e.getMessage());

@@ -31,14 +31,20 @@ public final class LowestLoss {
    * Compares a model with the earlier ones, and saves it if it is the best.
    *
    * @param data a checksum of what it was measured on; see {@link #measureAgain}
+   * @param estimated whether the score is that of a worker's copy
    * @param before the loss of the untrained model; null if it is unknown
    */
   public synchronized Trend compare(
-      ModelAt model, Score score, int data, @Nullable Double before, boolean last) {
+      ModelAt model,
+      Score score,
+      int data,
+      boolean estimated,
+      @Nullable Double before,
+      boolean last) {
     readOnce();
     if (Double.isFinite(score.loss()) && (best == null || !(score.loss() > loss(best)))) {
       try {
-        best = BestModel.write(checkpoints, model, scores(data, score), null);
+        best = BestModel.write(checkpoints, model, scores(data, score), null, estimated);
       } catch (IOException | UncheckedIOException e) {
         LOG.error("the best checkpoint is not updated, training continues: {}", e.getMessage());
       }
@@ -56,13 +62,20 @@ public final class LowestLoss {
 
   /**
    * Measures the best model anew if its loss is on other data, as after a resume with another
-   * batch.
+   * batch, or if the run ends and its loss is an estimate.
    */
-  synchronized void measureAgain(int data, Function<BestModel, Score> measure) {
+  synchronized void measureAgain(int data, boolean last, Function<BestModel, Score> measure) {
     readOnce();
-    if (best != null && best.scores().getFirst().checksum() != data) {
-      best = best.with(scores(data, measure.apply(best)));
+    if (best != null
+        && (best.scores().getFirst().checksum() != data || (last && best.estimated()))) {
+      best = best.unmeasured().with(scores(data, measure.apply(best)));
     }
+  }
+
+  /** Whether the best model's loss is that of a worker's copy. */
+  public synchronized boolean isEstimated() {
+    readOnce();
+    return best != null && best.estimated();
   }
 
   /**
@@ -88,7 +101,7 @@ public final class LowestLoss {
 
   /** Takes the score that the {@link #bestParameters} have on the present data. */
   public synchronized void bestHas(Score score) {
-    best = best == null ? null : best.with(scores(0, score));
+    best = best == null ? null : best.unmeasured().with(scores(0, score));
   }
 
   private static List<BatchScore> scores(int data, Score score) {

@@ -169,12 +169,16 @@ final class ScoreValidator implements Validator {
   }
 
   private void keepIfBest(ModelAt now, RunScores.Saved score, boolean last) {
+    boolean estimated = scorer.measuredCopy();
     if (best == null || !task.isCurrent(best.task())) {
       readBest(); // The judge may have failed on it, and have been corrected since.
     }
     try {
       BestModel rival = best;
-      if (last
+      if (last && rival != null && rival.estimated()) {
+        best =
+            time.validation(true, () -> measured(rival.unmeasured(), RunScores.ALL)).orElse(rival);
+      } else if (last
           && rival != null
           && bestBeats(score)
           && Objects.requireNonNull(rival.task()).marks().size() < score.marks().size()) {
@@ -182,7 +186,7 @@ final class ScoreValidator implements Validator {
         best = time.validation(true, () -> measured(rival, RunScores.ALL)).orElse(rival);
       }
       if (!bestBeats(score)) {
-        best = BestModel.write(checkpoints, now, List.of(), score);
+        best = BestModel.write(checkpoints, now, List.of(), score, estimated);
       }
     } catch (IOException | UncheckedIOException e) {
       LOG.error("the best checkpoint is not updated, training continues: {}", e.getMessage());

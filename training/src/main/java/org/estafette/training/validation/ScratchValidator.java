@@ -74,11 +74,15 @@ final class ScratchValidator implements Validator {
     if (Double.isNaN(before)) {
       return result; // Nothing is held out.
     }
+    boolean estimated = scorer.measuredCopy();
     int data = scorer.conditions().checksum(count);
     lowest.measureAgain(
-        data, best -> Objects.requireNonNull(measure(best.read(parts), config, false).score()));
+        data,
+        last,
+        best -> Objects.requireNonNull(measure(best.read(parts), config, false).score()));
     return result.with(
-        lowest.compare(model, Objects.requireNonNull(result.score()), data, before, last));
+        lowest.compare(
+            model, Objects.requireNonNull(result.score()), data, estimated, before, last));
   }
 
   private double untrainedLoss(int batches) {

@@ -44,7 +44,7 @@ final class ModelHealthTest {
   }
 
   private void validate(double loss) {
-    FineTuneResult.Best best = new FineTuneResult.Best(3, 32, "best", null);
+    FineTuneResult.Best best = new FineTuneResult.Best(3, 32, "best", null, false);
     Trend trend =
         new Trend(Trend.Start.RANDOM, 10.0, loss, best, null, false, "", Trend.Chance.UNTESTED);
     monitor.validated(2, new Validation(Score.of(loss), null, null, null).with(trend), 0);

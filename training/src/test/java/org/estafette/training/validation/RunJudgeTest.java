@@ -51,7 +51,7 @@ final class RunJudgeTest {
   }
 
   private void validate(long tokens, double after, boolean complete) {
-    FineTuneResult.Best best = new FineTuneResult.Best(2, 32, "best", null);
+    FineTuneResult.Best best = new FineTuneResult.Best(2, 32, "best", null, false);
     Trend trend =
         new Trend(Trend.Start.RANDOM, 5.0, after, best, null, complete, "", Trend.Chance.UNTESTED);
     monitor.validated(2, new Validation(Score.of(after), null, null, null).with(trend), tokens);
@@ -212,16 +212,20 @@ final class RunJudgeTest {
       StateCheckpoints checkpoints = parts.checkpoints(dir.resolve("checkpoints"), 1, "tiny");
       FlatVector model = parts.model().initialParameters();
       new LowestLoss(checkpoints, Trend.Start.RANDOM)
-          .compare(new ModelAt(model, 1, 10), Score.of(3), 7, 5.5, false);
+          .compare(new ModelAt(model, 1, 10), Score.of(3), 7, false, 5.5, false);
 
       LowestLoss resumed = new LowestLoss(checkpoints, Trend.Start.RANDOM);
       assertThat(
-              resumed.compare(new ModelAt(model, 2, 20), Score.of(152), 7, 5.5, true).recommended())
+              resumed
+                  .compare(new ModelAt(model, 2, 20), Score.of(152), 7, false, 5.5, true)
+                  .recommended())
           .isEqualTo(Verdict.Recommended.BEST);
       assertThat(checkpoints.best().version()).isEqualTo(1);
-      resumed.measureAgain(8, _ -> Score.of(4.5));
+      resumed.measureAgain(8, false, _ -> Score.of(4.5));
       assertThat(
-              resumed.compare(new ModelAt(model, 3, 30), Score.of(4), 8, 5.5, true).recommended())
+              resumed
+                  .compare(new ModelAt(model, 3, 30), Score.of(4), 8, false, 5.5, true)
+                  .recommended())
           .as("on other data")
           .isEqualTo(Verdict.Recommended.LAST);
     }

@@ -51,12 +51,14 @@ public record FineTuneResult(
    * @param tokens that it was trained on
    * @param checkpoint relative to the run folder
    * @param score null without rewards
+   * @param estimated whether the figure is that of a worker's copy, as it can be after a stop
    */
   public record Best(
       double loss,
       long tokens,
       String checkpoint,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TaskScore score) {}
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TaskScore score,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean estimated) {}
 
   /**
    * The answers from which a run has learned.

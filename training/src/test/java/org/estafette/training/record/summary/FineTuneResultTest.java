@@ -8,7 +8,8 @@ import org.junit.jupiter.api.Test;
 
 final class FineTuneResultTest {
   private static FineTuneResult result(double before, double best, double after, boolean complete) {
-    FineTuneResult.Best lowest = new FineTuneResult.Best(best, 1000, "best/version-00000003", null);
+    FineTuneResult.Best lowest =
+        new FineTuneResult.Best(best, 1000, "best/version-00000003", null, false);
     return new FineTuneResult(
         before, after, null, lowest, "data", complete, true, null, null, null, null, null, false,
         null);
