@@ -20,6 +20,12 @@ public record Assignment(
     @Nullable TrainOrder overlapped,
     @Nullable PushFormat format) {
 
+  /** The same work from that step of the data on. */
+  public Assignment from(long step) {
+    TrainOrder next = overlapped == null ? null : overlapped.from(step + order.steps());
+    return new Assignment(round, order.from(step), reason, next, format);
+  }
+
   /** This assignment for one phase of a multi-exchange round. */
   public Assignment atStage(int phase) {
     return new Assignment(round, order.atStage(phase), reason, overlapped, format);

@@ -50,6 +50,12 @@ final class ToyFineTune {
   boolean rewards;
   int withOwnData = -1;
 
+  /** Whether that worker's steps come on top of the run's. */
+  boolean extraSteps;
+
+  /** The steps of its data that it has then taken, in their order. */
+  final List<Long> ownSteps = new ArrayList<>();
+
   /** Of the logarithm of a round's time. */
   double jitter;
 
@@ -172,6 +178,7 @@ final class ToyFineTune {
             new LinearOuter(new Rules.Sgd(1), 1, Precision.FLOAT32));
     if (withOwnData >= 0) {
       server.ownData(PeerId.worker(withOwnData), true);
+      server.extraSteps(extraSteps);
     }
     return new ServerSimulator(
         new SimulationPlan(
@@ -206,7 +213,11 @@ final class ToyFineTune {
             applied.add(a);
             steps[slot] += a.report().steps();
             for (int i = 0; i < a.report().steps(); i++) {
-              taken[(int) orders[slot].shardStep() + i]++;
+              if (extraSteps && slot == withOwnData) {
+                ownSteps.add(orders[slot].shardStep() + i);
+              } else {
+                taken[(int) orders[slot].shardStep() + i]++;
+              }
             }
           }
         });

@@ -189,7 +189,10 @@ public final class Coordinator extends Role implements AutoCloseable {
     }
     FormerPort.remember(plan.checkpoints().folder(), NodeActorSystem.address(guardian.getSystem()));
     server.startSingleton(
-        guardian.getSystem(), server.runActor(hosted, plan.resume(), generation), Duration.ZERO);
+        guardian.getSystem(),
+        server.runActor(
+            hosted, plan.resume(), generation, plan.localWorkers() + plan.moreWorkers() > 0),
+        Duration.ZERO);
     server.startServices(guardian, hosted, new ResumePosition(startSeconds, 0));
     NodeFacts facts = LocalFacts.of(plan.parts(), "same process", false);
     try {

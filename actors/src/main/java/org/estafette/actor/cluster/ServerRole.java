@@ -182,10 +182,11 @@ final class ServerRole extends Role {
     return claim.generation();
   }
 
-  Behavior<ServerMessage> runActor(Hosted hosted, @Nullable ServerState resume, long generation) {
+  Behavior<ServerMessage> runActor(
+      Hosted hosted, @Nullable ServerState resume, long generation, boolean hasWorkers) {
     return RunActor.create(
         new RunActor.Setup(
-            new RunActor.Setup.Start(run, resume, hosted.origin(), generation),
+            new RunActor.Setup.Start(run, resume, hosted.origin(), generation, hasWorkers),
             parts,
             port,
             new EventLog(hosted.monitor(), hosted.live(), hosted.clock()),

@@ -202,7 +202,7 @@ public final class StandbyRole extends Role {
       guardian.getSelf().tell(() -> startServices(guardian, hosted, from.position()));
       takenOver.complete(
           new TakenOver(generation, from.monitor(), hosted.live(), hosted.control()));
-      return server.runActor(hosted, from.resume(), generation);
+      return server.runActor(hosted, from.resume(), generation, false);
     } catch (IOException | RuntimeException e) {
       server.result.completeExceptionally(e instanceof UncheckedIOException io ? io.getCause() : e);
       return Behaviors.stopped();

@@ -160,6 +160,11 @@ final class MeanModel implements ModelSource {
   }
 
   @Override
+  public void extraSteps(boolean extra) {
+    coordinator.extraSteps(extra);
+  }
+
+  @Override
   public void dividesSteps(PeerId worker, boolean divides) {
     coordinator.dividesSteps(worker, divides);
   }

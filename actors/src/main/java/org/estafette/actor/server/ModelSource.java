@@ -60,6 +60,9 @@ interface ModelSource extends AutoCloseable {
   /** Says whether a worker that is about to be welcomed trains on data of its own. */
   default void ownData(PeerId worker, boolean own) {}
 
+  /** Says whether steps on such data are extra, or count towards the run's length. */
+  default void extraSteps(boolean extra) {}
+
   /** Says whether a worker that is about to be welcomed can take parts of steps. */
   default void dividesSteps(PeerId worker, boolean divides) {}
 

@@ -121,6 +121,11 @@ final class PeerCoordinator {
     }
   }
 
+  /** See {@link ModelSource#extraSteps}. */
+  void extraSteps(boolean extra) {
+    membership.extraSteps(extra);
+  }
+
   /** Says whether a worker that is about to join can train on parts of batches. */
   void dividesSteps(PeerId worker, boolean divides) {
     if (divides) {

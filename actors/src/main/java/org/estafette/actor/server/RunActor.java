@@ -100,8 +100,14 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
      * @param resume state to resume from, whose vectors the actor takes over; null for a new run
      * @param origin name and folder of the run
      * @param generation claimed for this actor; writes and messages of earlier ones are refused
+     * @param hasWorkers whether this node starts workers, which may register later than others
      */
-    public record Start(long run, @Nullable ServerState resume, Origin origin, long generation) {}
+    public record Start(
+        long run,
+        @Nullable ServerState resume,
+        Origin origin,
+        long generation,
+        boolean hasWorkers) {}
 
     /**
      * How it hands over at its end.
@@ -588,6 +594,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     monitor.machines().registered(worker.id(), nodes.registered(worker, m.facts()));
     boolean ownData = m.facts().ownData();
     model.ownData(worker.id(), ownData);
+    reviewExtraSteps();
     model.dividesSteps(worker.id(), m.facts().dividesSteps());
     answers.ifPresent(a -> a.joined(worker, ownData));
     scripts.welcome(worker);
@@ -726,7 +733,21 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     monitor.workers().departs(worker.id(), cause.text(), cause.orderly());
     pauses.gone(worker.id());
     setup.faults().left(worker.id(), worker.incarnation());
+    reviewExtraSteps();
     model.left(worker, cause.orderly());
+  }
+
+  /**
+   * A run by epochs takes each of its samples, so steps on other data do not count. If it has
+   * nobody for its samples, they must count, or it would never end.
+   */
+  private void reviewExtraSteps() {
+    boolean extra =
+        setup.budget().byEpochs()
+            && (setup.start().hasWorkers()
+                || workers.all().stream().anyMatch(w -> !monitor.machines().hasOwnData(w.id())));
+    model.extraSteps(extra);
+    monitor.work().extraSteps(extra);
   }
 
   /** What the run does for sources that send workers away, or go back to an earlier model. */

@@ -225,6 +225,11 @@ final class ServerDriver implements ModelSource {
   }
 
   @Override
+  public void extraSteps(boolean extra) {
+    server.extraSteps(extra);
+  }
+
+  @Override
   public void dividesSteps(PeerId worker, boolean divides) {
     server.dividesSteps(worker, divides);
   }

@@ -107,7 +107,7 @@ final class MeanModelTest {
     LiveRun live = LiveRunFactory.begin(run, parts.config(), monitor, home, 2, clock, result);
     RunActor.Setup setup =
         new RunActor.Setup(
-            new RunActor.Setup.Start(run, resume, home, 1),
+            new RunActor.Setup.Start(run, resume, home, 1, false),
             parts,
             port,
             new EventLog(monitor, live, clock),

@@ -134,7 +134,7 @@ final class PlayedRun implements AutoCloseable {
     this.live = LiveRunFactory.begin(number, parts.config(), monitor, home, 2, clock, result);
     RunActor.Setup setup =
         new RunActor.Setup(
-            new RunActor.Setup.Start(number, null, home, 1),
+            new RunActor.Setup.Start(number, null, home, 1, false),
             parts,
             port,
             new EventLog(monitor, live, clock),

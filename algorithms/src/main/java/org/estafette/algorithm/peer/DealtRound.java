@@ -24,6 +24,10 @@ public record DealtRound(
     return new DealtRound(number, shard, start, count, position, share);
   }
 
+  DealtRound from(long step) {
+    return new DealtRound(number, shard, step, steps, position, share);
+  }
+
   DealtRound at(long other) {
     return new DealtRound(number, shard, start, steps, other, share);
   }

@@ -20,11 +20,13 @@ final class KnownPeer implements TimedWorker {
   final PeerId id;
   final PeerMembership.Abilities abilities;
 
-  private final boolean mayWait;
   private final Link link;
 
   final StepTimes times = new StepTimes();
   Place place = Place.IN;
+
+  /** Whether the run can do without it if it is too slow. */
+  boolean mayWait;
 
   /** Why it is too slow; null unless that is its place. */
   @Nullable Wait wait;
@@ -52,11 +54,11 @@ final class KnownPeer implements TimedWorker {
   /** Null until it has been given one. */
   @Nullable RoundPace pace;
 
-  KnownPeer(PeerId id, PeerMembership.Abilities abilities, boolean mayWait, Link link) {
+  KnownPeer(PeerId id, PeerMembership.Abilities abilities, Link link) {
     this.link = link;
     this.id = id;
     this.abilities = abilities;
-    this.mayWait = mayWait;
+
     this.parts = abilities.divides() ? Integer.MAX_VALUE : 1;
   }
 

@@ -50,7 +50,7 @@ public final class PeerLedger {
     THROUGH_MEAN
   }
 
-  private record Counted(Decision.Mixed round, List<DealtRound> dealt) {}
+  private record Counted(Decision.Mixed round, List<DealtRound> dealt, long steps, long tokens) {}
 
   private final HandOver handOver;
   private final Workers workers;
@@ -162,16 +162,19 @@ public final class PeerLedger {
     List<DealtRound> dealt = List.of();
     if (dealer.isPresent()) {
       dealt = dealer.get().finished(round.worker(), receipt.dealt(), report, at);
-      if (dealt.isEmpty()) {
+      if (dealt == null) {
         return false;
       }
     }
+    boolean extra = dealer.isPresent() && dealt.isEmpty();
+    Counted counted =
+        new Counted(round, dealt, extra ? 0 : report.steps(), extra ? 0 : report.tokens());
     aheadOfMean.add(round.worker());
     rounds++;
-    steps += report.steps();
-    tokens += report.tokens();
+    steps += counted.steps();
+    tokens += counted.tokens();
     if (meanwhile != null) {
-      meanwhile.add(new Counted(round, dealt));
+      meanwhile.add(counted);
     }
     holders.finished(round, receipt);
     releaseRelieved(at);
@@ -297,8 +300,8 @@ public final class PeerLedger {
       inMean =
           new PeerProgress(
               rounds - later.size(),
-              steps - later.stream().mapToLong(c -> c.round().report().steps()).sum(),
-              tokens - later.stream().mapToLong(c -> c.round().report().tokens()).sum(),
+              steps - later.stream().mapToLong(Counted::steps).sum(),
+              tokens - later.stream().mapToLong(Counted::tokens).sum(),
               dealer.map(d -> d.samplesDone(undone)).orElse(0L),
               dealer.map(d -> d.open(undone)).orElse(List.of()),
               holders.missingFrom(averaged.keySet()),
@@ -325,6 +328,11 @@ public final class PeerLedger {
   /** Deals the steps of that loop of the scripts from now on. */
   public void open(Loop loop, double at) {
     dealer.ifPresent(d -> d.open(loop, at));
+  }
+
+  /** Says whether steps on a worker's own data are extra, or count towards the run's length. */
+  void extraSteps(boolean extra) {
+    dealer.ifPresent(d -> d.extraSteps(extra));
   }
 
   /** The run has another length, in steps. */

@@ -1,5 +1,6 @@
 package org.estafette.algorithm.peer;
 
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +65,7 @@ public final class PeerMembership {
   private final Outliers outliers = new Outliers(Sketcher.MOST_COORDINATES, 0);
   private final FlatVector direction = Precision.FLOAT64.zeros(Sketcher.MOST_COORDINATES);
   private final Workers workers;
+  private boolean extraSteps;
   private final Map<PeerId, KnownPeer> peers = new TreeMap<>();
 
   /** By slot, so that a worker that joins anew has the probes of its line at once. */
@@ -83,12 +85,32 @@ public final class PeerMembership {
 
   /** A worker has joined; the time of its step is NaN if it is unknown. */
   public void joined(PeerId worker, Abilities abilities, double secondsPerStep) {
-    boolean mayWait = !usesAll && !abilities.ownData();
-    KnownPeer peer = new KnownPeer(worker, abilities, mayWait, link(worker));
+    KnownPeer peer = new KnownPeer(worker, abilities, link(worker));
     peer.times.set(secondsPerStep);
     if (peers.put(worker, peer) != null) {
       paces.changeSoon();
     }
+    markDispensable();
+  }
+
+  /** See {@link PeerLedger#extraSteps}. */
+  public void extraSteps(boolean extra) {
+    extraSteps = extra;
+    ledger.extraSteps(extra);
+    markDispensable();
+  }
+
+  /** The run's data needs its fastest worker, however fast those with extra steps are. */
+  private void markDispensable() {
+    KnownPeer needed =
+        extraSteps && peers.values().stream().anyMatch(p -> p.abilities.ownData())
+            ? those(p -> !p.abilities.ownData() && p.usable()).stream()
+                .max(Comparator.comparingDouble(p -> p.speed() > 0 ? p.speed() : 0))
+                .orElse(null)
+            : null;
+    peers
+        .values()
+        .forEach(p -> p.mayWait = !usesAll && !p.abilities.ownData() && !p.equals(needed));
   }
 
   /** Says into how many parts a worker that has joined can divide a batch. */
@@ -304,6 +326,7 @@ public final class PeerMembership {
 
   /** Plans anew, and calls those back that the plan has use for. */
   private void review() {
+    markDispensable();
     paces.replan(peers.values());
     for (KnownPeer peer : those(p -> p.place == Place.SLOW)) {
       peer.wait = paces.review(peer);

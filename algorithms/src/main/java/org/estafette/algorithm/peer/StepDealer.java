@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.ledger.Choice;
+import org.estafette.algorithm.ledger.ExtraSteps;
 import org.estafette.algorithm.ledger.Loop;
 import org.estafette.algorithm.ledger.SampleLedger;
 import org.estafette.algorithm.ledger.Samples;
@@ -53,6 +54,8 @@ final class StepDealer {
   private final SampleLedger ledger;
   private final PeerLedger.Workers workers;
   private final Map<PeerId, Holdings> holdings = new TreeMap<>();
+  private final ExtraSteps extra;
+  private boolean extraSteps;
   private boolean ownShards;
   private double speeds;
   private double longestRound;
@@ -68,6 +71,7 @@ final class StepDealer {
   StepDealer(PeerPlan plan, SampleLedger ledger, long budget, PeerLedger.Workers workers) {
     this.plan = plan;
     this.ledger = ledger;
+    this.extra = new ExtraSteps(ledger.batch());
     this.budget = budget;
     this.workers = workers;
     this.ownShards = plan.pace() != PeerPlan.Pace.ASYNCHRONOUS;
@@ -93,29 +97,48 @@ final class StepDealer {
     }
   }
 
-  /** The steps that a report completes; none if it is a repetition, or comes too late. */
-  List<DealtRound> finished(PeerId worker, long number, RoundReport report, double at) {
+  /** See {@link PeerLedger#extraSteps}. */
+  void extraSteps(boolean on) {
+    extraSteps = on;
+  }
+
+  private boolean takesExtraSteps(Holdings held) {
+    return extraSteps && held.worker.abilities.ownData();
+  }
+
+  /**
+   * The run's steps that a report completes, which are none for extra steps. Null if the report is
+   * a repetition, or comes too late.
+   */
+  @Nullable List<DealtRound> finished(PeerId worker, long number, RoundReport report, double at) {
     Holdings held = holdings.get(worker);
     if (held == null) {
-      return List.of();
+      return null;
     }
     DealtRound round =
         held.rounds.stream().filter(r -> r.number() == number).findAny().orElse(null);
     if (round == null || report.steps() < 1 || report.steps() > round.steps()) {
       irregular += held.overdue.removeIf(r -> r.number() == number) ? report.steps() : 0;
-      return List.of();
+      return null;
     }
     held.rounds.remove(round);
     held.since = at;
-    giveBack(round, report.steps());
+    giveBack(round, takesExtraSteps(held) ? 0 : report.steps());
     if (report.seconds() > 0 && Double.isFinite(report.seconds())) {
       longestRound = Math.max(report.seconds(), longestRound);
       speeds -= held.speed;
       held.speed = round.share() / report.secondsPerStep();
       speeds += held.speed;
     }
+    if (takesExtraSteps(held)) {
+      extra.add(worker.slot(), done, report.steps());
+      deal(held, at);
+      dealToIdle(at);
+      return List.of();
+    }
     done += round.first(report.steps()).samples(ledger.batch()).count();
     deal(held, at);
+    idle().stream().filter(this::takesExtraSteps).forEach(waiting -> deal(waiting, at));
     return List.of(round.first(report.steps()));
   }
 
@@ -127,9 +150,13 @@ final class StepDealer {
       int shard = earliest(true);
       done -= shard < 0 ? 0 : ledger.completeBatch(shard);
     }
-    ownShards = ownShards && holdings.values().stream().allMatch(this::takesFirstPace);
+    ownShards =
+        ownShards
+            && holdings.values().stream()
+                .allMatch(each -> takesFirstPace(each) && !takesExtraSteps(each));
     Work work = workOf(held);
-    while (held.rounds.isEmpty() || getsAnother(held, work)) {
+    boolean ahead = takesExtraSteps(held) && extra.isAhead(worker.slot(), done);
+    while (!ahead && (held.rounds.isEmpty() || getsAnother(held, work))) {
       long position = taken();
       DealtRound round =
           take(worker.slot(), ownShards ? worker.slot() : earliest(divides), work, divides);
@@ -138,7 +165,21 @@ final class StepDealer {
       }
       held.rounds.add(ownShards ? round : round.at(position));
     }
-    workers.deal(worker, List.copyOf(held.rounds), false);
+    workers.deal(worker, forWorker(held), false);
+  }
+
+  /** The rounds as their worker is told of them. Extra steps have their own place in its data. */
+  private List<DealtRound> forWorker(Holdings held) {
+    if (!takesExtraSteps(held)) {
+      return List.copyOf(held.rounds);
+    }
+    List<DealtRound> rounds = new ArrayList<>();
+    long step = extra.next(held.worker.id.slot(), done);
+    for (DealtRound round : held.rounds) {
+      rounds.add(round.from(step));
+      step += round.steps();
+    }
+    return rounds;
   }
 
   /** Consecutive samples for that work, or for less; null if the shard has none left. */
@@ -243,7 +284,7 @@ final class StepDealer {
         held.overdue.addAll(held.rounds);
         held.rounds.clear();
       }
-      workers.deal(worker, List.copyOf(held.rounds), true);
+      workers.deal(worker, forWorker(held), true);
     });
     if (batchesLeft() > 0) {
       idle.forEach(held -> deal(held, at));

@@ -252,6 +252,7 @@ abstract class AbstractServer implements Server {
       worker.startWaiting();
       worker.timings.codec.waits();
     } else {
+      assignment = budget.forWorker(worker, assignment);
       assignment = phased == null ? assignment : assignment.atStage(phased.phase());
       effects.decided(new Decision.Assigned(worker.id(), assignment, version));
       if (worker.standing.quarantined()) {
@@ -412,6 +413,11 @@ abstract class AbstractServer implements Server {
   public final void ownData(PeerId worker, boolean own) {
     workers.ownData(worker, own);
     guard.forgetEvidence(worker); // It has just registered.
+  }
+
+  @Override
+  public final void extraSteps(boolean extra) {
+    workers.extraSteps(extra);
   }
 
   @Override

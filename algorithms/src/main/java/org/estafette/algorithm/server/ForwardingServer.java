@@ -54,6 +54,11 @@ public class ForwardingServer implements Server {
   }
 
   @Override
+  public void extraSteps(boolean extra) {
+    to.extraSteps(extra);
+  }
+
+  @Override
   public void dividesSteps(PeerId worker, boolean divides) {
     to.dividesSteps(worker, divides);
   }

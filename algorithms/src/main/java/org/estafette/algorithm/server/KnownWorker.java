@@ -251,7 +251,7 @@ final class KnownWorker implements Workers.Worker, ScheduledWorker {
 
   @Override
   public boolean mayWait() {
-    return all.mayWait && !all.hasOwnData(this);
+    return all.mayWait && !all.hasOwnData(this) && !all.leadsRunsData(this);
   }
 
   @Override

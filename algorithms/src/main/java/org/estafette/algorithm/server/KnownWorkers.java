@@ -47,6 +47,7 @@ final class KnownWorkers {
   final boolean mayWait;
 
   private final boolean ownShards;
+  private boolean extraSteps;
 
   /**
    * @param ownShards whether each worker stays on data that the others do not see
@@ -89,6 +90,22 @@ final class KnownWorkers {
     } else {
       withOwnData.remove(worker);
     }
+  }
+
+  /** See {@link Server#extraSteps}. */
+  void extraSteps(boolean extra) {
+    extraSteps = extra;
+  }
+
+  boolean takesExtraSteps(KnownWorker worker) {
+    return extraSteps && hasOwnData(worker);
+  }
+
+  /** Whether the run's data needs the worker, because all faster ones take extra steps. */
+  boolean leadsRunsData(KnownWorker worker) {
+    return extraSteps
+        && !withOwnData.isEmpty()
+        && !anyTrusted(w -> !hasOwnData(w) && w.timings.speed() > worker.timings.speed());
   }
 
   boolean haveOwnShards() {

@@ -213,14 +213,13 @@ public final class ParameterServer extends AbstractServer {
     RoundReport report = push.report();
     long staleness = version - h.version();
     version++;
-    tokens += report.tokens();
     measure(sender, push, at);
     if (sender.training()) {
       held.roundTook(sender.timings.cycle());
     }
     sender.receipts.recordApplied(h);
     workers.covers(sender, report.coverage());
-    budget.complete(sender, report);
+    tokens += budget.complete(sender, report);
     effects.decided(new Decision.Applied(h, report, staleness, weight, version, merged));
     held.add(sender, h.sequence(), new Outcome.Applied(version, staleness, weight));
     push.discard();

@@ -284,11 +284,11 @@ public final class RoundCoordinator extends AbstractServer {
     worker.receipts.recordSeen(h);
     scheduled.weighting().accepted(push, worker, scheduled);
     measure(worker, push, at);
-    budget.complete(worker, push.report());
+    tokens += budget.complete(worker, push.report());
     if (!worker.holdsSteps()) {
       worker.startWaiting();
     }
-    tokens += push.report().tokens();
+
     expected.remove(worker.id());
     arrived.put(worker.id(), push);
     if (arrived.size() == 1 && workers.any(this::hasUnknownLink)) {

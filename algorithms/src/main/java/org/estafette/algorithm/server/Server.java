@@ -4,6 +4,7 @@ import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Participant;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
+import org.estafette.algorithm.ledger.ExtraSteps;
 import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
@@ -35,6 +36,9 @@ public interface Server extends Participant {
 
   /** Says whether a worker has data of its own, so that no other can train in its place. */
   void ownData(PeerId worker, boolean own);
+
+  /** Says whether steps on such data are {@link ExtraSteps}, or count towards the run's length. */
+  void extraSteps(boolean extra);
 
   /** Says whether a worker trains on any samples that an order names, or only on whole steps. */
   void dividesSteps(PeerId worker, boolean divides);

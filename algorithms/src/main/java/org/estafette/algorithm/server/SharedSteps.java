@@ -40,6 +40,9 @@ sealed class SharedSteps extends StepBudget permits ScriptSteps {
 
   @Override
   long samplesFor(KnownWorker worker, boolean standsBack) {
+    if (isAhead(worker)) {
+      return 0;
+    }
     if (ledger.endless()) {
       // A worker that cannot divide a batch takes a whole one for the last samples.
       return workers.divides(worker)

@@ -2,7 +2,9 @@ package org.estafette.algorithm.server;
 
 import java.util.Arrays;
 import java.util.List;
+import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.RoundReport;
+import org.estafette.algorithm.ledger.ExtraSteps;
 import org.estafette.algorithm.ledger.Samples;
 import org.estafette.algorithm.pace.BatchSize;
 import org.estafette.algorithm.scheduler.Round;
@@ -22,6 +24,7 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
   final int batch;
 
   private final BatchSize batchSize;
+  private final ExtraSteps extra;
   private long[] shardProgress;
 
   /** The length of the run. */
@@ -40,6 +43,7 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
     this.workers = workers;
     this.batchSize = plan.batch();
     this.batch = batchSize.samples();
+    this.extra = new ExtraSteps(batch);
     this.runSamples = samplesOf(plan.budget());
     this.totalSamples = runSamples;
     this.shardProgress = new long[plan.shardSizes().length];
@@ -204,7 +208,22 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
 
   /** Whether the worker can train on the samples of another's round. */
   final boolean canRepeat(KnownWorker worker, Round round) {
-    return workers.divides(worker) || samplesOf(round).areWholeBatches(batch);
+    return !workers.takesExtraSteps(worker)
+        && (workers.divides(worker) || samplesOf(round).areWholeBatches(batch));
+  }
+
+  /** See {@link ExtraSteps#isAhead}. */
+  final boolean isAhead(KnownWorker worker) {
+    return workers.takesExtraSteps(worker) && extra.isAhead(worker.id().slot(), doneSamples);
+  }
+
+  /**
+   * A round as its worker is told of it. Extra steps have their own place in that worker's data.
+   */
+  final Assignment forWorker(KnownWorker worker, Assignment round) {
+    return workers.takesExtraSteps(worker)
+        ? round.from(extra.next(worker.id().slot(), doneSamples))
+        : round;
   }
 
   /** Holds the samples of a new round with that work, or with less if no more are left. */
@@ -223,11 +242,20 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
     hold(order.shard(), samplesOf(order), 1);
   }
 
-  /** Ends the worker's round with an accepted push. Any steps that it lacks go back. */
-  final void complete(KnownWorker worker, RoundReport report) {
-    int steps = report.steps();
+  /**
+   * Ends the worker's round with an accepted push. Any steps that it lacks go back, and so do all
+   * if it has trained on its own data in their place.
+   *
+   * @return the tokens that count towards the run's length
+   */
+  final long complete(KnownWorker worker, RoundReport report) {
+    boolean counts = !workers.takesExtraSteps(worker);
+    int steps = counts ? report.steps() : 0;
     Samples assigned = held(worker);
     hold(worker.shard(), assigned, -1);
+    if (!counts) {
+      extra.add(worker.id().slot(), doneSamples, report.steps());
+    }
     if (steps < assigned.steps()) {
       putBack(assigned.after(steps), false);
     }
@@ -235,6 +263,7 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
     doneSteps += steps;
     doneSamples += (long) steps * assigned.ofStep();
     worker.completeRound();
+    return counts ? report.tokens() : 0;
   }
 
   /**

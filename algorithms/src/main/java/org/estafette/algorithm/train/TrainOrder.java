@@ -44,6 +44,11 @@ public record TrainOrder(
     return new TrainOrder(steps, shard, shardStep, scheduleStep, scheduleStride, other, share);
   }
 
+  /** The same work from that step of the shard on. */
+  public TrainOrder from(long step) {
+    return new TrainOrder(steps, shard, step, scheduleStep, scheduleStride, stage, share);
+  }
+
   /** The same steps on that share of their batches. */
   public TrainOrder withShare(double other) {
     return new TrainOrder(steps, shard, shardStep, scheduleStep, scheduleStride, stage, other);

@@ -78,8 +78,7 @@ final class PeerDealsTest implements PeerLedger.Workers {
 
   private KnownPeer member(PeerId id, boolean divides) {
     KnownPeer member =
-        new KnownPeer(
-            id, new PeerMembership.Abilities(false, divides), false, new Link(new LinkTimes()));
+        new KnownPeer(id, new PeerMembership.Abilities(false, divides), new Link(new LinkTimes()));
     member.pace = divides ? new RoundPace(3, 1, 1, random.nextInt(1, 9) / 8.0, 0, false) : null;
     return member;
   }

@@ -51,7 +51,7 @@ final class PeerLedgerTest implements PeerLedger.Workers {
 
   private static KnownPeer member(PeerId id, boolean divides) {
     return new KnownPeer(
-        id, new PeerMembership.Abilities(false, divides), false, new Link(new LinkTimes()));
+        id, new PeerMembership.Abilities(false, divides), new Link(new LinkTimes()));
   }
 
   private void start(boolean secondHasModel) {

@@ -26,8 +26,7 @@ class PeerPacesTest {
   }
 
   private static KnownPeer member(PeerId id) {
-    return new KnownPeer(
-        id, new PeerMembership.Abilities(false, false), false, new Link(new LinkTimes()));
+    return new KnownPeer(id, new PeerMembership.Abilities(false, false), new Link(new LinkTimes()));
   }
 
   private static PeerPaces bySpeed(LocalSteps schedule) {

@@ -83,14 +83,6 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
                   + " rejected, as the run has)"
               : "this node's data is preferences (expected chats or text, as the run has)");
     }
-    if (opener.byEpochs(config)) {
-      opener
-          .notices()
-          .accept(
-              Notice.caution(
-                  "the run's length is set in epochs, so each step on this node's data"
-                      + " takes the place of one on the run's, whose samples are left out"));
-    }
     return new SettledData(config, dataset, run);
   }
 

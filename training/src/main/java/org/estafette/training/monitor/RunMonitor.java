@@ -315,7 +315,7 @@ public final class RunMonitor {
     startsAt = saved.seconds();
     trainedBefore = saved.trainingSeconds();
     counts.resume(saved);
-    work.restoreOtherData(saved.otherDataSteps());
+    work.restoreOtherData(saved.otherDataSteps(), saved.extraSteps());
     gaps.restore(saved.gaps());
     scripts.save(saved.scripts());
     participants.resume(saved.restarts());
@@ -343,6 +343,7 @@ public final class RunMonitor {
         s.updates().exchanges(),
         s.updates().wasted(),
         doubts.lasting(),
+        work.extraSteps(),
         work.otherDataSteps(),
         gaps.lasting(),
         scripts.saved(),
@@ -548,7 +549,9 @@ public final class RunMonitor {
 
   private void count(double at, PeerId worker, RoundReport round, double share, long version) {
     work.count(worker, round, share, version);
-    forecast.trained(at, worker, round.tokens(), openRounds.tokens(worker));
+    if (!work.takesExtraSteps(worker)) {
+      forecast.trained(at, worker, round.tokens(), openRounds.tokens(worker));
+    }
   }
 
   private void recordLoss(Decision decision) {

@@ -1,6 +1,7 @@
 package org.estafette.training.monitor;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Map;
 import org.estafette.training.record.Metric;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param exchanges of a run without a server; null with a server
  * @param wasted training in discarded rounds; null if there was none
  * @param doubts workers that may have harmed the run; null or empty for none
+ * @param extraSteps see {@link WorkCounts#extraSteps()}
  * @param otherDataSteps as {@link RunMonitor#otherDataSteps}. They are saved apart, in the
  *     checkpoint's manifest
  * @param gaps saved apart too
@@ -38,6 +40,7 @@ public record SavedCounters(
     @Nullable Exchanges exchanges,
     @Nullable DiscardedWork wasted,
     @Nullable List<WorkerDoubt> doubts,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) long extraSteps,
     @JsonIgnore Map<String, Long> otherDataSteps,
     @JsonIgnore WorkGaps.Lasting gaps,
     @JsonIgnore ScriptProgress.@Nullable Saved scripts,
@@ -63,6 +66,7 @@ public record SavedCounters(
         exchanges,
         wasted,
         doubts,
+        extraSteps,
         steps,
         lasting,
         loop,
@@ -80,6 +84,7 @@ public record SavedCounters(
         exchanges,
         wasted,
         doubts,
+        extraSteps,
         otherDataSteps,
         gaps,
         scripts,

@@ -20,6 +20,8 @@ public final class WorkCounts {
   /** Their samples, counted in whole batches. */
   private final Map<PeerId, Double> workerBatches = new ConcurrentHashMap<>();
 
+  private boolean countsExtra;
+  private volatile long extraSteps;
   private long budgetTokens;
   private boolean budgetEstimated;
   private volatile long plannedTokens;
@@ -61,8 +63,23 @@ public final class WorkCounts {
   }
 
   /** Continues the {@link #otherDataSteps} of a resumed run. */
-  void restoreOtherData(Map<String, Long> saved) {
+  void restoreOtherData(Map<String, Long> saved, long extra) {
     otherData.restore(saved);
+    extraSteps = extra;
+  }
+
+  /** Says whether steps on a node's own data are extra, or count towards the run's length. */
+  public void extraSteps(boolean extra) {
+    countsExtra = extra;
+  }
+
+  /** Those of the {@link #otherDataSteps} that have not replaced steps on the run's data. */
+  public long extraSteps() {
+    return extraSteps;
+  }
+
+  boolean takesExtraSteps(PeerId worker) {
+    return countsExtra && machines.hasOwnData(worker);
   }
 
   /** Returns to the counts of an earlier version. */
@@ -80,9 +97,13 @@ public final class WorkCounts {
    * @param share of a whole batch that each of its steps had
    */
   void count(PeerId worker, RoundReport round, double share, long newVersion) {
-    tokens += round.tokens();
-    localSteps += round.steps();
-    batches += round.steps() * share;
+    if (takesExtraSteps(worker)) {
+      extraSteps = extraSteps() + round.steps();
+    } else {
+      tokens += round.tokens();
+      localSteps += round.steps();
+      batches += round.steps() * share;
+    }
     version = newVersion;
     workerSteps.merge(worker, (long) round.steps(), Long::sum);
     workerBatches.merge(worker, round.steps() * share, Double::sum);

@@ -56,6 +56,12 @@ public final class WorkerMachines {
         : worker + " (" + machine.host() + ")";
   }
 
+  /** Whether the worker trains on data of its own. */
+  public synchronized boolean hasOwnData(PeerId worker) {
+    WorkerMachine machine = machines.get(worker);
+    return machine != null && Boolean.TRUE.equals(machine.ownData());
+  }
+
   synchronized @Nullable WorkerMachine machine(PeerId worker) {
     return machines.get(worker);
   }

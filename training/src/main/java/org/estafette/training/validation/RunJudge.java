@@ -284,9 +284,11 @@ public final class RunJudge {
     }
     long all = Math.max(1, Math.round(end.batches()));
     Map<String, Long> hosts = monitor.work().otherDataSteps();
-    if (!hosts.isEmpty()) {
+    long inPlace =
+        hosts.values().stream().mapToLong(Long::longValue).sum() - monitor.work().extraSteps();
+    if (inPlace > 0) {
       // A run that has gone back to a checkpoint has counted some steps twice.
-      long other = Math.min(all, hosts.values().stream().mapToLong(Long::longValue).sum());
+      long other = Math.min(all, inPlace);
       add(
           FindingKind.DATA_LEFT_OUT,
           "%,d of %,d steps (%s) were not on the run's data, but on the --data of %s.",

@@ -6,12 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.TrainOrder;
-import org.estafette.notice.Notices;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.feed.DataUse;
@@ -56,19 +53,15 @@ final class OwnDataTest {
   }
 
   @Test
-  void shouldKeepTheRunsScheduleAndWarnThatItsEpochsLoseSamples() throws IOException {
+  void shouldKeepTheRunsSchedule() throws IOException {
     RunConfig config = onChats("epochs", "1", "data.size", "12345");
     for (long steps : new long[] {1, 7, 49, 12_799}) {
-      List<String> notices = new ArrayList<>();
+
       try (RunParts own =
           RunBuilder.open(
-              config,
-              new DataUse.Own(2, new RunData(false, steps)),
-              ReadProgress.NONE,
-              Notices.asLines(notices::add))) {
+              config, new DataUse.Own(2, new RunData(false, steps)), ReadProgress.NONE, _ -> {})) {
         assertThat(own.budget().steps()).isEqualTo(steps);
         assertThat(loss(own, 1, 0)).isPositive();
-        assertThat(notices).anyMatch(line -> line.contains("the run's length is set in epochs"));
       }
     }
   }

@@ -212,6 +212,9 @@ class EncodingServerTest {
     public void ownData(PeerId who, boolean own) {}
 
     @Override
+    public void extraSteps(boolean extra) {}
+
+    @Override
     public void dividesSteps(PeerId who, boolean divides) {}
 
     @Override
