@@ -85,6 +85,8 @@ def save(
     if tokenizer is not None:
         tokenizer.save_pretrained(str(folder))
     for inner in [path for path in folder.iterdir() if path.is_dir()]:
+        if inner.name == "additional_chat_templates":
+            continue
         shutil.rmtree(inner)
         warn(f"checkpoints will lack the tokenizer's folder {inner.name}")
 

@@ -134,8 +134,11 @@ class Run:
     def export(
         self, target: File, *, checkpoint: File | None = None, **options: Unpack[ExportOptions]
     ) -> Path:
-        """As `estafette checkpoint export`. `checkpoint` is as for `generate`."""
-        model = self._model(checkpoint)
+        """As `estafette checkpoint export`. `checkpoint` is as for `generate`.
+
+        Without it, a run whose verdict recommends none of its models is refused.
+        """
+        model = self.folder if checkpoint is None else self._model(checkpoint)
         sys.stderr.write(_command.call("checkpoint", "export", model, target, *words(options)))
         return Path(target)
 
@@ -151,7 +154,7 @@ class Run:
                     stacklevel=3,
                 )
         if checkpoint in ("best", "last"):
-            return self.folder / "best" if checkpoint == "best" else self.folder
+            return self.folder / ("best" if checkpoint == "best" else "checkpoints")
         for folder in self.folder / "checkpoints" / checkpoint, Path(checkpoint):
             if folder.is_dir():
                 return folder

@@ -23,10 +23,11 @@ def in_python(line: str, folder: Path, again: Sequence[str]) -> str:
     run = f"estafette.Run({name})"
     prompt = re.search(r'--prompt "(.*)"$', line)
     path = ", path=0" if line.endswith(" --path 0") else ""
+    target = "'my-model.gguf', dtype='q8_0'" if " my-model.gguf " in line else "'my-model'"
     calls = {
         "sample": f"{run}.generate({prompt[1] if prompt else 'The '!r})",
         "chat": f"{run}.generate('Hello!')",
-        "export": f"{run}.export('my-model.gguf', dtype='q8_0'{path})",
+        "export": f"{run}.export({target}{path})",
         "watch": f"{run}.status()",
         "resume": f"estafette.train({', '.join(['resume=True', f'out={name}', *again])})",
     }

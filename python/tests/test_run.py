@@ -37,15 +37,16 @@ def test_the_verdict_chooses_the_model(tmp_path: Path, calls: list[Any]) -> None
     run = ended(tmp_path, "best")
     run.generate("Q")
     run.export("m")
-    assert calls[0][1] == calls[1][2] == tmp_path / "best"
+    # The command itself follows the verdict, and refuses to export if that recommends none.
+    assert (calls[0][1], calls[1][2]) == (tmp_path / "best", tmp_path)
     run.generate("Q", checkpoint="last")
     run.generate("Q", checkpoint="version-1")
     ended(tmp_path, "last").generate("Q")
     ended(tmp_path, "none").generate("Q", checkpoint="last")
     with pytest.warns(UserWarning, match="recommends none .* It got worse"):
         run.generate("Q")
-    first = tmp_path / "checkpoints/version-1"
-    assert [call[1] for call in calls[2:]] == [tmp_path, first, tmp_path, tmp_path, tmp_path]
+    last, first = tmp_path / "checkpoints", tmp_path / "checkpoints/version-1"
+    assert [call[1] for call in calls[2:]] == [last, first, last, last, last]
     with pytest.raises(estafette.Error, match="checkpoint='bets'"):
         run.export("m", checkpoint="bets")
 

@@ -66,7 +66,7 @@ final class Rehearsal {
     // The run would wait in vain for a node that has failed.
     CompletableFuture.anyOf(train, member, guest).join();
     CompletableFuture.allOf(train, member, guest).join();
-    start("checkpoint export run base").join();
+    start("checkpoint export run/checkpoints base").join();
     start(
             "simulate --model base --data chats.jsonl --lora --out tuned --tokens 256 --workers 1",
             "model.batch=1",

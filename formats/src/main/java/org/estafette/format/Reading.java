@@ -52,7 +52,10 @@ public enum Reading {
   FLAT_RECORDS,
 
   /** Columns of chats that have the type JSON stay texts. */
-  UNDECODED_JSON;
+  UNDECODED_JSON,
+
+  /** Chats with tools get the default template too, and the model loses its other templates. */
+  DEFAULT_TEMPLATE;
 
   public static final Option<String> KEY =
       Option.text(

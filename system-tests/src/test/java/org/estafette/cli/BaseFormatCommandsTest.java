@@ -96,8 +96,7 @@ final class BaseFormatCommandsTest {
   }
 
   @Test
-  void anAdapterShouldBeUsedOnTheFormatThatItWasTrainedOnAndBeMergedIntoTheOriginal()
-      throws IOException {
+  void anAdapterShouldBeUsedAndExportedOnTheFormatThatItWasTrainedOn() throws IOException {
     assertThat(run("simulate" + OPTIONS + LORA + " --base-format q4_0").out())
         .containsPattern("base +frozen in q4_0, \\d+ kB");
     copyAdapter();
@@ -109,11 +108,11 @@ final class BaseFormatCommandsTest {
     assertThat(run("generate @/adapter --tokens 3 --speed --threads 2").err())
         .contains("frozen in q4_0", "tokens/s");
 
-    run("checkpoint export @/run @/merged");
-    assertThat(loss("@/merged")).isCloseTo(original, within(1e-4));
+    run("checkpoint export @/run/checkpoints @/merged");
+    assertThat(loss("@/merged")).isCloseTo(trained, within(1e-4));
     String greedy = " --temperature 0 --tokens 8 --prompt Robot";
     assertThat(run("generate @/merged" + greedy).out())
-        .isEqualTo(run("generate @/run --base-format auto" + greedy).out());
+        .isEqualTo(run("generate @/run/checkpoints" + greedy).out());
   }
 
   @Test

@@ -46,8 +46,8 @@ public final class CheckpointLocator {
     if (!Files.isDirectory(store) && path.endsWith(RunFolder.BEST)) {
       throw new CheckpointException(
           path
-              + " does not exist (expected the best checkpoint, which a run keeps from"
-              + " its first validation on); name the run folder for its last checkpoint");
+              + " does not exist (expected the best checkpoint, which a run keeps from its first"
+              + " validation on); name the folder checkpoints beside it for the last one");
     }
     if (!Files.isDirectory(store)) {
       throw new CheckpointException(

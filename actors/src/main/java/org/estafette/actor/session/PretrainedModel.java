@@ -13,14 +13,18 @@ import org.estafette.format.model.ModelDescription;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.format.model.PretrainedProvider;
 import org.estafette.format.model.StoredAdapter;
+import org.estafette.format.tokenizer.PortableTokenizer;
 import org.estafette.format.tokenizer.TokenizerFolder;
+import org.estafette.notice.Notices;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.rule.Known;
 import org.estafette.training.config.rule.Preset;
+import org.estafette.training.config.section.ModelSection;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.model.BaseSettings;
 import org.estafette.training.model.TransformersWeights;
+import org.estafette.training.record.RunFolder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,8 +47,23 @@ public record PretrainedModel(ModelFolder folder, String tokenizer) {
     UnaryOperator<Path> pinned =
         path -> request.isNew() ? path : BaseSettings.asBegun(request.asBegun(), path);
     ModelFolder folder =
-        StoredModel.open(pinned.apply(model), base == null ? null : pinned.apply(base));
+        StoredModel.open(
+            checkpointOf(request, pinned.apply(model)), base == null ? null : pinned.apply(base));
     return new PretrainedModel(folder, tokenizer(folder));
+  }
+
+  /**
+   * A run's folder stands for its recommended model, and in a resume for the one that was taken.
+   */
+  private static Path checkpointOf(Request request, Path model) throws IOException {
+    if (!request.isNew() && Files.isDirectory(new RunFolder(model).checkpoints())) {
+      ModelSection begun = request.asBegun().model();
+      Path start = Path.of(begun.adapter().isEmpty() ? begun.init() : begun.adapter());
+      if (start.startsWith(model.toAbsolutePath().normalize()) && ModelFolder.is(start)) {
+        return start;
+      }
+    }
+    return new RecommendedModel(model).orLast(Notices.printer(System.err));
   }
 
   /** The same without its weights. */
@@ -103,8 +122,8 @@ public record PretrainedModel(ModelFolder folder, String tokenizer) {
   /** Compares the files as a checkpoint would save them, without the settings for sampling. */
   private static boolean isSameTokenizer(Path one, Path other) throws IOException {
     try {
-      Map<String, byte[]> ours = TokenizerFolder.open(one).files();
-      Map<String, byte[]> theirs = TokenizerFolder.open(other).files();
+      Map<String, byte[]> ours = PortableTokenizer.files(TokenizerFolder.open(one));
+      Map<String, byte[]> theirs = PortableTokenizer.files(TokenizerFolder.open(other));
       return Stream.concat(ours.keySet().stream(), theirs.keySet().stream())
           .filter(name -> !name.equals("generation_config.json"))
           .allMatch(name -> Arrays.equals(ours.get(name), theirs.get(name)));

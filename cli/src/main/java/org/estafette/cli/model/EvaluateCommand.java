@@ -9,6 +9,7 @@ import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.estafette.actor.session.CheckpointLocator;
 import org.estafette.actor.session.PretrainedModel;
+import org.estafette.actor.session.RecommendedModel;
 import org.estafette.actor.session.StoredModel;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.CountedValidation;
@@ -168,6 +169,7 @@ public final class EvaluateCommand implements Callable<Integer> {
     } else {
       score.validate(ofLoss);
     }
+    new RecommendedModel(location).noteIfBest(EvaluateCommand::tell);
     heldOut = HeldOutData.of(data);
     if (heldOut != null) {
       if (!StoredModel.isExternal(location)
@@ -544,7 +546,10 @@ public final class EvaluateCommand implements Callable<Integer> {
       read = read.with(ChatSettings.forScore(read));
     }
     return withChats(
-        trained == null ? read : read.with(TrainedTemplate.forMeasuring(read, trained.folder())));
+        read.with(
+            trained == null
+                ? TrainedTemplate.ofModel(read, true)
+                : TrainedTemplate.forMeasuring(read, trained.folder())));
   }
 
   private long limit(boolean allByDefault) {

@@ -11,23 +11,28 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.estafette.actor.session.CheckpointLocator;
+import org.estafette.actor.session.RecommendedModel;
 import org.estafette.actor.session.StoredModel;
+import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.cli.options.BaseOption;
 import org.estafette.cli.print.JoinLines;
 import org.estafette.cli.process.ExitStatus;
+import org.estafette.format.ModelFileException;
 import org.estafette.format.gguf.GgufModel;
 import org.estafette.format.gguf.GgufType;
 import org.estafette.format.gguf.NeedsConverterException;
-import org.estafette.format.hub.Hub;
-import org.estafette.format.hub.HubName;
+import org.estafette.format.model.BaseFormat;
 import org.estafette.format.model.BaseWeights;
-import org.estafette.format.model.GenerationConfig;
+import org.estafette.format.model.HubModel;
 import org.estafette.format.model.ModelArchitecture;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.format.model.ModelTerms;
 import org.estafette.format.model.ProcessorFiles;
+import org.estafette.format.model.TransformersFiles;
 import org.estafette.format.safetensors.Dtype;
 import org.estafette.format.safetensors.SafetensorsWriter;
+import org.estafette.format.tokenizer.ChatTemplates;
+import org.estafette.format.tokenizer.PortableTokenizer;
 import org.estafette.kernel.ComputeThreads;
 import org.estafette.kernel.WeightFormat;
 import org.estafette.memory.Float32Vector;
@@ -41,6 +46,7 @@ import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.machine.ConfiguredThreads;
+import org.estafette.training.model.TrainedTemplate;
 import org.estafette.training.record.PlainText;
 import org.estafette.training.record.RunFolder;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +72,9 @@ public final class ExportCommand implements Callable<Integer> {
   @Parameters(
       index = "0",
       paramLabel = "MODEL",
-      description = "A checkpoint, a run folder for its newest, a model's folder, or org/name.")
+      description =
+          "A checkpoint, a run folder for the one that its verdict recommends, a model's folder, or"
+              + " org/name.")
   Path path = Path.of("");
 
   @Parameters(
@@ -83,7 +91,7 @@ public final class ExportCommand implements Callable<Integer> {
       description =
           "Type of the weights: f32, f16 or bf16 (or float32, float16, bfloat16), and for GGUF also"
               + " q8_0 or q4_0. Default: f16 for GGUF; for a folder the original model's type, f32"
-              + " for a new one.")
+              + " for a new one; f32 if that type would round a part of the fine-tune away.")
   @Nullable String dtype;
 
   @Option(
@@ -109,6 +117,7 @@ public final class ExportCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    path = new RecommendedModel(path).orRefuse(ExportCommand::tell);
     try (var _ = ComputeThreads.use(ConfiguredThreads.processors());
         StoredPaths found = StoredPaths.find(path, chosen);
         stored) {
@@ -139,30 +148,66 @@ public final class ExportCommand implements Callable<Integer> {
     return paths.open(chosen, base.folder);
   }
 
-  private ModelCard cardOf(ModelFolder full) throws IOException {
+  private ModelCard cardOf(ModelFolder full, ExportType type) throws IOException {
     String part = core ? "the core model" : paths != null ? "path " + chosen : "";
-    return new ModelCard(path, full, part, ExportCommand::caution);
+    return new ModelCard(path, full, part, type, ExportCommand::caution);
+  }
+
+  private static void tell(Notice notice) {
+    System.err.println(notice.indented());
   }
 
   private static void caution(String text) {
-    System.err.println(Notice.caution(text).indented());
+    tell(Notice.caution(text));
+  }
+
+  private ExportType typeOf(ModelFolder full, @Nullable WeightFormat named, WeightFormat usual)
+      throws IOException {
+    ExportType type = ExportType.choose(path, full, named, usual);
+    Optional.ofNullable(type.notice()).ifPresent(ExportCommand::tell);
+    return type;
+  }
+
+  /** The tokenizer with the template that the model was trained with. */
+  private Tokenizer tokenizerOf(ModelFolder folder) throws IOException {
+    Tokenizer tokenizer = TrainedTemplate.tokenizer(folder, StoredModel.runConfig(path));
+    if (ChatTemplates.joins(tokenizer)) {
+      tell(
+          Notice.note(
+              "the model was trained without a chat template, so the export's passes prompts on as"
+                  + " they are"));
+    }
+    return tokenizer;
   }
 
   private void writeGguf() throws IOException {
-    GgufType type = dtype == null ? GgufType.F16 : ggufType(dtype);
+    WeightFormat named = dtype == null ? null : ggufType(dtype).format();
     GgufExport export = new GgufExport(target);
-    ModelFolder full = open();
+    ModelFolder opened = open();
+    // A base that is quantized once more rounds back to itself, without the adapter. From the
+    // original weights, the type makes the trained base with the adapter's share of steps.
+    boolean again =
+        named != null && named.block() > 1 && BaseFormat.of(opened).equals(Optional.of(named));
+    ModelFolder full = again ? opened : opened.asTrained();
     ModelFolder folder = core ? stored.of(full) : full;
+    ExportType chosenType = typeOf(full, named, WeightFormat.FLOAT16);
+    GgufType type = GgufType.of(chosenType.format());
+    Tokenizer tokenizer = tokenizerOf(folder);
     GgufModel model;
     try {
-      model = GgufModel.of(folder, type, longContext);
+      model =
+          GgufModel.of(
+              folder,
+              tokenizer,
+              type,
+              longContext,
+              TrainedTemplate.wasAllowed(StoredModel.runConfig(path)));
     } catch (NeedsConverterException e) {
-      leaveToConverter(folder, cardOf(full), type, String.valueOf(e.getMessage()));
-      return;
+      throw needsConverter(type, e);
     }
     model.cautions().forEach(ExportCommand::caution);
-    ModelCard card = cardOf(full);
-    Map<String, Path> beside = export.write(model, card.text(stem()), card.terms());
+    ModelCard card = cardOf(full, chosenType);
+    Map<String, Path> beside = export.write(model, card.text(stem(), tokenizer), card.terms());
     if (!target.resolveSibling(GgufExport.MODELFILE).equals(beside.get(GgufExport.MODELFILE))) {
       caution(
           target.resolveSibling(GgufExport.MODELFILE) + " has other content and was left as it is");
@@ -183,60 +228,57 @@ public final class ExportCommand implements Callable<Integer> {
     return Path.of(target.toString().replaceFirst("(?i)\\.gguf$", ""));
   }
 
-  /** Writes the folder that llama.cpp's converter takes, and prints the commands for the rest. */
-  private void leaveToConverter(ModelFolder folder, ModelCard card, GgufType type, String reason)
-      throws IOException {
-    caution(
-        PlainText.line(reason, PlainText.REASON)
-            + ", so the export is a folder; for "
-            + target
-            + ", run the command below in a checkout of llama.cpp");
-    writeFolder(folder, card, stem(), originalDtype(folder));
+  /** The refusal with the commands by which llama.cpp's converter makes the file. */
+  private ModelFileException needsConverter(GgufType type, NeedsConverterException cause) {
     // The converter has no q4_0.
     boolean twice = type == GgufType.Q4_0;
+    String folder = JoinLines.quoted(stem().toAbsolutePath().toString());
     String file = JoinLines.quoted(target.toAbsolutePath().toString());
     String first = twice ? JoinLines.quoted(stem().toAbsolutePath() + "-f16.gguf") : file;
-    System.out.printf(
-        Locale.ROOT,
-        "  convert   python convert_hf_to_gguf.py %s --outtype %s --outfile %s%n",
-        JoinLines.quoted(stem().toAbsolutePath().toString()),
-        twice ? GgufType.F16 : type,
-        first);
-    if (twice) {
-      System.out.println("            llama-quantize " + first + " " + file + " q4_0");
-    }
+    return new ModelFileException(
+        path
+            + " cannot become a GGUF file here: "
+            + PlainText.line(String.valueOf(cause.getMessage()), PlainText.REASON)
+            + "; export it to the folder "
+            + folder
+            + ", and run in a checkout of llama.cpp: python convert_hf_to_gguf.py "
+            + folder
+            + " --outtype "
+            + (twice ? GgufType.F16 : type)
+            + " --outfile "
+            + first
+            + (twice ? " && llama-quantize " + first + " " + file + " q4_0" : ""),
+        cause);
   }
 
   private void writeFolder() throws IOException {
+    WeightFormat named = dtype == null ? null : folderType(dtype);
     if (core && !StoredModel.isExternal(path)) {
       StoredCheckpoint checkpoint = CheckpointLocator.open(path);
       if (!ModelFolder.is(checkpoint.folder())) {
-        String type = dtype == null ? "float32" : fullName(dtype);
-        StoredCore.weightsOf(checkpoint).write(target, dtype(type));
-        System.out.println("  model     " + target + ", " + type);
+        WeightFormat format = named == null ? WeightFormat.FLOAT32 : named;
+        StoredCore.weightsOf(checkpoint).write(target, dtype(format));
+        System.out.println("  model     " + target + ", " + format);
         return;
       }
     }
-    ModelFolder full = open();
+    ModelFolder full = open().asTrained();
     ModelFolder folder = core ? stored.of(full) : full;
-    writeFolder(
-        folder, cardOf(full), target, dtype == null ? originalDtype(folder) : fullName(dtype));
-  }
-
-  private static void writeFolder(ModelFolder folder, ModelCard card, Path target, String type)
-      throws IOException {
     ModelArchitecture form = folder.form();
-    Dtype written = dtype(type); // Fail before reading the weights, which can take minutes.
-    Map<String, Object> config = form.content(type);
-    Map<String, byte[]> tokenizer = Map.of();
+    Tokenizer tokenizer = null;
     if (folder.hasTokenizer()) {
-      tokenizer = folder.tokenizer().files();
+      tokenizer = tokenizerOf(folder);
+      checkTokens(tokenizer, form);
     } else {
-      System.err.println(
-          Notice.caution(folder.path() + " has no tokenizer, so the export has none").indented());
+      caution(folder.path() + " has no tokenizer, so the export has none");
     }
-    Map<String, byte[]> files = new TreeMap<>(GenerationConfig.complete(tokenizer, config));
-    files.put(ModelTerms.CARD, card.text(target).getBytes(StandardCharsets.UTF_8));
+    ExportType type = typeOf(full, named, originalType(folder));
+    Map<String, Object> config = form.content(type.format().toString());
+    TransformersFiles beside =
+        tokenizer == null ? TransformersFiles.of(config) : TransformersFiles.of(config, tokenizer);
+    Map<String, byte[]> files = new TreeMap<>(beside.files());
+    ModelCard card = cardOf(full, type);
+    files.put(ModelTerms.CARD, card.text(target, tokenizer).getBytes(StandardCharsets.UTF_8));
     files.putAll(card.terms().files());
     if (form.isMultimodal()) {
       files.putAll(processorOf(folder));
@@ -245,17 +287,31 @@ public final class ExportCommand implements Callable<Integer> {
     Map<String, StoredMatrix> copied =
         form.whyNotBuiltIn().isEmpty()
             ? Map.of()
-            : BaseWeights.merged(folder, form.layout(), Set.of())
-                .copiedIn(WeightFormat.valueOf(type.toUpperCase(Locale.ROOT)));
+            : BaseWeights.merged(folder, form.layout(), Set.of()).copiedIn(type.format());
     new ModelExport(
             form.layout(),
             tensorsOf(folder, copied.keySet()),
             copied,
             form.savedNames(),
-            config,
+            beside.config(),
             files)
-        .write(target, written);
-    System.out.println("  model     " + target + ", " + type);
+        .write(target, dtype(type.format()));
+    System.out.println("  model     " + target + ", " + type.format());
+  }
+
+  /** No file of a folder can keep transformers from overruling a tokenizer by the model's type. */
+  private void checkTokens(Tokenizer tokenizer, ModelArchitecture form) throws ModelFileException {
+    if (!PortableTokenizer.keepsTokensBeside(tokenizer, form.type())) {
+      throw new ModelFileException(
+          path
+              + " was trained on other tokens than Transformers finds beside a model of the type "
+              + form.type()
+              + ", whose rules for splitting text it applies to every tokenizer (expected the same"
+              + " tokens); export a GGUF file, which keeps the trained tokens, or train it further"
+              + " in a new run with --model "
+              + path
+              + ", which takes those of Transformers");
+    }
   }
 
   /** Reads each tensor into the same memory, with its adapter merged into the original weights. */
@@ -279,8 +335,7 @@ public final class ExportCommand implements Callable<Integer> {
       return processorOf(folder.adapters().base());
     }
     Path original = runOf(folder).map(run -> Path.of(run.model().init())).orElse(folder.path());
-    HubName name = HubName.of(original);
-    Path found = name == null ? original : Hub.cachedFolder(name);
+    Path found = HubModel.cachedFolder(original);
     Map<String, byte[]> files = found == null ? Map.of() : ProcessorFiles.in(found);
     if (files.isEmpty()) {
       System.err.println(
@@ -302,9 +357,12 @@ public final class ExportCommand implements Callable<Integer> {
         : Optional.empty();
   }
 
-  private static String originalDtype(ModelFolder folder) {
-    String type = folder.form().dtype();
-    return type.equals("float16") || type.equals("bfloat16") ? type : "float32";
+  private static WeightFormat originalType(ModelFolder folder) {
+    return switch (folder.form().dtype()) {
+      case "float16" -> WeightFormat.FLOAT16;
+      case "bfloat16" -> WeightFormat.BFLOAT16;
+      default -> WeightFormat.FLOAT32;
+    };
   }
 
   /** The name of a type in transformers, which may be given as in llama.cpp. */
@@ -325,11 +383,19 @@ public final class ExportCommand implements Callable<Integer> {
             + " a file in f16");
   }
 
-  private static Dtype dtype(String name) {
-    return switch (name) {
-      case "float32" -> Dtype.F32;
-      case "float16" -> Dtype.F16;
-      case "bfloat16" -> Dtype.BF16;
+  private static Dtype dtype(WeightFormat format) {
+    return switch (format) {
+      case FLOAT16 -> Dtype.F16;
+      case BFLOAT16 -> Dtype.BF16;
+      default -> Dtype.F32;
+    };
+  }
+
+  private static WeightFormat folderType(String name) {
+    return switch (fullName(name)) {
+      case "float32" -> WeightFormat.FLOAT32;
+      case "float16" -> WeightFormat.FLOAT16;
+      case "bfloat16" -> WeightFormat.BFLOAT16;
       default ->
           throw new ConfigException(
               "--dtype "

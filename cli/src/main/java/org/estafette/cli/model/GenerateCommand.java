@@ -16,6 +16,7 @@ import java.util.concurrent.Callable;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.apache.commons.io.function.Uncheck;
+import org.estafette.actor.session.RecommendedModel;
 import org.estafette.actor.session.StoredModel;
 import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.GrowingStreamer;
@@ -25,7 +26,6 @@ import org.estafette.algorithm.model.TextGenerator;
 import org.estafette.algorithm.model.TextLimits;
 import org.estafette.algorithm.model.lora.LoraModel;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
-import org.estafette.algorithm.tokenizer.ChatTurns;
 import org.estafette.algorithm.tokenizer.DocumentMarks;
 import org.estafette.algorithm.tokenizer.TokenStream;
 import org.estafette.algorithm.tokenizer.Tokenizer;
@@ -40,6 +40,8 @@ import org.estafette.format.answer.AnswerParser;
 import org.estafette.format.answer.AnswerStream;
 import org.estafette.format.answer.ParsedAnswer;
 import org.estafette.format.model.ModelFolder;
+import org.estafette.format.model.TransformersFiles;
+import org.estafette.format.tokenizer.ChatTokenizer;
 import org.estafette.kernel.KernelWarmUp;
 import org.estafette.kernel.WeightFormat;
 import org.estafette.memory.Float32Vector;
@@ -81,7 +83,9 @@ public final class GenerateCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "MODEL",
-      description = "A checkpoint, a run folder for its newest, a model's folder, or org/name.")
+      description =
+          "A checkpoint, a run folder for the one that its verdict recommends, a model's folder, or"
+              + " org/name.")
   Path path = Path.of("");
 
   @Mixin BaseOption base = new BaseOption();
@@ -145,6 +149,7 @@ public final class GenerateCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    path = new RecommendedModel(path).orLast(GenerateCommand::tell);
     try (var _ = inference.begin();
         var _ = KernelWarmUp.ofGeneration(inference.given().orElse(WeightFormat.BFLOAT16));
         StoredPaths paths = StoredPaths.find(path, chosen);
@@ -168,11 +173,14 @@ public final class GenerateCommand implements Callable<Integer> {
     ModelFolder full =
         paths == null ? StoredModel.open(path, base.folder) : paths.open(0, base.folder);
     ModelFolder folder = core ? stored.of(full) : full;
-    Tokenizer tokenizer = folder.tokenizer();
+    Optional<Path> conf = StoredModel.runConfig(path);
+    Tokenizer tokenizer =
+        TransformersFiles.withStops(
+            folder.form().content(), TrainedTemplate.tokenizer(folder, conf));
     int context = folder.form().positions();
     int room = context - Math.min(tokens, context / 4);
     Conversation conversation = chat ? new Conversation(tokenizer, system, room, System.err) : null;
-    checkForm(full.path(), tokenizer);
+    checkForm(conf, tokenizer);
     boolean bytes = tokenizer instanceof ByteTokenizer;
     String start = prompt.isEmpty() && bytes ? BYTE_PROMPT : prompt;
     int[] text = chat ? new int[0] : beginning(tokenizer, start);
@@ -207,15 +215,8 @@ public final class GenerateCommand implements Callable<Integer> {
   }
 
   /** A model that is asked in another form than it has learned seems to have learned nothing. */
-  private void checkForm(Path checkpoint, Tokenizer tokenizer) {
-    if (chat && TrainedTemplate.wasLeftOut(checkpoint)) {
-      tell(
-          Notice.caution(
-              "this model was trained without its chat template; leave out --chat to ask it that"
-                  + " way"));
-    } else if (!chat
-        && TrainedTemplate.wasAllowed(checkpoint)
-        && ChatTurns.hasTemplate(tokenizer)) {
+  private void checkForm(Optional<Path> conf, Tokenizer tokenizer) {
+    if (!chat && TrainedTemplate.wasAllowed(conf) && ChatTokenizer.hasTemplate(tokenizer)) {
       tell(Notice.note("this model was trained on chats; add --chat to ask it that way"));
     }
   }

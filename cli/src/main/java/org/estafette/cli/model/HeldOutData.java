@@ -38,6 +38,7 @@ record HeldOutData(Path folder, RunConfig run) {
           "data.max-bytes",
           "data.field",
           "data.fields",
+          "data.tokenizer-for",
           "data.chat-template",
           "data.chat-date",
           "data.skip-bad-records",

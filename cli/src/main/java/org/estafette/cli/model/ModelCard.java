@@ -11,11 +11,15 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.estafette.actor.session.StoredModel;
+import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.format.data.folder.DataSetName;
 import org.estafette.format.hub.HubName;
+import org.estafette.format.model.BaseFormat;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.format.model.ModelTerms;
 import org.estafette.format.model.StoredAdapter;
+import org.estafette.format.tokenizer.ChatTemplates;
+import org.estafette.kernel.WeightFormat;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
@@ -48,7 +52,7 @@ final class ModelCard {
    * @param given the path by which the user named the model
    * @param part what is exported of it, in words; empty for the whole
    */
-  ModelCard(Path given, ModelFolder model, String part, Consumer<String> cautions)
+  ModelCard(Path given, ModelFolder model, String part, ExportType type, Consumer<String> cautions)
       throws IOException {
     this.model = model;
     this.part = part;
@@ -61,6 +65,19 @@ final class ModelCard {
         cautions.accept("the card lacks the run's settings or figures: " + e.getMessage());
       }
     }
+    if (type.kept().isPresent()) {
+      add(
+          training,
+          "Weights: %s, which keeps %s of what training has changed in them",
+          type.format(),
+          ExportType.percent(type.kept().getAsDouble()));
+    }
+    if (!results.isEmpty() && type.format() != WeightFormat.FLOAT32) {
+      add(
+          results,
+          "These figures are of the weights before they were rounded to %s",
+          type.format());
+    }
     StoredAdapter adapter = model.adapters();
     if (adapter != null) {
       add(
@@ -68,6 +85,8 @@ final class ModelCard {
           "Adapters: LoRA of rank %d and alpha %s, merged into the weights",
           adapter.config().rank(),
           number(adapter.config().alpha()));
+      BaseFormat.of(model)
+          .ifPresent(format -> add(training, "Base: rounded to %s for training", format));
     }
     if (adapter != null || unchanged) {
       ModelFolder below = model;
@@ -211,7 +230,7 @@ final class ModelCard {
   }
 
   /** The card of an export with this path. A model that is only converted keeps its own. */
-  String text(Path export) throws IOException {
+  String text(Path export, @Nullable Tokenizer tokenizer) throws IOException {
     Path own = model.path().resolve(ModelTerms.CARD);
     if (unchanged && Files.isRegularFile(own)) {
       return new String(Files.readAllBytes(own), StandardCharsets.UTF_8);
@@ -220,6 +239,15 @@ final class ModelCard {
     terms.fields().forEach((key, value) -> text.append(key + ": \"" + value + "\"\n"));
     text.append("pipeline_tag: text-generation\ntags:\n- estafette\n---\n\n");
     text.append("# " + fileName(export.toString()) + "\n\n" + origin() + "\n");
+    if (tokenizer != null && ChatTemplates.joins(tokenizer)) {
+      section(
+          text,
+          "Prompts",
+          List.of(
+              "This model was trained without a chat template. Give it a prompt as plain text, in"
+                  + " the form of its training data. Its chat template passes a message on as it"
+                  + " is."));
+    }
     section(text, "Training", training);
     section(text, "Results", results);
     if (!base.isEmpty()) {

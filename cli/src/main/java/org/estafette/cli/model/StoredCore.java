@@ -8,10 +8,10 @@ import java.util.function.UnaryOperator;
 import org.estafette.actor.session.StoredModel;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.model.Core;
-import org.estafette.format.model.GenerationConfig;
 import org.estafette.format.model.ModelArchitecture;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.format.model.Transformers;
+import org.estafette.format.model.TransformersFiles;
 import org.estafette.format.safetensors.Dtype;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
@@ -75,14 +75,17 @@ final class StoredCore implements AutoCloseable {
     ModelArchitecture form = full.form().core(CoreEngine.sizeOf(runOf(full.path())));
     temporary = Files.createTempDirectory("estafette-core-");
     Path folder = temporary.resolve("core");
-    Map<String, byte[]> tokenizer = full.hasTokenizer() ? full.tokenizer().files() : Map.of();
+    TransformersFiles beside =
+        full.hasTokenizer()
+            ? TransformersFiles.of(form.content(), full.tokenizer())
+            : TransformersFiles.of(form.content());
     new ModelExport(
             form.layout(),
             new Slices(full)::of,
             Map.of(),
             Transformers.names(),
-            form.content(),
-            GenerationConfig.complete(tokenizer, form.content()))
+            beside.config(),
+            beside.files())
         .write(folder, Dtype.F32);
     // A chat ends with Ctrl+C.
     Folders.walk(temporary).forEach(file -> file.toFile().deleteOnExit());

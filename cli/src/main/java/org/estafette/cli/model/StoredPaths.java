@@ -87,9 +87,9 @@ final class StoredPaths implements AutoCloseable {
     if (folder == null) {
       folder = Files.createTempDirectory("estafette-path-");
       folders.put(path, folder);
-      folder.toFile().deleteOnExit(); // A chat often ends with Ctrl+C.
       modules.writePath(path, folder);
-      Folders.list(folder).forEach(file -> file.toFile().deleteOnExit());
+      // A chat often ends with Ctrl+C.
+      Folders.walk(folder).forEach(file -> file.toFile().deleteOnExit());
     }
     return StoredModel.open(folder, base);
   }
@@ -97,10 +97,9 @@ final class StoredPaths implements AutoCloseable {
   @Override
   public void close() throws IOException {
     for (Path folder : folders.values()) {
-      for (Path file : Folders.list(folder)) {
+      for (Path file : Folders.walk(folder).reversed()) {
         Platform.current().files().deleteUnlessInUse(file);
       }
-      Platform.current().files().deleteUnlessInUse(folder);
     }
   }
 }

@@ -1,5 +1,6 @@
 package org.estafette.cli.print;
 
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -9,9 +10,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.estafette.actor.session.CheckpointLocator;
 import org.estafette.actor.session.Rollback;
 import org.estafette.cli.progress.Detail;
 import org.estafette.format.chat.VisibleText;
+import org.estafette.format.gguf.GgufModel;
+import org.estafette.format.model.ModelArchitecture;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
@@ -19,6 +23,7 @@ import org.estafette.platform.Platform;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.StrategyWords;
 import org.estafette.training.method.ConfiguredMethods;
+import org.estafette.training.model.BaseSettings;
 import org.estafette.training.plan.SharedModelKind;
 import org.estafette.training.record.NumberFormats;
 import org.estafette.training.record.RewardText;
@@ -115,22 +120,33 @@ public final class SummaryPrinter {
       out.printf(
           Locale.ROOT,
           "  best      %s (held-out score %s, after %.0f %% of the training)%n",
-          folder.best(),
+          folder.path().resolve(best.checkpoint()),
           RewardText.score(best.score()),
           100.0 * best.tokens() / Math.max(1, s.tokens()));
     } else if (best != null) {
       out.printf(
           Locale.ROOT,
           "  best      %s (validation loss %.3f, after %,d tokens)%n",
-          folder.best(),
+          folder.path().resolve(best.checkpoint()),
           best.loss(),
           best.tokens());
     } else if (verdict.recommended() == Verdict.Recommended.BEST) {
-      out.println("  best      " + folder.best());
+      out.println("  best      " + bestCheckpoint(folder));
     }
     if (ModelFolder.is(checkpoint) && verdict.recommended() != Verdict.Recommended.NONE) {
       Path model = verdict.recommended() == Verdict.Recommended.BEST ? folder.best() : checkpoint;
-      nextCommands(out, config, model, fineTune != null && fineTune.chat());
+      nextCommands(out, config, model, checkpoint, fineTune != null && fineTune.chat());
+    }
+  }
+
+  /** Other programs cannot open the folder {@code best}, but the checkpoint in it. */
+  private static Path bestCheckpoint(RunFolder folder) {
+    try {
+      return CheckpointLocator.store(folder.best()).list().stream()
+          .findFirst()
+          .orElse(folder.best());
+    } catch (IOException e) {
+      return folder.best();
     }
   }
 
@@ -159,7 +175,8 @@ public final class SummaryPrinter {
         validation(s.validationLoss(), s.validationAccuracy()));
   }
 
-  private static void nextCommands(PrintStream out, RunConfig config, Path model, boolean chat) {
+  private static void nextCommands(
+      PrintStream out, RunConfig config, Path model, Path checkpoint, boolean chat) {
     String path = quoted(model.toString());
     if (chat) {
       out.println("  chat      " + command() + " generate " + path + " --chat");
@@ -168,7 +185,7 @@ public final class SummaryPrinter {
               + command()
               + " checkpoint export "
               + path
-              + " my-model.gguf --dtype q8_0"
+              + (needsConverter(config, checkpoint) ? " my-model" : " my-model.gguf --dtype q8_0")
               + (SharedModelKind.of(config) == SharedModelKind.MODULES ? " --path 0" : ""));
     } else {
       out.println(
@@ -179,6 +196,17 @@ public final class SummaryPrinter {
               + " --prompt \""
               + prompt(config)
               + "\"");
+    }
+  }
+
+  private static boolean needsConverter(RunConfig config, Path checkpoint) {
+    String architecture = BaseSettings.architecture(config);
+    try {
+      return !architecture.isEmpty()
+          && ModelArchitecture.parse(architecture).whyNotBuiltIn().isPresent()
+          && GgufModel.needsConverter(ModelFolder.open(checkpoint));
+    } catch (IOException e) {
+      return true; // Every model can become a folder.
     }
   }
 

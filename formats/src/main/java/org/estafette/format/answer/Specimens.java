@@ -44,6 +44,8 @@ record Specimens(String plain, String reasoned, String oneCall, String twoCalls)
     Object call = Map.of("id", ID, "type", "function", "function", function);
 
     TemplateProbe template = new TemplateProbe(tokenizer, Map.of("enable_thinking", true));
+    TemplateProbe calling =
+        new TemplateProbe(tokenizer.forTools().orElse(tokenizer), Map.of("enable_thinking", true));
     String plain = template.answer(Map.of("content", TEXT));
     String reasoned = template.answer(Map.of("content", TEXT, "reasoning_content", REASONING));
     if (!reasoned.contains(REASONING)) {
@@ -54,8 +56,8 @@ record Specimens(String plain, String reasoned, String oneCall, String twoCalls)
     return new Specimens(
         after(header, plain),
         after(header, reasoned),
-        after(header, template.answer(Map.of("tool_calls", List.of(call)))),
-        after(header, template.answer(Map.of("tool_calls", List.of(call, call)))));
+        after(header, calling.answer(Map.of("tool_calls", List.of(call)))),
+        after(header, calling.answer(Map.of("tool_calls", List.of(call, call)))));
   }
 
   /** The pieces that begin every answer, but not a tag with which the prompt opens reasoning. */

@@ -16,6 +16,7 @@ import org.estafette.format.tokenizer.ChatTokenizer;
 import org.estafette.format.tokenizer.LocatedTokens;
 import org.estafette.format.tokenizer.jinja.Rendering;
 import org.estafette.format.tokenizer.jinja.Rendering.Span;
+import org.jspecify.annotations.Nullable;
 
 /** Makes the examples of a record: tokens, and which of them count. Thread-safe. */
 final class ChatEncoder {
@@ -47,6 +48,9 @@ final class ChatEncoder {
   private final UnusedParts unused;
   private final String end;
 
+  /** Encodes chats with tools if the model has a template for them; otherwise null. */
+  private final @Nullable ChatEncoder forTools;
+
   ChatEncoder(ChatTokenizer tokenizer, boolean verbatim) {
     this.tokenizer = tokenizer;
     this.verbatim = verbatim;
@@ -55,6 +59,7 @@ final class ChatEncoder {
     this.served = new ServedAnswers(renderer, turns);
     this.unused = new UnusedParts(renderer);
     this.end = tokenizer.end();
+    this.forTools = tokenizer.forTools().map(own -> new ChatEncoder(own, verbatim)).orElse(null);
   }
 
   /** The token with which the template ends an answer; empty if it has none. */
@@ -67,6 +72,9 @@ final class ChatEncoder {
    * @throws IllegalArgumentException if the template rejects the record
    */
   Encoding encode(ChatRecord record, int context) {
+    if (forTools != null && hasTools(record)) {
+      return forTools.encode(record, context);
+    }
     Encoding result = new Encoding();
     switch (record) {
       case ChatRecord.Single(Chat chat) -> single(renderer.adapted(chat), context, result);
@@ -80,6 +88,14 @@ final class ChatEncoder {
       }
     }
     return result;
+  }
+
+  private static boolean hasTools(ChatRecord record) {
+    return switch (record) {
+      case ChatRecord.Single(Chat chat) -> chat.variables().get("tools") != null;
+      case ChatRecord.Preferred pair -> pair.prompt().variables().get("tools") != null;
+      case ChatRecord.Untemplated _ -> false;
+    };
   }
 
   private void single(Chat chat, int context, Encoding result) {

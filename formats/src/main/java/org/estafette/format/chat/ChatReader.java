@@ -44,6 +44,7 @@ public final class ChatReader {
   private final SortedSet<String> answerFields = new TreeSet<>();
   private boolean templated;
   private boolean untemplated;
+  private boolean preformatted;
   private long emptyAnswers;
   private long listedAnswers;
   private long arrays;
@@ -314,6 +315,9 @@ public final class ChatReader {
     if (unreadContext.isEmpty()) {
       unreadContext = read.fields().unreadContext().orElse("");
     }
+    if (!untemplated && read.content() instanceof ChatRecord.Untemplated first) {
+      preformatted = tokenizer.isInOwnTemplate(first.prompt());
+    }
     untemplated |= read.content() instanceof ChatRecord.Untemplated;
     templated |= !(read.content() instanceof ChatRecord.Untemplated);
     if (unusedFields.size() < MAX_NAMES) {
@@ -365,7 +369,7 @@ public final class ChatReader {
 
   /** The tokenizer to save with the model; it has the template if a record was rendered. */
   public Tokenizer tokenizer() {
-    return templated ? tokenizer.trained(encoder.endOfTurn()) : tokenizer.original();
+    return templated ? tokenizer.trained(encoder.endOfTurn()) : tokenizer.untemplated(preformatted);
   }
 
   /** Lines about the records so far. */

@@ -77,6 +77,7 @@ public final class TextProvider implements DatasetProvider {
         ENCODING,
         FIELD,
         TOKENIZER,
+        TextRequest.TOKENIZER_FOR,
         CACHE,
         STREAM,
         WEIGHTS,

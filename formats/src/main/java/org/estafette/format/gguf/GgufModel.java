@@ -9,12 +9,11 @@ import java.util.function.Consumer;
 import org.estafette.algorithm.model.GptConfig;
 import org.estafette.algorithm.model.llama.LlamaConfig;
 import org.estafette.algorithm.tokenizer.Tokenizer;
-import org.estafette.algorithm.tokenizer.Tokenizers;
 import org.estafette.format.ModelFileException;
-import org.estafette.format.model.GenerationConfig;
 import org.estafette.format.model.ModelArchitecture;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.format.model.ModelTerms;
+import org.estafette.format.model.TransformersFiles;
 import org.estafette.format.safetensors.SafetensorsWriter.Sink;
 
 /**
@@ -28,12 +27,15 @@ public final class GgufModel {
   private final Sampling sampling;
   private final Modelfile modelfile;
 
-  private GgufModel(ModelFolder folder, GgufType type, boolean longContext) throws IOException {
+  private GgufModel(
+      ModelFolder folder, Tokenizer trained, GgufType type, boolean longContext, boolean onChats)
+      throws IOException {
     this.contents = convert(folder, type, longContext, cautions::add);
     contents.reportUnquantized(cautions::add);
-    Tokenizer own = tokenizer(folder);
+    Tokenizer own = TransformersFiles.withStops(folder.form().content(), trained);
     this.tokenizer =
-        new GgufTokenizer(own, folder.form().vocabulary(), contents.architecture(), cautions::add);
+        new GgufTokenizer(
+            own, folder.form().vocabulary(), contents.architecture(), onChats, cautions::add);
     this.sampling = new Sampling(own);
     this.modelfile = new Modelfile(tokenizer, sampling, contents.architecture(), cautions::add);
   }
@@ -52,27 +54,23 @@ public final class GgufModel {
     };
   }
 
-  /** With the stop tokens of config.json, unless a generation_config.json has replaced them. */
-  private static Tokenizer tokenizer(ModelFolder folder) throws IOException {
-    Tokenizer own = folder.tokenizer();
-    Map<String, byte[]> files = GenerationConfig.complete(own.files(), folder.form().content());
-    return files.size() == own.files().size() ? own : Tokenizers.of(files);
-  }
-
   /**
    * Checks a model without reading its weights.
    *
+   * @param tokenizer with the templates that the model was trained with
    * @param type of the matrices
    * @param longContext whether the file gets the model's whole context, even where llama.cpp then
    *     computes something else
+   * @param onChats whether it is known to have been trained on chats in its template
    * @throws NeedsConverterException if only llama.cpp's converter may know the model
    * @throws ModelFileException if llama.cpp could not load the model, would compute something else,
    *     or would find other tokens in ordinary text
    */
-  public static GgufModel of(ModelFolder folder, GgufType type, boolean longContext)
+  public static GgufModel of(
+      ModelFolder folder, Tokenizer tokenizer, GgufType type, boolean longContext, boolean onChats)
       throws IOException {
     try {
-      return new GgufModel(folder, type, longContext);
+      return new GgufModel(folder, tokenizer, type, longContext, onChats);
     } catch (NeedsConverterException e) {
       throw e;
     } catch (IllegalArgumentException e) {
@@ -82,6 +80,16 @@ public final class GgufModel {
               + e.getMessage()
               + "; export it as a folder instead",
           e);
+    }
+  }
+
+  /** Whether only llama.cpp's converter may know the family of a model. It reads no weights. */
+  public static boolean needsConverter(ModelFolder folder) throws IOException {
+    try {
+      convert(folder, GgufType.F16, false, _ -> {});
+      return false;
+    } catch (IllegalArgumentException e) {
+      return true;
     }
   }
 

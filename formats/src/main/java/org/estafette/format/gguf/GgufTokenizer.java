@@ -12,8 +12,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.format.gguf.SampleChat.Mode;
 import org.estafette.format.gguf.SampleChat.Part;
 import org.estafette.format.gguf.Vocabulary.Kind;
+import org.estafette.format.tokenizer.ChatTemplates;
 import org.estafette.format.tokenizer.ChatTokenizer;
 import org.estafette.format.tokenizer.TokenizerDefinition;
 
@@ -22,12 +24,16 @@ import org.estafette.format.tokenizer.TokenizerDefinition;
  *
  * <p>llama.cpp may tokenize differently at SentencePiece's leading spaces, at accents that NFC
  * would join, and beside tokens with {@code lstrip}, {@code rstrip} or {@code single_word}. It
- * follows {@code rstrip} only in a file that is named Phi-3 inside. It puts the tokenizer's BOS
- * token before chats even if the template does not, and a file holds at most three stop tokens.
+ * follows {@code rstrip} only in a file that is named Phi-3 inside. It puts the BOS token before
+ * both texts and chats, or before neither.
  */
 final class GgufTokenizer {
-  /** The keys of the tokens at which llama.cpp stops. */
-  private static final List<String> STOP_KEYS = List.of("eos", "eot", "eom");
+  /**
+   * The keys of the tokens at which llama.cpp stops. The last three also serve to fill gaps in
+   * code.
+   */
+  private static final List<String> STOP_KEYS =
+      List.of("eos", "eot", "eom", "fim_pad", "fim_rep", "fim_sep");
 
   /**
    * If a model's name contains this, llama.cpp drops the white space after all added tokens but
@@ -59,10 +65,16 @@ final class GgufTokenizer {
   /**
    * @param rows of the model's token table
    * @param architecture the model's, in llama.cpp
+   * @param onChats whether the model was trained on chats, which then decide on the BOS token
    * @param cautions is told of unusual texts for which llama.cpp finds other tokens
    * @throws IllegalArgumentException if it would do so for ordinary text
    */
-  GgufTokenizer(Tokenizer tokenizer, int rows, String architecture, Consumer<String> cautions) {
+  GgufTokenizer(
+      Tokenizer tokenizer,
+      int rows,
+      String architecture,
+      boolean onChats,
+      Consumer<String> cautions) {
     this.cautions = cautions;
     this.definition = TokenizerDefinition.of(tokenizer);
     JsonNode pipeline = definition.pipeline();
@@ -77,11 +89,11 @@ final class GgufTokenizer {
       describeGemma4(tokenizer);
     }
     vocabulary.describe(metadata);
-    this.template = ChatFormat.template(tokenizer);
+    this.template = joinsMessages() ? Optional.empty() : ChatFormat.template(tokenizer);
     this.chat = template.flatMap(ChatFormat::of);
     this.stops = stops(tokenizer);
     describeStops();
-    describeBeginning(tokenizer.beginning());
+    describeBeginning(tokenizer.beginning(), onChats && !architecture.equals("gemma4"));
     describeMatching();
     describeTemplate();
   }
@@ -133,17 +145,20 @@ final class GgufTokenizer {
   }
 
   private void describeStops() {
-    for (int i = 0; i < Math.min(stops.size(), STOP_KEYS.size()); i++) {
-      putId(STOP_KEYS.get(i), stops.get(i));
-    }
     if (stops.size() > STOP_KEYS.size()) {
-      cautions.accept(
-          "GGUF holds three stop tokens, so llama.cpp may not stop at the tokens "
-              + stops.subList(STOP_KEYS.size(), stops.size()));
+      throw new IllegalArgumentException(
+          "the model stops at the tokens "
+              + stops
+              + ", and llama.cpp would write past some of them (expected at most "
+              + STOP_KEYS.size()
+              + " in generation_config.json)");
+    }
+    for (int i = 0; i < stops.size(); i++) {
+      putId(STOP_KEYS.get(i), stops.get(i));
     }
   }
 
-  private void describeBeginning(int[] beginning) {
+  private void describeBeginning(int[] beginning, boolean asInChats) {
     if (beginning.length > 1) {
       throw new IllegalArgumentException(
           "the tokenizer puts "
@@ -156,8 +171,14 @@ final class GgufTokenizer {
     role("pad_token").ifPresent(id -> putId("padding", id));
     metadata.put("tokenizer.ggml.add_bos_token", beginning.length > 0);
     metadata.put("tokenizer.ggml.add_eos_token", false);
-    if (chat.isPresent()
-        && !chat.get().between(Part.START, Part.QUESTION).startsWith(beginning())) {
+    boolean notInChats =
+        template
+            .map(own -> new SampleChat("Q", new Mode(false, false, false)).text(own))
+            .filter(text -> !text.isEmpty() && !text.startsWith(beginning()))
+            .isPresent();
+    if (notInChats && asInChats) {
+      metadata.put("tokenizer.ggml.add_bos_token", false);
+    } else if (notInChats) {
       cautions.accept(
           "llama.cpp puts the BOS token before a chat too, although the chat template has none");
     }
@@ -196,18 +217,43 @@ final class GgufTokenizer {
   }
 
   private void describeTemplate() {
-    String template = definition.chatTemplate();
-    if (template == null) {
-      return;
+    definition
+        .chatTemplates()
+        .forEach((name, text) -> {
+          if (name.equals(ChatTemplates.DEFAULT)) {
+            metadata.put("tokenizer.chat_template", adapted(text));
+          } else {
+            metadata.put("tokenizer.chat_template." + asKey(name), adapted(text));
+          }
+        });
+    String[] names =
+        definition.chatTemplates().keySet().stream()
+            .filter(name -> !name.equals(ChatTemplates.DEFAULT))
+            .map(GgufTokenizer::asKey)
+            .distinct()
+            .toArray(String[]::new);
+    if (names.length > 0) {
+      metadata.put("tokenizer.chat_templates", names);
     }
+  }
+
+  /** The name of a template as llama.cpp's converter spells it. */
+  private static String asKey(String name) {
+    return name.replaceAll("[^A-Za-z0-9]", "_");
+  }
+
+  private String adapted(String template) {
     if (template.indexOf(0) >= 0) {
       throw new IllegalArgumentException(
           "the chat template contains a zero byte, at which llama.cpp would cut it short");
     }
+    if (ChatTemplates.joins(template)) {
+      // llama.cpp itself adds the BOS token, and the space after it, as it does before any text.
+      return ChatTemplates.joining("''", "eos_token");
+    }
     // In llama.cpp bos_token always has a text.
     boolean undefined = template.contains("bos_token") && role("bos_token").isEmpty();
-    metadata.put(
-        "tokenizer.chat_template", (undefined ? "{% set bos_token = '' %}" : "") + template);
+    return (undefined ? "{% set bos_token = '' %}" : "") + template;
   }
 
   private OptionalInt role(String name) {
@@ -225,6 +271,11 @@ final class GgufTokenizer {
 
   boolean hasTemplate() {
     return definition.chatTemplate() != null;
+  }
+
+  /** Whether the chat template passes prompts on as they are. */
+  boolean joinsMessages() {
+    return ChatTemplates.joins(String.valueOf(definition.chatTemplate()));
   }
 
   /** Empty if there is no chat template, or it cannot be read. */

@@ -3,7 +3,9 @@ package org.estafette.format.gguf;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.estafette.format.safetensors.Dtype;
+import org.estafette.kernel.WeightFormat;
 import org.estafette.kernel.WeightQuantizer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,22 @@ public enum GgufType {
     this.fileCode = fileCode;
     this.largest = largest;
     this.quantizer = quantizer;
+  }
+
+  /** The type that rounds as a format does. */
+  public static GgufType of(WeightFormat format) {
+    return Stream.of(values()).filter(type -> type.format() == format).findAny().orElseThrow();
+  }
+
+  /** The format that rounds as it does. */
+  public WeightFormat format() {
+    return switch (this) {
+      case F32 -> WeightFormat.FLOAT32;
+      case F16 -> WeightFormat.FLOAT16;
+      case BF16 -> WeightFormat.BFLOAT16;
+      case Q8_0 -> WeightFormat.Q8_0;
+      case Q4_0 -> WeightFormat.Q4_0;
+    };
   }
 
   /** Its number as the type of a tensor. */

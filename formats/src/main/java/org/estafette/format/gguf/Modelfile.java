@@ -43,7 +43,9 @@ final class Modelfile {
       GgufTokenizer tokenizer, Sampling sampling, String architecture, Consumer<String> cautions) {
     this.tokenizer = tokenizer;
     this.cautions = cautions;
-    if (tokenizer.hasTemplate()) {
+    if (tokenizer.joinsMessages()) {
+      line("TEMPLATE {{ .Prompt }}");
+    } else if (tokenizer.hasTemplate()) {
       describeChats(architecture);
     }
     sampling.forOllama().forEach((name, value) -> line("PARAMETER " + name + " " + value));
@@ -80,7 +82,9 @@ final class Modelfile {
               + " TEMPLATE, or use llama-server");
       return;
     }
-    String source = template.orElseThrow().source();
+    String source =
+        template.orElseThrow().source()
+            + template.flatMap(ChatTokenizer::forTools).map(ChatTokenizer::source).orElse("");
     if (format.tools().isEmpty() && source.matches("(?s).*\\b(tools|tool_calls)\\b.*")) {
       cautions.accept(
           "Ollama 0.24 will refuse requests with tools, since the chat template does not write"

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /** The files of one commit, as a folder in the cache that gets those which are asked for. */
 public final class Snapshot {
   /** Names may come from the server, and must not lead out of the folder. */
-  private static final Pattern FILE = Pattern.compile("\\w[\\w.-]{0,199}");
+  private static final Pattern FILE =
+      Pattern.compile("(additional_chat_templates/)?\\w[\\w.-]{0,199}");
 
   /** Those of a data set may be in folders. */
   private static final Pattern NESTED = Pattern.compile("(?!/|.:|(.*/)?\\.)[^\\\\\\p{Cc}]{1,1000}");
@@ -111,6 +112,11 @@ public final class Snapshot {
   public boolean hasAny(String ending) throws IOException {
     Set<String> all = files();
     return all != null && all.stream().anyMatch(file -> file.endsWith(ending));
+  }
+
+  /** The commit's files if the Hub has had to list them; otherwise none. */
+  public Set<String> listedSoFar() {
+    return listed == null ? Set.of() : Set.copyOf(listed);
   }
 
   /** The commit's files; null without the Hub. */

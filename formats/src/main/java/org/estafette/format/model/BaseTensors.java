@@ -47,10 +47,7 @@ final class BaseTensors {
     folder.checkAdapts(layout);
     below(folder, adapter);
     sources.add(folder.path());
-    List<String> changed = new ArrayList<>(adapter.layout().inFull());
-    adapter.layout().lowRank().forEach(l -> changed.add(l.matrix()));
-    adapter.layout().rows().forEach(r -> changed.add(r.matrix()));
-    for (String name : changed) {
+    for (String name : adapter.changed()) {
       TensorSpec spec = layout.get(name);
       put(BaseTensor.computed(spec, values -> folder.readTensor(spec, values)));
     }

@@ -139,6 +139,18 @@ public final class BaseWeights {
     return formatOf(Objects.requireNonNull(byName.get(name), name), format);
   }
 
+  /** The tensors whose values change in a base of that format, with the format of each. */
+  Map<String, WeightFormat> rounded(WeightFormat format) {
+    Map<String, WeightFormat> rounded = new HashMap<>();
+    for (BaseTensor tensor : tensors) {
+      WeightFormat own = formatOf(tensor, Optional.of(format));
+      if (own != tensor.stored() && own != WeightFormat.FLOAT32) {
+        rounded.put(tensor.name(), own);
+      }
+    }
+    return rounded;
+  }
+
   /** The main memory that the weights take in a format. */
   public Footprint footprint(Optional<WeightFormat> format) {
     long own =

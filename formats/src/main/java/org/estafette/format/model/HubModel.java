@@ -16,6 +16,7 @@ import org.estafette.format.hub.HubName;
 import org.estafette.format.hub.Snapshot;
 import org.estafette.format.safetensors.WeightFiles;
 import org.estafette.format.tokenizer.HubTokenizer;
+import org.jspecify.annotations.Nullable;
 
 /** Fetches those files of a model or adapter on the Hub that {@link ModelFolder} reads. */
 public final class HubModel {
@@ -27,6 +28,12 @@ public final class HubModel {
   public static Path folder(Path location) throws IOException {
     HubName name = HubName.of(location);
     return name == null ? location : fetch(name).folder();
+  }
+
+  /** The same without asking the Hub; null for a name that the cache lacks. */
+  public static @Nullable Path cachedFolder(Path location) throws IOException {
+    HubName name = HubName.of(location);
+    return name == null ? location : Hub.cachedFolder(name);
   }
 
   /**

@@ -223,6 +223,11 @@ public final class ModelArchitecture {
     return reader.family().gguf(reader.read());
   }
 
+  /** Its {@code model_type}. */
+  public String type() {
+    return json.path("model_type").asText();
+  }
+
   /** The vocabulary size. */
   public int vocabulary() {
     return listed == null ? config().vocabulary() : listed.vocabulary();

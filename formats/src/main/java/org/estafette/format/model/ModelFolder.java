@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
@@ -20,6 +21,7 @@ import org.estafette.format.hub.HubName;
 import org.estafette.format.hub.Snapshot;
 import org.estafette.format.safetensors.WeightFiles;
 import org.estafette.format.tokenizer.TokenizerFolder;
+import org.estafette.kernel.WeightFormat;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
@@ -329,6 +331,34 @@ public record ModelFolder(
         : adapters.base().tokenizerFolder();
   }
 
+  /** Its generation_config.json or, if an adapter has none, that of its base; null without any. */
+  public byte @Nullable [] generationConfig() throws IOException {
+    byte[] own = generationConfigIn(path);
+    return own != null || adapters == null ? own : adapters.base().generationConfig();
+  }
+
+  /** The generation_config.json in a folder; null if there is none. */
+  public static byte @Nullable [] generationConfigIn(Path folder) throws IOException {
+    Path file = folder.resolve(TokenizerFolder.GENERATION);
+    if (!Files.isRegularFile(file)) {
+      return null;
+    }
+    GitLfs.refusePointer(file);
+    return Files.readAllBytes(file);
+  }
+
+  /**
+   * The model that training has computed with. If that was an adapter on a base in another format,
+   * {@link #readTensor} rounds the base to that format before it merges the adapter.
+   */
+  public ModelFolder asTrained() throws IOException {
+    Optional<WeightFormat> format = BaseFormat.of(this);
+    return adapters == null || format.isEmpty()
+        ? this
+        : new ModelFolder(
+            path, form, adapters.onBaseIn(BaseWeights.unmerged(this).rounded(format.get())), name);
+  }
+
   private static @Nullable Path vocabularyFile(Path folder) {
     return VOCABULARIES.stream()
         .map(folder::resolve)
@@ -379,7 +409,8 @@ public record ModelFolder(
   public Tokenizer tokenizer() throws IOException {
     checkTokenizer(tokenizerFolder());
     try {
-      return TokenizerFolder.open(tokenizerFolder());
+      boolean ofRun = Files.exists(tokenizerFolder().resolve("manifest.json"));
+      return TokenizerFolder.ofModel(tokenizerFolder(), generationConfig(), ofRun);
     } catch (IllegalArgumentException e) {
       throw new ModelFileException(String.valueOf(e.getMessage()), e);
     }

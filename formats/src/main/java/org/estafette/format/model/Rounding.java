@@ -1,8 +1,13 @@
 package org.estafette.format.model;
 
+import java.lang.foreign.Arena;
+import java.lang.ref.Reference;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.estafette.kernel.WeightFormat;
+import org.estafette.kernel.WeightKernels;
+import org.estafette.memory.Float32Vector;
 import org.estafette.memory.HiddenWeights;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
@@ -35,6 +40,24 @@ enum Rounding {
 
   /** GPT-2's table of positions, which is small, and suffers from rounding. */
   private static final String POSITIONS = "wpe.weight";
+
+  /** Weights that are rounded at once; a multiple of every block. */
+  private static final int CHUNK = 1 << 16;
+
+  /** Gives the first weights of a vector the values that they have in a format. */
+  static void apply(WeightFormat format, Float32Vector values, long count) {
+    try (Arena arena = Arena.ofConfined()) {
+      long stored = arena.allocate(format.bytes(CHUNK), Long.BYTES).address();
+      for (long done = 0; done < count; done += CHUNK) {
+        int n = (int) Math.min(CHUNK, count - done);
+        long at = values.address() + Float.BYTES * done;
+        WeightKernels.store(format, at, stored, n);
+        WeightKernels.widen(format, stored, at, n);
+      }
+    } finally {
+      Reference.reachabilityFence(values);
+    }
+  }
 
   /** For a matrix with which a block multiplies. */
   static Rounding ofProduct(TensorSpec tensor) {

@@ -19,6 +19,7 @@ import org.estafette.device.Device;
 import org.estafette.device.Devices;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.safetensors.WeightFiles;
+import org.estafette.kernel.WeightFormat;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
@@ -40,6 +41,9 @@ public final class StoredAdapter {
    */
   private final Map<String, String> frozen = new LinkedHashMap<>();
 
+  /** The formats to which tensors of the base are rounded before it is merged, by their names. */
+  private final Map<String, WeightFormat> rounded;
+
   /**
    * @throws IllegalArgumentException if the configuration does not suit the base model
    * @throws ModelFileException if a tensor is missing, or has no use
@@ -47,6 +51,7 @@ public final class StoredAdapter {
   StoredAdapter(Path path, AdapterConfig given, ModelFolder base) throws IOException {
     this.path = path;
     this.base = base;
+    this.rounded = Map.of();
     this.savedAs = AdapterConfig.names(base.form().moduleNames());
     try (WeightFiles weights = WeightFiles.open(path)) {
       this.config = withoutMissingTargets(given, base.form(), weights.names());
@@ -56,6 +61,37 @@ public final class StoredAdapter {
       weights.check(layout.adapters(), savedAs);
       findFrozen(weights);
     }
+  }
+
+  private StoredAdapter(StoredAdapter other, Map<String, WeightFormat> rounded) {
+    this.path = other.path;
+    this.base = other.base;
+    this.config = other.config;
+    this.form = other.form;
+    this.layout = other.layout;
+    this.savedAs = other.savedAs;
+    this.frozen.putAll(other.frozen);
+    this.rounded = rounded;
+  }
+
+  /** The same adapter on a base whose tensors are rounded to these formats. */
+  StoredAdapter onBaseIn(Map<String, WeightFormat> formats) {
+    return new StoredAdapter(this, formats);
+  }
+
+  /** The names of the tensors in which the merged model differs from the files of its base. */
+  Set<String> changed() {
+    Set<String> changed = new HashSet<>(trained());
+    changed.addAll(rounded.keySet());
+    return changed;
+  }
+
+  /** The names of the model's tensors that it trains. */
+  Set<String> trained() {
+    Set<String> trained = new HashSet<>(layout.inFull());
+    layout.lowRank().forEach(l -> trained.add(l.matrix()));
+    layout.rows().forEach(r -> trained.add(r.matrix()));
+    return trained;
   }
 
   /**
@@ -234,6 +270,8 @@ public final class StoredAdapter {
         weights.read(e.getValue(), model.get(e.getKey()), parameters);
       }
     }
+    rounded.forEach((name, format) ->
+        Rounding.apply(format, parameters.view(model.get(name)), model.get(name).size()));
     try (Device cpu = Devices.open("cpu")) {
       Adapters.merge(cpu, config.layout(model, form), parameters(layout.adapters()), parameters);
     }
@@ -243,18 +281,29 @@ public final class StoredAdapter {
   void readMergedTensor(Layout alone, Float32Vector values) throws IOException {
     TensorSpec tensor = alone.tensors().getFirst();
     LoraLayout part = layout.within(alone);
-    String own = frozen.get(tensor.name());
-    if (own != null) {
-      try (WeightFiles weights = WeightFiles.open(path)) {
-        weights.read(own, tensor, values);
-      }
-    } else if (part.inFull().isEmpty()) {
-      base.readTensor(tensor, values);
+    if (part.inFull().isEmpty()) {
+      readBelow(tensor, values);
     }
     if (part.adapters().length() > 0) {
       try (Device cpu = Devices.open("cpu")) {
         Adapters.merge(cpu, part, parameters(part.adapters()), values);
       }
+    }
+  }
+
+  /** Reads a tensor as it is before the adapter is merged. */
+  void readBelow(TensorSpec tensor, Float32Vector values) throws IOException {
+    String own = frozen.get(tensor.name());
+    if (own == null) {
+      base.readTensor(tensor, values);
+    } else {
+      try (WeightFiles weights = WeightFiles.open(path)) {
+        weights.read(own, new TensorSpec(tensor.name(), tensor.shape(), 0), values);
+      }
+    }
+    WeightFormat format = rounded.get(tensor.name());
+    if (format != null) {
+      Rounding.apply(format, values, tensor.size());
     }
   }
 

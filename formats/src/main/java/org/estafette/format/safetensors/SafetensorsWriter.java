@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.zip.CRC32C;
+import org.estafette.format.ModelFileException;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Float64Vector;
@@ -96,7 +97,7 @@ public final class SafetensorsWriter {
     Data data =
         switch (vector) {
           case Float32Vector f when dtype == Dtype.F32 -> sink -> floats(f.view(spec), sink);
-          case Float32Vector f -> sink -> halves(f.view(spec), dtype, sink);
+          case Float32Vector f -> sink -> halves(f.view(spec), name, dtype, sink);
           case Float64Vector d -> sink -> doubles(d, spec, sink);
         };
     add(
@@ -117,7 +118,7 @@ public final class SafetensorsWriter {
     Data data =
         dtype == Dtype.F32
             ? sink -> floats(values.of(spec), sink)
-            : sink -> halves(values.of(spec), dtype, sink);
+            : sink -> halves(values.of(spec), name, dtype, sink);
     List<Long> shape = spec.shape().stream().map(Integer::longValue).toList();
     add(name, dtype, shape, spec.size() * dtype.bytes(), data);
     return this;
@@ -234,14 +235,29 @@ public final class SafetensorsWriter {
     }
   }
 
-  private static void halves(Float32Vector vector, Dtype dtype, Sink sink) throws IOException {
+  private static void halves(Float32Vector vector, String name, Dtype dtype, Sink sink)
+      throws IOException {
     MemorySegment segment = vector.segment();
     ByteBuffer chunk =
         ByteBuffer.allocate((int) Math.min(CHUNK, vector.length() * 2))
             .order(ByteOrder.LITTLE_ENDIAN);
     for (long i = 0; i < vector.length(); i++) {
       float value = segment.getAtIndex(ValueLayout.JAVA_FLOAT, i);
-      chunk.putShort(dtype == Dtype.BF16 ? Dtype.bfloat16(value) : Float.floatToFloat16(value));
+      short bits = dtype == Dtype.BF16 ? Dtype.bfloat16(value) : Float.floatToFloat16(value);
+      float stored = dtype == Dtype.BF16 ? Dtype.ofBfloat16(bits) : Float.float16ToFloat(bits);
+      if (Float.isInfinite(stored) && !Float.isInfinite(value)) {
+        throw new ModelFileException(
+            "the tensor "
+                + name
+                + " holds "
+                + value
+                + ", which "
+                + (dtype == Dtype.BF16
+                    ? "bf16 cannot store (expected a number of at most 3.38e38); use --dtype f32"
+                    : "f16 cannot store (expected a number of at most 65504); use --dtype bf16 or"
+                        + " f32"));
+      }
+      chunk.putShort(bits);
       if (!chunk.hasRemaining() || i + 1 == vector.length()) {
         sink.write(chunk.flip());
         chunk.clear();

@@ -192,6 +192,7 @@ public final class BpeTrainer {
             .put("bos_token", Gpt2Files.END)
             .put("eos_token", Gpt2Files.END)
             .put("clean_up_tokenization_spaces", false);
+    TokenizerClass.nameInputs(config);
     try {
       return Map.of(
           "tokenizer.json",

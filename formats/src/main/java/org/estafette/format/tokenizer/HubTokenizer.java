@@ -40,6 +40,9 @@ public final class HubTokenizer {
 
   /** Fetches whatever files of a tokenizer a model has, its vocabulary last. */
   public static void fetchPresent(Snapshot snapshot) throws IOException {
+    // A listing that this question needs also names the other templates.
+    snapshot.fetchPresent(List.of(ChatTemplates.fileOf(ChatTemplates.FOR_TOOLS)));
+    snapshot.fetch(snapshot.listedSoFar().stream().filter(ChatTemplates::isNamedFile).toList());
     snapshot.fetchPresent(
         TokenizerFolder.FILES.stream()
             .sorted(Comparator.comparingInt(VOCABULARIES::indexOf))

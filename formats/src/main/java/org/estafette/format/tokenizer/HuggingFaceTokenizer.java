@@ -23,7 +23,7 @@ final class HuggingFaceTokenizer implements Tokenizer {
       List.of("<|endoftext|>", "</s>", "<|end_of_text|>", "<eos>");
 
   /** {@link WordCache} is used only if it encodes this text exactly as the library does. */
-  private static final String PROBE =
+  static final String PROBE =
       " It's 1,234.5  words\n\n  of  “text”, we'll say:\n\tint x = 3; // naïve 日本 語 😀 !\r\n A .";
 
   /** Prepended to continued text, so that it is not encoded as the start of a document. */

@@ -102,13 +102,42 @@ enum TokenizerClass {
     ObjectNode config = JsonNodeFactory.instance.objectNode();
     settings.config().properties().forEach(e -> config.set(e.getKey(), e.getValue()));
     config.put(KEY, chosen.written);
-    if (!config.has("model_input_names")) {
-      // Otherwise transformers 4 adds token types, which language models refuse.
-      config.putArray("model_input_names").add("input_ids").add("attention_mask");
-    }
+    nameInputs(config);
     Map<String, byte[]> all = new TreeMap<>(files);
     all.put(TokenizerSettings.CONFIG, config.toPrettyString().getBytes(StandardCharsets.UTF_8));
     return all;
+  }
+
+  /** Without these names transformers 4 adds token types, which language models refuse. */
+  static void nameInputs(ObjectNode config) {
+    if (!config.has("model_input_names")) {
+      config.putArray("model_input_names").add("input_ids").add("attention_mask");
+    }
+  }
+
+  /**
+   * Names the generic class in place of one whose rules are unknown here, since the tokens then
+   * come from tokenizer.json alone. Gemma's class has the rules of its files, and a processor
+   * insists on its tokenizer's class.
+   */
+  static void nameIfGeneric(Map<String, byte[]> files, ObjectNode config) {
+    if (of(files) == GENERIC
+        && !config.path(KEY).asText().startsWith("Gemma")
+        && !config.has("processor_class")) {
+      config.put(KEY, GENERIC.written);
+      nameInputs(config);
+    }
+  }
+
+  /** Whether the files name the generic class of transformers 4 or 5. */
+  static boolean isNamedGeneric(Map<String, byte[]> files) {
+    return Set.of(GENERIC.written, "TokenizersBackend")
+        .contains(new TokenizerSettings(files).text(KEY));
+  }
+
+  /** Whether transformers reads every tokenizer beside this type of model as a byte-level BPE. */
+  static boolean needsBytes(String modelType) {
+    return modelType.equals("qwen2") || LIKE_QWEN3_5.contains(modelType);
   }
 
   /** A class that does not fit the vocabulary would drop every space, so it is not followed. */
@@ -121,7 +150,7 @@ enum TokenizerClass {
     return GENERIC;
   }
 
-  private static boolean isByteLevel(Map<String, byte[]> files) {
+  static boolean isByteLevel(Map<String, byte[]> files) {
     byte[] json = files.get(TokenizerJson.NAME);
     return json == null || new String(json, StandardCharsets.ISO_8859_1).contains("\"ByteLevel\"");
   }

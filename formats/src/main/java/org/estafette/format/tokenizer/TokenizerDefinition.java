@@ -12,10 +12,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param pipeline the {@code tokenizer.json} that runs, which the folder's settings have changed
  * @param special the text of each special token by its role, such as "eos_token"
- * @param chatTemplate null if there is none
+ * @param chatTemplates by their names
  */
 public record TokenizerDefinition(
-    JsonNode pipeline, Map<String, String> special, @Nullable String chatTemplate) {
+    JsonNode pipeline, Map<String, String> special, Map<String, String> chatTemplates) {
+  /** The default template; null if there is none. */
+  public @Nullable String chatTemplate() {
+    return chatTemplates.get(ChatTemplates.DEFAULT);
+  }
+
   /**
    * @throws IllegalArgumentException if the tokenizer's files are not in Hugging Face's format
    */
@@ -30,7 +35,7 @@ public record TokenizerDefinition(
       return new TokenizerDefinition(
           new ObjectMapper().readTree(TokenizerPipeline.of(files)),
           SpecialTokenNames.of(settings, TokenizerClass.of(files)).texts(),
-          settings.chatTemplate());
+          ChatTemplates.in(files));
     } catch (IOException e) {
       throw TokenizerJson.damaged(e);
     }

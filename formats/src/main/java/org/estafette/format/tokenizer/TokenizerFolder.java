@@ -14,10 +14,15 @@ import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.algorithm.tokenizer.TokenizerProvider;
 import org.estafette.algorithm.tokenizer.Tokenizers;
 import org.estafette.format.Reading;
+import org.estafette.platform.Folders;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the tokenizer of a model's folder. */
 public final class TokenizerFolder {
-  /** The files of all supported tokenizer formats. */
+  /** The file with a model's stop tokens and its settings for sampling. */
+  public static final String GENERATION = "generation_config.json";
+
+  /** The files of all supported tokenizer formats, apart from templates with a name. */
   static final List<String> FILES =
       List.of(
           "tokenizer.json",
@@ -27,8 +32,8 @@ public final class TokenizerFolder {
           "vocab.json",
           "merges.txt",
           "tokenizer.model",
-          "chat_template.jinja",
-          "generation_config.json");
+          ChatTemplates.DEFAULT_FILE,
+          GENERATION);
 
   static final String MODEL = "config.json";
 
@@ -40,6 +45,13 @@ public final class TokenizerFolder {
   /** The numbers of a tokenizer's added tokens, such as {@code <|im_end|>}, by their texts. */
   public static Map<String, Integer> addedTokens(Tokenizer tokenizer) {
     return tokenizer instanceof HuggingFaceTokenizer own ? own.added() : Map.of();
+  }
+
+  /** The number of the token with a role such as "pad_token"; null if there is none. */
+  public static @Nullable Integer specialToken(Tokenizer tokenizer, String role) {
+    String text =
+        tokenizer instanceof HuggingFaceTokenizer own ? own.specialByName().get(role) : null;
+    return text == null ? null : addedTokens(tokenizer).get(text);
   }
 
   /**
@@ -55,6 +67,23 @@ public final class TokenizerFolder {
 
   /** The same for a run that has its own way of reading. */
   public static Tokenizer open(Path given, Set<Reading> reading) throws IOException {
+    return open(given, reading, null, false);
+  }
+
+  /**
+   * The tokenizer of a stored model.
+   *
+   * @param generation replaces the folder's own {@link #GENERATION}; null if nothing does
+   * @param ofRun whether a run has saved it, whose tokens the type of its model must not overrule
+   */
+  public static Tokenizer ofModel(Path path, byte @Nullable [] generation, boolean ofRun)
+      throws IOException {
+    return open(path, Set.of(), generation, ofRun);
+  }
+
+  private static Tokenizer open(
+      Path given, Set<Reading> reading, byte @Nullable [] generation, boolean ofRun)
+      throws IOException {
     Path path = HubTokenizer.folder(given);
     if (!Files.exists(path)) {
       throw new FileNotFoundException(
@@ -62,9 +91,18 @@ public final class TokenizerFolder {
     }
     try {
       Map<String, byte[]> files = read(path);
+      if (generation != null) {
+        files.put(GENERATION, generation);
+      }
+      if (reading.contains(Reading.DEFAULT_TEMPLATE)) {
+        files = ChatTemplates.onlyDefault(files);
+      }
       TokenizerProvider format = Tokenizers.format(files.keySet());
       if (!(format instanceof HuggingFaceProvider huggingFace)) {
         return format.open(files);
+      }
+      if (ofRun && TokenizerClass.isNamedGeneric(files)) {
+        return huggingFace.open(files);
       }
       boolean allFamilies = !reading.contains(Reading.NAMED_TOKENIZER);
       return reading.contains(Reading.LITERAL_TOKENIZER)
@@ -76,10 +114,19 @@ public final class TokenizerFolder {
   }
 
   /** The names of the files in a folder that decide what its tokenizer does. */
-  public static List<String> files(Path folder) {
-    return Stream.concat(FILES.stream(), Stream.of(MODEL))
+  public static List<String> files(Path folder) throws IOException {
+    Stream<String> named =
+        Folders.listIfExists(folder.resolve(ChatTemplates.FOLDER)).stream()
+            .map(file -> ChatTemplates.FOLDER + "/" + file.getFileName())
+            .filter(ChatTemplates::isNamedFile);
+    return Stream.concat(Stream.concat(FILES.stream(), named), Stream.of(MODEL))
         .filter(name -> Files.isRegularFile(folder.resolve(name)))
         .toList();
+  }
+
+  /** The {@code model_type} of the model in a tokenizer's folder; empty if there is none. */
+  public static String modelType(Path folder) throws IOException {
+    return modelConfig(folder).path("model_type").asText("");
   }
 
   private static JsonNode modelConfig(Path folder) throws IOException {
@@ -95,10 +142,9 @@ public final class TokenizerFolder {
       files.put("tokenizer.json", content(path));
       return files;
     }
-    for (String name : FILES) {
-      Path file = path.resolve(name);
-      if (Files.isRegularFile(file)) {
-        files.put(name, content(file));
+    for (String name : files(path)) {
+      if (!name.equals(MODEL)) {
+        files.put(name, content(path.resolve(name)));
       }
     }
     return files;

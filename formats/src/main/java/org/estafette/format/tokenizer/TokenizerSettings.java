@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -84,7 +83,7 @@ final class TokenizerSettings {
 
   /** The stop tokens from {@code generation_config.json}. */
   Set<Integer> stops() {
-    JsonNode ends = json("generation_config.json").path("eos_token_id");
+    JsonNode ends = json(TokenizerFolder.GENERATION).path("eos_token_id");
     Set<Integer> stops = new TreeSet<>();
     if (ends.isInt()) {
       stops.add(ends.asInt());
@@ -95,17 +94,7 @@ final class TokenizerSettings {
 
   /** The chat template; null if absent. */
   @Nullable String chatTemplate() {
-    byte[] file = files.get("chat_template.jinja");
-    if (file != null) {
-      return new String(file, StandardCharsets.UTF_8);
-    }
-    JsonNode template = config.path("chat_template");
-    for (JsonNode one : template.isArray() ? template : MissingNode.getInstance()) {
-      if (one.path("name").asText().equals("default")) {
-        return one.path("template").asText();
-      }
-    }
-    return template.isTextual() ? template.asText() : null;
+    return ChatTemplates.in(files).get(ChatTemplates.DEFAULT);
   }
 
   /** The content of a file; missing if there is no such file. */

@@ -107,7 +107,8 @@ final class Samples {
   }
 
   static GgufModel open(Path folder, GgufType type) throws IOException {
-    return GgufModel.of(ModelFolder.open(folder), type, false);
+    ModelFolder model = ModelFolder.open(folder);
+    return GgufModel.of(model, model.tokenizer(), type, false, false);
   }
 
   /** Writes a GGUF file into the model's folder. */

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.estafette.algorithm.model.TextLimits;
+import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.cache.UserCache;
 import org.estafette.device.Device;
 import org.estafette.device.Devices;
@@ -148,7 +149,8 @@ final class ListedModelTest {
           .hasMessageContainingAll("lacks the family mistral3", "--engine torch");
     }
     assertThatThrownBy(form::config).isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(() -> GgufModel.of(ModelFolder.open(base), GgufType.F16, false))
+    assertThatThrownBy(() ->
+            GgufModel.of(ModelFolder.open(base), new ByteTokenizer(), GgufType.F16, false, false))
         .isInstanceOf(NeedsConverterException.class)
         .hasMessageContaining("mistral3");
   }

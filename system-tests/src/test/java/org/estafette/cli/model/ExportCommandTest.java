@@ -2,12 +2,15 @@ package org.estafette.cli.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.estafette.actor.session.CheckpointLocator;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.cli.InProcessCli;
 import org.estafette.cli.process.ExitStatus;
@@ -212,12 +215,121 @@ final class ExportCommandTest {
   }
 
   @Test
-  void anotherFamilyShouldBecomeAFolderForTheConverter() throws IOException {
+  void anotherFamilyShouldBeRefusedWithTheCommandsForTheConverter() throws IOException {
     TinyFolders.mixture(dir.resolve("base"));
-    assertThat(run("checkpoint export @/base @/my$1.gguf --dtype q4_0").out())
-        .contains("convert_hf_to_gguf.py '" + dir.resolve("my$1") + "' --outtype f16", "q4_0\n");
-    assertThat(dir.resolve("my$1/model.safetensors")).exists();
-    assertThat(dir.resolve("my$1.gguf")).doesNotExist();
+    assertThat(refusal("checkpoint export @/base @/my$1.gguf --dtype q4_0"))
+        .contains(
+            "convert_hf_to_gguf.py '" + dir.resolve("my$1") + "' --outtype f16", "llama-quantize");
+    assertThat(dir.toFile().list()).containsOnly("base", "text.txt");
+  }
+
+  private void recommend(String which) throws IOException {
+    Path summary = dir.resolve("run/summary.json");
+    ObjectNode json = (ObjectNode) new ObjectMapper().readTree(summary.toFile());
+    json.withObjectProperty("verdict").put("recommended", which);
+    Files.writeString(summary, json.toString());
+  }
+
+  private byte[] weightsOf(String model) throws IOException {
+    Path out = dir.resolve("weights");
+    run("checkpoint export @/" + model + " " + out);
+    byte[] weights = Files.readAllBytes(out.resolve("model.safetensors"));
+    Platform.current().files().deleteTree(out);
+    return weights;
+  }
+
+  @Test
+  void aRunShouldStandForTheModelThatItsVerdictRecommends() throws IOException {
+    TinyFolders.model(dir.resolve("base"), "");
+    // The model first learns what both texts share, and then only the one that it is trained on.
+    Files.writeString(
+        dir.resolve("other.txt"), "The robot liked its friends to count with.\n".repeat(9));
+    String start =
+        START
+            + " --model @/base --data @/text.txt --validation @/other.txt --set model.context=16"
+            + " --lr 0.02";
+    assertThat(run(start + " --tokens 6000 --set evaluation.every=1").out())
+        .contains("Use the best checkpoint")
+        .containsPattern("best +\\S+best.version-\\d+ ");
+    byte[] best = weightsOf("run/best");
+    byte[] last = weightsOf("run/checkpoints");
+    assertThat(weightsOf("run")).isEqualTo(best).isNotEqualTo(last);
+    String greedy = " --prompt The --temperature 0 --tokens 20";
+    assertThat(run("generate @/run" + greedy).out())
+        .isEqualTo(run("generate @/run/best" + greedy).out());
+    assertThat(run("evaluate @/run").err()).contains("the verdict recommends");
+    String next = START.replace("@/run", "@/next") + ON_TEXT + " --model @/run";
+    run(next);
+    assertThat(dir.resolve("next/config.conf"))
+        .content()
+        .containsPattern("init ?[=:] ?\\S+best.{1,2}version-");
+
+    recommend("none");
+    assertThat(refusal("checkpoint export @/run @/none"))
+        .contains("recommends none", "Use the best", dir.resolve("run/checkpoints").toString());
+    assertThat(dir.resolve("none")).doesNotExist();
+    recommend("last");
+    assertThat(weightsOf("run")).isEqualTo(last);
+
+    // A resumed run that is killed keeps the verdict on its earlier end.
+    recommend("none");
+    byte[] earlier = Files.readAllBytes(dir.resolve("run/summary.json"));
+    run("simulate --resume --out @/run --tokens 6200");
+    Files.write(dir.resolve("run/summary.json"), earlier);
+    assertThat(weightsOf("run")).isEqualTo(weightsOf("run/checkpoints")).isNotEqualTo(last);
+  }
+
+  @Test
+  void anEarlierCheckpointShouldNotPassForACorruptLastOne() throws IOException {
+    run(START + ON_TEXT + GPT);
+    run("simulate --resume --out @/run --tokens 200");
+    recommend("last");
+    Path last = CheckpointLocator.open(dir.resolve("run")).folder();
+    Files.writeString(last.resolve("config.json"), "{}");
+    assertThat(refusal("checkpoint export @/run @/out")).contains("config.json");
+  }
+
+  @Test
+  void aWeightThatFloat16CannotHoldShouldBeRefusedInAFolderToo() throws IOException {
+    TinyFolders.model(dir.resolve("base"), "");
+    Path adapter =
+        TinyFolders.adapter(
+            dir.resolve("adapter"),
+            "'target_modules': ['q_proj'], 'lora_alpha': 2000000",
+            TinyFolders.queries(2, 0, 1));
+    assertThat(refusal("checkpoint export " + adapter + " @/out --dtype f16"))
+        .contains("q_proj", "f16 cannot store", "--dtype bf16");
+    assertThat(dir.resolve("out")).doesNotExist();
+    run("checkpoint export " + adapter + " @/out --dtype bf16");
+  }
+
+  @Test
+  void allTemplatesShouldComeFromTheHubAndReachBothForms() throws IOException {
+    Path base = TinyFolders.model(dir.resolve("base"), "");
+    Path named = Files.createDirectory(base.resolve("additional_chat_templates"));
+    Files.writeString(base.resolve("chat_template.jinja"), "{{ messages[0].content }}:");
+    Files.writeString(named.resolve("tool_use.jinja"), "{{ tools }}");
+    Files.writeString(named.resolve("rag.jinja"), "{{ documents }}");
+    try (LocalHub hub = new LocalHub(true)) {
+      hub.use(dir.resolve("home"));
+      hub.publish("org/tiny", "main", base);
+      run((START + ON_TEXT + LORA).replace("@/base", "org/tiny"));
+      run("checkpoint export @/run/checkpoints @/folder");
+      assertThat(dir.resolve("folder/additional_chat_templates").toFile().list())
+          .containsOnly("tool_use.jinja", "rag.jinja");
+      assertThat(export("run/checkpoints").metadata())
+          .containsEntry("tokenizer.chat_template.tool_use", "{{ tools }}")
+          .containsEntry("tokenizer.chat_templates", List.of("rag", "tool_use"));
+    }
+  }
+
+  @Test
+  void aFullFineTuneShouldStayExactIfItsBaseIsGone() throws IOException {
+    TinyFolders.model(dir.resolve("base"), "'dtype': 'bfloat16'");
+    run(START + ON_TEXT + " --model @/base --lr 0.01");
+    assertThat(run("checkpoint export @/run/checkpoints @/a").out()).contains("bfloat16");
+    Files.move(dir.resolve("base"), dir.resolve("moved"));
+    assertThat(run("checkpoint export @/run/checkpoints @/b").out()).contains("float32");
   }
 
   @Test

@@ -10,6 +10,7 @@ import org.estafette.algorithm.path.Modules;
 import org.estafette.algorithm.path.Router;
 import org.estafette.format.model.Transformers;
 import org.estafette.format.safetensors.WeightFiles;
+import org.estafette.format.tokenizer.ChatTemplates;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +65,11 @@ public final class Checkpoint {
    */
   public static Builder builder(String run, long version) {
     return new Builder(run, version);
+  }
+
+  /** Whether a file of a checkpoint may have this name, which then cannot lead out of it. */
+  static boolean isFileName(String name) {
+    return WeightFiles.isFileName(name) || ChatTemplates.isNamedFile(name);
   }
 
   /** Names in {@code state.safetensors} for the tensors of the vector {@code vector}. */
@@ -199,7 +205,7 @@ public final class Checkpoint {
      */
     public Builder file(String name, byte[] content) {
       boolean reserved = name.endsWith(".safetensors") || RESERVED.contains(name);
-      if (reserved || !WeightFiles.isFileName(name) || files.put(name, content.clone()) != null) {
+      if (reserved || !isFileName(name) || files.put(name, content.clone()) != null) {
         throw new IllegalArgumentException(
             "file "
                 + name

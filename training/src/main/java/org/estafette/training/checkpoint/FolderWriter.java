@@ -3,6 +3,7 @@ package org.estafette.training.checkpoint;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +37,15 @@ final class FolderWriter {
 
   void files(Map<String, byte[]> files) throws IOException {
     for (Map.Entry<String, byte[]> file : files.entrySet()) {
-      add(file.getKey(), disk.write(folder.resolve(file.getKey()), file.getValue()), List.of());
+      Path path = folder.resolve(file.getKey());
+      Path inner = file.getKey().contains("/") ? path.getParent() : null;
+      if (inner != null && !Files.isDirectory(inner)) {
+        disk.makeFolder(inner);
+      }
+      add(file.getKey(), disk.write(path, file.getValue()), List.of());
+      if (inner != null) {
+        disk.forceFolder(inner);
+      }
     }
   }
 

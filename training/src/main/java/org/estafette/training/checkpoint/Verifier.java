@@ -100,7 +100,7 @@ final class Verifier {
   }
 
   private void file(FileEntry entry) throws IOException {
-    if (!WeightFiles.isFileName(entry.name())) {
+    if (!Checkpoint.isFileName(entry.name())) {
       problem(entry.name(), "not a valid name for a checkpoint's file");
       return;
     }

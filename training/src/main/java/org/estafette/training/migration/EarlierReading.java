@@ -54,6 +54,7 @@ final class EarlierReading {
       case VERBATIM_CHATS -> mayBeChats && chatRules == 1;
       case FLAT_RECORDS -> mayBeChats && chatRules <= 2;
       case UNDECODED_JSON -> mayBeChats && chatRules <= 3;
+      case DEFAULT_TEMPLATE -> mayBeChats;
     };
   }
 }

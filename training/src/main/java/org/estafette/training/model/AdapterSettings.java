@@ -29,6 +29,7 @@ import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.ModelSection;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Settles what a new run's adapter trains outside the blocks: the rows of tokens, the token table
@@ -148,9 +149,13 @@ public final class AdapterSettings {
     Set<String> changed = new HashSet<>(layout.inFull());
     layout.lowRank().forEach(adapter -> changed.add(adapter.matrix()));
     if (!changed.contains(form.head()) && !changed.contains(form.table())) {
-      caution(
-          layout.tokens(),
-          "merge the given adapter with `checkpoint export`, and train a new one on that");
+      String remedy =
+          "merge the given adapter with `checkpoint export`, and train a new one on that";
+      String problem = untrainedBeside(layout.tokens());
+      if (problem != null && !config.isSet(TOKENS)) {
+        throw new ConfigException(
+            problem + "; " + remedy + ", or accept this with --set " + TOKENS + "=");
+      }
     }
   }
 
@@ -161,16 +166,21 @@ public final class AdapterSettings {
   }
 
   private void caution(List<Integer> trained, String remedy) {
-    List<Integer> left = untrained().stream().filter(token -> !trained.contains(token)).toList();
-    if (!left.isEmpty()) {
-      notices.accept(
-          Notice.caution(
-              "the base model has never learned "
-                  + names(left, data.tokenizer())
-                  + " and this run does not train the embeddings of such tokens, so answers"
-                  + " may break off or never end; "
-                  + remedy));
+    String problem = untrainedBeside(trained);
+    if (problem != null) {
+      notices.accept(Notice.caution(problem + "; " + remedy));
     }
+  }
+
+  /** A sentence on the tokens that stay untrained if the run trains these; null if none does. */
+  private @Nullable String untrainedBeside(List<Integer> trained) {
+    List<Integer> left = untrained().stream().filter(token -> !trained.contains(token)).toList();
+    return left.isEmpty()
+        ? null
+        : "the base model has never learned "
+            + names(left, data.tokenizer())
+            + " and this run does not train the embeddings of such tokens, so answers"
+            + " may break off or never end";
   }
 
   /**

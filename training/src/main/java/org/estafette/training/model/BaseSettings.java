@@ -9,16 +9,22 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.estafette.algorithm.loss.CrossEntropy;
+import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.format.data.corpus.TextRequest;
 import org.estafette.format.hub.HubName;
 import org.estafette.format.hub.Snapshot;
 import org.estafette.format.model.FileDigests;
 import org.estafette.format.model.HubModel;
+import org.estafette.format.model.ModelArchitecture;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.format.model.StoredAdapter;
 import org.estafette.format.tokenizer.HubTokenizer;
+import org.estafette.format.tokenizer.PortableTokenizer;
+import org.estafette.format.tokenizer.TokenizerFolder;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.ModelSection;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
 
 /**
@@ -56,6 +62,51 @@ public final class BaseSettings {
   /** Whether the run began with the trained weights of a model in Hugging Face's format. */
   public static boolean isPretrained(RunConfig config) {
     return !architecture(config).isEmpty() && !config.model().init().isEmpty();
+  }
+
+  /**
+   * Has a new run with another tokenizer than its model's train on the tokens that transformers
+   * will find beside that type of model.
+   *
+   * @throws ConfigException if transformers could not use the tokenizer there
+   */
+  static Settings tokenizerRules(RunConfig config) throws IOException {
+    String key = "data." + TextRequest.TOKENIZER_FOR.name();
+    String type = overrulingType(config);
+    return type.equals(value(config, key))
+        ? Settings.NONE
+        : Settings.NONE.withDerived(
+            key, type, "Transformers chooses the tokenizer's class by the type of the model");
+  }
+
+  private static String overrulingType(RunConfig config) throws IOException {
+    if (architecture(config).isEmpty()
+        || tokenizer(config).isEmpty()
+        || tokenizer(config).equals(config.model().init())) {
+      return "";
+    }
+    String type = ModelArchitecture.parse(architecture(config)).type();
+    Path folder = HubTokenizer.folder(Path.of(tokenizer(config)));
+    Tokenizer own;
+    try {
+      if (!Files.exists(folder) || TokenizerFolder.modelType(folder).equals(type)) {
+        return "";
+      }
+      own = TokenizerFolder.open(folder);
+    } catch (IllegalArgumentException e) {
+      return ""; // Reading the data for good will report it.
+    }
+    if (PortableTokenizer.isGarbledBeside(own, type) && !ModelFolder.hasAdapters(folder)) {
+      throw new ConfigException(
+          "the tokenizer "
+              + tokenizer(config)
+              + " is no byte-level BPE, and Transformers reads every tokenizer as one beside a"
+              + " model of the type "
+              + type
+              + ", so the trained model would get other tokens there (expected a byte-level BPE);"
+              + " make one with `tokenizer train`, or take a model of another type, such as llama");
+    }
+    return PortableTokenizer.beside(own, type).equals(own) ? "" : type;
   }
 
   private static String value(RunConfig config, String key) {

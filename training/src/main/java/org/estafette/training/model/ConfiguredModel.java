@@ -20,10 +20,10 @@ import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.device.Device;
 import org.estafette.format.model.AdapterConfig;
-import org.estafette.format.model.GenerationConfig;
 import org.estafette.format.model.ModelArchitecture;
 import org.estafette.format.model.PretrainedProvider;
 import org.estafette.format.model.Transformers;
+import org.estafette.format.model.TransformersFiles;
 import org.estafette.kernel.ComputeThreads;
 import org.estafette.kernel.WeightFormat;
 import org.estafette.memory.Float32Vector;
@@ -266,14 +266,18 @@ public final class ConfiguredModel implements AutoCloseable {
     UnaryOperator<String> names = names(known);
     // A process tokenizes for itself: bytes are only the default of its data.
     boolean unknown = keys.external() && dataset.tokenizer() instanceof ByteTokenizer;
-    Map<String, byte[]> ofData =
+    TransformersFiles beside =
         known.isEmpty() || unknown
-            ? TableSettings.files(config)
-            : GenerationConfig.complete(dataset.tokenizer().files(), known);
+            ? new TransformersFiles(known, TableSettings.files(config))
+            : TransformersFiles.of(
+                known,
+                dataset.tokenizer(),
+                InitialModel.generationConfig(keys),
+                keys.init().isEmpty());
     if (frozen == null) {
-      return new SavedModel(names, known, ofData, false);
+      return new SavedModel(names, beside.config(), beside.files(), false);
     }
-    Map<String, byte[]> files = new TreeMap<>(ofData);
+    Map<String, byte[]> files = new TreeMap<>(beside.files());
     files.putAll(frozen.files(keys));
     return new SavedModel(AdapterConfig.names(frozen.modules()), Map.of(), files, true);
   }

@@ -113,7 +113,7 @@ public final class DataSettings {
   /** Has a run's model measured on data that is read as usual, but with its own tokens. */
   public static Settings forOtherData(RunConfig config, String why) {
     List<Reading> kept =
-        Stream.of(Reading.LITERAL_TOKENIZER, Reading.NAMED_TOKENIZER)
+        Stream.of(Reading.LITERAL_TOKENIZER, Reading.NAMED_TOKENIZER, Reading.DEFAULT_TEMPLATE)
             .filter(config.data().reading()::contains)
             .toList();
     return Settings.NONE.withDerived(DataSection.READING, Reading.value(kept), why);

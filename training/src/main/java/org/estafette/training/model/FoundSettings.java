@@ -26,9 +26,10 @@ public final class FoundSettings {
     return request.withFound(DataSettings.streaming(request));
   }
 
-  /** Only what follows from a new run's chats. */
+  /** Only what follows from a new run's tokenizer and chats. */
   public static Request ofData(Request request) throws IOException {
-    Request read = request.withFound(TrainedTemplate.forNewRun(request.resolve()));
+    Request split = request.withFound(BaseSettings.tokenizerRules(request.resolve()));
+    Request read = split.withFound(TrainedTemplate.ofModel(split.resolve(), false));
     return read.withFound(ChatSettings.of(read.resolve(), false));
   }
 

@@ -10,9 +10,11 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -243,6 +245,25 @@ public final class InitialModel {
     Uncheck.run(() ->
         FileDigests.parse(config.model().digest())
             .checkTokenizer(HubTokenizer.folder(Path.of(BaseSettings.tokenizer(config)))));
+  }
+
+  /**
+   * The generation_config.json of the run's adapter, or else of its model; null if there is none.
+   * It fetches nothing, since a resumed run may do without the model that it began with.
+   */
+  static byte @Nullable [] generationConfig(ModelSection m) {
+    return Uncheck.get(
+            () -> {
+              for (String location : List.of(m.adapter(), m.init())) {
+                Path folder = location.isEmpty() ? null : HubModel.cachedFolder(Path.of(location));
+                byte[] file = folder == null ? null : ModelFolder.generationConfigIn(folder);
+                if (file != null) {
+                  return Optional.of(file);
+                }
+              }
+              return Optional.<byte[]>empty();
+            })
+        .orElse(null);
   }
 
   /** The config.json next to a model's file; empty if there is none. */

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import org.estafette.format.tokenizer.ChatTemplates;
 import org.estafette.platform.Folders;
 import org.estafette.training.checkpoint.Checkpoint;
 import org.estafette.training.checkpoint.ScriptWeights;
@@ -41,14 +42,19 @@ public final class ScriptFiles {
   public static ScriptFiles beside(Path checkpoints) throws IOException {
     ScriptFiles found = new ScriptFiles();
     Path folder = in(checkpoints.toAbsolutePath().resolve("..").normalize());
+    Path templates = folder.resolve(ChatTemplates.FOLDER);
     for (Path file : Folders.listIfExists(folder)) {
-      found.add(file);
+      if (!file.equals(templates)) {
+        found.add(String.valueOf(file.getFileName()), file);
+      }
+    }
+    for (Path file : Folders.listIfExists(templates)) {
+      found.add(ChatTemplates.FOLDER + "/" + file.getFileName(), file);
     }
     return found;
   }
 
-  private void add(Path file) throws IOException {
-    String name = String.valueOf(file.getFileName());
+  private void add(String name, Path file) throws IOException {
     switch (name) {
       case FROZEN -> frozen = file;
       case CONFIG ->

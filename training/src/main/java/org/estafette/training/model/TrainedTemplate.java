@@ -3,11 +3,15 @@ package org.estafette.training.model;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.LocalDate;
 import java.util.Optional;
 import org.estafette.algorithm.data.ReadProgress;
-import org.estafette.algorithm.tokenizer.ChatTurns;
+import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.format.data.chat.ChatData;
 import org.estafette.format.data.file.UnreadableDataException;
+import org.estafette.format.model.HubModel;
+import org.estafette.format.model.ModelFolder;
+import org.estafette.format.tokenizer.ChatTemplates;
 import org.estafette.format.tokenizer.ChatTokenizer;
 import org.estafette.format.tokenizer.TokenizerFolder;
 import org.estafette.training.config.ConfigReader;
@@ -35,37 +39,53 @@ public final class TrainedTemplate {
       if (chats == null || chats.tokenizer().origin() != ChatTokenizer.Origin.DEFAULT) {
         return Settings.NONE;
       }
-      if (ChatTurns.hasTemplate(TokenizerFolder.open(checkpoint))) {
+      if (ChatTokenizer.hasTemplate(TokenizerFolder.open(checkpoint))) {
         return Settings.NONE.withDerived(TEMPLATE, chats.tokenizer().source(), REASON);
       }
     } catch (UnreadableDataException | IllegalArgumentException e) {
       return Settings.NONE; // Reading the data for good will report it.
     }
-    return runOf(checkpoint).filter(TrainedTemplate::hasChats).isPresent()
+    return recorded(confOf(checkpoint)).filter(TrainedTemplate::hasChats).isPresent()
         ? withoutIfPossible(config, true)
         : Settings.NONE;
   }
 
   /**
-   * For a run that starts from another's checkpoint, whose files cannot say that it had no
-   * template.
+   * For a new run on a model that was trained without a template, and for measuring such a model
+   * apart from its run.
    */
-  static Settings forNewRun(RunConfig config) throws IOException {
+  public static Settings ofModel(RunConfig config, boolean measuring) throws IOException {
     String start =
         config.model().adapter().isEmpty() ? config.model().init() : config.model().adapter();
-    return !start.isEmpty() && !config.isSet(TEMPLATE) && wasLeftOut(Path.of(start))
-        ? withoutIfPossible(config, false)
+    if (start.isEmpty() || config.isSet(TEMPLATE)) {
+      return Settings.NONE;
+    }
+    Path folder = HubModel.cachedFolder(Path.of(start));
+    return folder != null && (ChatTemplates.wasLeftOut(folder) || wasLeftOut(confOf(folder)))
+        ? withoutIfPossible(config, measuring)
         : Settings.NONE;
   }
 
-  /** Whether a checkpoint is of a run with {@code --chat-template none}. */
-  public static boolean wasLeftOut(Path checkpoint) {
-    return runOf(checkpoint).filter(TrainedTemplate::leavesOut).isPresent();
+  /**
+   * A model's tokenizer. If its run has left the template out and the files do not say so, it gets
+   * the template that passes prompts on as they are.
+   *
+   * @param conf the config.conf of its run
+   */
+  public static Tokenizer tokenizer(ModelFolder model, Optional<Path> conf) throws IOException {
+    Tokenizer own = model.tokenizer();
+    return wasLeftOut(conf) && !ChatTemplates.wasLeftOut(model.tokenizerFolder())
+        ? new ChatTokenizer(own, ChatTokenizer.NO_TEMPLATE, LocalDate.EPOCH).untemplated(false)
+        : own;
   }
 
-  /** Whether a checkpoint is of a run on chats that did not leave the template out. */
-  public static boolean wasAllowed(Path checkpoint) {
-    return runOf(checkpoint).filter(run -> hasChats(run) && !leavesOut(run)).isPresent();
+  private static boolean wasLeftOut(Optional<Path> conf) {
+    return recorded(conf).filter(run -> hasChats(run) && leavesOut(run)).isPresent();
+  }
+
+  /** Whether a config.conf is of a run on chats that did not leave the template out. */
+  public static boolean wasAllowed(Optional<Path> conf) {
+    return recorded(conf).filter(run -> hasChats(run) && !leavesOut(run)).isPresent();
   }
 
   private static boolean leavesOut(RunConfig run) {
@@ -76,12 +96,15 @@ public final class TrainedTemplate {
     return !run.hasDefault(ChatSettings.FOUND);
   }
 
-  private static Optional<RunConfig> runOf(Path checkpoint) {
-    Path conf = RunFolder.ofCheckpoint(checkpoint).config();
+  private static Optional<Path> confOf(Path checkpoint) {
+    return Optional.of(RunFolder.ofCheckpoint(checkpoint).config())
+        .filter(
+            conf -> Files.isRegularFile(conf) && Files.exists(checkpoint.resolve("manifest.json")));
+  }
+
+  private static Optional<RunConfig> recorded(Optional<Path> conf) {
     try {
-      return Files.isRegularFile(conf) && Files.exists(checkpoint.resolve("manifest.json"))
-          ? Optional.of(ConfigReader.recorded(conf))
-          : Optional.empty();
+      return conf.map(ConfigReader::recorded);
     } catch (ConfigException e) {
       return Optional.empty(); // Its model is of use without it.
     }

@@ -3,8 +3,8 @@ package org.estafette.training.validation;
 import java.util.concurrent.CancellationException;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ExampleDataset;
-import org.estafette.algorithm.tokenizer.ChatTurns;
 import org.estafette.algorithm.train.Scorer;
+import org.estafette.format.tokenizer.ChatTokenizer;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.engine.TextSampler;
 import org.estafette.training.record.summary.HeldOutQuestion;
@@ -41,7 +41,7 @@ final class SampleWriter {
 
   /** Whether the data is chats. */
   boolean ofChats() {
-    return data instanceof ExampleDataset && ChatTurns.hasTemplate(data.tokenizer());
+    return data instanceof ExampleDataset && ChatTokenizer.hasTemplate(data.tokenizer());
   }
 
   /** The tokens by which the samples are routed to a path. */

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.estafette.algorithm.tokenizer.ChatTurns;
+import org.estafette.format.tokenizer.ChatTokenizer;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.monitor.Validation;
 import org.estafette.training.monitor.ValidationWork;
@@ -204,7 +204,7 @@ final class ScoreValidator implements Validator {
             best == null ? null : best.describe(Double.NaN),
             NumberFormats.count(asked) + " held-out problem" + (asked == 1 ? "" : "s"),
             last,
-            ChatTurns.hasTemplate(parts.dataset().tokenizer()),
+            ChatTokenizer.hasTemplate(parts.dataset().tokenizer()),
             question,
             last && !answers.isEmpty() ? answers.getFirst().answer() : null,
             spent,

@@ -176,6 +176,7 @@ final class NodeSettingsTest {
             "data.table.missing",
             "data.table.modalities",
             "data.table.schema",
+            "data.tokenizer-for",
             "loss.adapter-digest",
             "mailbox",
             "model.digest",

@@ -156,7 +156,9 @@ public final class ChatData implements AutoCloseable {
 
   /** What the template takes for today; empty if it never asks. */
   public Optional<LocalDate> date() {
-    return tokenizer.source().contains("strftime_now") ? Optional.of(today) : Optional.empty();
+    String sources =
+        tokenizer.source() + tokenizer.forTools().map(ChatTokenizer::source).orElse("");
+    return sources.contains("strftime_now") ? Optional.of(today) : Optional.empty();
   }
 
   /** Reads everything, and tells the request's notices what was found. */

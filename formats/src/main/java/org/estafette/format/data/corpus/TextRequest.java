@@ -29,6 +29,7 @@ import org.estafette.format.data.folder.DataSetName;
 import org.estafette.format.data.folder.FileOptions;
 import org.estafette.format.data.folder.SplitUse;
 import org.estafette.format.tokenizer.ChatTokenizer;
+import org.estafette.format.tokenizer.PortableTokenizer;
 import org.estafette.format.tokenizer.TokenizerFolder;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
@@ -73,6 +74,12 @@ public final class TextRequest {
               "A tokenizer.json, or the folder or name of a model that has one; without it each"
                   + " byte is a token.")
           .in(Scope.FILE);
+  public static final Option<String> TOKENIZER_FOR =
+      Option.text(
+          "tokenizer-for",
+          "",
+          "The model_type whose rules for splitting text overrule those of the tokenizer, as in"
+              + " Transformers; the run sets it.");
   public static final Option<String> CACHE =
       Option.text(
               "cache",
@@ -144,7 +151,9 @@ public final class TextRequest {
       return new ByteTokenizer();
     }
     try {
-      return TokenizerFolder.open(Path.of(path), Reading.of(request));
+      Tokenizer own = TokenizerFolder.open(Path.of(path), Reading.of(request));
+      String type = request.get(TOKENIZER_FOR);
+      return type.isEmpty() ? own : PortableTokenizer.beside(own, type);
     } catch (IOException e) {
       throw new IllegalArgumentException("data.tokenizer: " + e.getMessage(), e);
     }

@@ -40,6 +40,7 @@ import org.estafette.format.data.token.TokenSelection;
 import org.estafette.format.download.Retries;
 import org.estafette.format.hub.Hub;
 import org.estafette.format.model.KnownDigests;
+import org.estafette.format.tokenizer.ChatTemplates;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
@@ -128,7 +129,9 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
             request.get(TextRequest.ENCODING),
             request.get(TextRequest.VALIDATION))
         .forEach(text -> all.add(text.getBytes(StandardCharsets.UTF_8)));
-    all.addAll(new TreeMap<>(tokenizer.files()).values());
+    Map<String, byte[]> files = new TreeMap<>(tokenizer.files());
+    files.keySet().removeIf(ChatTemplates::isNamedFile);
+    all.addAll(files.values());
     return TokenCache.key(all);
   }
 
