@@ -209,7 +209,7 @@ FINE_TUNES: dict[str, tuple[str, Callable[[str, str], Record], str, int]] = {
     "named templates": ("named", with_tools, "--lora", END_OF_TURN),
     "listed templates": ("listed", with_tools, "--lr 1e-3", END_OF_TURN),
 }
-IN_CI = {"lora on q4_0", "a new template", "no template", "named templates"}
+IN_CI = {"lora on q4_0", "a new template", "no template"}
 
 
 @pytest.mark.parametrize("way", [
@@ -269,6 +269,19 @@ def test_an_adapter_with_a_tokenizer_keeps_the_settings_of_its_base(
 
 
 @nightly
+def test_an_adapter_that_could_never_learn_to_stop_is_refused(
+    resident: Resident, models: Path, tmp_path: Path
+) -> None:
+    peft.get_peft_model(oracle.load(models / "plain"), peft.LoraConfig(r=2)).save_pretrained(
+        tmp_path / "adapter")
+    options = ["--model", tmp_path / "adapter", *data(tmp_path, chat), "--lora", "--tokens", 300,
+               "--chat-template", models / "chatml.jinja"]
+    refusal = resident.run("simulate", *options, "--out", tmp_path / "refused", status=USAGE)
+    assert "never learned" in refusal.screen and "checkpoint export" in refusal.screen
+    train(resident, tmp_path, *options, "--set", "model.lora.tokens=")
+
+
+@nightly
 def test_the_export_of_preferences_has_their_loss_and_stops(
     resident: Resident, models: Path, tmp_path: Path
 ) -> None:
@@ -312,7 +325,6 @@ def test_the_export_of_rewards_writes_the_answers_that_were_scored(
     scored = map(json.loads, (run.path / "answers/after.jsonl").read_text().splitlines())
     assert sorted(each["answer"].strip() for each in scored) == sorted(
         tokenizer.decode(answer[:-1]).strip() for answer in answers)
-    resident.run("evaluate", folder, "--data", write(tmp_path / "a.jsonl", [chat(*HELD_OUT[0])]))
     ours = resident.run("evaluate", run.model(), "--data", write(
         tmp_path / "chats.jsonl", [chat(*pair) for pair in HELD_OUT]), "--batches", 9, "--json")
     assert loss(model, folder, chat) == pytest.approx(ours.json()["validation_loss"], abs=2e-4)
@@ -434,10 +446,10 @@ def test_llama_cpp_gets_the_trained_prompt_in_a_chat_and_stops(
         tokens = server.post("tokenize", content=text, add_special=True)["tokens"]
         answer = server.post("completion", prompt=text, temperature=0, n_predict=60)
     assert ("Use lookup." in text) == ("tools" in asked)
-    assert (tokens[0] == tokenizer.bos_token_id) == (prompt[0] == tokenizer.bos_token_id)
+    # Only this template begins with text, which alone gets a space in front in Transformers.
+    assert tokens == prompt or "tools" in asked
     assert (answer["content"].strip(), answer["stop_type"]) == (expected, "eos")
     if way == "no template":
-        assert tokens == prompt
         assert "TEMPLATE {{ .Prompt }}\n" in (tmp_path / "Modelfile").read_text()
 
 

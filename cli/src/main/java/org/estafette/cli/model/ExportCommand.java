@@ -193,6 +193,7 @@ public final class ExportCommand implements Callable<Integer> {
     ExportType chosenType = typeOf(full, named, WeightFormat.FLOAT16);
     GgufType type = GgufType.of(chosenType.format());
     Tokenizer tokenizer = tokenizerOf(folder);
+    Optional<Path> conf = StoredModel.runConfig(path);
     GgufModel model;
     try {
       model =
@@ -201,7 +202,7 @@ public final class ExportCommand implements Callable<Integer> {
               tokenizer,
               type,
               longContext,
-              TrainedTemplate.wasAllowed(StoredModel.runConfig(path)));
+              conf.isEmpty() || TrainedTemplate.wasAllowed(conf));
     } catch (NeedsConverterException e) {
       throw needsConverter(type, e);
     }

@@ -52,10 +52,13 @@ record ExportType(WeightFormat format, OptionalDouble kept, @Nullable Notice not
                   + " would keep");
     }
     double kept = change.keptIn(format);
-    if (kept >= ENOUGH) {
-      return new ExportType(format, OptionalDouble.of(kept), null);
-    }
     String figure = percent(kept) + " of what the fine-tune has changed in the weights";
+    if (kept >= ENOUGH) {
+      return new ExportType(
+          format,
+          OptionalDouble.of(kept),
+          named == null ? null : Notice.note(format + " keeps " + figure));
+    }
     return named == null
         ? exact(format + " would keep only " + figure)
         : new ExportType(

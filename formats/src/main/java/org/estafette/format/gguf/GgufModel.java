@@ -28,14 +28,14 @@ public final class GgufModel {
   private final Modelfile modelfile;
 
   private GgufModel(
-      ModelFolder folder, Tokenizer trained, GgufType type, boolean longContext, boolean onChats)
+      ModelFolder folder, Tokenizer trained, GgufType type, boolean longContext, boolean forChats)
       throws IOException {
     this.contents = convert(folder, type, longContext, cautions::add);
     contents.reportUnquantized(cautions::add);
     Tokenizer own = TransformersFiles.withStops(folder.form().content(), trained);
     this.tokenizer =
         new GgufTokenizer(
-            own, folder.form().vocabulary(), contents.architecture(), onChats, cautions::add);
+            own, folder.form().vocabulary(), contents.architecture(), forChats, cautions::add);
     this.sampling = new Sampling(own);
     this.modelfile = new Modelfile(tokenizer, sampling, contents.architecture(), cautions::add);
   }
@@ -61,16 +61,16 @@ public final class GgufModel {
    * @param type of the matrices
    * @param longContext whether the file gets the model's whole context, even where llama.cpp then
    *     computes something else
-   * @param onChats whether it is known to have been trained on chats in its template
+   * @param forChats whether chats get the right tokens, where plain texts cannot have them too
    * @throws NeedsConverterException if only llama.cpp's converter may know the model
    * @throws ModelFileException if llama.cpp could not load the model, would compute something else,
    *     or would find other tokens in ordinary text
    */
   public static GgufModel of(
-      ModelFolder folder, Tokenizer tokenizer, GgufType type, boolean longContext, boolean onChats)
+      ModelFolder folder, Tokenizer tokenizer, GgufType type, boolean longContext, boolean forChats)
       throws IOException {
     try {
-      return new GgufModel(folder, tokenizer, type, longContext, onChats);
+      return new GgufModel(folder, tokenizer, type, longContext, forChats);
     } catch (NeedsConverterException e) {
       throw e;
     } catch (IllegalArgumentException e) {

@@ -65,7 +65,7 @@ final class GgufTokenizer {
   /**
    * @param rows of the model's token table
    * @param architecture the model's, in llama.cpp
-   * @param onChats whether the model was trained on chats, which then decide on the BOS token
+   * @param forChats whether chats get the right tokens, where plain texts cannot have them too
    * @param cautions is told of unusual texts for which llama.cpp finds other tokens
    * @throws IllegalArgumentException if it would do so for ordinary text
    */
@@ -73,27 +73,37 @@ final class GgufTokenizer {
       Tokenizer tokenizer,
       int rows,
       String architecture,
-      boolean onChats,
+      boolean forChats,
       Consumer<String> cautions) {
     this.cautions = cautions;
     this.definition = TokenizerDefinition.of(tokenizer);
     JsonNode pipeline = definition.pipeline();
     checkPlainBpe(pipeline.path("model"));
     this.vocabulary = new Vocabulary(pipeline, rows);
+    this.template = joinsMessages() ? Optional.empty() : ChatFormat.template(tokenizer);
+    String prompt =
+        template.map(new SampleChat("Q", new Mode(false, false, false))::text).orElse("");
+    boolean asInChats = forChats && !architecture.equals("gemma4");
     if (ByteLevelBpe.is(pipeline)) {
       ByteLevelBpe.describe(pipeline, vocabulary, metadata, cautions);
     } else {
-      SentencePieceBpe.describe(pipeline, vocabulary, metadata, cautions);
+      boolean afterAdded =
+          asInChats
+              && template
+                  .flatMap(own -> own.firstAddedToken(prompt))
+                  .filter(prompt::startsWith)
+                  .isPresent();
+      SentencePieceBpe.describe(pipeline, vocabulary, afterAdded, metadata, cautions);
     }
     if (architecture.equals("gemma4")) {
       describeGemma4(tokenizer);
     }
     vocabulary.describe(metadata);
-    this.template = joinsMessages() ? Optional.empty() : ChatFormat.template(tokenizer);
+
     this.chat = template.flatMap(ChatFormat::of);
     this.stops = stops(tokenizer);
     describeStops();
-    describeBeginning(tokenizer.beginning(), onChats && !architecture.equals("gemma4"));
+    describeBeginning(tokenizer.beginning(), prompt, asInChats);
     describeMatching();
     describeTemplate();
   }
@@ -158,7 +168,10 @@ final class GgufTokenizer {
     }
   }
 
-  private void describeBeginning(int[] beginning, boolean asInChats) {
+  /**
+   * @param prompt of a chat; empty without a template
+   */
+  private void describeBeginning(int[] beginning, String prompt, boolean asInChats) {
     if (beginning.length > 1) {
       throw new IllegalArgumentException(
           "the tokenizer puts "
@@ -171,11 +184,7 @@ final class GgufTokenizer {
     role("pad_token").ifPresent(id -> putId("padding", id));
     metadata.put("tokenizer.ggml.add_bos_token", beginning.length > 0);
     metadata.put("tokenizer.ggml.add_eos_token", false);
-    boolean notInChats =
-        template
-            .map(own -> new SampleChat("Q", new Mode(false, false, false)).text(own))
-            .filter(text -> !text.isEmpty() && !text.startsWith(beginning()))
-            .isPresent();
+    boolean notInChats = !prompt.isEmpty() && !prompt.startsWith(beginning());
     if (notInChats && asInChats) {
       metadata.put("tokenizer.ggml.add_bos_token", false);
     } else if (notInChats) {

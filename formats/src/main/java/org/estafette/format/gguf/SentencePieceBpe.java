@@ -31,14 +31,17 @@ final class SentencePieceBpe {
   private SentencePieceBpe() {}
 
   /**
+   * @param afterAdded whether the model's prompts begin with an added token, and so never with text
    * @throws IllegalArgumentException if llama.cpp would find other tokens in ordinary text
    */
   static void describe(
       JsonNode pipeline,
       Vocabulary vocabulary,
+      boolean afterAdded,
       Map<String, Object> metadata,
       Consumer<String> cautions) {
-    Prefix prefix = prefix(pipeline, vocabulary);
+    Prefix own = prefix(pipeline, vocabulary);
+    Prefix prefix = own == Prefix.FIRST && afterAdded ? Prefix.NONE : own;
     if (prefix == Prefix.MISSING || prefix == Prefix.FIRST) {
       cautions.accept(
           "llama.cpp puts a space before every text and after every special token; this tokenizer"

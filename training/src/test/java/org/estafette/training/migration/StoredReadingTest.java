@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
@@ -18,6 +19,7 @@ import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.data.DataFiles;
 import org.estafette.format.data.SampleFile;
 import org.estafette.format.data.stream.StreamedCorpus;
+import org.estafette.format.model.TinyFolders;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.ConfigWriter;
 import org.estafette.training.config.Request;
@@ -71,6 +73,26 @@ class StoredReadingTest {
     Path copy = Files.writeString(dir.resolve("copy.conf"), ConfigWriter.render(run));
     assertThat(run.data().reading()).isNotEmpty();
     assertThat(ConfigReader.read(copy, Map.of()).data().reading()).isEmpty();
+  }
+
+  @Test
+  void aStoredRunShouldKeepTheDefaultTemplateForChatsWithTools() throws IOException {
+    Path model = TinyFolders.model(inputs.resolve("named"), "");
+    String turns = "{% for m in messages %}{{ m.role }}: {{ m.content }}</s>{% endfor %}";
+    Files.writeString(model.resolve("chat_template.jinja"), turns);
+    String chat =
+        "{'tools': [{'name': 'f'}], 'messages': [{'role': 'user', 'content': 'Tom %d?'}, {'role':"
+            + " 'assistant', 'content': 'No.'}]}";
+    Files.write(
+        inputs.resolve("tools.jsonl"),
+        IntStream.range(0, 30).mapToObj(i -> chat.formatted(i).replace('\'', '"')).toList());
+    RunConfig run = stored("path=@tools.jsonl tokenizer=@named rules=8 chat-rules=4");
+    String trained = digests(run);
+    Path named = Files.createDirectory(model.resolve("additional_chat_templates"));
+    Files.writeString(named.resolve("tool_use.jinja"), "{{ tools | tojson }}" + turns);
+    assertThat(digests(run)).isEqualTo(trained);
+    assertThat(digests(run.with(Settings.NONE.withDerived("data.reading", "", "as a new run"))))
+        .isNotEqualTo(trained);
   }
 
   @Test
