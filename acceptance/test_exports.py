@@ -282,6 +282,24 @@ def test_an_adapter_that_could_never_learn_to_stop_is_refused(
 
 
 @nightly
+def test_the_export_of_an_overfitted_run_is_its_best_model(
+    resident: Resident, models: Path, tmp_path: Path
+) -> None:
+    def to_anna(name: str, thing: str) -> Record:
+        return chat(name, thing, "Give it to Anna.")
+
+    options = data(tmp_path, chat)
+    write(tmp_path / "train.jsonl", [to_anna(*pair) for pair in PAIRS])
+    Estafette(tmp_path).run(
+        "train", "--model", models / "chat", *options, "--lr", "1e-3", "--tokens", 12000,
+        "--workers", 1, "--out", "run", *EXACT, *settings({"evaluation.every": 2}))
+    run = RunFolder(tmp_path / "run")
+    assert run.summary()["verdict"]["recommended"] == "best"
+    folder = export(resident, run.path)
+    assert loss(oracle.load(folder), folder, chat) == pytest.approx(validated_loss(run), abs=2e-4)
+
+
+@nightly
 def test_the_export_of_preferences_has_their_loss_and_stops(
     resident: Resident, models: Path, tmp_path: Path
 ) -> None:
@@ -315,8 +333,8 @@ def test_the_export_of_rewards_writes_the_answers_that_were_scored(
         return {"prompt": chat(name, thing)["messages"][:1], "answer": f"The {thing} is red."}
 
     Estafette(tmp_path).run(
-        "train", "--model", models / "chat", *data(tmp_path, problem), "--lora", "--reward", "exact",
-        "--answer-tokens", 24, "--epochs", 2, "--workers", 1, "--out", "run", *EXACT)
+        "train", "--model", models / "chat", *data(tmp_path, problem), "--lora", "--reward",
+        "exact", "--answer-tokens", 24, "--epochs", 2, "--workers", 1, "--out", "run", *EXACT)
     run = RunFolder(tmp_path / "run")
     resident.run("checkpoint", "export", run.model(), folder := tmp_path / "export")
     tokenizer, model = transformers.AutoTokenizer.from_pretrained(folder), oracle.load(folder)

@@ -29,10 +29,7 @@ public final class RecommendedModel {
   public RecommendedModel(Path given) throws IOException {
     this.given = given;
     this.run = new RunFolder(given);
-    Summary summary =
-        Files.isRegularFile(run.summary()) && Files.isDirectory(run.checkpoints())
-            ? Summary.read(run.summary())
-            : null;
+    Summary summary = Files.isDirectory(run.checkpoints()) ? summaryOf(run) : null;
     String saved = summary == null ? null : summary.checkpoint();
     List<Path> all = summary == null ? List.of() : CheckpointLocator.store(given).list();
     // A resumed run keeps its earlier summary until it ends, and for good if it is killed.
@@ -47,6 +44,14 @@ public final class RecommendedModel {
         outdated || saved == null || !all.contains(given.resolve(saved))
             ? null
             : given.resolve(saved);
+  }
+
+  private static @Nullable Summary summaryOf(RunFolder run) {
+    try {
+      return Summary.read(run.summary());
+    } catch (IOException e) {
+      return null; // A run that goes on, or was killed, has none.
+    }
   }
 
   private static long versionOf(Path checkpoint) {

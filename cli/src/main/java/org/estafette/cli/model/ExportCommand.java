@@ -184,8 +184,8 @@ public final class ExportCommand implements Callable<Integer> {
     WeightFormat named = dtype == null ? null : ggufType(dtype).format();
     GgufExport export = new GgufExport(target);
     ModelFolder opened = open();
-    // A base that is quantized once more rounds back to itself, without the adapter. From the
-    // original weights, the type makes the trained base with the adapter's share of steps.
+    // A quantized base would round back to itself in its own type, and lose the adapter. The
+    // original weights round to that same base, but keep the adapter's change on average.
     boolean again =
         named != null && named.block() > 1 && BaseFormat.of(opened).equals(Optional.of(named));
     ModelFolder full = again ? opened : opened.asTrained();

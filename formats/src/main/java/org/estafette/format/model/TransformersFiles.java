@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.estafette.algorithm.tokenizer.ChatTurns;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.algorithm.tokenizer.Tokenizers;
 import org.estafette.format.answer.AnswerParser;
@@ -66,7 +67,11 @@ public record TransformersFiles(Map<String, Object> config, Map<String, byte[]> 
     byte[] first = inherited == null ? own : inherited;
     ObjectNode generation = first == null ? tokensOf(config) : parse(first);
 
-    Set<Integer> stops = new TreeSet<>(new AnswerParser(tokenizer).stops());
+    Set<Integer> stops =
+        new TreeSet<>(
+            ChatTurns.hasTemplate(tokenizer)
+                ? new AnswerParser(tokenizer).stops()
+                : tokenizer.stops());
     if (own != null && areOfAnother(ids(parse(own).path(EOS)), tokenizer)) {
       stops.removeAll(ids(parse(own).path(EOS)));
     }

@@ -91,13 +91,17 @@ public final class ChatTemplates {
     return name.equals(DEFAULT) ? DEFAULT_FILE : FOLDER + "/" + name + ".jinja";
   }
 
-  /** As in transformers, a file for the default hides the templates in tokenizer_config.json. */
   static SortedMap<String, String> in(Map<String, byte[]> files) {
+    return in(files, new TokenizerSettings(files).config());
+  }
+
+  /** As in transformers, a file for the default hides the templates in tokenizer_config.json. */
+  static SortedMap<String, String> in(Map<String, byte[]> files, JsonNode config) {
     SortedMap<String, String> all = new TreeMap<>();
     if (files.containsKey(DEFAULT_FILE)) {
       all.put(DEFAULT, new String(files.get(DEFAULT_FILE), StandardCharsets.UTF_8));
     } else {
-      JsonNode listed = new TokenizerSettings(files).config().path(KEY);
+      JsonNode listed = config.path(KEY);
       if (listed.isTextual()) {
         all.put(DEFAULT, listed.asText());
       } else if (listed.isArray()) {

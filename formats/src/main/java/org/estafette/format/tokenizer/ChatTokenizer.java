@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.tokenizer.ChatMessage;
 import org.estafette.algorithm.tokenizer.ChatTurns;
@@ -85,7 +86,7 @@ public final class ChatTokenizer {
   private final HuggingFaceTokenizer tokenizer;
   private final Origin origin;
   private final String source;
-  private final ChatTemplate template;
+  private final Supplier<ChatTemplate> template;
 
   /** The model's templates by their names, as they were before any run left them out. */
   private final Map<String, String> own;
@@ -127,7 +128,8 @@ public final class ChatTokenizer {
       this.origin = !given.isEmpty() ? Origin.USER : model != null ? Origin.MODEL : Origin.DEFAULT;
       this.source = !given.isEmpty() ? given : model != null ? model : plain();
     }
-    this.template = read(source, date);
+    ChatTemplate readable = read(source, date);
+    this.template = () -> readable;
     this.usual = Map.of();
     String ofTools = origin == Origin.MODEL ? own.get(ChatTemplates.FOR_TOOLS) : null;
     this.forTools = ofTools == null ? null : new ChatTokenizer(this, ofTools, date);
@@ -139,7 +141,7 @@ public final class ChatTokenizer {
     this.own = other.own;
     this.origin = other.origin;
     this.source = ofTools;
-    this.template = read(ofTools, date);
+    this.template = readForTools(ofTools, date);
     this.usual = Map.of("tools", SOME_TOOL);
     this.forTools = null;
   }
@@ -156,6 +158,18 @@ public final class ChatTokenizer {
       all.put(ChatTemplates.DEFAULT, all.remove(ChatTemplates.FORMER));
     }
     return all;
+  }
+
+  /** A template for tools that cannot be read fails only the chats that have tools. */
+  private Supplier<ChatTemplate> readForTools(String text, LocalDate date) {
+    try {
+      ChatTemplate readable = read(text, date);
+      return () -> readable;
+    } catch (IllegalArgumentException e) {
+      return () -> {
+        throw new IllegalArgumentException(ChatTemplates.FOR_TOOLS + ": " + e.getMessage(), e);
+      };
+    }
   }
 
   private ChatTemplate read(String text, LocalDate date) {
@@ -215,7 +229,7 @@ public final class ChatTokenizer {
     }
     Map<String, Object> all = new LinkedHashMap<>(usual);
     all.putAll(variables);
-    return template.render(messages, all);
+    return template.get().render(messages, all);
   }
 
   /** Encodes a text without adding special tokens. */

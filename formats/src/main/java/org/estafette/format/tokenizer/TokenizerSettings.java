@@ -94,7 +94,7 @@ final class TokenizerSettings {
 
   /** The chat template; null if absent. */
   @Nullable String chatTemplate() {
-    return ChatTemplates.in(files).get(ChatTemplates.DEFAULT);
+    return ChatTemplates.in(files, config).get(ChatTemplates.DEFAULT);
   }
 
   /** The content of a file; missing if there is no such file. */

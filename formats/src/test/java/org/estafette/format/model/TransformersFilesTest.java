@@ -1,17 +1,20 @@
 package org.estafette.format.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.algorithm.tokenizer.Tokenizers;
 import org.estafette.format.tokenizer.BpeTrainer;
+import org.estafette.format.tokenizer.ChatTokenizer;
 import org.estafette.format.tokenizer.PortableTokenizer;
 import org.estafette.format.tokenizer.WordCounts;
 import org.junit.jupiter.api.Test;
@@ -99,6 +102,22 @@ final class TransformersFilesTest {
             json(
                 "{'tokenizer_class': 'PreTrainedTokenizerFast',"
                     + " 'model_input_names': ['input_ids', 'attention_mask']}"));
+  }
+
+  @Test
+  void aTemplateForToolsThatCannotBeReadShouldFailOnlyChatsWithTools() {
+    Tokenizer own =
+        words(
+            "chat_template.jinja",
+            "Hello",
+            "additional_chat_templates/tool_use.jinja",
+            "{% call %}");
+    ChatTokenizer chats = new ChatTokenizer(own, "", LocalDate.EPOCH);
+    assertThat(chats.render(List.of(), Map.of()).text()).isEqualTo("Hello");
+    assertThatThrownBy(() -> chats.render(List.of(), Map.of("tools", List.of())))
+        .hasMessageContaining("tool_use");
+    assertThat(TransformersFiles.of(SHAPE, own).files())
+        .containsKeys(GENERATION, "additional_chat_templates/tool_use.jinja");
   }
 
   @Test

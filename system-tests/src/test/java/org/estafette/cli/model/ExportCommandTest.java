@@ -1,5 +1,6 @@
 package org.estafette.cli.model;
 
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -238,19 +239,28 @@ final class ExportCommandTest {
     return weights;
   }
 
+  /**
+   * Trains a run, and gives it the models of a shorter one as its best and an earlier checkpoint.
+   */
+  private void trainWithEarlierBest() throws IOException {
+    TinyFolders.model(dir.resolve("base"), "");
+    String start = START + ON_TEXT + " --model @/base --lr 0.01";
+    run(start.replace("@/run", "@/short"));
+    assertThat(run(start.replace("--tokens 100", "--tokens 200")).out())
+        .containsPattern("best +\\S+best.version-\\d+ ");
+    Platform.current().files().deleteTree(dir.resolve("run/best"));
+    Files.move(dir.resolve("short/best"), dir.resolve("run/best"));
+    Path earlier = CheckpointLocator.open(dir.resolve("short")).folder();
+    Path place = dir.resolve("run/checkpoints").resolve(earlier.getFileName());
+    if (!Files.exists(place)) {
+      Files.move(earlier, place);
+    }
+  }
+
   @Test
   void aRunShouldStandForTheModelThatItsVerdictRecommends() throws IOException {
-    TinyFolders.model(dir.resolve("base"), "");
-    // The model first learns what both texts share, and then only the one that it is trained on.
-    Files.writeString(
-        dir.resolve("other.txt"), "The robot liked its friends to count with.\n".repeat(9));
-    String start =
-        START
-            + " --model @/base --data @/text.txt --validation @/other.txt --set model.context=16"
-            + " --lr 0.02";
-    assertThat(run(start + " --tokens 6000 --set evaluation.every=1").out())
-        .contains("Use the best checkpoint")
-        .containsPattern("best +\\S+best.version-\\d+ ");
+    trainWithEarlierBest();
+    recommend("best");
     byte[] best = weightsOf("run/best");
     byte[] last = weightsOf("run/checkpoints");
     assertThat(weightsOf("run")).isEqualTo(best).isNotEqualTo(last);
@@ -266,23 +276,21 @@ final class ExportCommandTest {
 
     recommend("none");
     assertThat(refusal("checkpoint export @/run @/none"))
-        .contains("recommends none", "Use the best", dir.resolve("run/checkpoints").toString());
+        .contains("recommends none", dir.resolve("run/checkpoints").toString());
     assertThat(dir.resolve("none")).doesNotExist();
     recommend("last");
     assertThat(weightsOf("run")).isEqualTo(last);
 
     // A resumed run that is killed keeps the verdict on its earlier end.
+    Files.copy(
+        dir.resolve("short/summary.json"), dir.resolve("run/summary.json"), REPLACE_EXISTING);
     recommend("none");
-    byte[] earlier = Files.readAllBytes(dir.resolve("run/summary.json"));
-    run("simulate --resume --out @/run --tokens 6200");
-    Files.write(dir.resolve("run/summary.json"), earlier);
-    assertThat(weightsOf("run")).isEqualTo(weightsOf("run/checkpoints")).isNotEqualTo(last);
+    assertThat(weightsOf("run")).isEqualTo(last);
   }
 
   @Test
   void anEarlierCheckpointShouldNotPassForACorruptLastOne() throws IOException {
-    run(START + ON_TEXT + GPT);
-    run("simulate --resume --out @/run --tokens 200");
+    trainWithEarlierBest();
     recommend("last");
     Path last = CheckpointLocator.open(dir.resolve("run")).folder();
     Files.writeString(last.resolve("config.json"), "{}");

@@ -225,11 +225,10 @@ final class BaseModelCommandsTest {
 
   @Test
   void aTrainedModelShouldBeExportedInItsOriginalType() throws IOException {
-    run(START + " --model @/base");
+    run(START + " --model @/base --lr 0.03");
     Path config = checkpoint().resolve("config.json");
     assertThat(Files.readString(config)).containsPattern("\"torch_dtype\" *: \"float32\"");
-    Files.move(checkpoint(), dir.resolve("alone"));
-    run("checkpoint export @/alone @/out");
+    run("checkpoint export @/run/checkpoints @/out");
     try (WeightFiles weights = WeightFiles.open(dir.resolve("out"))) {
       assertThat(weights.get(TinyFolders.TABLE).dtype()).isEqualTo(Dtype.BF16);
     }
