@@ -12,8 +12,10 @@ import org.estafette.format.model.ModelFolder;
 import org.estafette.kernel.WeightFormat;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.ModelSection;
 import org.estafette.training.config.setting.ConfigException;
+import org.estafette.training.plan.EngineKind;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,12 +81,16 @@ record ExportType(WeightFormat format, OptionalDouble kept, @Nullable Notice not
   }
 
   private static boolean isNew(Path given) {
-    return keysOf(given).filter(keys -> keys.init().isEmpty() && !keys.external()).isPresent();
+    return keysOf(given).filter(keys -> keys.init().isEmpty()).isPresent();
   }
 
+  /** Empty without a run, and for that of a script, which alone knows the model it began with. */
   private static Optional<ModelSection> keysOf(Path given) {
     try {
-      return StoredModel.runConfig(given).map(conf -> ConfigReader.recorded(conf).model());
+      return StoredModel.runConfig(given)
+          .map(ConfigReader::recorded)
+          .filter(run -> EngineKind.of(run) != EngineKind.SCRIPT)
+          .map(RunConfig::model);
     } catch (ConfigException e) {
       return Optional.empty(); // Its model is of use without it.
     }
@@ -92,7 +98,7 @@ record ExportType(WeightFormat format, OptionalDouble kept, @Nullable Notice not
 
   /** Null if the model that the run began with is not on this machine. */
   private static @Nullable ChangeSample sinceStart(Path given, ModelFolder model) {
-    ModelSection keys = keysOf(given).filter(own -> !own.external()).orElse(null);
+    ModelSection keys = keysOf(given).orElse(null);
     if (keys == null) {
       return null;
     }

@@ -71,16 +71,13 @@ public final class ChatTemplates {
   /** A template that joins the messages, after and with these Jinja expressions. */
   public static String joining(String beginning, String endOfAnswer) {
     return JOINING
-        + """
-        {{- %s }}
-        {%%- for message in messages %%}
-        {{- message['content'] }}
-        {%%- if message['role'] == 'assistant' %%}
-        {{- %s }}
-        {%%- endif %%}
-        {%%- endfor %%}
-        """
-            .formatted(beginning, endOfAnswer);
+        + ("{{- " + beginning + " }}\n")
+        + "{%- for message in messages %}\n"
+        + "{{- message['content'] }}\n"
+        + "{%- if message['role'] == 'assistant' %}\n"
+        + ("{{- " + endOfAnswer + " }}\n")
+        + "{%- endif %}\n"
+        + "{%- endfor %}\n";
   }
 
   static boolean isFile(String path) {
