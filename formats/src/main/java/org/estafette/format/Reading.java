@@ -54,6 +54,9 @@ public enum Reading {
   /** Columns of chats that have the type JSON stay texts. */
   UNDECODED_JSON,
 
+  /** Chats with tools get the default template too, and the model loses its other templates. */
+  DEFAULT_TEMPLATE,
+
   /**
    * Data that teaches the wrong thing is not refused, such as tool calls that the template drops,
    * empty prompts, loss masks and padding. Validation keeps the examples that are trained on.
