@@ -46,6 +46,7 @@ public final class Training implements AutoCloseable {
       Executors.newSingleThreadExecutor(task -> new Thread(task, "estafette-progress"));
   private final CompletableFuture<TrainingResult> result = new CompletableFuture<>();
   private volatile @Nullable RuntimeException listenerFailure;
+  private long reportedTokens;
 
   private Training(
       TrainingConfig config,
@@ -163,7 +164,8 @@ public final class Training implements AutoCloseable {
   /** Called by the thread that decides on updates, which must not wait for a listener. */
   private void onMetric(Metric metric) {
     switch (metric) {
-      case Metric.ProgressPoint p -> {
+      case Metric.ProgressPoint p when p.hasValidation() || p.tokens() != reportedTokens -> {
+        reportedTokens = p.tokens();
         long budget = record.monitor().now().budgetTokens();
         listeners.execute(() -> callListener(() -> config.report(progress(p, budget))));
       }

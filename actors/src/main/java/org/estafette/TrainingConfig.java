@@ -158,9 +158,9 @@ public final class TrainingConfig {
   }
 
   /**
-   * Calls {@code listener} at each hundredth of the run and at each validation, on a thread of its
-   * own. If it throws, the run writes a checkpoint and ends, and {@link Training#await} rethrows
-   * the exception.
+   * Calls {@code listener} as the model gains tokens, at least at each hundredth of the run and at
+   * each validation, on a thread of its own. If it throws, the run writes a checkpoint and ends,
+   * and {@link Training#await} rethrows the exception.
    */
   public TrainingConfig onProgress(Consumer<Progress> listener) {
     return new TrainingConfig(file, resumed, folder, settings, task, listener, messages);

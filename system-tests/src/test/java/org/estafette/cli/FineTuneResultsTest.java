@@ -185,7 +185,9 @@ final class FineTuneResultsTest {
     String out = call("train", "--resume", "--out", run.toString(), "--tokens", "4000", "--plain");
     JsonNode second = result(run);
     assertThat(out).doesNotContain("untrained").contains("validating the final model");
-    assertThat(points(run)).filteredOn(point -> point.get("tokens").asLong() == 0).hasSize(1);
+    assertThat(points(run))
+        .filteredOn(point -> point.get("tokens").asLong() == 0 && point.has("validation_loss"))
+        .hasSize(1);
     assertThat(second.get("before")).isEqualTo(first.get("before"));
     assertThat(second.get("question")).isEqualTo(first.get("question"));
     assertThat(second.at("/question/before").asText("")).isNotEmpty();

@@ -53,6 +53,7 @@ final class EventStream {
     long next = view.history(2).next();
     RunStatus status = view.status();
     long last = lastSeen(call, next);
+    boolean withWorkers = call.query("workers").filter("true"::equals).isPresent();
     Source<ByteString, ?> events =
         Source.<LiveEvent>queue(MAX_QUEUED)
             .mapMaterializedValue(queue -> follow(queue, last))
@@ -69,7 +70,7 @@ final class EventStream {
                     .concat(events)
                     .keepAlive(HEARTBEAT, () -> BEAT)
                     .via(readers.untilShutdown())
-                    .concatLazy(Source.lazySource(() -> Source.single(last())))))
+                    .concatLazy(Source.lazySource(() -> Source.single(last(withWorkers))))))
         .addHeader(RawHeader.create("Cache-Control", "no-store"))
         // A proxy that buffers responses would never forward the events.
         .addHeader(RawHeader.create("X-Accel-Buffering", "no"));
@@ -126,8 +127,11 @@ final class EventStream {
   }
 
   /** The last event carries the final status, since the server is gone afterwards. */
-  private ByteString last() {
-    return ByteString.fromString("event: status\ndata: " + Json.line(view.status()) + "\n\n");
+  private ByteString last(boolean withWorkers) {
+    String workers =
+        withWorkers ? "event: workers\ndata: " + Json.line(view.workers()) + "\n\n" : "";
+    return ByteString.fromString(
+        workers + "event: status\ndata: " + Json.line(view.status()) + "\n\n");
   }
 
   private static ByteString frame(LiveEvent event) {

@@ -57,7 +57,7 @@ final class WorkerMeters {
     gauge(
         worker,
         "steps.per.second",
-        "Speed in its latest round",
+        "Speed in its recent rounds",
         w -> orNaN(w.work().stepsPerSecond()));
     gauge(worker, "loss", "Loss in its latest round, nats", w -> orNaN(w.loss()));
     gauge(

@@ -932,6 +932,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       return;
     }
     ServerState last = model.last();
+    monitor.endSteps(setup.log().clock().getAsDouble());
     // First, because a validation may take long, or hang with the machine that computes it.
     if (!checkpoints.inProgress() && !savedLast && last != null) {
       savedLast = true;
@@ -959,6 +960,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     }
     if (dismissed && (scripts.haveExited() || !validatesLast())) {
       over = true;
+      monitor.end();
       monitor
           .scripts()
           .judged(Stream.concat(ofLength.stream(), scripts.findings().stream()).toList());

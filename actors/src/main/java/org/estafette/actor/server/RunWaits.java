@@ -14,8 +14,8 @@ import org.estafette.training.monitor.WorkerMachines;
 import org.estafette.training.record.LongWait;
 
 /**
- * Says on the coordinator's screen for whom a run is waiting, and why. Whatever else holds up
- * training shows as a step that does not come. Used by the actor's thread.
+ * Says on the coordinator's screen and in the status for whom a run is waiting, and why. Whatever
+ * else holds up training shows as a step that does not come. Used by the actor's thread.
  */
 final class RunWaits {
   /** The parts of the run's actor that can wait. */
@@ -37,6 +37,9 @@ final class RunWaits {
   private final LongWait answer;
   private final LongWait disk;
 
+  /** It shows whether any step has come of late, whatever the run waits for. */
+  private final LongWait progress;
+
   /**
    * @param admitsPaired whether the run has {@code gateway.machines}
    */
@@ -50,6 +53,7 @@ final class RunWaits {
     this.step = new LongWait(nanos, screen);
     this.answer = new LongWait(nanos, screen);
     this.disk = new LongWait(nanos, screen);
+    this.progress = new LongWait(nanos, _ -> {});
   }
 
   /** Called every few seconds until the run begins to end. */
@@ -61,11 +65,22 @@ final class RunWaits {
             : first(run.model().awaited(), run.scripts().awaited(machines), missingWorkers());
     obstacle.waiting(blocked);
     RunMonitor.Snapshot now = log.monitor().now().withUnpushed();
-    step.working(
-        List.of(now.localSteps(), now.version(), now.updates().pushes().refusals()),
-        paused || !blocked.isEmpty() ? "" : nextStep());
+    List<Long> done = List.of(now.localSteps(), now.version(), now.updates().pushes().refusals());
+    step.working(done, paused || !blocked.isEmpty() ? "" : nextStep());
+    progress.waiting(done, paused ? "" : "a step");
     answer.working(run.requests().lastId(), run.requests().awaited(machines));
     disk.working(run.checkpoints().savedVersion(), checkpoint());
+    boolean stalls =
+        step.current().isPresent()
+            || (obstacle.current().isPresent() && progress.current().isPresent());
+    log.live().waiting(texts(step, obstacle, answer, disk), stalls);
+    if (!paused) {
+      log.monitor().tick(log.clock().getAsDouble(), stalls);
+    }
+  }
+
+  private static List<String> texts(LongWait... waits) {
+    return Stream.of(waits).flatMap(wait -> wait.current().stream()).toList();
   }
 
   /**
@@ -84,6 +99,7 @@ final class RunWaits {
     } else {
       obstacle.waiting(first(blocked, run.scripts().awaited(machines)));
     }
+    log.live().waiting(texts(obstacle), false);
   }
 
   private String missingWorkers() {

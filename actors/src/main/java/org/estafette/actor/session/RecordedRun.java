@@ -303,6 +303,7 @@ public final class RecordedRun implements AutoCloseable {
    * @param why why the run has ended
    */
   public Summary finish(@Nullable Path checkpoint, RunEnd why) throws IOException {
+    monitor.end();
     metrics.finish();
     RunConfig config = parts.config();
     RunMonitor.Snapshot end = monitor.now();

@@ -38,6 +38,11 @@ record ResumedRecords(RunFolder folder, Resumption from, List<Metric> past) {
     }
     board.goOnFrom(from.seconds(), from.state().tokens(), past);
     monitor.restoreLoss(lastLoss());
+    for (Metric line : past) {
+      if (line instanceof Metric.ProgressPoint point && point.hasValidation()) {
+        monitor.restoreValidation(point);
+      }
+    }
     monitor.lossWatch().resumeAfter(formerVerdict());
   }
 

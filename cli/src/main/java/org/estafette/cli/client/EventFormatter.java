@@ -82,7 +82,7 @@ public final class EventFormatter implements Consumer<String> {
                   + e.kind().json()
                   + ": "
                   + e.reason();
-          case Metric.RunEvent e -> "run  " + e.kind().json() + ": " + e.text();
+          case Metric.RunEvent e -> "run  " + e.inWords();
           case Metric.FaultRecord e ->
               "fault " + e.id() + "  " + e.kind() + " " + e.phase() + ": " + e.reason();
         };

@@ -26,7 +26,7 @@ public final class StatusFormatter {
   /** The lines of text. */
   public static List<String> of(RunStatus s) {
     List<String> lines = new ArrayList<>();
-    String state = s.state().json();
+    String state = s.progress().stalled() ? "stalled" : s.state().json();
     lines.add(
         s.identity().name()
             + ": "

@@ -189,6 +189,6 @@ record ServerProcess(
     } else if (join.isEmpty()) {
       ProgressPrinter.addresses(display, JoinLines.of(node.address(), config), null, config);
     }
-    return ProgressPrinter.await(node.result(), display, here.monitor(), takeover.began());
+    return ProgressPrinter.await(node.result(), display, here.monitor(), here.view());
   }
 }

@@ -39,7 +39,7 @@ final class Takeover implements StandbyRole.Successor, AutoCloseable {
   private final boolean plain;
   private final Detail detail;
   private final PrintStream out;
-  private final long began = System.nanoTime();
+
   // Written by the server's thread before other threads can read them.
   private volatile @Nullable ProgressDisplay display;
   private volatile @Nullable RecordedRun record;
@@ -136,11 +136,6 @@ final class Takeover implements StandbyRole.Successor, AutoCloseable {
         resumed == null ? null : resumed.state(),
         run.origin(),
         generation > 1 ? LastPositionReader.read(folder.metrics()) : ResumePosition.START);
-  }
-
-  /** When this process started, on the scale of {@link System#nanoTime}. */
-  long began() {
-    return began;
   }
 
   ProgressDisplay display() {

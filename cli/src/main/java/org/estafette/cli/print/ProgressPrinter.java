@@ -16,6 +16,8 @@ import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.monitor.RunMonitor;
+import org.estafette.training.monitor.RunStatus;
+import org.estafette.training.monitor.RunView;
 import org.estafette.training.record.EventTopic;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.NumberFormats;
@@ -56,7 +58,7 @@ public final class ProgressPrinter {
         && EventTopic.of(e).orElse(null) == EventTopic.NOT_JOINED) {
       display.event(EventTopic.NOT_JOINED.notice(e).indented());
     } else if (metric instanceof Metric.RunEvent e && isWorthShowing(e.kind())) {
-      display.message("  run " + e.kind().json() + ": " + e.text());
+      display.message("  run " + e.inWords());
     }
   }
 
@@ -130,32 +132,43 @@ public final class ProgressPrinter {
     }
   }
 
-  /** Updates the progress display until the run ends, and says once how long that will take. */
+  /**
+   * Updates the progress display until the run ends, and says once how long that will take. Time,
+   * speed and forecast are those of the run's status, which the dashboard shows too.
+   */
   public static RunResult await(
-      CompletableFuture<RunResult> result, ProgressDisplay display, RunMonitor monitor, long began)
+      CompletableFuture<RunResult> result,
+      ProgressDisplay display,
+      RunMonitor monitor,
+      RunView view)
       throws Exception {
     monitor.activity().showOn(display::activity);
     LastShownValidation shown = new LastShownValidation();
     boolean said = false;
     while (true) {
+      RunResult ended = null;
       try {
-        return result.get(500, TimeUnit.MILLISECONDS);
+        ended = result.get(500, TimeUnit.MILLISECONDS);
       } catch (TimeoutException e) {
-        RunMonitor.Snapshot now = monitor.now().withUnpushed();
-        display.target(now.budgetTokens());
-        double at = (System.nanoTime() - began) / 1e9;
-        OptionalDouble left = monitor.secondsLeft();
-        if (!said && left.orElse(0) >= WORTH_A_LINE_SECONDS) {
-          said = true;
-          display.show(
-              Notice.of(
-                  Label.TIME,
-                  "about "
-                      + NumberFormats.roughDuration(left.getAsDouble())
-                      + " more, at the speed of the last steps"));
-        }
-        display.expect(left);
-        display.update(shown.next(now, at));
+        // The run goes on.
+      }
+      RunStatus.Progress progress = view.status().progress();
+      Double left = progress.etaSeconds();
+      if (!said && left != null && left >= WORTH_A_LINE_SECONDS) {
+        said = true;
+        display.show(
+            Notice.of(
+                Label.TIME,
+                "about "
+                    + NumberFormats.roughDuration(left)
+                    + " more, at the speed of the last steps"));
+      }
+      display.target(progress.budgetTokens());
+      display.expect(left == null ? OptionalDouble.empty() : OptionalDouble.of(left));
+      display.update(
+          shown.next(monitor.shown(), progress.trainingSeconds(), progress.tokensPerSecond()));
+      if (ended != null) {
+        return ended;
       }
     }
   }
@@ -164,10 +177,10 @@ public final class ProgressPrinter {
   public static final class LastShownValidation {
     private RunMonitor.Snapshot.@Nullable Validated validation;
 
-    public Metric.ProgressPoint next(RunMonitor.Snapshot now, double at) {
+    public Metric.ProgressPoint next(RunMonitor.Snapshot now, double at, double tokensPerSecond) {
       boolean isNew = !now.validated().equals(validation);
       validation = now.validated();
-      return now.point(at, isNew);
+      return now.point(at, tokensPerSecond, isNew);
     }
   }
 }

@@ -181,7 +181,7 @@ public final class SimulateCommand implements Callable<Integer> {
             () -> interrupted.get() || !monitor.divergenceReason().isEmpty(),
             at -> {
               display.expect(monitor.secondsLeft());
-              display.update(shown.next(monitor.now(), at));
+              display.update(shown.next(monitor.now(), at, monitor.now().rate()));
               if (System.nanoTime() - savedAt[0] > config.output().checkpoint().every().toNanos()
                   && run.atRest()) {
                 save(checkpoints, run);

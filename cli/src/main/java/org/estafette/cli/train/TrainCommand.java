@@ -634,7 +634,7 @@ public final class TrainCommand implements Callable<Integer>, TrainingProgram.Ow
           "  resumed from " + resumed.from().folder() + ", version " + resumed.from().version());
     }
     tenure.started(launch(), folder);
-    long began = System.nanoTime();
+
     boolean elsewhere = processes || nodesOnly;
     int workers = config.workers().count();
     Detail detail = Detail.of(verbose);
@@ -698,7 +698,8 @@ public final class TrainCommand implements Callable<Integer>, TrainingProgram.Ow
         if (processes && !nodesOnly) {
           children.start(parts.localStages().orElse(null));
         }
-        ended = ProgressPrinter.await(coordinator.result(), display, run.monitor(), began);
+        ended =
+            ProgressPrinter.await(coordinator.result(), display, run.monitor(), coordinator.view());
         try (var _ = LongWait.during("Prometheus to see the run's end", display::show)) {
           coordinator.awaitLastScrapes();
         }

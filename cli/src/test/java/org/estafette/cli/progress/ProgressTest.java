@@ -70,6 +70,8 @@ class ProgressTest {
                 null,
                 null,
                 null,
+                null,
+                null,
                 null),
             1.98,
             null,

@@ -102,7 +102,7 @@ public final class FakeRun implements RunView, RunControl {
             "1f3a", "run-20260101-120000", "0.1.0", "async delayed-nesterov dylu"),
         state,
         state == RunState.PAUSED ? "paused by a person" : "2 of 2 workers train",
-        new RunStatus.Progress(12.5, 7680, 100_000, 36.1, 2560, 30),
+        new RunStatus.Progress(12.5, 7680, 100_000, 36.1, 2560, 30, 12, 0, false),
         new RunStatus.Scores(2.75, 2.5, null, null, null),
         7,
         new RunStatus.Crew(2, 2, 1),

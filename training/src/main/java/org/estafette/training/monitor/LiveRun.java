@@ -12,7 +12,9 @@ import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 import org.estafette.algorithm.PeerId;
+import org.estafette.training.record.CurveThinning;
 import org.estafette.training.record.Metric;
+import org.estafette.training.record.NumberFormats;
 import org.estafette.training.record.PreviousRun;
 import org.estafette.training.record.summary.Verdict;
 import org.estafette.training.record.summary.WorkerLink;
@@ -53,6 +55,9 @@ public final class LiveRun implements RunView, Consumer<Metric> {
   private static final int LINES = 1000;
   private static final int FAULTS = 1000;
 
+  /** The run's actor calls {@link #waiting} far more often than this. */
+  private static final double BUSY_SECONDS = 15;
+
   private final Identity identity;
   private final RunMonitor monitor;
   private final DoubleSupplier clock;
@@ -68,7 +73,7 @@ public final class LiveRun implements RunView, Consumer<Metric> {
   private final Map<String, WorkerStatistics> statistics = new TreeMap<>(BY_SLOT);
   private final Map<String, List<String>> neighbours = new TreeMap<>(BY_SLOT);
   private final TreeSet<String> unreachable = new TreeSet<>();
-  private final DownsampledCurve curve = new DownsampledCurve(POINTS);
+  private List<Metric.ProgressPoint> curve = new ArrayList<>();
   private final RingBuffer<Metric.PushRecord> pushes = new RingBuffer<>(PUSHES);
   private final RingBuffer<Metric> lines = new RingBuffer<>(LINES);
   private final TreeMap<Long, FaultStatus> faults = new TreeMap<>();
@@ -81,7 +86,9 @@ public final class LiveRun implements RunView, Consumer<Metric> {
   private String config;
   private String server = "";
   private long generation;
-  private double rate;
+  private List<String> waits = List.of();
+  private double waitsAt = Double.NaN;
+  private long stalledAt = -1;
   private String paused = "";
   private String stopping = "";
   private String ended = "";
@@ -140,7 +147,7 @@ public final class LiveRun implements RunView, Consumer<Metric> {
     past.accept(this::store);
     statistics.values().forEach(WorkerStatistics::resetAfterResume);
     List.copyOf(statistics.keySet()).forEach(this::listed);
-    rate = 0;
+
     recent.clear();
     checkpointFailed = "";
     paused = "";
@@ -154,10 +161,7 @@ public final class LiveRun implements RunView, Consumer<Metric> {
 
   private void store(Metric metric) {
     switch (metric) {
-      case Metric.ProgressPoint p -> {
-        rate = p.tokensPerSecond();
-        curve.add(p);
-      }
+      case Metric.ProgressPoint p -> store(p);
       case Metric.PushRecord p -> {
         // Only a replayed log has sums, and clients expect single rounds.
         if (p.sum() == null) {
@@ -185,6 +189,17 @@ public final class LiveRun implements RunView, Consumer<Metric> {
           faults.pollFirstEntry();
         }
       }
+    }
+  }
+
+  private void store(Metric.ProgressPoint point) {
+    // The run may have gone back to an earlier model.
+    while (!curve.isEmpty() && curve.getLast().tokens() > point.tokens()) {
+      curve.removeLast();
+    }
+    curve.add(point);
+    if (curve.size() > 2 * POINTS) {
+      curve = CurveThinning.of(curve, POINTS);
     }
   }
 
@@ -282,6 +297,18 @@ public final class LiveRun implements RunView, Consumer<Metric> {
     return awaited;
   }
 
+  /**
+   * Sets the waits that have lasted long, such as "waiting for a worker to join". The run's actor
+   * calls this every few seconds.
+   *
+   * @param stalls whether the first of them holds up training, which it does until the next step
+   */
+  public synchronized void waiting(List<String> texts, boolean stalls) {
+    waits = List.copyOf(texts);
+    waitsAt = clock.getAsDouble();
+    stalledAt = stalls ? monitor.shown().localSteps() : -1;
+  }
+
   /** A checkpoint has been written. */
   public synchronized void checkpoint(RunStatus.CheckpointStatus written) {
     checkpoint = written;
@@ -309,8 +336,11 @@ public final class LiveRun implements RunView, Consumer<Metric> {
     RunMonitor.Snapshot s = monitor.now();
     RunState state = state(s);
     // The counts stay those of the model: steps that are not pushed yet may still be lost.
-    RunMonitor.Snapshot latest = state == RunState.TRAINING ? s.withUnpushed() : s;
-    double speed = rate > 0 ? rate : latest.tokensPerSecond();
+    RunMonitor.Snapshot latest = monitor.shown(s);
+    double at = Math.max(clock.getAsDouble(), s.seconds());
+    String stall = state == RunState.TRAINING ? stall(latest, at) : "";
+    boolean moves = state == RunState.TRAINING && stall.isEmpty();
+    boolean ends = state == RunState.STOPPING || state == RunState.ENDED;
     OptionalDouble left = monitor.secondsLeft();
     return new RunStatus(
         new RunStatus.Identity(
@@ -319,18 +349,21 @@ public final class LiveRun implements RunView, Consumer<Metric> {
             identity.release(),
             identity.strategy()),
         state,
-        reason(state, s),
+        stall.isEmpty() ? reason(state, s) : stall,
         new RunStatus.Progress(
-            Math.max(clock.getAsDouble(), s.seconds()),
+            at,
             s.tokens(),
             s.budgetTokens(),
-            state == RunState.TRAINING && left.isPresent() ? (Double) left.getAsDouble() : null,
-            speed,
-            s.localSteps()),
+            moves && left.isPresent() ? (Double) left.getAsDouble() : null,
+            ends ? s.totalTokensPerSecond() : moves ? s.rate() : 0,
+            s.localSteps(),
+            state == RunState.ENDED ? s.totalSeconds() : s.totalSecondsAt(at),
+            latest.tokens() - s.tokens(),
+            !stall.isEmpty()),
         new RunStatus.Scores(
             Double.isNaN(latest.trainLoss()) ? null : (Double) latest.trainLoss(),
-            s.validated().validationLoss(),
-            s.validated().validationAccuracy(),
+            latest.validated().validationLoss(),
+            latest.validated().validationAccuracy(),
             latest.rewards(),
             monitor.answerShares()),
         s.version(),
@@ -364,6 +397,18 @@ public final class LiveRun implements RunView, Consumer<Metric> {
     }
     boolean stalled = !awaited.isEmpty() && s.workers() == 0;
     return stalled || Double.isNaN(s.start().beganAt()) ? RunState.WAITING : RunState.TRAINING;
+  }
+
+  /** What holds up a run that should train; empty if nothing does. */
+  private String stall(RunMonitor.Snapshot latest, double at) {
+    if (at - waitsAt > BUSY_SECONDS) {
+      return "waiting for the run's server, which has been busy or frozen for "
+          + NumberFormats.duration(at - waitsAt);
+    }
+    if (stalledAt == latest.localSteps() && !waits.isEmpty()) {
+      return waits.getFirst();
+    }
+    return latest.workers() == 0 ? "waiting for a worker to join, as the run has none" : "";
   }
 
   private String reason(RunState state, RunMonitor.Snapshot s) {
@@ -404,6 +449,12 @@ public final class LiveRun implements RunView, Consumer<Metric> {
     }
     if (!awaited.isEmpty() && state == RunState.TRAINING) {
       warnings.add(awaited);
+    }
+    if (state != RunState.ENDED) {
+      // The wait that stalls the run is its reason.
+      waits.stream()
+          .skip(stalledAt >= 0 && state == RunState.TRAINING ? 1 : 0)
+          .forEach(warnings::add);
     }
     unreachable.forEach(node -> warnings.add("node " + node + " cannot be reached"));
     recent.warning().ifPresent(warnings::add);
@@ -462,8 +513,11 @@ public final class LiveRun implements RunView, Consumer<Metric> {
     if (points < 2) {
       throw new IllegalArgumentException("points=" + points + " (expected >= 2)");
     }
+    List<Metric.ProgressPoint> all = new ArrayList<>(curve);
+    double newest = all.isEmpty() ? Double.NEGATIVE_INFINITY : all.getLast().seconds();
+    monitor.unwrittenPoints().stream().filter(p -> p.seconds() > newest).forEach(all::add);
     return new MetricsHistory(
-        subscribers.next(), curve.downsampled(points), pushes.all(), lines.all());
+        subscribers.next(), CurveThinning.of(all, points), pushes.all(), lines.all());
   }
 
   @Override
@@ -472,18 +526,11 @@ public final class LiveRun implements RunView, Consumer<Metric> {
       PreviousRun read = previous;
       if (read == null) {
         PreviousRun whole = previousLoader.get();
-        read = new PreviousRun(whole.name(), downsampled(whole.progress(), POINTS));
+        read = new PreviousRun(whole.name(), CurveThinning.of(whole.progress(), POINTS));
         previous = read;
       }
-      return new PreviousRun(read.name(), downsampled(read.progress(), points));
+      return new PreviousRun(read.name(), CurveThinning.of(read.progress(), points));
     }
-  }
-
-  private static List<Metric.ProgressPoint> downsampled(
-      List<Metric.ProgressPoint> all, int points) {
-    DownsampledCurve curve = new DownsampledCurve(POINTS);
-    all.forEach(curve::add);
-    return curve.downsampled(points);
   }
 
   @Override

@@ -107,6 +107,12 @@ final class OpenRounds {
     }
   }
 
+  /** None of the open rounds will count. */
+  void clear() {
+    open.clear();
+    addUp();
+  }
+
   private void addUp() {
     sum =
         open.values().stream()

@@ -18,6 +18,10 @@ final class ParticipantTracker {
   private final TreeSet<PeerId> seen = new TreeSet<>();
   private final Map<PeerId, Departure> departures = new HashMap<>();
   private final TreeSet<PeerId> excused = new TreeSet<>();
+
+  /** The number of the injected fault that has killed each worker. */
+  private final Map<PeerId, Long> kills = new HashMap<>();
+
   private int restarts;
 
   private record Departure(String cause, boolean orderly) {}
@@ -38,6 +42,11 @@ final class ParticipantTracker {
     departures.put(worker, new Departure(cause, orderly));
   }
 
+  /** An injected fault with that number kills the worker. */
+  void killed(PeerId worker, long fault) {
+    kills.put(worker, fault);
+  }
+
   /** Its departure loses nothing, and its next incarnation counts as its first. */
   void expectBack(PeerId worker) {
     excused.add(worker);
@@ -49,6 +58,7 @@ final class ParticipantTracker {
     live.add(j.worker());
     restarts += again ? 1 : 0;
     departures.remove(j.worker());
+    kills.remove(j.worker());
     excused.remove(j.worker());
     return new Metric.WorkerEvent(
         at,
@@ -70,11 +80,16 @@ final class ParticipantTracker {
       return new Metric.WorkerEvent(
           at, l.worker().toString(), Metric.Kind.LEFT, why.cause(), l.incarnation(), 0);
     }
+    String cause = why == null ? null : why.cause();
+    Long fault = kills.remove(l.worker());
+    if (fault != null) {
+      cause = "killed by injected fault " + fault + (cause == null ? "" : ": " + cause);
+    }
     return new Metric.WorkerEvent(
         at,
         l.worker().toString(),
         why != null && why.orderly() ? Metric.Kind.LEFT : Metric.Kind.LOST,
-        DepartureReason.of(why == null ? null : why.cause(), l.stepsLost()),
+        DepartureReason.of(cause, l.stepsLost()),
         l.incarnation(),
         l.stepsLost());
   }
@@ -83,6 +98,7 @@ final class ParticipantTracker {
   void forget(PeerId worker) {
     seen.remove(worker);
     departures.remove(worker);
+    kills.remove(worker);
     excused.remove(worker);
   }
 

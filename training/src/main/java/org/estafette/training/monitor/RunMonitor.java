@@ -16,6 +16,7 @@ import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.peer.PeerProgress;
 import org.estafette.algorithm.train.Figures;
 import org.estafette.device.DeviceUse;
+import org.estafette.fault.Fault;
 import org.estafette.fault.FaultEvent;
 import org.estafette.fault.FaultKind;
 import org.estafette.training.record.EventTopic;
@@ -55,6 +56,7 @@ public final class RunMonitor {
   private final WorkerDoubts doubts = new WorkerDoubts(machines);
   private final Forecast forecast = new Forecast(this::isLocal);
   private final Activity activity = new Activity();
+  private final Throughput throughput = new Throughput();
   private final MetricWriter metrics;
   private final WorkCounts work;
   private final WorkerStates workers;
@@ -74,6 +76,10 @@ public final class RunMonitor {
   private double trainedBefore;
   private double beganAt = Double.NaN;
   private boolean leftOutFigures;
+  private boolean hearsFromRegions;
+  private boolean stalled;
+  private boolean stepsEnded;
+  private volatile Snapshot.@Nullable Validated validatedBeforeResume;
   private volatile Snapshot snapshot;
 
   /**
@@ -82,6 +88,7 @@ public final class RunMonitor {
    * @param seconds of the newest decision, since the run began, without pauses
    * @param batches the samples of the local steps, counted in whole batches
    * @param trainLoss moving average over rounds; NaN before the first
+   * @param rate recent tokens per second
    * @param workers live workers
    * @param restarts workers that have returned after a loss
    * @param telemetry the newest; null if there is none
@@ -96,6 +103,7 @@ public final class RunMonitor {
       long localSteps,
       double batches,
       double trainLoss,
+      double rate,
       Validated validated,
       long version,
       int workers,
@@ -162,27 +170,35 @@ public final class RunMonitor {
 
     /** The counts as they would be if all reported steps were pushed now; for display only. */
     public Snapshot withUnpushed() {
-      return unpushed == null
-          ? this
-          : new Snapshot(
-              Math.max(seconds, unpushed.at()),
-              start,
-              tokens + unpushed.tokens(),
-              budgetTokens,
-              localSteps + unpushed.steps(),
-              batches + unpushed.batches(),
-              validated.rewarded() != null
-                  ? Double.NaN
-                  : LossAverage.afterRound(
-                      trainLoss, unpushed.meanLoss(), unpushed.tokens(), budgetTokens),
-              validated,
-              version,
-              workers,
-              restarts,
-              updates,
-              telemetry,
-              epsilon,
-              null);
+      return withUnpushed(validated);
+    }
+
+    private Snapshot withUnpushed(Validated shown) {
+      UnpushedSteps more = unpushed == null ? new UnpushedSteps(0, 0, Double.NaN, 0) : unpushed;
+      return new Snapshot(
+          Math.max(seconds, more.at()),
+          start,
+          tokens + more.tokens(),
+          budgetTokens,
+          localSteps + more.steps(),
+          batches + more.batches(),
+          validated.rewarded() != null
+              ? Double.NaN
+              : LossAverage.afterRound(trainLoss, more.meanLoss(), more.tokens(), budgetTokens),
+          rate,
+          shown,
+          version,
+          workers,
+          restarts,
+          updates,
+          telemetry,
+          epsilon,
+          null);
+    }
+
+    /** What {@link #totalSeconds} would be at that time of the run. */
+    double totalSecondsAt(double at) {
+      return totalSeconds() + (Double.isNaN(start.beganAt()) ? 0 : Math.max(0, at - seconds));
     }
 
     /** Training seconds including those before a resume, if known. */
@@ -210,33 +226,36 @@ public final class RunMonitor {
      * The counts as a progress line.
      *
      * @param at seconds to show
+     * @param tokensPerSecond to show
      * @param isNew whether the validation is new
      */
-    public Metric.ProgressPoint point(double at, boolean isNew) {
+    public Metric.ProgressPoint point(double at, double tokensPerSecond, boolean isNew) {
       RewardProgress rewards = rewards();
       return point(
           at,
           isNew,
-          tokensPerSecond(),
+          tokensPerSecond,
           null,
-          isNew || rewards == null ? rewards : rewards.with(null));
+          isNew || rewards == null ? rewards : rewards.with(null),
+          tokens);
     }
 
-    Metric.ProgressPoint point(
+    private Metric.ProgressPoint point(
         double at,
         boolean isNew,
-        double rate,
+        double tokensPerSecond,
         @Nullable Validation result,
-        @Nullable RewardProgress rewards) {
+        @Nullable RewardProgress rewards,
+        long validatedTokens) {
       FineTuneResult fineTune = result == null ? null : result.fineTune();
       return new Metric.ProgressPoint(
           at,
           tokens,
           localSteps,
-          trainLoss,
+          withUnpushed().trainLoss(),
           isNew ? validated.validationLoss() : null,
           isNew ? validated.validationAccuracy() : null,
-          rate,
+          tokensPerSecond,
           version,
           workers,
           updates.pushes(),
@@ -249,7 +268,9 @@ public final class RunMonitor {
           isNew ? loss(validated.core()) : null,
           fineTune == null ? null : fineTune.score(),
           rewards,
-          isNew && result != null && !result.bySource().isEmpty() ? result.bySource() : null);
+          isNew && result != null && !result.bySource().isEmpty() ? result.bySource() : null,
+          unpushed == null ? null : (Long) unpushed.tokens(),
+          result == null || validatedTokens == tokens ? null : (Long) validatedTokens);
     }
   }
 
@@ -330,6 +351,19 @@ public final class RunMonitor {
     snapshot = takeSnapshot(snapshot.seconds());
   }
 
+  /** Shows this validation from before the resume until there is a new one. */
+  public void restoreValidation(Metric.ProgressPoint last) {
+    Snapshot.Rewarded rewarded = snapshot.validated().rewarded();
+    validatedBeforeResume =
+        new Snapshot.Validated(
+            last.validationLoss(),
+            last.validationAccuracy(),
+            null,
+            rewarded == null
+                ? null
+                : new Snapshot.Rewarded(rewarded.answersPerStep(), last.heldOut()));
+  }
+
   /** The counters to save in a checkpoint. */
   public SavedCounters counters() {
     Snapshot s = snapshot;
@@ -377,6 +411,9 @@ public final class RunMonitor {
   /** A fault has begun, taken effect or ended. */
   public void fault(double at, FaultEvent event) {
     PeerId who = FaultKind.named(event.fault()).stream().findFirst().orElse(null);
+    if (event.fault() instanceof Fault.Kill kill && event.phase() == FaultEvent.Phase.BEGAN) {
+      participants.killed(kill.who(), event.id());
+    }
     metrics.write(
         new Metric.FaultRecord(
             at,
@@ -396,7 +433,7 @@ public final class RunMonitor {
   /** Continues the progress of a resumed run. */
   public void resume(long tokens, long localSteps, double batches, long version) {
     work.resume(tokens, localSteps, batches, version);
-    points.resumed();
+    points.wentBack();
     snapshot = takeSnapshot(startsAt);
   }
 
@@ -470,7 +507,7 @@ public final class RunMonitor {
       }
       case Decision.Finished f -> {
         work.finished(f.tokens());
-        point(at);
+        point(at, true);
       }
       case Decision.Assigned a -> beginIfFirst(at);
       case Decision.Mixed m -> mixed(at, m);
@@ -489,6 +526,7 @@ public final class RunMonitor {
       case Decision.Outlier o -> workers.write(o.worker(), DecisionMetrics.of(at, o));
       case Decision.RoundClosed r -> {}
     }
+    countThroughput(at, 0);
     snapshot = takeSnapshot(at);
   }
 
@@ -499,6 +537,8 @@ public final class RunMonitor {
     openRounds.decided(a);
     shares.ifPresent(s -> s.decided(at, a));
     work.countInRegion(a.header().sender(), a.report());
+    hearsFromRegions = true;
+    countThroughput(at, a.report().tokens());
     doubts.appliedInRegion(a.header().sender(), work.version());
     diverged.applied();
     write(DecisionMetrics.of(at, a), 1);
@@ -522,9 +562,7 @@ public final class RunMonitor {
     diverged.applied();
     counts.applied(a.staleness(), a.merged());
     write(DecisionMetrics.of(at, a), share);
-    if (points.isDue(work.tokens())) {
-      point(at);
-    }
+    pointIfDue(at);
   }
 
   /**
@@ -535,9 +573,7 @@ public final class RunMonitor {
     counts.applied(0, false);
     exchanges.mixed(m);
     write(DecisionMetrics.of(at, m), m.share());
-    if (points.isDue(work.tokens())) {
-      point(at);
-    }
+    pointIfDue(at);
   }
 
   private void write(Metric.PushRecord push, double share) {
@@ -549,6 +585,17 @@ public final class RunMonitor {
   private void count(double at, PeerId worker, RoundReport round, double share, long version) {
     work.count(worker, round, share, version);
     forecast.trained(at, worker, round.tokens(), openRounds.tokens(worker));
+    // A region pushes the steps that its workers have reported already.
+    countThroughput(at, worker.isRegion() && hearsFromRegions ? 0 : round.tokens());
+  }
+
+  private void countThroughput(double at, long counted) {
+    throughput.trained(at, counted, openTokens());
+  }
+
+  private long openTokens() {
+    UnpushedSteps open = openRounds.sum();
+    return open == null ? 0 : open.tokens();
   }
 
   private void recordLoss(Decision decision) {
@@ -570,7 +617,7 @@ public final class RunMonitor {
   private void beginIfFirst(double at) {
     if (Double.isNaN(beganAt)) {
       beganAt = at;
-      points.begin(at);
+      throughput.begin(at);
       forecast.begin(at);
     }
   }
@@ -621,14 +668,59 @@ public final class RunMonitor {
 
   /** A worker reports all steps so far of a round that it has not pushed yet. */
   public void stepped(PeerId worker, long round, UnpushedSteps steps) {
+    if (stepsEnded) {
+      return;
+    }
     openRounds.reported(
         worker, round, steps.withShare(roundShares.of(worker, round)), work.budgetTokens());
     forecast.trained(steps.at(), worker, 0, openRounds.tokens(worker));
+    countThroughput(steps.at(), 0);
     snapshot = takeSnapshot(snapshot.seconds());
-    // Much of a run's learning from rewards may happen within one round.
-    if (rewards != null && points.isDue(snapshot.withUnpushed().tokens())) {
-      point(steps.at());
+    // Much of a run's learning may happen within one round.
+    pointIfDue(steps.at());
+  }
+
+  /**
+   * Called every few seconds while a run trains, so that its curves show a stall, and the last
+   * steps before it.
+   *
+   * @param stalls whether the next step is long overdue
+   */
+  public void tick(double at, boolean stalls) {
+    Metric.ProgressPoint last = points.last();
+    boolean begins = stalls && !stalled;
+    stalled = stalls;
+    if (last != null
+        && (begins
+            || (points.isTime(at) && (stalls || last.reportedTokens() != reportedTokens())))) {
+      point(at, false);
     }
+  }
+
+  /** No more steps will count. The curves end here, without the steps of unfinished rounds. */
+  public void endSteps(double at) {
+    if (stepsEnded) {
+      return;
+    }
+    stepsEnded = true;
+    // The answers of an unfinished round have been judged, so they stay on the curve.
+    if (rewards == null) {
+      openRounds.clear();
+    }
+    Metric.ProgressPoint last = points.last();
+    if (last == null
+        ? work.tokens() > work.tokensBefore()
+        : last.reportedTokens() != reportedTokens() || last.unpushedTokens() != null) {
+      point(at, true);
+    }
+    openRounds.clear();
+    snapshot = takeSnapshot(at);
+  }
+
+  /** Writes all points that the run still lacks at its end. */
+  public void end() {
+    endSteps(snapshot.seconds());
+    points.stopWaiting();
   }
 
   /**
@@ -658,7 +750,7 @@ public final class RunMonitor {
     }
     fineTune = result.fineTune();
     lossWatch.validated(result.trend(), modelTokens);
-    point(at, result);
+    point(at, true, result, modelTokens);
     warnIfDiverging(at);
     snapshot = takeSnapshot(at);
   }
@@ -707,7 +799,7 @@ public final class RunMonitor {
   /** What a fine-tune has achieved so far; null for other runs, and before a validation. */
   public @Nullable FineTuneResult fineTune() {
     FineTuneResult result = fineTune;
-    Metric.ProgressPoint now = snapshot.point(0, false);
+    Metric.ProgressPoint now = snapshot.point(0, 0, false);
     return result == null || now.rewards() == null
         ? result
         : result.rewarded(
@@ -780,16 +872,45 @@ public final class RunMonitor {
     return activity;
   }
 
-  private void point(double at) {
-    if (!points.awaitsUntrained() || rewards != null) {
-      point(at, null);
+  private long reportedTokens() {
+    return work.tokens() + openTokens();
+  }
+
+  private void pointIfDue(double at) {
+    stalled = false;
+    boolean milestone = points.isMilestone(reportedTokens());
+    if (milestone || points.isTime(at)) {
+      point(at, milestone);
     }
   }
 
-  /** Writes a progress line, with a validation if there is a new one. */
-  private void point(double at, @Nullable Validation result) {
+  private void point(double at, boolean withAnswers) {
+    point(at, withAnswers, null, 0);
+  }
+
+  /**
+   * Writes a progress line, with a validation if there is a new one.
+   *
+   * @param withAnswers whether to store answers with their rewards, which are too long for every
+   *     line
+   */
+  private void point(
+      double at, boolean withAnswers, @Nullable Validation result, long modelTokens) {
     Snapshot now = rewards == null ? takeSnapshot(at) : takeSnapshot(at).withUnpushed();
-    points.write(now, at, result, rewards == null ? null : rewards.point(now.batches(), result));
+    RewardProgress answers = null;
+    if (rewards != null) {
+      answers =
+          withAnswers
+              ? rewards.point(now.batches(), result)
+              : new RewardProgress(rewards.now().answers(now.batches()), null, List.of());
+    }
+    points.write(
+        now.point(at, result != null, stalled ? 0 : now.rate(), result, answers, modelTokens));
+  }
+
+  /** The points that wait for that of the untrained model; may be called by any thread. */
+  List<Metric.ProgressPoint> unwrittenPoints() {
+    return points.heldBack();
   }
 
   private static @Nullable Double loss(@Nullable Score score) {
@@ -809,6 +930,7 @@ public final class RunMonitor {
         work.localSteps(),
         work.batches(),
         trainingLoss.average(),
+        throughput.tokensPerSecond(),
         new Snapshot.Validated(
             loss(validation), accuracy(validation), ofCore, rewards == null ? null : rewards.now()),
         work.version(),
@@ -842,5 +964,28 @@ public final class RunMonitor {
   /** The current counts. */
   public Snapshot now() {
     return snapshot;
+  }
+
+  /**
+   * The counts that the terminal and the dashboard show: with the steps of unfinished rounds, and
+   * with the last validation before a resume.
+   */
+  public Snapshot shown() {
+    return shown(snapshot);
+  }
+
+  Snapshot shown(Snapshot counts) {
+    Snapshot.Validated own = counts.validated();
+    Snapshot.Validated before = validatedBeforeResume;
+    boolean measured =
+        own.validationLoss() != null
+            || (own.rewarded() != null && own.rewarded().heldOut() != null);
+    FineTuneResult result = fineTune;
+    if (result != null && result.complete() && own.rewarded() == null) {
+      // The final model may have been measured on more data than the curve shows.
+      return counts.withUnpushed(
+          new Snapshot.Validated(result.after(), result.accuracy(), own.core(), null));
+    }
+    return counts.withUnpushed(measured || before == null ? own : before);
   }
 }

@@ -66,8 +66,12 @@ public record RunStatus(
    * @param budgetTokens length of the run
    * @param etaSeconds until the final model is validated, as {@link Forecast} has it; null if
    *     unknown
-   * @param tokensPerSecond throughput over the last few points
+   * @param tokensPerSecond recent throughput; 0 in a pause or a stall, and the run's mean once it
+   *     ends
    * @param localSteps of all workers
+   * @param trainingSeconds since the first round was assigned, as in the summary
+   * @param unpushedTokens of unfinished rounds, which {@code tokens} lacks
+   * @param stalled whether a run that trains makes no progress; the reason says what it waits for
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Progress(
@@ -76,7 +80,10 @@ public record RunStatus(
       long budgetTokens,
       @Nullable Double etaSeconds,
       double tokensPerSecond,
-      long localSteps) {}
+      long localSteps,
+      double trainingSeconds,
+      long unpushedTokens,
+      boolean stalled) {}
 
   /**
    * How good its model is.

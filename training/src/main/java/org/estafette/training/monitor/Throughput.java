@@ -3,33 +3,55 @@ package org.estafette.training.monitor;
 import java.util.ArrayDeque;
 
 /**
- * Tokens per second over the last few points. Synchronous workers report all at once, so a rate
- * between adjacent points would alternate between zero and a huge value.
+ * The tokens per second that all workers have computed of late: in the last half minute, or in the
+ * last reports if these are rarer. It is measured from one burst of reports to another, because
+ * synchronous workers report all at once.
  */
 final class Throughput {
-  private static final int POINTS = 8;
+  private static final int MARKS = 16;
+  private static final double SECONDS_PER_MARK = 2;
 
   private final ArrayDeque<Mark> marks = new ArrayDeque<>();
+  private long computed;
+  private long open;
 
   private record Mark(double at, long tokens) {}
 
   /** The first round has been assigned. */
-  void begin(double at, long tokens) {
-    marks.add(new Mark(at, tokens));
-  }
-
-  /** Forgets the points, whose tokens no longer count. */
-  void clear() {
+  void begin(double at) {
     marks.clear();
+    marks.add(new Mark(at, computed));
   }
 
-  /** Adds a point and returns the rate up to it. */
-  double point(double at, long tokens) {
-    Mark since = marks.isEmpty() ? new Mark(at, tokens) : marks.getFirst();
-    marks.add(new Mark(at, tokens));
-    if (marks.size() > POINTS) {
+  /**
+   * Steps that are lost do not lower the figure, since the other workers are as fast as before.
+   *
+   * @param counted tokens of a round that has just ended; 0 if none has
+   * @param nowOpen tokens of all rounds that have not
+   */
+  void trained(double at, long counted, long nowOpen) {
+    long more = counted + nowOpen - open;
+    open = nowOpen;
+    if (more <= 0) {
+      return;
+    }
+    computed += more;
+    if (marks.size() > 1 && slot(marks.getLast().at()) == slot(at)) {
+      marks.removeLast();
+    }
+    marks.add(new Mark(at, computed));
+    if (marks.size() > MARKS) {
       marks.removeFirst();
     }
-    return at > since.at() ? (tokens - since.tokens()) / (at - since.at()) : 0;
+  }
+
+  private static long slot(double at) {
+    return (long) (at / SECONDS_PER_MARK);
+  }
+
+  /** 0 before the first step. */
+  double tokensPerSecond() {
+    double seconds = marks.isEmpty() ? 0 : marks.getLast().at() - marks.getFirst().at();
+    return seconds > 0 ? (marks.getLast().tokens() - marks.getFirst().tokens()) / seconds : 0;
   }
 }

@@ -13,6 +13,9 @@ final class WorkerStatistics {
   // For a worker that keeps crashing, the newest restarts are enough.
   private static final int MAX_RESTARTS = 100;
 
+  /** Rounds count less towards the speed once the worker has trained for so long after them. */
+  private static final double SPEED_SECONDS = 30;
+
   private final String worker;
   private final PushCounts counts = new PushCounts();
   private final List<WorkerStatus.Restart> restarts = new ArrayList<>();
@@ -30,7 +33,8 @@ final class WorkerStatistics {
   private double longestRound;
   private double joinedAt = Double.NaN;
   private double idleAt;
-  private @Nullable Double stepsPerSecond;
+  private double recentBatches;
+  private double recentSeconds;
   private @Nullable Double loss;
   private @Nullable Double lastPushAt;
   private @Nullable WorkerMachine machine;
@@ -70,7 +74,10 @@ final class WorkerStatistics {
     longestRound = Math.max(push.roundSeconds() / (double) push.count(), longestRound / 2);
     // The last part of an epoch may be empty, and then takes no time.
     if (push.roundSeconds() > 0 && (push.batchShare() == null || push.tokens() > 0)) {
-      stepsPerSecond = push.batches() / push.roundSeconds();
+      // A short round alone says little, since it may have had a core to itself.
+      double kept = Math.exp(-push.roundSeconds() / SPEED_SECONDS);
+      recentBatches = kept * recentBatches + push.batches();
+      recentSeconds = kept * recentSeconds + push.roundSeconds();
     }
     counts.applied(
         push.count(),
@@ -123,7 +130,8 @@ final class WorkerStatistics {
   void resetAfterResume() {
     live = false;
     longestRound = 0;
-    stepsPerSecond = null;
+    recentBatches = 0;
+    recentSeconds = 0;
   }
 
   void unmark() {
@@ -180,7 +188,7 @@ final class WorkerStatistics {
         live,
         incarnation,
         new WorkerStatus.Work(
-            stepsPerSecond,
+            recentSeconds > 0 ? (Double) (recentBatches / recentSeconds) : null,
             rounds,
             localSteps,
             tokens,

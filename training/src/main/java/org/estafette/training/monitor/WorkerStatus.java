@@ -42,7 +42,7 @@ public record WorkerStatus(
   /**
    * What it has trained.
    *
-   * @param stepsPerSecond whole batches per second in its newest round; null before its first
+   * @param stepsPerSecond whole batches per second in its recent rounds; null before its first
    * @param rounds completed
    * @param localSteps of those rounds
    * @param tokens of those rounds
@@ -58,7 +58,7 @@ public record WorkerStatus(
       @Nullable Long answers,
       @Nullable Double batches) {
 
-    /** Its speed in the newest round, with batches of its mean size; 0 before its first round. */
+    /** Its recent speed, with batches of its mean size; 0 before its first round. */
     public double tokensPerSecond() {
       double whole = batches == null ? (double) localSteps : batches;
       return stepsPerSecond == null || whole == 0 ? 0 : stepsPerSecond * tokens / whole;

@@ -6,14 +6,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reduces a run's lines to a bounded number. It gets them from the last to the first, keeps the
- * newest pushes and events, adds up the older pushes, and thins out the progress points evenly.
+ * newest pushes and events, adds up the older pushes, and thins out the progress points.
  */
 final class KeptLines {
   /** So many of the newest pushes stay as they are. */
@@ -22,21 +20,19 @@ final class KeptLines {
   /** So many of the newest events of each kind stay. */
   private static final int EVENTS = 1000;
 
-  /** At least so many progress points stay, and as many with a validation. */
-  private static final int POINTS = 1500;
+  /** The progress points are thinned out to so many whenever there are twice as many. */
+  private static final int POINTS = 2500;
 
   /** A line, and how many came after it. */
   private record Line(long age, Metric metric) {}
 
   private final List<Line> lines = new ArrayList<>();
-  private final List<Line> points = new ArrayList<>();
-  private final List<Line> validations = new ArrayList<>();
+  private List<Line> points = new ArrayList<>();
   private final PushSums sums = new PushSums();
   private final Map<Object, Integer> events = new HashMap<>();
   private final Set<String> pushers = new HashSet<>();
   private final Set<String> located = new HashSet<>();
-  private @Nullable Line best;
-  private double bestLoss = Double.POSITIVE_INFINITY;
+
   private long age;
   private int pushes;
   private long omittedEvents;
@@ -87,30 +83,14 @@ final class KeptLines {
   }
 
   private void addPoint(Metric.ProgressPoint point) {
-    Line line = new Line(age++, point);
-    Double loss = point.validationLoss();
-    if (loss != null && loss < bestLoss) {
-      best = line;
-      bestLoss = loss;
+    points.add(new Line(age++, point));
+    if (points.size() > 2 * POINTS) {
+      points =
+          new ArrayList<>(
+              CurveThinning.of(
+                      points.reversed(), line -> (Metric.ProgressPoint) line.metric(), POINTS)
+                  .reversed());
     }
-    List<Line> same = point.hasValidation() ? validations : points;
-    if (same.size() == 3 * POINTS) {
-      thinOut(same);
-    }
-    same.add(line);
-  }
-
-  /** Leaves the newest point of each stretch of tokens. */
-  private static void thinOut(List<Line> same) {
-    long stretch = (tokens(same.getFirst()) - tokens(same.getLast())) / (2 * POINTS) + 1;
-    Set<Long> seen = new HashSet<>();
-    List<Line> left = same.stream().filter(line -> seen.add(tokens(line) / stretch)).toList();
-    same.clear();
-    same.addAll(left);
-  }
-
-  private static long tokens(Line line) {
-    return ((Metric.ProgressPoint) line.metric()).tokens();
   }
 
   private boolean hasRoom(Object kind) {
@@ -136,13 +116,7 @@ final class KeptLines {
   List<Metric> finish() {
     keep(sums.all());
     sums.clear();
-    boolean thinned = best != null && !validations.contains(best);
-    return Stream.of(
-            lines,
-            points,
-            validations,
-            thinned ? List.of(Objects.requireNonNull(best)) : List.<Line>of())
-        .flatMap(List::stream)
+    return Stream.concat(lines.stream(), points.stream())
         .sorted(Comparator.comparingLong(Line::age).reversed())
         .map(Line::metric)
         .toList();

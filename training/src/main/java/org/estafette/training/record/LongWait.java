@@ -1,6 +1,7 @@
 package org.estafette.training.record;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -25,6 +26,9 @@ public final class LongWait {
 
   private long began;
   private long due;
+
+  /** The text of a wait that has been reported; empty until then. */
+  private String reported = "";
 
   /** About the longest that recent work has taken. */
   private long usual;
@@ -71,22 +75,30 @@ public final class LongWait {
     long now = nanos.getAsLong();
     if (what.isEmpty()) {
       subject = null;
+      reported = "";
     } else if (!newSubject.equals(subject)) {
       subject = newSubject;
+      reported = "";
       began = now;
       due = Math.max(FIRST, 2 * usual);
-    } else if (now - began >= due) {
-      due = GROWTH * (now - began);
+    } else if (now - began >= due || !reported.isEmpty()) {
       long seconds = TimeUnit.NANOSECONDS.toSeconds(now - began);
-      screen.accept(
-          Notice.of(
-              Label.WAITING,
-              "for "
-                  + what
-                  + " ("
-                  + (seconds < 60 ? seconds + " s" : NumberFormats.duration(seconds))
-                  + " so far)"));
+      reported =
+          "for "
+              + what
+              + " ("
+              + (seconds < 60 ? seconds + " s" : NumberFormats.duration(seconds))
+              + " so far)";
+      if (now - began >= due) {
+        due = GROWTH * (now - began);
+        screen.accept(Notice.of(Label.WAITING, reported));
+      }
     }
+  }
+
+  /** The wait as it would be reported now, if the user has been told of it. */
+  public Optional<String> current() {
+    return reported.isEmpty() ? Optional.empty() : Optional.of("waiting " + reported);
   }
 
   /**

@@ -41,7 +41,7 @@ public sealed interface Metric {
    * @param validationLoss null if it was not measured at this point
    * @param validationAccuracy share of correctly classified validation samples, 0 … 1; null if it
    *     was not measured at this point or the model is not a classifier
-   * @param tokensPerSecond throughput over the last few points
+   * @param tokensPerSecond recent throughput; 0 while the run stalls
    * @param version updates of the global model
    * @param workers live workers
    * @param pushes all pushes so far
@@ -56,6 +56,9 @@ public sealed interface Metric {
    * @param score of a fine-tune's answers, as far as it is known at a validation; otherwise null
    * @param rewards null unless the run learns from rewards, in which case it has no losses
    * @param sourceLosses the validation loss on each of several sources; null if it was not measured
+   * @param unpushedTokens of unfinished rounds, which the training loss covers and {@code tokens}
+   *     lacks; null if there are none
+   * @param validatedTokens of the validated model, if training went on meanwhile; otherwise null
    */
   record ProgressPoint(
       double seconds,
@@ -77,7 +80,9 @@ public sealed interface Metric {
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Double coreLoss,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TaskScores score,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable RewardProgress rewards,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Map<String, Double> sourceLosses)
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Map<String, Double> sourceLosses,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long unpushedTokens,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long validatedTokens)
       implements Metric {
     /**
      * Only a server adds noise, so a point of a run without one has no ε, whatever its line says.
@@ -108,7 +113,19 @@ public sealed interface Metric {
           other.coreLoss,
           other.score,
           rewards == null ? null : rewards.with(other.heldOut()),
-          other.sourceLosses);
+          other.sourceLosses,
+          unpushedTokens,
+          other.tokensOfValidation() == tokens ? null : (Long) other.tokensOfValidation());
+    }
+
+    /** Where the point lies on the curve of the training loss. */
+    public long reportedTokens() {
+      return unpushedTokens == null ? tokens : tokens + unpushedTokens;
+    }
+
+    /** Where it lies on that of the validation. */
+    public long tokensOfValidation() {
+      return validatedTokens == null ? tokens : validatedTokens;
     }
 
     /** Whether the model was validated at this point. */
@@ -332,7 +349,13 @@ public sealed interface Metric {
    * @param kind of the event
    * @param text details and reason
    */
-  record RunEvent(double seconds, RunKind kind, String text) implements Metric {}
+  record RunEvent(double seconds, RunKind kind, String text) implements Metric {
+
+    /** Its kind and its text, unless that begins with the kind, as "paused by ada" does. */
+    public String inWords() {
+      return text.startsWith(kind.json() + " by ") ? text : kind.json() + ": " + text;
+    }
+  }
 
   /**
    * A phase of an injected fault: its beginning, an effect or its end.

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>In a week of 604,800 seconds, that is at most 10 + 60.5 MB for pushes, 8 MB for the last sums,
  * and 3 + 3.7 MB for each of the five kinds of event: 112 MB. Progress points and commands are
- * always written, since the settings and the user decide their number.
+ * always written: there is about a point a minute, and the user decides on the rest.
  */
 public final class MetricsRecorder implements Consumer<Metric>, AutoCloseable {
   private static final long PUSH_BYTES = 10_000_000;

@@ -10,12 +10,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.DoubleStream;
-import java.util.stream.Gatherers;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.estafette.algorithm.train.Figures;
-import org.estafette.training.record.summary.Exchanges;
-import org.estafette.training.record.summary.TaskScore;
 import org.estafette.training.text.Json;
 import org.estafette.training.text.NaturalOrder;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +56,6 @@ record ReportData(
    * @param tokens x
    * @param seconds x
    * @param train training loss
-   * @param validation validation loss
    * @param rate tokens or answers per second
    * @param consensus Ξ as last measured, in runs without a server
    * @param learningRate mean over the workers
@@ -70,14 +66,13 @@ record ReportData(
    * @param gpuBusy GPU utilization in percent
    * @param figures a column for each named figure
    * @param answers x of a run with rewards; empty for others
-   * @param heldOut its score
+   * @param validations which have places of their own
    */
   record Curves(
       String name,
       List<Long> tokens,
       List<Double> seconds,
       List<@Nullable Double> train,
-      List<@Nullable Double> validation,
       List<@Nullable Double> rate,
       List<@Nullable Double> consensus,
       List<@Nullable Double> learningRate,
@@ -88,7 +83,18 @@ record ReportData(
       List<@Nullable Double> gpuBusy,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, List<@Nullable Double>> figures,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Long> answers,
-      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<@Nullable Double> heldOut) {}
+      Validations validations) {}
+
+  /**
+   * The validations of a run, in columns.
+   *
+   * @param tokens of the validated model
+   * @param answers the same in a run with rewards
+   * @param seconds when the result was known
+   * @param value the loss, or the score of a run with rewards
+   */
+  record Validations(
+      List<Long> tokens, List<Long> answers, List<Double> seconds, List<@Nullable Double> value) {}
 
   /**
    * Number of pushes with a staleness of {@code from} to {@code to}.
@@ -148,36 +154,68 @@ record ReportData(
     return curves(run.name(), run.progress().toList());
   }
 
-  private static Curves curves(String name, List<Metric.ProgressPoint> points) {
-    int size = Math.max(1, Math.ceilDiv(points.size(), MAX_POINTS));
-    List<List<Metric.ProgressPoint>> groups =
-        points.stream().gather(Gatherers.windowFixed(size)).toList();
+  private static Curves curves(String name, List<Metric.ProgressPoint> all) {
+    List<Metric.ProgressPoint> thinned = CurveThinning.of(all, MAX_POINTS);
+    List<Metric.ProgressPoint> points = withoutLostSteps(thinned);
     Map<String, List<@Nullable Double>> figures = new TreeMap<>();
-    for (String figure : figureNames(points.stream())) {
-      figures.put(figure, column(groups, g -> mean(g, t -> t.figures().get(figure))));
+    for (String figure : figureNames(all.stream())) {
+      figures.put(figure, telemetry(points, t -> t.figures().get(figure), 1));
     }
-    List<Long> answers =
-        groups.stream()
-            .flatMap(g -> Stream.ofNullable(g.getLast().rewards()))
-            .map(RewardProgress::answers)
-            .toList();
     return new Curves(
         name,
-        groups.stream().map(g -> g.getLast().tokens()).toList(),
-        groups.stream().map(g -> Math.round(g.getLast().seconds() * 1e3) / 1e3).toList(),
-        column(groups, g -> mean(g.stream().mapToDouble(Metric.ProgressPoint::trainLoss))),
-        column(groups, ReportData::lastValidation),
-        column(groups, g -> mean(g.stream().mapToDouble(Metric.ProgressPoint::throughput))),
-        column(groups, g -> consensus(g.getLast().exchanges())),
-        column(groups, g -> mean(g, Telemetry::learningRate)),
-        column(groups, g -> mean(g, Telemetry::gradientNorm)),
-        column(groups, g -> scaled(mean(g, Telemetry::memoryBytes), 1.0 / (1L << 30))),
-        column(groups, g -> mean(g, Telemetry::processors)),
-        column(groups, g -> scaled(mean(g, Telemetry::gpuMemoryBytes), 1.0 / (1L << 30))),
-        column(groups, g -> scaled(mean(g, Telemetry::gpuBusy), 100)),
+        points.stream().map(Metric.ProgressPoint::reportedTokens).toList(),
+        seconds(points),
+        column(points, Metric.ProgressPoint::trainLoss),
+        column(points, p -> p.reportedTokens() == 0 ? null : (Double) p.throughput()),
+        column(points, p -> p.exchanges() == null ? null : p.exchanges().consensus()),
+        telemetry(points, Telemetry::learningRate, 1),
+        telemetry(points, Telemetry::gradientNorm, 1),
+        telemetry(points, Telemetry::memoryBytes, 1.0 / (1L << 30)),
+        telemetry(points, Telemetry::processors, 1),
+        telemetry(points, Telemetry::gpuMemoryBytes, 1.0 / (1L << 30)),
+        telemetry(points, Telemetry::gpuBusy, 100),
         figures,
-        answers,
-        answers.isEmpty() ? List.of() : column(groups, ReportData::heldOut));
+        answers(points, Metric.ProgressPoint::tokens),
+        validations(thinned.stream().filter(Metric.ProgressPoint::hasValidation).toList()));
+  }
+
+  /** A point counts the steps of unfinished rounds, so a later one has fewer if these were lost. */
+  private static List<Metric.ProgressPoint> withoutLostSteps(List<Metric.ProgressPoint> points) {
+    List<Metric.ProgressPoint> kept = new ArrayList<>();
+    for (Metric.ProgressPoint point : points) {
+      while (!kept.isEmpty() && kept.getLast().reportedTokens() > point.reportedTokens()) {
+        kept.removeLast();
+      }
+      kept.add(point);
+    }
+    return kept;
+  }
+
+  private static Validations validations(List<Metric.ProgressPoint> points) {
+    return new Validations(
+        points.stream().map(Metric.ProgressPoint::tokensOfValidation).toList(),
+        answers(points, Metric.ProgressPoint::tokensOfValidation),
+        seconds(points),
+        column(
+            points, p -> p.heldOut() == null ? p.validationLoss() : (Double) p.heldOut().value()));
+  }
+
+  /** The answers up to those tokens of each point; empty without rewards. */
+  private static List<Long> answers(
+      List<Metric.ProgressPoint> points, ToLongFunction<Metric.ProgressPoint> tokens) {
+    List<Long> answers = new ArrayList<>();
+    for (Metric.ProgressPoint p : points) {
+      if (p.rewards() != null) {
+        answers.add(
+            Math.round(
+                (double) p.rewards().answers() * tokens.applyAsLong(p) / Math.max(1, p.tokens())));
+      }
+    }
+    return answers;
+  }
+
+  private static List<Double> seconds(List<Metric.ProgressPoint> points) {
+    return points.stream().map(p -> Math.round(p.seconds() * 1e3) / 1e3).toList();
   }
 
   /** The names of the figures that these points have; a resumed run may have had more than fit. */
@@ -193,29 +231,25 @@ record ReportData(
   }
 
   private static List<@Nullable Double> column(
-      List<List<Metric.ProgressPoint>> groups,
-      Function<List<Metric.ProgressPoint>, @Nullable Double> value) {
+      List<Metric.ProgressPoint> points, Function<Metric.ProgressPoint, @Nullable Double> value) {
     List<@Nullable Double> column = new ArrayList<>();
-    groups.forEach(group -> column.add(value.apply(group)));
+    for (Metric.ProgressPoint point : points) {
+      Double known = value.apply(point);
+      column.add(known == null ? null : number(known));
+    }
     return column;
   }
 
-  private static @Nullable Double lastValidation(List<Metric.ProgressPoint> points) {
-    for (Metric.ProgressPoint point : points.reversed()) {
-      if (point.validationLoss() != null) {
-        return number(point.validationLoss());
-      }
-    }
-    return null;
-  }
-
-  private static @Nullable Double heldOut(List<Metric.ProgressPoint> points) {
-    return mean(
-        points.stream().flatMap(p -> Stream.ofNullable(p.heldOut())).mapToDouble(TaskScore::value));
-  }
-
-  private static @Nullable Double consensus(@Nullable Exchanges e) {
-    return e == null || e.consensus() == null ? null : number(e.consensus());
+  private static List<@Nullable Double> telemetry(
+      List<Metric.ProgressPoint> points,
+      Function<Telemetry, @Nullable Number> value,
+      double factor) {
+    return column(
+        points,
+        p -> {
+          Number known = p.telemetry() == null ? null : value.apply(p.telemetry());
+          return known == null ? null : (Double) (factor * known.doubleValue());
+        });
   }
 
   /** The lines that the timeline has room for. */
@@ -310,25 +344,6 @@ record ReportData(
       }
     }
     return counts.lastKey();
-  }
-
-  private static @Nullable Double mean(
-      List<Metric.ProgressPoint> points, Function<Telemetry, @Nullable Number> value) {
-    return mean(
-        points.stream()
-            .map(Metric.ProgressPoint::telemetry)
-            .filter(Objects::nonNull)
-            .map(value)
-            .filter(Objects::nonNull)
-            .mapToDouble(Number::doubleValue));
-  }
-
-  private static @Nullable Double scaled(@Nullable Double value, double factor) {
-    return value == null ? null : number(value * factor);
-  }
-
-  private static @Nullable Double mean(DoubleStream values) {
-    return number(values.average().orElse(Double.NaN));
   }
 
   /** Rounds to six digits, which is enough for a chart. NaN and infinity become null. */

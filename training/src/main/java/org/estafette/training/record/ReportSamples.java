@@ -47,7 +47,7 @@ final class ReportSamples {
 
   private static void sample(Html page, Metric.ProgressPoint point) {
     page.raw("<p>After ")
-        .text(NumberFormats.count(point.tokens()))
+        .text(NumberFormats.count(point.tokensOfValidation()))
         .raw(" tokens, at a validation loss of ")
         .text(NumberFormats.loss(point.validationLoss()))
         .raw(".</p>");

@@ -67,13 +67,31 @@ final class ReportTiles {
         "'tile main'",
         "Validation loss",
         NumberFormats.loss(validation()),
-        best.isPresent() ? "best " + NumberFormats.loss(best.getAsDouble()) : "not measured");
+        best.isPresent()
+            ? age() + "best " + NumberFormats.loss(best.getAsDouble())
+            : "not measured");
     if (accuracy() != null) {
       tile(page, "Validation accuracy", NumberFormats.percent(accuracy()), "classified correctly");
     }
     tile(page, "Training loss", NumberFormats.loss(training()), "mean of the last rounds");
     tile(page, "Tokens", NumberFormats.count(tokens()), "in " + NumberFormats.duration(seconds()));
-    tile(page, "Tokens/s", NumberFormats.count(rate()), "all workers");
+    tile(page, "Tokens/s", NumberFormats.count(rate()), "all workers, whole run");
+  }
+
+  /** Says which model was validated last, unless it is the run's last one. */
+  private String age() {
+    long validated =
+        run.progress()
+            .filter(Metric.ProgressPoint::hasValidation)
+            .mapToLong(Metric.ProgressPoint::tokensOfValidation)
+            .max()
+            .orElse(Long.MAX_VALUE);
+    if (validated >= (summary != null ? summary.tokens() : last != null ? last.tokens() : 0)) {
+      return "";
+    }
+    return validated == 0
+        ? "before training; "
+        : "after " + NumberFormats.percent((double) validated / tokens()) + " of the training; ";
   }
 
   private void answers(Html page, FineTuneResult.Rewards rewards) {
@@ -83,7 +101,7 @@ final class ReportTiles {
         "'tile main'",
         "Held-out score",
         RewardText.score(score),
-        score == null ? "not measured" : "on " + score.answers() + " problems");
+        score == null ? "not measured" : age() + "on " + score.answers() + " problems");
     RewardText.of(rewards.figures()).forEach(f -> tile(page, f.title(), f.value(), f.meaning()));
     tile(
         page,
@@ -248,7 +266,7 @@ final class ReportTiles {
   }
 
   double tokens() {
-    return summary != null ? summary.tokens() : last != null ? last.tokens() : 0;
+    return summary != null ? summary.tokens() : last != null ? last.reportedTokens() : 0;
   }
 
   double seconds() {
@@ -258,7 +276,7 @@ final class ReportTiles {
   double rate() {
     return summary != null
         ? summary.tokensPerSecond()
-        : last != null && last.seconds() > 0 ? last.tokens() / last.seconds() : Double.NaN;
+        : last != null && last.seconds() > 0 ? tokens() / last.seconds() : Double.NaN;
   }
 
   /** Empty if the run has not ended, or if no single figure is true for it. */

@@ -69,18 +69,22 @@
     for (; i >= 0; i--) if (column[i] != null) return column[i];
     return null;
   };
+  // A line needs two points.
+  const lone = (u, s) => u.data[s].filter((v) => v != null).length === 1;
   const line = (label, stroke, format, extra) => ({
-    label, stroke, width: 2, spanGaps: true, points: { show: false },
+    label, stroke, width: 2, spanGaps: true, points: { show: lone, fill: stroke },
     value: (u, v, s, i) => format(upTo(u.data[s], i ?? u.data[0].length - 1)), ...extra,
   });
+
+  const validated = (run, kind) => [run.validations[kind], run.validations.value];
 
   // The previous run, cut at this run's progress; its validation loss if it was measured.
   const before = (kind) => {
     const run = data.previous;
     if (!run) return [[], []];
     const end = data.runs[0][kind].at(-1);
-    const measured = run.validation.filter((v) => v != null).length > 1 ? run.validation : run.train;
-    const at = run[kind].map((x, i) => [x, measured[i]]).filter(([x, v]) => v != null && x <= end);
+    const [xs, measured] = run.validations.value.length > 1 ? validated(run, kind) : [run[kind], run.train];
+    const at = xs.map((x, i) => [x, measured[i]]).filter(([x, v]) => v != null && x <= end);
     return [at.map((p) => p[0]), at.map((p) => p[1])];
   };
 
@@ -92,13 +96,13 @@
     if (behind) series.push(line('last run', css('--past'), loss, { dash: [5, 4] }));
     data.runs.forEach((run, i) => {
       const stroke = colour(many ? i : 0);
-      const measured = run.validation.filter((v) => v != null).length;
-      series.push(line(many ? run.name + ', train' : 'training', many ? stroke + '66' : colour(0) + '8c', loss, { width: many ? 1 : 1.5, show: !many || measured === 0 }));
+      const measured = run.validations.value.filter((v) => v != null).length;
+      series.push(line(many ? run.name + ', train' : 'training', many ? stroke + '66' : colour(0) + '8c', loss, { width: many ? 1 : 1.5, show: !many || measured < 2 }));
       series.push(line(many ? run.name : 'validation', many ? stroke : colour(1), loss, { width: 2.25, points: { show: measured <= 60, size: 5 } }));
     });
     make(host, 300, {
       series, axes: [xAxis(kind), { ...yAxis(tick), ...(log ? { splits: logTicks, filter: (u, vs) => vs } : {}) }], scales: { x: { time: false }, y: log ? { distr: 3, range: (u, lo, hi) => [lo * 0.97, hi * 1.03] } : {} },
-    }, behind ? uPlot.join([past, joined(kind, ['train', 'validation'])]) : joined(kind, ['train', 'validation']));
+    }, uPlot.join([...(behind ? [past] : []), ...data.runs.flatMap((run) => [[run[kind], run.train], run.answers ? [[], []] : validated(run, kind)])]));
   };
 
   const rewardChart = (host, kind) => {
@@ -109,21 +113,10 @@
       if (!run.answers) return;
       series.push(line(many ? run.name + ', reward' : 'reward', colour(i) + '8c', loss, { width: 1.5 }));
       series.push(line(many ? run.name : 'held-out score', colour(many ? i : 1), loss, { width: 2.25, points: { show: true, size: 5 } }));
-      tables.push([run[kind], run.figures?.reward ?? run.answers.map(() => null), run.held_out]);
+      tables.push([run[kind], run.figures?.reward ?? run.answers.map(() => null)], validated(run, kind));
     });
-    make(host, 300, { series, axes: [xAxis(kind), yAxis(tick)], scales: { x: { time: false } } }, tables.length === 1 ? tables[0] : uPlot.join(tables));
+    make(host, 300, { series, axes: [xAxis(kind), yAxis(tick)], scales: { x: { time: false } } }, uPlot.join(tables));
   };
-
-  // Averages neighbouring points, leaving about 200 distinct values.
-  const smooth = (values) => {
-    const half = Math.floor(values.length / 400);
-    return half === 0 ? values : values.map((v, i) => {
-      const some = values.slice(Math.max(0, i - half), i + half + 1).filter((w) => w != null);
-      return some.length ? some.reduce((a, b) => a + b) / some.length : null;
-    });
-  };
-
-  data.runs.forEach((run) => { run.smoothRate = smooth(run.rate); });
 
   const rateChart = (host) => {
     const many = data.runs.length > 1;
@@ -132,7 +125,7 @@
     make(host, 180, {
       series, axes: [xAxis('seconds'), yAxis(count)],
       scales: { x: { time: false }, y: { range: (u, lo, hi) => [0, hi > 0 ? hi * 1.08 : 1] } },
-    }, joined('seconds', ['smoothRate']));
+    }, joined('seconds', ['rate']));
   };
 
   const digits = (v, more = 0) => (v == null ? '–' : v !== 0 && Math.abs(v) < 0.001 ? (+v.toPrecision(3 + more)).toExponential() : (+v.toPrecision(3 + more)).toString());
@@ -161,7 +154,7 @@
           paths: uPlot.paths.bars({ size: [0.82, 64], radius: 0.12 }), value: (u, v, s, i) => count(i == null ? u.data[1].reduce((a, b) => a + b, 0) : v) },
       ],
       axes: [
-        axis({ splits: () => bins.map((b, i) => i), values: (u, vs) => { const every = Math.ceil(vs.length / (label(0).length > 1 ? 8 : 16)); const labelled = bins.at(-1)?.rest ? vs.length - 1 : 0; return vs.map((v, i) => ((i - labelled) % every ? '' : label(v))); }, grid: { show: false }, size: 32 }),
+        axis({ splits: () => bins.map((b, i) => i), values: (u, vs) => { const every = Math.ceil((vs.length * (Math.max(...vs.map((v) => label(v).length)) * 8 + 12)) / Math.max(100, u.width - 80)); const labelled = bins.at(-1)?.rest ? vs.length - 1 : 0; return vs.map((v, i) => ((i - labelled) % every ? '' : label(v))); }, grid: { show: false }, size: 32 }),
         yAxis(count),
       ],
       scales: { x: { time: false, range: [-0.6, bins.length - 0.4] }, y: { range: (u, lo, hi) => [0, Math.max(1, hi * 1.06)] } },

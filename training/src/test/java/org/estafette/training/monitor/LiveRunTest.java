@@ -187,7 +187,7 @@ final class LiveRunTest {
       live.accept(new Metric.RunEvent(i, Metric.RunKind.NOTE, "n"));
     }
     MetricsHistory history = live.history(100_000);
-    assertThat(history.progress()).hasSizeBetween(1000, 2048);
+    assertThat(history.progress()).hasSizeBetween(900, 4096);
     assertThat(history.progress().stream().filter(p -> p.validationLoss() != null))
         .as("validations")
         .hasSize(100);

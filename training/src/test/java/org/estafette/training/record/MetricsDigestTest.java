@@ -109,11 +109,12 @@ class MetricsDigestTest {
     assertThat(digest.omittedEvents()).isEqualTo(11_000);
     assertThat(totals(digest.lines())).isEqualTo(totals(all));
     assertThat(digest.progress())
+        .startsWith(point(1, 1, 2.0))
         .contains(point(777, 777, 0.5))
         .endsWith(point(12_000, 12_000, 2.0));
     long before = 0;
     for (Metric.ProgressPoint point : digest.progress()) {
-      assertThat(point.tokens() - before).isBetween(1L, 12L);
+      assertThat(point.tokens() - before).isBetween(1L, 60L);
       before = point.tokens();
     }
   }

@@ -137,6 +137,8 @@ class ReportTest {
             null,
             null,
             null,
+            null,
+            null,
             null);
     Metric.PushRecord round =
         new Metric.PushRecord(
@@ -177,7 +179,7 @@ class ReportTest {
         .isEqualTo("[\"worker-1\",\"worker-2\",\"worker-3\",\"worker-4\"]");
     JsonNode curves = data.at("/runs/0");
     int points = (int) RUN.progress().count();
-    for (String column : List.of("tokens", "seconds", "train", "validation", "rate")) {
+    for (String column : List.of("tokens", "seconds", "train", "rate")) {
       assertThat(curves.get(column).size()).as(column).isEqualTo(points);
     }
     long counted = 0;
@@ -189,7 +191,7 @@ class ReportTest {
   }
 
   @Test
-  void shouldDownsampleLongCurvesWithoutLosingTheirEndOrMeans() throws IOException {
+  void shouldDownsampleLongCurvesWithoutLosingTheirEnds() throws IOException {
     List<Metric> metrics = new ArrayList<>();
     for (int i = 1; i <= 10_000; i++) {
       metrics.add(
@@ -211,8 +213,37 @@ class ReportTest {
     int points = curves.get("tokens").size();
     assertThat(points).isBetween(1_000, 1_500);
     assertThat(curves.get("tokens").get(points - 1).asLong()).isEqualTo(100_000);
-    assertThat(curves.get("train").get(5).asDouble()).isBetween(0.4, 0.6);
-    assertThat(curves.get("validation").toString()).contains("3.5");
+    assertThat(curves.at("/tokens/0").asLong()).isEqualTo(10);
+    assertThat(curves.at("/validations/value").toString()).isEqualTo("[3.5]");
+    assertThat(curves.at("/validations/tokens").toString()).isEqualTo("[70]");
+  }
+
+  @Test
+  void shouldDrawUnfinishedRoundsUnlessTheyWereLostAndKeepTheirValidations() throws IOException {
+    Path log = RunFolder.createAt(folder.resolve("run")).metrics();
+    Lines.append(
+        log,
+        List.of(
+            TestMetrics.within(Lines.point(1, 10, null), 2L, null),
+            TestMetrics.within(Lines.point(2, 20, 2.5), 9L, 10L),
+            Lines.point(3, 20, null)));
+
+    JsonNode curves =
+        data(Report.html(List.of(FolderContents.load(new RunFolder(log.getParent())))))
+            .at("/runs/0");
+
+    assertThat(curves.get("tokens").toString()).isEqualTo("[12,20]");
+    assertThat(curves.at("/validations/tokens").toString()).isEqualTo("[10]");
+  }
+
+  @Test
+  void shouldSayWhenTheLastValidationIsOfAnEarlierModel() {
+    List<Metric> lines = List.of(Lines.point(1, 10, 2.5), Lines.point(2, 40, null));
+
+    assertThat(Report.html(List.of(new FolderContents("s", "", null, lines, 0))))
+        .contains("after 25.0 % of the training; best 2.5000");
+    assertThat(Report.html(List.of(new FolderContents("s", "", null, lines.subList(0, 1), 0))))
+        .contains(">best 2.5000");
   }
 
   @Test

@@ -12,6 +12,33 @@ import org.jspecify.annotations.Nullable;
 public final class TestMetrics {
   private TestMetrics() {}
 
+  /** The same point within unfinished rounds, whose validation is of a model with those tokens. */
+  public static Metric.ProgressPoint within(Metric.ProgressPoint p, Long unpushed, Long validated) {
+    return new Metric.ProgressPoint(
+        p.seconds(),
+        p.tokens(),
+        p.localSteps(),
+        p.trainLoss(),
+        p.validationLoss(),
+        null,
+        p.tokensPerSecond(),
+        p.version(),
+        p.workers(),
+        p.pushes(),
+        p.staleness(),
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null,
+        unpushed,
+        validated);
+  }
+
   /** A progress point of a run with a server, without the optional figures. */
   public static Metric.ProgressPoint progress(
       double seconds,
@@ -37,6 +64,8 @@ public final class TestMetrics {
         workers,
         pushes,
         staleness,
+        null,
+        null,
         null,
         null,
         null,

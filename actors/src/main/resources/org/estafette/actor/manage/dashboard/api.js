@@ -15,7 +15,7 @@ const token = new URLSearchParams(location.search).get('token');
 /** Like fetch, with the token of the page's address. */
 export function request(path, options) {
   const login = token ? { Authorization: 'Bearer ' + token } : {};
-  return fetch(path, { cache: 'no-store', signal: AbortSignal.timeout(15000), ...options, headers: { ...options.headers, ...login } });
+  return fetch(path, { cache: 'no-store', signal: AbortSignal.timeout(10000), ...options, headers: { ...options.headers, ...login } });
 }
 
 async function ask(path, options = {}) {
@@ -48,7 +48,7 @@ export async function health() {
   return body;
 }
 
-/** Pause, resume, checkpoint or stop; returns a description of what was done. */
+/** Pause, resume, checkpoint or stop; returns what was done, and the state after it. */
 export async function command(name) {
   const response = await ask('run/' + name, {
     method: 'POST',
@@ -56,6 +56,5 @@ export async function command(name) {
     body: '{}',
     signal: AbortSignal.timeout(120000), // A checkpoint of a large model can take a while.
   });
-  const body = await response.json();
-  return body.detail || 'done';
+  return response.json();
 }

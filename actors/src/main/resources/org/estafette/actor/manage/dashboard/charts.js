@@ -1,7 +1,7 @@
 // Curves and the histogram, drawn by uPlot.
 
 import { $, el } from './dom.js';
-import { clock, count, duration, labels, loss, number, percent, small, tick } from './format.js';
+import { clock, count, labels, loss, number, percent, small, tick } from './format.js';
 import { FIGURE, REWARD_FIGURES } from './store.js';
 
 const { uPlot } = window;
@@ -30,8 +30,11 @@ const upTo = (column, i) => {
   return null;
 };
 
+// A line needs two points.
+const lone = (u, s) => u.data[s].filter((v) => v != null).length === 1;
+
 const line = (label, stroke, format, extra) => ({
-  label, stroke, width: 2, spanGaps: true, points: { show: false },
+  label, stroke, width: 2, spanGaps: true, points: { show: lone, fill: stroke },
   value: (u, v, s, i) => format(upTo(u.data[s], i ?? u.data[0].length - 1)), ...extra,
 });
 
@@ -97,7 +100,9 @@ export class Chart {
 }
 
 const positive = (u, lo, hi) => [0, hi > 0 ? hi * 1.08 : 1];
-const WAITING = 'Waiting for the first measurement.';
+// By default, a single point would lie on an axis that goes far into the future.
+const FROM_START = { time: false, range: (u, lo, hi) => (u.data[0].length > 1 && hi > lo ? [lo, hi] : [0, u.data[0].at(-1) || 1]) };
+const WAITING = 'Waiting for the first step.';
 
 /** The axis that all curves share: tokens or seconds. */
 const shared = (store, view) => {
@@ -114,7 +119,7 @@ const shared = (store, view) => {
 export function lossChart(store, view) {
   const before = () => (view.before ? store.lossBefore(view.curveX) : []);
   const form = () => {
-    const measured = store.points.filter((p) => p.validation != null).length;
+    const measured = store.validations.length;
     const x = shared(store, view);
     return {
       series: [
@@ -124,21 +129,21 @@ export function lossChart(store, view) {
         line(store.words.validation, css('--s2'), loss, { width: 2.25, points: { show: measured <= 60, size: 6, fill: css('--s2') } }),
       ],
       axes: [x.axis, { ...valueAxis(tick), ...(view.lossLog ? { splits: logTicks, filter: (u, vs) => vs } : {}) }],
-      scales: { x: { time: false }, y: view.lossLog ? { distr: 3, range: (u, lo, hi) => [lo * 0.97, hi * 1.03] } : {} },
+      scales: { x: FROM_START, y: view.lossLog ? { distr: 3, range: (u, lo, hi) => [lo * 0.97, hi * 1.03] } : {} },
     };
   };
   const data = () => {
-    if (store.points.length < 2) return null;
-    const now = [store.column(view.curveX), store.column('train'), store.column('validation')];
+    if (store.points.length === 0) return null;
     const past = before();
-    return past.length < 2 ? now : uPlot.join([[past.map((p) => p[view.curveX]), past.map((p) => p.loss)], now]);
+    const table = (points, name) => [points.map((p) => p[view.curveX]), points.map((p) => p[name])];
+    return uPlot.join([...(past.length < 2 ? [] : [table(past, 'loss')]), table(store.points, 'train'), table(store.validations, 'validation')]);
   };
   const words = () => {
     const first = store.points.find((p) => p.train != null);
     const last = store.points.at(-1);
     return (store.rewards ? 'Reward from ' : 'Training loss from ') + loss(first?.train) + ' to ' + loss(upTo(store.column('train'), store.points.length - 1))
-      + ', ' + store.words.validation + ' ' + loss(upTo(store.column('validation'), store.points.length - 1))
-      + ', after ' + count(last.tokens) + ' ' + store.words.unit + ' and ' + duration(last.seconds) + '.';
+      + ', ' + store.words.validation + ' ' + loss(store.validations.at(-1)?.validation)
+      + ', after ' + count(last.tokens) + ' ' + store.words.unit + '.';
   };
   return new Chart('chart-loss', form, data, words, WAITING);
 }
@@ -152,12 +157,12 @@ const curve = (store, view, name, label, format, ticks = tick, id = chartId(name
     return {
       series: [x.series, line(label, css('--s1'), format, { width: 1.75, fill: css('--s1') + '14' })],
       axes: [x.axis, valueAxis(ticks)],
-      scales: { x: { time: false }, y },
+      scales: { x: FROM_START, y },
     };
   },
   () => {
     const points = store.points.filter((p) => p[name] != null);
-    return points.length > 1 ? [points.map((p) => p[view.curveX]), points.map((p) => p[name])] : null;
+    return points.length > 0 ? [points.map((p) => p[view.curveX]), points.map((p) => p[name])] : null;
   },
   () => {
     const values = store.column(name).filter((v) => v != null);

@@ -90,15 +90,16 @@ export class Graph {
     this.nodes = new Map();
   }
 
-  draw(topology) {
-    const key = JSON.stringify(topology);
+  /** @param over why no node is shown as up; empty while the run lives */
+  draw(topology, over) {
+    const key = JSON.stringify([topology, over]);
     if (key === this.key) return;
     this.key = key;
     const ids = topology.nodes.map((n) => n.id).sort(naturally).slice(0, MOST_NODES);
     const places = layout(topology, ids);
     const up = topology.nodes.filter((n) => n.up).length;
     const lost = topology.nodes.filter((n) => !n.up).map((n) => n.id);
-    const words = this.words(topology, up, lost);
+    const words = over || this.words(topology, up, lost);
     say($('graph-text'), words);
     const below = !ids.includes('server') && lost.length > 0;
     const picture = svg('svg', { viewBox: '0 0 ' + SIZE + ' ' + (below ? SIZE + 40 : SIZE), role: 'img', 'aria-label': words });
@@ -115,7 +116,7 @@ export class Graph {
     this.nodes.clear();
     for (const node of topology.nodes) {
       const at = places.get(node.id);
-      if (at) picture.append(this.node(node, at, radius));
+      if (at) picture.append(this.node(over ? { ...node, up: false } : node, at, radius));
     }
     $('graph').replaceChildren(picture);
   }
@@ -142,7 +143,7 @@ export class Graph {
   words(topology, up, lost) {
     const workers = (n) => n + (n === 1 ? ' worker' : ' workers');
     const server = topology.nodes.some((n) => n.id === 'server');
-    const all = server ? 'A server with ' + workers(up - (topology.nodes.find((n) => n.id === 'server').up ? 1 : 0)) + ' up' : 'A ' + topology.kind + ' of ' + workers(up);
+    const all = server ? 'A server with ' + workers(up - (topology.nodes.find((n) => n.id === 'server').up ? 1 : 0)) + ' up' : 'The graph is “' + topology.kind + '”, with ' + workers(up) + ' up';
     const cut = topology.nodes.length > MOST_NODES ? '; the first ' + MOST_NODES + ' are drawn' : '';
     return all + ', epoch ' + topology.epoch + cut + (lost.length ? '. Down: ' + lost.slice(0, 6).join(', ') + (lost.length > 6 ? ' and ' + (lost.length - 6) + ' more' : '') : '') + '.';
   }

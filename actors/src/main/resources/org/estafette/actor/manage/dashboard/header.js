@@ -2,9 +2,7 @@
 
 import { $, el, say } from './dom.js';
 import { count, duration, loss, number, percent, small } from './format.js';
-import { REWARD_FIGURES, answersPerSecond } from './store.js';
-
-const WORDS = { waiting: 'waiting', training: 'training', paused: 'paused', stopping: 'stopping', ended: 'ended' };
+import { REWARD_FIGURES, answersPerSecond, reported } from './store.js';
 
 const MOST_WARNINGS = 8;
 
@@ -22,7 +20,8 @@ function tile(label, value, hint, main = false) {
 }
 
 /** The connection status, next to the brand. */
-export function showLink(state, words, ended) {
+export function showLink(state, words, store) {
+  const { ended } = store;
   const text = {
     live: 'live',
     connecting: 'connecting',
@@ -33,7 +32,7 @@ export function showLink(state, words, ended) {
   $('link').dataset.state = ended && state === 'reconnecting' ? 'ended' : state;
   $('link').title = words;
   say($('link-text'), text);
-  if (state === 'none' || state === 'denied') say($('reason'), words);
+  if (!store.status && (state === 'none' || state === 'denied')) say($('reason'), words);
 }
 
 /** The same rule as in StrategyWords.java. */
@@ -44,31 +43,47 @@ function inWords(strategy) {
     .replace(/^async sgd(?=,|$)/, 'asynchronous Local-SGD');
 }
 
+function silence({ words, since }) {
+  return 'The coordinator has not answered for ' + duration((Date.now() - since) / 1000) + ' (' + words + '). It has died or cannot be reached, and these are the last known figures.';
+}
+
 export function showHeader(store) {
-  const { status } = store;
+  const { status, state } = store;
+  const word = state === 'silent' ? 'no answer' : state;
   say($('name'), status.name);
-  say($('state'), status.state === 'ended' && status.reason === 'finished' ? 'finished' : WORDS[status.state] ?? status.state);
-  $('state').dataset.state = status.state;
-  say($('reason'), [inWords(status.strategy ?? ''), status.reason].filter(Boolean).join(' · '));
-  const share = status.budget_tokens > 0 ? Math.min(1, store.tokens / status.budget_tokens) : 0;
+  say($('state'), word);
+  $('state').dataset.state = state;
+  document.body.dataset.state = state;
+  const reason = status.reason === word ? '' : status.reason;
+  say($('reason'), state === 'silent' ? silence(store.silence) : [inWords(status.strategy ?? ''), reason].filter(Boolean).join(' · '));
+  const share = status.budget_tokens > 0 ? Math.min(1, reported(status) / status.budget_tokens) : 0;
   $('progress').value = share;
   say($('share'), percent(share, share < 0.1 ? 1 : 0));
-  const done = store.rewards ? count(status.rewards.answers) : count(store.tokens) + ' of ' + count(status.budget_tokens);
-  say($('of'), done + ' ' + store.words.unit + ' in ' + duration(status.seconds));
-  const remaining = status.state === 'training' && status.eta_seconds > 0;
+  const done = store.rewards ? count(status.rewards.answers) : count(reported(status)) + ' of ' + count(status.budget_tokens);
+  say($('of'), done + ' ' + store.words.unit + ' in ' + duration(status.training_seconds));
+  const remaining = state === 'training' && status.eta_seconds > 0;
   say($('eta'), remaining ? duration(status.eta_seconds) + ' to go' : '');
-  document.title = percent(share, 0) + ' · ' + (status.train_loss != null ? 'loss ' + status.train_loss.toFixed(3) + ' · ' : '') + status.name + ' · Estafette';
+  document.title = [state === 'training' ? '' : word, percent(share, 0), status.train_loss == null ? '' : 'loss ' + status.train_loss.toFixed(3), status.name, 'Estafette'].filter(Boolean).join(' · ');
   say($('release'), 'Estafette ' + status.release + ', run ' + status.run + '.');
   showTiles(status, store);
   warnings(status.warnings ?? []);
 }
 
-function showRewards({ rewards, telemetry }) {
+/** Which model was validated last. */
+const age = (last, unit) => (last.tokens > 0 ? 'after ' + count(last.tokens) + ' ' + unit : 'before training');
+
+function showRewards({ rewards, telemetry }, last) {
   const score = rewards.held_out;
   const figures = telemetry?.figures ?? {};
-  tile('Held-out score', score?.share ? percent(score.value) : number(score?.value), score ? 'on ' + count(score.answers) + ' problems' : 'not measured yet', true);
+  tile('Held-out score', score?.share ? percent(score.value) : number(score?.value), score ? (last ? age(last, 'answers') + ', ' : '') + 'on ' + count(score.answers) + ' problems' : 'not measured yet', true);
   tile('Reward', number(figures.reward), 'latest steps');
   REWARD_FIGURES.forEach(({ title, meaning, share }, name) => tile(title, share ? percent(figures[name], 0) : number(figures[name]), meaning));
+}
+
+function validated({ validation_loss: value, validation_accuracy: accuracy }, last) {
+  if (value == null) return 'not measured yet';
+  if (accuracy != null) return percent(accuracy) + ' right';
+  return last?.validation === value ? age(last, 'tokens') : 'nats';
 }
 
 function showTiles(status, store) {
@@ -81,9 +96,9 @@ function showTiles(status, store) {
   const refused = Object.values(status.pushes.refused ?? {}).reduce((a, b) => a + b, 0);
   const applied = status.pushes.accepted + status.pushes.merged;
   if (store.rewards) {
-    showRewards(status);
+    showRewards(status, store.validations.at(-1));
   } else {
-    tile('Validation loss', loss(status.validation_loss), status.validation_accuracy != null ? percent(status.validation_accuracy) + ' right' : 'nats', true);
+    tile('Validation loss', loss(status.validation_loss), validated(status, store.validations.at(-1)), true);
     tile('Training loss', loss(status.train_loss), 'latest rounds');
   }
   const t = status.telemetry ?? {};
@@ -92,19 +107,23 @@ function showTiles(status, store) {
   const e = status.exchanges;
   if (store.withoutServer) tile('Rounds', count(applied), count(e.held) + ' of ' + count(e.fresh + e.held) + ' messages late');
   else tile('Version', count(status.version), count(applied) + ' applied, ' + count(refused) + ' refused');
-  tile('Throughput', store.rewards ? number(answersPerSecond(status)) : count(status.tokens_per_second), store.words.unit + ' per second');
-  tile('Workers', status.workers + (status.workers < status.workers_expected ? ' of ' + status.workers_expected : ''), status.restarts === 1 ? '1 restart' : count(status.restarts) + ' restarts');
+  const silent = store.state === 'silent';
+  const rate = store.rewards ? number(answersPerSecond(status)) : count(status.tokens_per_second);
+  tile('Throughput', silent ? '–' : rate, store.words.unit + ' per second' + (['stopping', 'ended'].includes(status.state) ? ', whole run' : ''));
+  const workers = status.workers + (status.workers < status.workers_expected ? ' of ' + status.workers_expected : '');
+  tile('Workers', silent || store.ended ? '–' : workers, status.restarts === 1 ? '1 restart' : count(status.restarts) + ' restarts');
   tile('Memory', t.memory_bytes == null ? '–' : number(t.memory_bytes / 2 ** 30) + ' GiB', number(t.processors) + ' processors busy');
   if (t.gpu_memory_bytes != null) tile('GPU memory', number(t.gpu_memory_bytes / 2 ** 30) + ' GiB', t.gpu_busy == null ? 'in use' : percent(t.gpu_busy, 0) + ' busy');
   if (store.withoutServer) tile('Consensus', number(e.consensus), 'epoch ' + e.epoch + ', ' + e.repairs + (e.repairs === 1 ? ' repair' : ' repairs'));
   else tile('Staleness', status.staleness.mean.toFixed(2), 'mean; ' + count(status.staleness.max) + ' at most');
-  tile('Checkpoint', status.checkpoint ? 'v' + count(status.checkpoint.version) : '–', saved(status));
+  tile('Checkpoint', status.checkpoint ? 'v' + count(status.checkpoint.version) : '–', silent && status.checkpoint ? 'the last that is known' : saved(status));
 }
 
-/** The age of the newest checkpoint; not shown once the run has ended. */
-function saved({ checkpoint, state, seconds }) {
-  if (!checkpoint) return 'none yet';
-  return state === 'ended' ? 'saved at the end' : duration(Math.max(0, seconds - checkpoint.seconds)) + ' ago';
+/** The age of the newest checkpoint, or whether it has the final model once the run has ended. */
+function saved({ checkpoint, state, seconds, version }) {
+  if (!checkpoint) return state === 'ended' ? 'none was saved' : 'none yet';
+  if (state !== 'ended') return duration(Math.max(0, seconds - checkpoint.seconds)) + ' ago';
+  return checkpoint.version >= version ? 'saved at the end' : 'older; v' + count(version) + ' is not saved';
 }
 
 function warnings(list) {

@@ -5,9 +5,12 @@ import * as api from './api.js';
 import { events } from './stream.js';
 
 const POINTS = 1500;
-const POLL_MS = 3000;
+const POLL_MS = 2000;
 const METRICS = new Set(['progress', 'push', 'worker', 'run', 'fault']);
-const LONGEST_WAIT_MS = 10000;
+const LONGEST_WAIT_MS = 5000;
+const LAST_EVENTS_MS = 1000;
+
+const RELOAD = Symbol('load the history again');
 
 const pause = (ms, signal) => new Promise((done) => {
   const end = () => {
@@ -29,13 +32,12 @@ export class Link {
     this.store = store;
     this.changed = changed;
     this.onState = onState;
-    this.slowDue = true;
     this.poke = () => {};
+    this.heardAt = Date.now();
   }
 
-  /** Schedules a full refresh, for example after a command. */
+  /** Schedules a poll, for example after a command. */
   refresh() {
-    this.slowDue = true;
     this.poke();
   }
 
@@ -46,11 +48,17 @@ export class Link {
       try {
         const [status, history] = await Promise.all([api.run(), api.history(POINTS)]);
         this.store.load(status, history);
-        this.slowDue = true;
+        this.heardAt = Date.now();
         this.onState('live', '');
         this.changed();
         wait = 500;
-        await Promise.race([this.follow(attempt.signal), this.poll(attempt.signal)]);
+        const following = this.follow(attempt.signal);
+        // A node that ends refuses a poll while the run's last status is still in the stream.
+        const polling = this.poll(attempt.signal).catch(async (error) => {
+          await Promise.race([following, pause(LAST_EVENTS_MS)]);
+          throw error;
+        });
+        if (await Promise.race([following, polling]) === RELOAD) continue;
         this.onState('reconnecting', 'the server ended the connection');
       } catch (error) {
         this.explain(error);
@@ -65,13 +73,15 @@ export class Link {
   explain(error) {
     if (error.status === 401 || error.status === 403) this.onState('denied', error.message);
     else if (error.status === 404 || error.status === 503) this.onState('none', error.message);
-    else this.onState('reconnecting', error.message);
+    else this.onState('reconnecting', error.status ? error.message : error.name === 'TimeoutError' ? 'no reply in time' : 'no connection');
   }
 
   async follow(signal) {
-    for await (const message of events('events', this.store.lastId, signal)) {
-      if (message.event === 'status') { // The last one: how the run has ended.
-        this.store.status = JSON.parse(message.data);
+    for await (const message of events('events?workers=true', this.store.lastId, signal)) {
+      // These two are the last ones: how the run has ended.
+      if (message.event === 'workers') this.store.workers = JSON.parse(message.data);
+      if (message.event === 'status') {
+        this.store.takeStatus(JSON.parse(message.data));
         this.changed();
       }
       if (!METRICS.has(message.event)) continue; // The hello event, or a type from a later release.
@@ -83,24 +93,19 @@ export class Link {
   }
 
   async poll(signal) {
-    for (let turn = 0; !signal.aborted; turn++) {
-      if (turn % 3 === 0) this.slowDue = true;
-      const slow = this.slowDue;
-      this.slowDue = false;
+    while (!signal.aborted) {
+      // An event that comes while this poll is under way asks for another.
+      const due = new Promise((done) => { this.poke = () => setTimeout(done, 150); });
       const status = await api.run();
       if (signal.aborted) return;
-      if (status.run !== this.store.run) return; // Another run has begun: start over.
-      this.store.status = status;
-      if (slow) {
-        const [workers, topology, health] = await Promise.all([api.workers(), api.topology(), api.health()]);
-        if (signal.aborted) return;
-        Object.assign(this.store, { workers: workers.workers ?? workers, topology, health });
-      }
+      this.heardAt = Date.now();
+      if (status.run !== this.store.run || this.store.full) return RELOAD;
+      this.store.takeStatus(status);
+      const [workers, topology, health] = await Promise.all([api.workers(), api.topology(), api.health()]);
+      if (signal.aborted) return;
+      Object.assign(this.store, { workers, topology, health });
       this.changed();
-      await new Promise((done) => {
-        this.poke = () => setTimeout(done, 150);
-        pause(POLL_MS, signal).then(done);
-      });
+      await Promise.race([due, pause(POLL_MS, signal)]);
     }
   }
 }

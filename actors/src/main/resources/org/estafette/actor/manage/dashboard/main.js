@@ -35,7 +35,7 @@ const fresh = (name, ...values) => {
 
 function drawCurves() {
   const theme = document.documentElement.dataset.theme;
-  const measured = store.points.filter((p) => p.validation != null).length <= 60;
+  const measured = store.validations.length <= 60;
   view.lossLog &&= !store.rewards;
   loss.draw([theme, store.rewards, view.curveX, view.lossLog, view.before && store.lossBefore(view.curveX).length > 1, measured].join());
   const key = [theme, store.rewards, view.curveX].join();
@@ -75,27 +75,29 @@ function showCaptions() {
   $('loss-log').hidden = store.rewards;
   const measure = store.rewards ? 'Sampled answers in training, and the likeliest ones to held-out problems.' : 'Nats.';
   say($('loss-text'), before
-    ? measure + ' Dashed: the last run on this data, ' + before.name + ', which ended at ' + lossText(before.points.at(-1).loss) + '.'
+    ? measure + ' Dashed: the last run on this data, ' + before.name + ', whose last ' + (store.rewards ? store.words[before.value] : store.words[before.value] + ' loss') + ' was ' + lossText(before.points.at(-1).loss) + '.'
     : store.rewards ? measure : 'Nats; training is the running mean of rounds.');
 }
 
 function draw() {
   if (!store.status) return;
   const without = store.withoutServer;
+  // Nobody is up in a run that has ended, and nobody is known to be without an answer.
+  const over = store.ended ? 'The run has ended.' : store.silence ? 'It is not known who is up.' : '';
   hideWhatIsUnknown();
   showHeader(store);
   showControls(store, () => link.refresh());
   drawCurves();
   showSample(store);
-  showFiles(store.status);
+  showFiles(store);
   say($('ramp-from'), without ? 'all neighbours in step' : 'fresh');
   say($('ramp-to'), without ? 'all late' : 'staleness ' + number(view.oldest) + (view.oldest > 1 ? ' or more' : ''));
   say($('timeline-text'), 'One lane per worker, one bar per round; each bar ends with a push.' + (view.lanesLeftOut > 0 ? ' ' + view.lanesLeftOut + ' more workers are not shown.' : ''));
   say($('staleness-text'), 'Updates between a worker’s pull and its push; the newest ' + store.pushes.length.toLocaleString('en-US') + '.');
-  if (store.topology) graph.draw(store.topology);
+  if (store.topology) graph.draw(store.topology, over);
   store.takeBeats().forEach((id) => graph.beat(id));
-  if (fresh('workers', store.workers)) {
-    showWorkers(store.workers, store.status);
+  if (fresh('workers', store.workers, over)) {
+    showWorkers(store.workers, store.state === 'silent' ? {} : store.status, over);
     showRestarts(store.workers);
   }
   if (fresh('shares', JSON.stringify(store.status.answer_shares))) showShares(store.status.answer_shares ?? {});
@@ -103,7 +105,7 @@ function draw() {
   if (fresh('pushes', JSON.stringify(store.status.pushes))) showPushes(store.status.pushes, without);
   if (fresh('events', store.events.at(-1), store.events.length)) showEvents(store.events);
   // A node releases its resources at the end, so failed checks are expected then.
-  $('card-node').hidden = ['stopping', 'ended'].includes(store.status.state);
+  $('card-node').hidden = ['stopping', 'ended'].includes(store.status.state) || Boolean(store.silence);
   if (store.health && fresh('health', store.health)) showHealth(store.health);
   if (fresh('before', store.run)) {
     // Optional, and unavailable once the run has ended.
@@ -131,7 +133,11 @@ function changed() {
   }), Math.max(0, DRAW_MS - (performance.now() - drawnAt)));
 }
 
-const link = new Link(store, changed, (state, words) => showLink(state, words, store.status?.state === 'ended'));
+const link = new Link(store, changed, (state, words) => {
+  store.silence = state === 'live' ? null : { words, since: link.heardAt };
+  showLink(state, words, store);
+  changed();
+});
 
 segments('curve-x', (value) => { view.curveX = value; draw(); });
 segments('timeline-span', (value) => { view.timeline = value; draw(); });

@@ -69,8 +69,8 @@ function showScore(scores, rewards) {
 }
 
 export function showSample(store) {
-  showScore(store.points.findLast((p) => p.score)?.score, store.rewards);
-  samples = store.points.filter((p) => p.sample || p.question || p.answers);
+  showScore(store.results.findLast((p) => p.score)?.score, store.rewards);
+  samples = store.results.filter((p) => p.sample || p.question || p.answers);
   $('card-sample').hidden = samples.length === 0;
   $('card-loss').classList.toggle('alone', samples.length === 0);
   $('sample-earlier').hidden = samples.length < 2;

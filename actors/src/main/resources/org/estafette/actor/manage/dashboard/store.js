@@ -1,12 +1,9 @@
-// The run's state. Bounded, so that a page can stay open for days.
+// The run's state. Bounded, so that a page can stay open for weeks.
 
+// Beyond these, the page loads the history again, which the server has thinned out.
 const MOST_POINTS = 3000;
 const MOST_PUSHES = 5000;
 const MOST_EVENTS = 400;
-// Weight of the newest round in the running mean of the training loss, as at the server.
-const NEWEST = 0.1;
-
-const mean = (a, b) => (a == null ? b : b == null ? a : (a + b) / 2);
 
 // A named figure is a column like any other, under a prefix that keeps it from replacing one.
 export const FIGURE = 'figure:';
@@ -20,50 +17,44 @@ export const REWARD_FIGURES = new Map([
 ]);
 const figuresOf = (p) => Object.keys(p).filter((key) => key.startsWith(FIGURE));
 
-/** Merges two adjacent points: the later position, mean values, the newest measurement. */
-const together = (a, b) => ({
-  seconds: b.seconds,
-  tokens: b.tokens,
-  train: mean(a.train, b.train),
-  validation: b.validation ?? a.validation,
-  sample: b.sample ?? a.sample,
-  question: b.question ?? a.question,
-  score: b.score ?? a.score,
-  answers: b.answers ?? a.answers,
-  rate: mean(a.rate, b.rate),
-  learningRate: mean(a.learningRate, b.learningRate),
-  gradientNorm: mean(a.gradientNorm, b.gradientNorm),
-  memory: mean(a.memory, b.memory),
-  processors: mean(a.processors, b.processors),
-  gpuMemory: mean(a.gpuMemory, b.gpuMemory),
-  gpuBusy: mean(a.gpuBusy, b.gpuBusy),
-  consensus: b.consensus ?? a.consensus,
-  ...Object.fromEntries([...figuresOf(a), ...figuresOf(b)].map((key) => [key, mean(a[key], b[key])])),
-});
-
 const gib = (bytes) => (bytes == null ? null : bytes / 2 ** 30);
 
-/** Of a progress line or the status of a run with rewards. */
-export const answersPerSecond = (p) => (p.tokens_per_second * p.rewards.answers) / Math.max(1, p.tokens);
+/** The tokens of a progress line or a status, with those of unfinished rounds. */
+export const reported = (p) => p.tokens + (p.unpushed_tokens ?? 0);
 
-/** A run with rewards has answers, a reward and a score where others have tokens and two losses. */
+/** Of a progress line or the status of a run with rewards. */
+export const answersPerSecond = (p) => (p.tokens_per_second * p.rewards.answers) / Math.max(1, reported(p));
+
+/** A run with rewards has answers and a reward where others have tokens and a loss. */
 const rewarded = (p) => ({
   tokens: p.rewards.answers,
   train: p.telemetry?.figures?.reward ?? null,
-  validation: p.rewards.held_out?.value ?? null,
-  rate: answersPerSecond(p),
-  answers: p.rewards.samples,
+  rate: p.rewards.answers > 0 ? answersPerSecond(p) : null,
 });
+
+/** What a progress line says of the model, at the tokens that the model had; null if nothing. */
+function result(p) {
+  const validation = (p.rewards ? p.rewards.held_out?.value : p.validation_loss) ?? null;
+  const answers = p.rewards?.samples;
+  if (validation == null && !p.sample && !p.question && !p.score && !answers) return null;
+  const tokens = p.validated_tokens ?? p.tokens;
+  return {
+    seconds: p.seconds,
+    counted: p.tokens,
+    tokens: p.rewards ? Math.round((p.rewards.answers * tokens) / Math.max(1, p.tokens)) : tokens,
+    validation,
+    sample: p.sample,
+    question: p.question,
+    score: p.score,
+    answers,
+  };
+}
 
 const point = (p) => ({
   seconds: p.seconds,
-  tokens: p.tokens,
+  tokens: reported(p),
   train: p.train_loss ?? null,
-  validation: p.validation_loss ?? null,
-  sample: p.sample ?? null,
-  question: p.question ?? null,
-  score: p.score ?? null,
-  rate: p.tokens_per_second ?? null,
+  rate: reported(p) > 0 ? p.tokens_per_second ?? null : null,
   learningRate: p.telemetry?.learning_rate ?? null,
   gradientNorm: p.telemetry?.gradient_norm ?? null,
   memory: gib(p.telemetry?.memory_bytes),
@@ -75,33 +66,48 @@ const point = (p) => ({
   ...(p.rewards ? rewarded(p) : {}),
 });
 
+/** Adds a point in place of those whose steps were lost, or which a resumed run repeats. */
+function extend(points, p) {
+  while (points.length && (points.at(-1).tokens > p.tokens || points.at(-1).seconds > p.seconds)) points.pop();
+  points.push(p);
+}
+
 export class Store {
   constructor() {
     this.run = null;
+    /** Why the server does not answer, and since when; null while it does. */
+    this.silence = null;
     this.clear();
   }
 
   clear() {
     this.status = null;
-    this.points = [];
-    this.figures = new Set();
+    this.clearCurves();
     this.pushes = [];
     this.events = [];
     this.workers = [];
     this.topology = null;
     this.health = null;
-    this.writes = false;
+    this.writes = null;
     this.lastId = 0;
-    this.ahead = { tokens: 0, train: null };
     this.beats = new Set();
     this.before = null;
   }
 
+  clearCurves() {
+    this.points = [];
+    this.results = [];
+    this.line = null;
+    this.figures = new Set();
+  }
+
   /** Stores the previous run. */
   takeBefore({ name, progress }) {
-    const points = progress.filter((p) => Boolean(p.rewards) === this.rewards).map(point);
-    const measured = points.filter((p) => p.validation != null);
-    const [curve, value] = measured.length > 1 ? [measured, 'validation'] : [points, 'train'];
+    const alike = progress.filter((p) => Boolean(p.rewards) === this.rewards);
+    const measured = alike.map(result).filter((r) => r?.validation != null);
+    const trained = [];
+    alike.forEach((p) => extend(trained, point(p)));
+    const [curve, value] = measured.length > 1 ? [measured, 'validation'] : [trained, 'train'];
     const at = curve.filter((p) => p[value] != null).map((p) => ({ tokens: p.tokens, seconds: p.seconds, loss: p[value] }));
     this.before = at.length > 1 ? { name, value, points: at } : null;
   }
@@ -119,30 +125,43 @@ export class Store {
     return [...all.slice(0, next), { [x]: end, loss: a.loss + ((b.loss - a.loss) * (end - a[x])) / (b[x] - a[x]) }];
   }
 
-  /**
-   * Loads the history. Older data of the same run is kept: a restarted server may remember less than this page.
-   */
+  /** Loads the history, which replaces all that the page has heard. */
   load(status, history) {
     if (status.run !== this.run) {
       this.clear();
       this.run = status.run;
     }
-    const join = (own, theirs) => {
-      const begin = theirs.length ? theirs[0].seconds : Infinity;
-      return own.filter((v) => v.seconds < begin).concat(theirs);
-    };
     this.status = status;
-    const points = join(this.points, history.progress.map(point));
-    this.points = [];
-    points.forEach((p) => this.addPoint(p));
-    this.pushes = join(this.pushes, history.pushes).slice(-MOST_PUSHES);
-    this.events = join(this.events, history.events).slice(-MOST_EVENTS);
+    this.clearCurves();
+    history.progress.forEach((p) => this.addLine(p));
+    this.pushes = history.pushes.slice(-MOST_PUSHES);
+    this.events = history.events.slice(-MOST_EVENTS);
     this.lastId = history.next - 1;
+    this.takeStatus(status);
+  }
+
+  /** Progress lines can be a minute apart, so the status extends the curves up to the tiles' figures. */
+  takeStatus(status) {
+    if (this.ended && status.state !== 'ended') return; // This answer was under way when the run ended.
+    this.status = status;
+    this.catchUp();
+    if (status.state !== 'training' && status.state !== 'paused') return;
+    const now = { ...point(status), provisional: true };
+    if (status.state === 'paused') now.rate = null;
     const last = this.points.at(-1);
-    this.ahead = { tokens: last?.tokens ?? 0, train: last?.train ?? null };
-    for (const push of history.pushes) {
-      if (push.outcome !== 'refused' && push.seconds > (last?.seconds ?? 0)) this.trained(push);
-    }
+    if (now.tokens > (last?.tokens ?? 0) && now.seconds >= (last?.seconds ?? 0)) this.addPoint(now);
+  }
+
+  /** The tiles take the figures of a progress line that is newer than the status. */
+  catchUp() {
+    const { status, line } = this;
+    if (status.state !== 'training' || !(line?.seconds > status.seconds)) return;
+    const { seconds, tokens, unpushed_tokens, train_loss, tokens_per_second, telemetry, version, pushes } = line;
+    this.status = {
+      ...status, seconds, tokens, unpushed_tokens, train_loss, tokens_per_second, telemetry, version, pushes,
+      training_seconds: status.training_seconds + seconds - status.seconds,
+      rewards: status.rewards && { ...status.rewards, answers: line.rewards.answers },
+    };
   }
 
   /** Adds a live event, unless the history already contains it. */
@@ -153,15 +172,13 @@ export class Store {
     }
     switch (metric.type) {
       case 'progress':
-        this.addPoint(point(metric));
-        this.ahead = { tokens: metric.tokens, train: metric.train_loss ?? null };
-        this.note(metric);
+        this.addLine(metric);
+        this.catchUp();
         break;
       case 'push':
         this.pushes.push(metric);
         if (this.pushes.length > MOST_PUSHES * 1.2) this.pushes.splice(0, this.pushes.length - MOST_PUSHES);
         this.beats.add(metric.worker);
-        if (metric.outcome !== 'refused') this.trained(metric);
         break;
       default:
         this.events.push(metric);
@@ -169,54 +186,46 @@ export class Store {
     }
   }
 
-  /** Progress lines are far apart in a long run; between them the curve is extended from pushes. */
-  trained(push) {
-    if (this.rewards) return;
-    const { ahead } = this;
-    ahead.tokens += push.tokens;
-    if (typeof push.loss === 'number') {
-      ahead.train = ahead.train == null ? push.loss : (1 - NEWEST) * ahead.train + NEWEST * push.loss;
-      this.status.train_loss = ahead.train;
-    }
-    const last = this.points.at(-1);
-    if (ahead.train != null && (!last || ahead.tokens - last.tokens > this.status.budget_tokens / 1000)) {
-      this.addPoint(point({ seconds: push.seconds, tokens: ahead.tokens, train_loss: ahead.train }));
-    }
-  }
-
-  /** A progress line also updates the status. */
-  note(p) {
-    const { status } = this;
-    for (const key of ['seconds', 'tokens', 'local_steps', 'train_loss', 'tokens_per_second', 'version', 'workers', 'pushes', 'staleness', 'exchanges', 'telemetry', 'validation_loss', 'validation_accuracy']) {
-      if (p[key] != null) status[key] = p[key];
-    }
-    if (p.rewards) status.rewards = { ...status.rewards, ...p.rewards };
+  addLine(line) {
+    const { points, results } = this;
+    this.line = line;
+    while (points.at(-1)?.provisional) points.pop();
+    this.addPoint(point(line));
+    while (results.length && (results.at(-1).counted > line.tokens || results.at(-1).seconds > line.seconds)) results.pop();
+    const found = result(line);
+    if (found) results.push(found);
   }
 
   addPoint(p) {
-    // Points that a resumed run repeats replace the earlier ones.
-    while (this.points.length && (this.points.at(-1).tokens > p.tokens || this.points.at(-1).seconds > p.seconds)) {
-      this.points.pop();
-    }
-    this.points.push(p);
+    extend(this.points, p);
     figuresOf(p).forEach((key) => this.figures.add(key));
     if (this.rewards) this.figures.delete(FIGURE + 'reward'); // It is the main curve.
-    if (this.points.length > MOST_POINTS) {
-      const half = [];
-      for (let i = 0; i < this.points.length; i += 2) {
-        half.push(i + 1 < this.points.length ? together(this.points[i], this.points[i + 1]) : this.points[i]);
-      }
-      this.points = half;
-    }
+  }
+
+  /** Whether it is time to load the history again. */
+  get full() {
+    return this.points.length > MOST_POINTS;
   }
 
   column(name) {
     return this.points.map((p) => p[name]);
   }
 
-  /** The latest token count, from events or polling. */
-  get tokens() {
-    return this.rewards ? this.status.tokens : Math.max(this.status.tokens, this.ahead.tokens);
+  get validations() {
+    return this.results.filter((r) => r.validation != null);
+  }
+
+  get ended() {
+    return this.status?.state === 'ended';
+  }
+
+  /** The state to show: the run's own, or one of stalled, failed, finished and silent. */
+  get state() {
+    const { state, reason, stalled } = this.status;
+    if (state === 'ended') return reason === 'finished' ? 'finished' : reason.startsWith('failed') ? 'failed' : state;
+    if (this.silence) return 'silent';
+    // The first step of a large model is slow, but nothing has come to a halt then.
+    return !stalled ? state : reported(this.status) > 0 ? 'stalled' : 'waiting';
   }
 
   /** Whether the run learns from rewards. */

@@ -16,7 +16,7 @@ const workerColumns = (rewards) => [
   { head: 'round trip', number: true, title: 'of a control message, the shortest of the last five' },
   { head: 'bytes', number: true, title: 'of the tensors that it has sent and received' },
   { head: 'codec', title: 'of the last tensor that it sent' },
-  { head: 'steps/s', number: true, title: 'whole batches per second in its newest round' },
+  { head: 'steps/s', number: true, title: 'whole batches per second while it trains, in its recent rounds' },
   { head: rewards ? 'answers' : 'tokens', number: true },
   { head: 'rounds', number: true },
   { head: 'staleness', number: true, title: 'mean / max' },
@@ -38,13 +38,13 @@ function who(w) {
       mark(w.quarantined, 'all its pushes are refused', 'in quarantine'),
       mark(w.late, 'its push is overdue, or its node cannot be reached', 'silent'),
       mark(w.outlier, w.outlier, 'outlier'),
-      mark(w.incarnation > 1, 'incarnation', '#' + w.incarnation)), host(w) + ', ' + w.node));
+      mark(w.incarnation > 1 && w.restarts.length > 0, 'incarnation', '#' + w.incarnation)), host(w) + ', ' + w.node));
 }
 
 function workerRow(w, now) {
   const { machine = {}, link } = w;
   const refused = sum(w.refused);
-  const pushed = w.last_seconds == null ? '' : duration(Math.max(0, now - w.last_seconds)) + ' ago';
+  const pushed = w.last_seconds == null || now == null ? '' : duration(Math.max(0, now - w.last_seconds)) + ' ago';
   return [
     who(w),
     two(machine.hardware ?? '–', machine.own_data == null ? '' : machine.own_data ? el('b', {}, 'its own data') : 'the run’s data'),
@@ -62,8 +62,12 @@ function workerRow(w, now) {
   ];
 }
 
-/** Those that need attention come first, since only a few rows of a large run are in view. */
-export function showWorkers(workers, { seconds: now, warnings = [] }) {
+/**
+ * Those that need attention come first, since only a few rows of a large run are in view.
+ * @param over why none is shown as up; empty while the run lives
+ */
+export function showWorkers(known, { seconds: now, warnings = [] }, over) {
+  const workers = over ? known.map((w) => ({ ...w, live: false, quarantined: false })) : known;
   if (!workers.length) {
     $('workers').replaceChildren(none('No worker has joined yet.'));
     return;
@@ -71,7 +75,7 @@ export function showWorkers(workers, { seconds: now, warnings = [] }) {
   const late = (w) => w.live && warnings.some((text) => text.startsWith(w.worker + ' on ') || text.startsWith('node ' + w.node + ' '));
   const troubled = new Set(workers.filter((w) => w.quarantined || w.outlier || late(w)));
   const up = workers.filter((w) => w.live).length;
-  say($('workers-text'), up + ' up'
+  say($('workers-text'), over || up + ' up'
     + (troubled.size ? ', of which ' + troubled.size + (troubled.size === 1 ? ' needs' : ' need') + ' attention' : '')
     + (up < workers.length ? '; ' + (workers.length - up) + ' gone' : '') + '.');
   const sorted = workers.map((w) => ({ ...w, late: late(w), troubled: troubled.has(w) }))
@@ -162,12 +166,18 @@ const title = (e) => (e.type === 'fault'
   ? 'fault: ' + e.kind.replaceAll('-', ' ') + ' ' + e.phase.replaceAll('-', ' ')
   : (e.worker ? e.worker + ' ' : '') + (e.machine && !e.machine.local ? '(' + e.machine.host + ') ' : '') + e.kind.replaceAll('-', ' '));
 
+/** Some texts begin with the word of their title: "paused by ada". */
+function details(e) {
+  const text = e.reason ?? e.text ?? '';
+  return text.startsWith(title(e) + ' ') ? text.slice(title(e).length + 1) : text;
+}
+
 export function showEvents(events) {
   const newest = events.slice(-MOST_EVENTS).reverse();
   $('events').replaceChildren(...(newest.length ? newest.map((e) => el('li', {},
     el('time', {}, clock(e.seconds)),
     el('div', {},
-      el('b', { class: 'kind ' + e.kind + (e.type === 'fault' ? ' fault' : '') }, title(e)), ' ', e.reason ?? e.text ?? ''))) : [el('li', { class: 'none' }, 'Nothing yet.')]));
+      el('b', { class: 'kind ' + e.kind + (e.type === 'fault' ? ' fault' : '') }, title(e)), ' ', details(e)))) : [el('li', { class: 'none' }, 'Nothing yet.')]));
 }
 
 export function showHealth(health) {

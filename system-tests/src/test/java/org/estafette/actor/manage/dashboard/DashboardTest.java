@@ -187,7 +187,8 @@ class DashboardTest {
     assertThat(label("consensus")).startsWith("Ξ now 0.");
     assertThat(browser.evaluate("document.getElementById('card-staleness').hidden"))
         .isEqualTo(true);
-    assertThat(browser.text("#graph-text")).isEqualTo("A ring of 8 workers, epoch 2.");
+    assertThat(browser.text("#graph-text"))
+        .isEqualTo("The graph is “ring”, with 8 workers up, epoch 2.");
     assertThat(browser.number("document.querySelectorAll('#graph .edge').length")).isEqualTo(8);
     assertThat(browser.text("#tiles")).contains("Consensus", "1 repair");
     assertThat(browser.complaints()).isEmpty();
@@ -216,7 +217,8 @@ class DashboardTest {
   void shouldDrawThePreviousRunUpToTheCurrentProgress() {
     open();
     browser.await("!document.getElementById('loss-before').hidden");
-    assertThat(browser.text("#loss-text")).contains("shakespeare-of-yesterday", "ended at 1.9");
+    assertThat(browser.text("#loss-text"))
+        .contains("shakespeare-of-yesterday", "last validation loss was 1.9");
     String legend = "document.querySelector('#chart-loss .u-legend').textContent";
     browser.await(legend + ".includes('last run')");
     Object past =
@@ -250,7 +252,7 @@ class DashboardTest {
     run.turn(RunState.PAUSED, "paused by ada", Metric.RunKind.PAUSED);
     browser.await("document.getElementById('state').textContent === 'paused'");
     assertThat(browser.text("#reason")).contains("paused by ada");
-    assertThat(browser.text("#events")).contains("paused by ada");
+    assertThat(browser.text("#events")).contains("paused by ada").doesNotContain("paused paused");
   }
 
   @Test
@@ -276,6 +278,7 @@ class DashboardTest {
     int port = server.port();
     server.close();
     browser.await("document.getElementById('link-text').textContent === 'reconnecting'");
+    browser.await("document.getElementById('state').textContent === 'no answer'");
     assertThat(label("loss")).isEqualTo(loss);
     assertThat(browser.number("document.querySelectorAll('#workers tbody tr').length"))
         .isEqualTo(4);
@@ -365,6 +368,8 @@ class DashboardTest {
   @Test
   void shouldOfferCommandsOnlyIfWritesAreOn() {
     open();
+    browser.await("!document.getElementById('read-only').hidden");
+    assertThat(browser.text("#read-only")).contains("--set management.writes=true");
     assertThat(browser.evaluate("document.getElementById('controls').hidden")).isEqualTo(true);
     run.withWrites();
     open();
@@ -384,6 +389,22 @@ class DashboardTest {
     browser.click("#confirm button[value=yes]");
     browser.await("document.getElementById('state').textContent === 'stopping'");
     assertThat(server.commands()).containsExactly("pause", "checkpoint", "stop");
+  }
+
+  @Test
+  void shouldKeepTheFocusAndDropAReplyThatIsOutOfDate() {
+    run.withWrites();
+    open();
+    browser.await("document.querySelector('[data-command=pause]') !== null");
+    assertThat(browser.text("#read-only")).isEmpty();
+    browser.find("[data-command=pause]").click();
+    browser.await("document.activeElement.dataset.command === 'resume'");
+    assertThat(browser.text("#said")).isEqualTo("pause done");
+
+    run.turn(RunState.TRAINING, "resumed elsewhere", Metric.RunKind.RESUMED);
+
+    browser.await("document.activeElement.dataset.command === 'pause'");
+    assertThat(browser.text("#said")).isEmpty();
   }
 
   @Test
@@ -422,22 +443,22 @@ class DashboardTest {
     Object sizes =
         browser.module(
             "store.js",
-            "(() => { const s = new module.Store();s.load({ run: 'x', tokens: 0, budget_tokens: 1e9"
-                + " }, { next: 1, progress: [], pushes: [], events: [] });for (let i = 1; i <="
-                + " 50000; i++) { s.hear(2 * i, { type: 'progress', seconds: i, tokens: 10 * i,"
-                + " train_loss: i % 2,  validation_loss: i === 7 ? 3.5 : null, tokens_per_second: 1"
-                + " }); s.hear(2 * i + 1, { type: 'push', worker: 'w', seconds: i, tokens: 1, loss:"
-                + " 1,  outcome: 'accepted', staleness: 1 }); s.hear(null, { type: 'worker',"
-                + " worker: 'w', seconds: i, kind: 'note' }); }return [s.points.length,"
-                + " s.pushes.length, s.events.length, s.points.at(-1).tokens, s.points.filter((p)"
-                + " => p.validation === 3.5).length]; })()",
+            "(() => { const s = new module.Store(); s.load({ run: 'x', tokens: 0 }, { next: 1,"
+                + " progress: [], pushes: [], events: [] }); for (let i = 1; i <= 50000; i++) {"
+                + " s.hear(i, { type: 'push', worker: 'w', seconds: i }); s.hear(null, { type:"
+                + " 'worker', worker: 'w', seconds: i, kind: 'note' }); } return [s.pushes.length,"
+                + " s.events.length]; })()",
             "");
     List<Long> found = ((List<?>) sizes).stream().map(n -> ((Number) n).longValue()).toList();
-    assertThat(found.get(0)).isBetween(1_000L, 3_000L);
-    assertThat(found.get(1)).isBetween(5_000L, 6_000L);
-    assertThat(found.get(2)).isLessThanOrEqualTo(400L);
-    assertThat(found.get(3)).isEqualTo(500_000L);
-    assertThat(found.get(4)).isEqualTo(1L);
+    assertThat(found.get(0)).isBetween(5_000L, 6_000L);
+    assertThat(found.get(1)).isLessThanOrEqualTo(400L);
+
+    String begins = label("loss").substring(0, label("loss").indexOf(" to "));
+    run.addPoints(3000);
+    // The page takes the thinned history in place of all that it has heard.
+    Awaitility.await().untilAsserted(() -> assertThat(server.resumedAfter()).hasSize(2));
+    assertThat(label("loss")).startsWith(begins);
+    assertThat(browser.text("#link-text")).isEqualTo("live");
   }
 
   /** The same run as the page that it leaves behind. */

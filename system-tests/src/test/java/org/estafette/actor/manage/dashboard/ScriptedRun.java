@@ -18,6 +18,7 @@ import org.estafette.training.monitor.RunView;
 import org.estafette.training.monitor.StageStatus;
 import org.estafette.training.monitor.TopologyStatus;
 import org.estafette.training.monitor.WorkerStatus;
+import org.estafette.training.record.CurveThinning;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.PreviousRun;
 import org.estafette.training.record.Telemetry;
@@ -250,6 +251,15 @@ public final class ScriptedRun implements RunView {
             null));
   }
 
+  /** Adds so many progress points, each a little later. */
+  synchronized void addPoints(int count) {
+    for (int i = 0; i < count; i++) {
+      now += 0.001;
+      tokens++;
+      progress(false);
+    }
+  }
+
   private void progress(boolean validated) {
     tell(
         new Metric.ProgressPoint(
@@ -267,6 +277,8 @@ public final class ScriptedRun implements RunView {
             exchanges(),
             telemetry(),
             validated ? sample() : null,
+            null,
+            null,
             null,
             null,
             null,
@@ -378,7 +390,8 @@ public final class ScriptedRun implements RunView {
             server ? "async delayed-nesterov dylu" : "gossip ring"),
         state,
         reason,
-        new RunStatus.Progress(now, tokens, BUDGET, (BUDGET - tokens) / 145_000.0, rate(), steps),
+        new RunStatus.Progress(
+            now, tokens, BUDGET, (BUDGET - tokens) / 145_000.0, rate(), steps, now, 0, false),
         new RunStatus.Scores(loss(0.02), loss(0.004) + 0.03, null, null, null),
         version,
         new RunStatus.Crew(live(), workers.length, restarts),
@@ -471,7 +484,7 @@ public final class ScriptedRun implements RunView {
             .toList();
     return new MetricsHistory(
         events.size() + 1,
-        progress.subList(Math.max(0, progress.size() - points), progress.size()),
+        CurveThinning.of(progress, points),
         all.stream()
             .filter(Metric.PushRecord.class::isInstance)
             .map(Metric.PushRecord.class::cast)

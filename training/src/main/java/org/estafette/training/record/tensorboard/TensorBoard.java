@@ -110,20 +110,23 @@ public final class TensorBoard implements AutoCloseable {
       // A resumed run continues its checkpoint's clock, and a simulated run's clock is virtual.
       beganAt = clock.getAsDouble() - point.seconds();
     }
-    write(EventMessage.scalars(beganAt + point.seconds(), point.tokens(), scalars(point)));
+    double at = beganAt + point.seconds();
+    Map<String, Double> values = training(point);
+    if (point.tokensOfValidation() == point.reportedTokens()) {
+      values.putAll(validation(point));
+    } else if (point.hasValidation()) {
+      write(EventMessage.scalars(at, point.tokensOfValidation(), validation(point)));
+    }
+    write(EventMessage.scalars(at, point.reportedTokens(), values));
     if (point.sample() != null) {
-      write(
-          EventMessage.text(
-              beganAt + point.seconds(), point.tokens(), "sample", verbatim(point.sample())));
+      write(EventMessage.text(at, point.tokensOfValidation(), "sample", verbatim(point.sample())));
     }
     if (point.rewards() != null && !point.rewards().samples().isEmpty()) {
       String answers =
           point.rewards().samples().stream()
               .map(a -> a.question() + "\n[reward " + RewardText.mark(a) + "] " + a.answer())
               .collect(Collectors.joining("\n\n"));
-      write(
-          EventMessage.text(
-              beganAt + point.seconds(), point.tokens(), "answers", verbatim(answers)));
+      write(EventMessage.text(at, point.tokens(), "answers", verbatim(answers)));
     }
   }
 
@@ -132,9 +135,9 @@ public final class TensorBoard implements AutoCloseable {
     return text.lines().map(line -> "    " + line).collect(Collectors.joining("\n"));
   }
 
-  private static Map<String, Double> scalars(Metric.ProgressPoint p) {
+  private static Map<String, Double> validation(Metric.ProgressPoint p) {
     Map<String, Double> values = new LinkedHashMap<>();
-    put(values, "loss/train", p.trainLoss());
+
     put(values, "loss/validation", p.validationLoss());
     put(values, "loss/validation_core", p.coreLoss());
     if (p.sourceLosses() != null) {
@@ -142,8 +145,14 @@ public final class TensorBoard implements AutoCloseable {
           .forEach((source, loss) -> put(values, "loss/validation_by_source/" + source, loss));
     }
     put(values, "accuracy/validation", p.validationAccuracy());
+    put(values, "score/held_out", p.heldOut() == null ? Double.NaN : p.heldOut().value());
+    return values;
+  }
+
+  private static Map<String, Double> training(Metric.ProgressPoint p) {
+    Map<String, Double> values = new LinkedHashMap<>();
+    put(values, "loss/train", p.trainLoss());
     if (p.rewards() != null) {
-      put(values, "score/held_out", p.heldOut() == null ? Double.NaN : p.heldOut().value());
       put(values, "run/answers", (double) p.rewards().answers());
     }
     Telemetry t = p.telemetry();

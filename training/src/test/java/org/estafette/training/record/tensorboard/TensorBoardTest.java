@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.record.Telemetry;
+import org.estafette.training.record.TestMetrics;
 import org.estafette.training.record.summary.Exchanges;
 import org.estafette.training.record.summary.Pushes;
 import org.estafette.training.record.summary.Staleness;
@@ -52,6 +53,8 @@ class TensorBoardTest {
         Pushes.NONE,
         new Staleness(1.5, 6),
         exchanges,
+        null,
+        null,
         null,
         null,
         null,
@@ -114,6 +117,23 @@ class TensorBoardTest {
   }
 
   @Test
+  void shouldWriteEachLossAtItsOwnTokens() throws IOException {
+    RunFolder folder = RunFolder.createAt(temporary.resolve("run"));
+    try (TensorBoard board = TensorBoard.open(true, folder, () -> 1_700_000_100, text -> {})) {
+      board
+          .after(m -> {})
+          .accept(TestMetrics.within((Metric.ProgressPoint) point(5, 300, 2.25, null), 20L, 100L));
+    }
+
+    List<Read> events = read(file(folder));
+    assertThat(events).extracting(Read::step).containsExactly(0L, 100L, 320L);
+    assertThat(events.get(1).values()).containsOnlyKeys("loss/validation");
+    assertThat(events.get(2).values())
+        .containsKey("loss/train")
+        .doesNotContainKey("loss/validation");
+  }
+
+  @Test
   void shouldWriteTelemetryAndTheTextThatTheModelWrote() throws IOException {
     RunFolder folder = RunFolder.createAt(temporary.resolve("run"));
     Metric.ProgressPoint point =
@@ -132,6 +152,8 @@ class TensorBoardTest {
             null,
             new Telemetry(0.003, null, 3L << 29, 1.75, 5L << 29, 0.5, Map.of()),
             "# To be\n<b>or</b> not",
+            null,
+            null,
             null,
             null,
             null,
