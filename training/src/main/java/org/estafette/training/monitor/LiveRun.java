@@ -147,7 +147,6 @@ public final class LiveRun implements RunView, Consumer<Metric> {
     past.accept(this::store);
     statistics.values().forEach(WorkerStatistics::resetAfterResume);
     List.copyOf(statistics.keySet()).forEach(this::listed);
-
     recent.clear();
     checkpointFailed = "";
     paused = "";

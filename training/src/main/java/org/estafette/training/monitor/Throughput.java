@@ -10,10 +10,12 @@ import java.util.ArrayDeque;
 final class Throughput {
   private static final int MARKS = 16;
   private static final double SECONDS_PER_MARK = 2;
+  private static final double LEAST_SILENCE = 10;
 
   private final ArrayDeque<Mark> marks = new ArrayDeque<>();
   private long computed;
   private long open;
+  private boolean silent;
 
   private record Mark(double at, long tokens) {}
 
@@ -36,6 +38,7 @@ final class Throughput {
       return;
     }
     computed += more;
+    silent = false;
     if (marks.size() > 1 && slot(marks.getLast().at()) == slot(at)) {
       marks.removeLast();
     }
@@ -49,9 +52,19 @@ final class Throughput {
     return (long) (at / SECONDS_PER_MARK);
   }
 
-  /** 0 before the first step. */
+  /** The figure is out of date once no step has counted for twice as long as it covers. */
+  void review(double at) {
+    silent = !marks.isEmpty() && at - marks.getLast().at() > Math.max(LEAST_SILENCE, 2 * span());
+  }
+
+  private double span() {
+    return marks.isEmpty() ? 0 : marks.getLast().at() - marks.getFirst().at();
+  }
+
+  /** 0 before the first step, and after a long silence. */
   double tokensPerSecond() {
-    double seconds = marks.isEmpty() ? 0 : marks.getLast().at() - marks.getFirst().at();
-    return seconds > 0 ? (marks.getLast().tokens() - marks.getFirst().tokens()) / seconds : 0;
+    return silent || span() <= 0
+        ? 0
+        : (marks.getLast().tokens() - marks.getFirst().tokens()) / span();
   }
 }

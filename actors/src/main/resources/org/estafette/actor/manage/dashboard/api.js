@@ -15,7 +15,7 @@ const token = new URLSearchParams(location.search).get('token');
 /** Like fetch, with the token of the page's address. */
 export function request(path, options) {
   const login = token ? { Authorization: 'Bearer ' + token } : {};
-  return fetch(path, { cache: 'no-store', signal: AbortSignal.timeout(10000), ...options, headers: { ...options.headers, ...login } });
+  return fetch(path, { cache: 'no-store', signal: AbortSignal.timeout(15000), ...options, headers: { ...options.headers, ...login } });
 }
 
 async function ask(path, options = {}) {

@@ -115,6 +115,10 @@ function draw() {
   const changes = store.events.filter((e) => e.kind === 'changed').length;
   if (fresh('config', store.run, changes)) {
     loadSettings().then((values) => {
+      if (!values) {
+        seen.delete('config'); // The next drawing tries again.
+        return;
+      }
       store.writes = values.get('estafette.management.writes') === 'true';
       changed();
     });

@@ -45,7 +45,7 @@ $('config-search').addEventListener('input', () => {
   showAll();
 });
 
-/** Reloads the settings, which can change during a run. Returns their values by key. */
+/** Reloads the settings, which can change during a run. Returns their values by key; null if that fails. */
 export async function loadSettings() {
   try {
     const [text, changed] = await Promise.all([api.config(), api.settings()]);
@@ -54,6 +54,7 @@ export async function loadSettings() {
     showAll();
   } catch (error) {
     if (!all.length) say($('config-count'), 'Cannot be read: ' + error.message);
+    return null;
   }
   return new Map(all.map((s) => [s.key, s.value]));
 }
