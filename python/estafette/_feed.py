@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import itertools
 import math
+import sys
 import warnings
 from typing import Any, Iterator, Mapping, NamedTuple, Optional
 
@@ -161,10 +162,17 @@ class Tally:
 
     def __init__(self) -> None:
         self._losses: list[Any] = []
-        self._tokens: Any = 0
+        self._tokens: list[Any] = []
+        self._counted: Any = None
 
     def batch(self, batch: Any) -> None:
-        self._tokens = self._tokens + _tokens(batch)
+        """Call it before the forward pass, so that `step` need not wait for that."""
+        count = _tokens(batch)
+        if getattr(count, "is_cuda", False):
+            stream = sys.modules["torch"].cuda.current_stream(count.device)
+            count = count.to("cpu", non_blocking=True)
+            self._counted = stream.record_event()
+        self._tokens.append(count)
 
     def loss(self, loss: Any) -> None:
         if loss is not None:
@@ -176,10 +184,12 @@ class Tally:
     def step(self, worker: Worker, *, mean: bool) -> None:
         """mean: whether the losses have yet to be divided by the number of batches."""
         losses, tokens = self._losses, self._tokens
-        self._losses, self._tokens = [], 0
+        self._losses, self._tokens = [], []
+        if self._counted is not None:
+            self._counted.synchronize()
         if worker._end is None:
             loss = sum(losses) / (len(losses) if mean else 1) if losses else None
-            worker.step(loss, tokens=max(1, int(tokens)))
+            worker.step(loss, tokens=max(1, sum(map(int, tokens))))
 
 
 def _tokens(batch: Any) -> Any:

@@ -6,7 +6,7 @@ from typing import Any, Mapping
 
 import numpy as np
 
-from ._tensors import Tensor, Values, tensor_of
+from ._tensors import Downloads, Tensor, Values
 
 
 class Fragment:
@@ -17,15 +17,14 @@ class Fragment:
         self._every: int = description["every"]
         self._first = {offset: first for offset, _, first in description["tensors"]}
 
-    def copy(self, what: str, tensor: Tensor, values: Values, offset: int) -> bool:
-        """Writes or adds the fragment of the tensor at that offset, if the tensor allows it."""
-        flat = tensor.flat()
-        if flat is None:
-            return False
-        for own, shared in zip(self._views(flat, offset), self._views(values.reshape(-1), offset)):
+    def copy(
+        self, what: str, tensor: Tensor, values: Values, offset: int, downloads: Downloads
+    ) -> None:
+        """Writes or adds the fragment of the flat tensor at that offset."""
+        for index, shared in enumerate(self._views(values.reshape(-1), offset)):
             if shared.size:
-                getattr(tensor_of("", own, False), what)(shared)
-        return True
+                part = tensor.part(lambda flat: self._views(flat, offset)[index])
+                getattr(part, what)(shared, downloads)
 
     def alone(self, values: Values, offset: int) -> Values:
         """A copy that is zero outside the fragment, where the shared vector may hold anything."""

@@ -106,6 +106,7 @@ class _Hooks:
             self._clock.end_epoch()
 
     def on_train_batch_start(self, trainer: Any, module: Any, batch: Any, batch_idx: int) -> None:
+        self._tally.batch(batch)
         if self._clock is not None:
             self._clock.begin_batch()
 
@@ -113,7 +114,6 @@ class _Hooks:
         self, trainer: Any, module: Any, outputs: Any, batch: Any, batch_idx: int
     ) -> None:
         assert self._worker is not None
-        self._tally.batch(batch)
         self._tally.loss(outputs.get("loss") if isinstance(outputs, Mapping) else outputs)
         automatic = module.automatic_optimization
         if trainer.global_step != self._steps or not automatic:

@@ -6,7 +6,7 @@ import contextlib
 import math
 import mmap
 import sys
-from typing import Any, Callable, Container, Iterator, Mapping, Optional
+from typing import Any, Callable, Container, ContextManager, Iterator, Mapping, Optional
 
 import numpy as np
 
@@ -16,7 +16,7 @@ from ._optimizers import Optimizers
 from ._pinning import Pinning
 from ._refusal import Refusal
 from ._selection import Need, buffers_of, candidates, listed, parameters_of
-from ._tensors import Tensor, Values, await_copies, plain, shape_of, tensor_of
+from ._tensors import Downloads, Tensor, Values, plain, shape_of, tensor_of
 from ._unexchanged import Unexchanged
 
 
@@ -163,6 +163,7 @@ class Replica:
             self._begin_transfer(what, bool(command.get("final")))
         vector = self._vectors[command["vector"]]
         fragment = Fragment(command["fragment"]) if "fragment" in command else None
+        downloads = Downloads(self.tensors[name] for name in names)
         for name in names:
             tensor, values, own = self.tensors[name], vector[name], self._parts[name]
             if what == "write":
@@ -170,12 +171,17 @@ class Replica:
                 if not own.is_first_copy:
                     continue
             if fragment is not None:
-                if not own.slices and fragment.copy(what, tensor, values, self._offsets[name]):
+                if not own.slices and tensor.is_flat():
+                    fragment.copy(what, tensor, values, self._offsets[name], downloads)
                     continue
                 if what == "add":
                     values = fragment.alone(values, self._offsets[name])
-            getattr(tensor, what)(values[own.slices] if own.slices else values)
-        await_copies(self.tensors[name] for name in names)
+            values = values[own.slices] if own.slices else values
+            if what in ("write", "add"):
+                getattr(tensor, what)(values, downloads)
+            else:
+                getattr(tensor, what)(values)
+        downloads.finish()
 
     def _begin_transfer(self, what: str, is_final: bool) -> None:
         self._follow()
@@ -183,7 +189,7 @@ class Replica:
             self._pinning.prepare(self.tensors.values())
         if what != "write":
             self._optimizers.before_exchange()
-        if what == "read":
+        if what in ("read", "show"):
             # All workers end with the counts in the checkpoints. Without a momentum, a layer needs
             # its count for as long as it trains.
             for module, count in self._batch_counts:
@@ -214,14 +220,26 @@ class Replica:
         with contextlib.ExitStack() as undo:
             for tensor in self.tensors.values():
                 undo.callback(tensor.restore, tensor.copy())
-            self.transfer("read", command)
+            self.transfer("show", command)
             undo.callback(self._follow)
             undo.callback(self._reshard)
             if not isinstance(self.model, Mapping):
                 undo.callback(_set_modes, [(m, m.training) for m in self.model.modules()])
                 undo.enter_context(sys.modules["torch"].no_grad())
                 self.model.eval()
+            undo.enter_context(_sparing_graphs())
             yield
+
+
+def _sparing_graphs() -> ContextManager[Any]:
+    """A compiled model's next call would overwrite the outputs that the script's step still has."""
+    trees = sys.modules.get("torch._inductor.cudagraph_trees")
+    torch: Any = sys.modules.get("torch")
+    if trees is not None and hasattr(torch.compiler, "set_stance") and torch.cuda.is_initialized():
+        if any(trees.get_manager(card, False) for card in range(torch.cuda.device_count())):
+            eager: ContextManager[Any] = torch.compiler.set_stance("force_eager")
+            return eager
+    return contextlib.nullcontext()
 
 
 def _set_modes(modes: list[tuple[Any, bool]]) -> None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import atexit
 import contextlib
+import copy
 import json
 import linecache
 import math
@@ -267,7 +268,9 @@ class Worker:
         self._stepping = threading.current_thread()
         if self._steps == 1:
             self._check_seed()
-        self._open_losses.append(loss.detach() if hasattr(loss, "detach") else loss)
+        # A CUDA graph writes the loss of each step into the same memory.
+        own = loss.detach().clone() if hasattr(loss, "detach") else copy.copy(loss)
+        self._open_losses.append(own)
         self._open_tokens += int(tokens)
         if self._loop is None or not self._loop.pending:
             self._end_step()
@@ -547,7 +550,14 @@ class Worker:
                 "training produced NaN or infinity. A new process will replace this one; with "
                 "estafette.join(model, optimizer=optimizer) it would reset the optimizer instead"
             )
-        self._optimizer.state.clear()
+        if any(group.get("capturable") for group in getattr(self._optimizer, "param_groups", ())):
+            # A CUDA graph goes on with the memory of the state that it has captured.
+            for state in self._optimizer.state.values():
+                for value in state.values():
+                    if hasattr(value, "zero_"):
+                        value.zero_()
+        else:
+            self._optimizer.state.clear()
         self._overflows = 0
 
     def _evaluate(self, command: Mapping[str, Any]) -> Mapping[str, Any]:

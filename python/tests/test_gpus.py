@@ -8,11 +8,13 @@ import os
 import re
 import tempfile
 import unittest
+import weakref
 from pathlib import Path
 from typing import Any
 from unittest import mock
 
-from mock_node import Run
+import numpy as np
+from mock_node import EVALUATED, IN, OUT, Run, Worker
 from offer_node import Mapped
 
 try:
@@ -20,7 +22,10 @@ try:
 except ImportError:
     raise unittest.SkipTest("needs torch")
 
-from estafette._tensors import tensor_of
+from torch.utils._python_dispatch import TorchDispatchMode
+
+from estafette import _tensors
+from estafette._feed import Tally
 
 GUIDE = Path(__file__).parents[2] / "docs/guides/train-with-pytorch.md"
 
@@ -81,14 +86,112 @@ class PinningTest(unittest.TestCase):
         self.assertIn("CUDA error 2", said)
 
 
-class MovedModelTest(unittest.TestCase):
-    def test_the_rounding_residual_follows_to_another_device(self) -> None:
-        tensor = tensor_of("w", torch.zeros(2, dtype=torch.bfloat16), False)
-        tensor.read(torch.full((2,), 1.001).numpy())
-        tensor.original = tensor.original.to("meta")  # It refuses operands on the CPU too.
-        tensor.add(torch.ones(2).numpy())
-        self.assertTrue(tensor.residual.is_meta)
+class Card(TorchDispatchMode):
+    """Counts what is allocated on a device, which torch's `meta` plays. Its tensors hold zeros."""
 
+    def __init__(self) -> None:
+        super().__init__()
+        self.live = self.peak = 0
+
+    def _free(self, size: int) -> None:
+        self.live -= size
+
+    def __torch_dispatch__(self, op: Any, _: Any, arguments: Any = (), named: Any = None) -> Any:
+        named, aten = named or {}, torch.ops.aten
+        if op is aten._to_copy.default and arguments[0].is_meta and "cpu" in str(named):
+            return torch.zeros(arguments[0].shape, dtype=named.get("dtype", arguments[0].dtype))
+        if op is aten.copy_.default and arguments[1].is_meta and not arguments[0].is_meta:
+            return arguments[0].zero_()
+        result = op(*arguments, **named)
+        if getattr(result, "is_meta", False) and op._schema.returns[0].alias_info is None:
+            self.live += result.nbytes
+            self.peak = max(self.peak, self.live)
+            weakref.finalize(result.untyped_storage(), self._free, result.nbytes)
+        return result
+
+
+class MemoryTest(unittest.TestCase):
+    def setUp(self) -> None:
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.folder = folder.name
+        small = mock.patch.object(_tensors, "_SLICE", 64)
+        small.start()
+        self.addCleanup(small.stop)
+
+    @staticmethod
+    def fragment(size: int) -> dict[str, Any]:
+        return {"block": 8, "every": 4, "tensors": [[0, size, 1]]}
+
+    def test_the_device_holds_at_most_one_slice_beside_the_model(self) -> None:
+        for precision in torch.bfloat16, torch.float32:
+            weight = torch.zeros(256, 16, dtype=precision, device="meta")
+            with Card() as card:
+                worker = Mapped(self.folder, {"w": weight})
+                worker.read(1.001)
+                for part in {}, {"fragment": self.fragment(4096)}:
+                    worker.replica.transfer("write", {"vector": OUT, **part})
+                    worker.replica.transfer("add", {"vector": IN, **part})
+                with worker.replica.evaluating({"vector": EVALUATED}):
+                    self.assertEqual(card.live, 0)
+            self.assertLessEqual(card.peak, 4 * 64)
+
+    def test_slices_and_fragments_of_bfloat16_lose_no_digit(self) -> None:
+        weight = torch.zeros(101, 4, dtype=torch.bfloat16)
+        worker, values = Mapped(self.folder, {"w": weight}), np.linspace(1, 2, 404, dtype="f4")
+        part, inside = {"fragment": self.fragment(404)}, np.arange(404) // 8 % 4 == 1
+        worker.read(values)
+        worker.vectors[IN] = 0.001
+        worker.replica.transfer("add", {"vector": IN, **part})
+        with worker.replica.evaluating({"vector": EVALUATED}):
+            self.assertFalse(weight.any())
+        worker.replica.transfer("write", {"vector": OUT, **part})
+        expected = values + 0.001 * inside
+        np.testing.assert_allclose(worker.vectors[OUT], expected * inside, rtol=1e-6)
+        np.testing.assert_allclose(worker.write(), expected, rtol=1e-6)
+        self.assertTrue(weight.flatten().equal(torch.tensor(worker.write()).bfloat16()))
+
+
+class GraphTest(unittest.TestCase):
+    def test_a_loss_that_the_next_step_overwrites_is_reported(self) -> None:
+        for loss in torch.zeros(()), np.zeros(()):
+            seen: list[Any] = []
+
+            def round_of_three(node: Worker) -> None:
+                for _ in range(3):
+                    node.ask("step")
+                seen.extend(node.ask("losses")["losses"])
+
+            node = Worker(round_of_three)
+            worker = node.join({"w": torch.zeros(1)})
+            for value in 3, 2, 1:
+                loss[...] = value
+                worker.step(loss)
+            node.check()
+            self.assertEqual(seen, [3, 2, 1])
+
+    def test_a_captured_optimizer_is_reset_in_its_own_memory(self) -> None:
+        weight, moment = torch.nn.Parameter(torch.ones(1)), torch.full((1,), torch.nan)
+        optimizer = torch.optim.Adam([weight], capturable=True)
+        optimizer.state[weight]["exp_avg"] = moment
+        node = Worker(lambda node: (node.ask("step"), node.ask("read", vector=IN, diverged=True)))
+        node.join({"w": weight}, optimizer=optimizer).step()
+        node.check()
+        self.assertIs(optimizer.state[weight]["exp_avg"], moment)
+        self.assertEqual(moment, 0)
+
+    def test_tokens_are_fetched_before_the_step_and_awaited_alone(self) -> None:
+        on_gpu = type("OnGpu", (torch.Tensor,), {"is_cuda": True})
+        mask, worker = torch.tensor([[1, 1, 0]]).as_subclass(on_gpu), mock.Mock(_end=None)
+        with mock.patch("torch.cuda.current_stream") as stream:
+            tally = Tally()
+            tally.batch({"input_ids": mask, "attention_mask": mask})
+        tally.step(worker, mean=True)
+        stream.return_value.record_event.return_value.synchronize.assert_called_once()
+        worker.step.assert_called_once_with(None, tokens=2)
+
+
+class MovedModelTest(unittest.TestCase):
     def test_the_rounding_residual_ends_with_the_low_precision(self) -> None:
         model = torch.nn.Linear(1, 1).bfloat16()
         with tempfile.TemporaryDirectory() as folder:
