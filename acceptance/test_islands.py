@@ -71,11 +71,10 @@ def test_islands_share_a_run_and_outlast_a_rank(estafette: Estafette) -> None:
             latest = {push["worker"]: push["tokens"] / push["steps"] for push in run.pushes(since)}
             return sorted(latest.values())
 
-        # A step has three batches, as in the first island, so one of two ranks repeats a batch.
-        train.until(lambda: points_of_steps() == [120, 120, 160], "pushes of all islands")
+        # A step has three batches, as in the first island, and two ranks divide their samples.
+        train.until(lambda: points_of_steps() == [120, 120, 120], "pushes of all islands")
 
     until_all_push()
-    two.until(lambda: "do not divide among this island's 2 ranks" in two.screen, "a warning")
     before = ranks_of(two)
     before[1].kill()
     two.until(lambda: not any(rank.is_running() for rank in before), "the end of its ranks")

@@ -17,10 +17,11 @@ pytestmark = pytest.mark.scalar_kernels
 SCRIPT = ["--", sys.executable, one_model.__file__]
 
 
-def train(estafette: Estafette, *arguments: object) -> str:
+def train(estafette: Estafette, *arguments: object, status: int = 0) -> str:
     for file in estafette.folder.glob("ready-*"):
         file.unlink()
-    return estafette.run("train", "--plain", "--out", "run", "--workers", 2, *arguments).screen
+    words = ["train", "--plain", "--out", "run", "--workers", 2, *arguments]
+    return estafette.run(*words, status=status).screen
 
 
 def assert_one_model(estafette: Estafette) -> None:
@@ -60,13 +61,17 @@ def test_a_resumed_run_keeps_its_random_weights(estafette: Estafette) -> None:
 
 
 @pytest.mark.nightly
-def test_a_run_without_statistics_resumes_with_a_warning(estafette: Estafette) -> None:
+def test_a_run_without_statistics_resumes_only_if_the_script_leaves_them_out(
+    estafette: Estafette,
+) -> None:
     train(estafette, "--tokens", 4000, *SCRIPT, False)
-    assert "1.running_mean" in train(estafette, "--resume", "--tokens", 8000, *SCRIPT)
+    resume = ["--resume", "--tokens", 8000, *SCRIPT]
+    assert "1.running_mean" in train(estafette, *resume, status=7)
+    train(estafette, *resume, False)
 
 
 @pytest.mark.nightly
-def test_a_file_without_statistics_begins_a_run_with_a_warning(estafette: Estafette) -> None:
+def test_a_file_without_statistics_is_refused(estafette: Estafette) -> None:
     save_file(dict(one_model.network().named_parameters()), estafette.folder / "init.safetensors")
-    screen = train(estafette, "--init", "init.safetensors", "--tokens", 4000, *SCRIPT)
+    screen = train(estafette, "--init", "init.safetensors", "--tokens", 4000, *SCRIPT, status=7)
     assert "1.running_mean" in screen

@@ -153,7 +153,7 @@ def test_lightning_trains_two_epochs_with_overlapping_rounds(
 
 
 @pytest.mark.nightly
-def test_a_seeded_script_without_share_is_warned_of_and_ends_with_the_run(
+def test_a_seeded_script_without_share_draws_its_own_batches_and_ends_with_the_run(
     estafette: Estafette, tmp_path: Path
 ) -> None:
     (tmp_path / "same.py").write_text(
@@ -174,9 +174,8 @@ while True:
     )
     gossip = ["--set", "strategy=gossip"]  # Whose workers start together.
     screen = train(estafette, *ROUNDS, *gossip, "--tokens", 400, "--", sys.executable, "same.py")
-    assert screen.count("report identical losses") == 1
-    [seed] = (line for line in screen.splitlines() if "the script sets a seed" in line)
-    assert seed.split()[0] == "caution" and "ERROR" not in screen
+    assert "identical losses" not in screen and "ERROR" not in screen
+    assert summary(tmp_path)["tokens"] >= 400
 
 
 @pytest.mark.nightly

@@ -90,6 +90,35 @@ for batch in worker.share(data, epochs=3):
     return estafette.run(*words, "--", sys.executable, "script.py", status=status).screen
 
 
+def test_a_script_without_a_seed_or_share_holds_the_same_data_out_and_runs_to_its_end(
+    estafette: Estafette, tmp_path: Path
+) -> None:
+    (tmp_path / "script.py").write_text(
+        """
+import numpy
+order = numpy.random.permutation(100)
+import estafette
+model = {"w": numpy.zeros(1, "f4")}
+worker = estafette.join(model)
+for epoch in range(3):
+    for row in order[:80][worker.shard :: worker.shards]:
+        model["w"] = model["w"] + 0.01
+        worker.step(numpy.random.rand(), tokens=20_000)
+worker.finish()
+numpy.save(f"final-{worker.shard}", [model["w"][0], *order[80:]])
+"""
+    )
+    words = ["train", "--plain", "--out", "run", "--workers", 2, "--seed", 7]
+    estafette.run(*words, "--", sys.executable, "script.py")
+    assert summary(tmp_path)["tokens"] == 3 * 80 * 20_000
+    assert "other-length" not in findings(tmp_path)
+    saved = load_file(tmp_path / "run" / summary(tmp_path)["checkpoint"] / "model.safetensors")
+    held_out = numpy.random.RandomState(7).permutation(100)[80:]
+    for shard in range(2):
+        final = numpy.load(tmp_path / f"final-{shard}.npy")
+        assert final.tolist() == [saved["w"].item(), *held_out] and final[0] > 0
+
+
 def test_code_after_the_loop_that_fails_is_not_restarted_and_fails_the_run(
     estafette: Estafette, tmp_path: Path
 ) -> None:
@@ -150,14 +179,15 @@ def test_one_script_stops_the_whole_run(
 
 
 @NIGHTLY
-def test_a_worker_with_another_loader_is_refused_and_other_samples_are_noticed(
+def test_a_worker_with_another_loader_or_other_samples_is_refused(
     estafette: Estafette, tmp_path: Path
 ) -> None:
     run_script(estafette, before="data = data[: 40 - 20 * worker.shard]")
     assert "steps, and the run's has" in findings(tmp_path)["worker-failed"]
     (tmp_path / "run").rename(tmp_path / "first")
     run_script(estafette, before="data = data[:: 1 - 2 * worker.shard]")
-    assert list(findings(tmp_path)) == ["data-differs"]
+    assert "held-out ones might be trained on" in findings(tmp_path)["worker-failed"]
+    assert summary(tmp_path)["tokens"] == 1200
 
 
 @NIGHTLY

@@ -40,10 +40,10 @@ def load_into(model: Any, checkpoint: Union[str, Path], *, partial: bool = False
     """Loads a checkpoint into a torch module, compiled or wrapped or not, or a dict of arrays.
 
     Raises ValueError, and changes nothing, if a tensor of the checkpoint does not fit the model,
-    or if the checkpoint lacks a parameter that needs gradients. Warns if it lacks statistics, or
-    if the run had other values in the tensors that it did not train.
+    if the checkpoint lacks a parameter that needs gradients, or if the run had other values in the
+    tensors that it has not saved. Warns if it lacks statistics.
 
-    partial: allows missing parameters, for a model of which only a part was trained.
+    partial: loads what the checkpoint has, whatever the rest of the model holds.
     """
     if isinstance(model, Mapping):
         targets, needed = dict(model), dict(model)
@@ -74,6 +74,8 @@ def load_into(model: Any, checkpoint: Union[str, Path], *, partial: bool = False
             + (f"; and {more} more" if more > 0 else "")
             + (". If the rest was frozen, pass partial=True" if missing else "")
         )
+    if not (partial or isinstance(model, Mapping)):
+        _check_the_rest(model, Path(checkpoint))
     for target, array in pairs:
         if isinstance(target, np.ndarray):
             as_real(target)[...] = array
@@ -87,11 +89,10 @@ def load_into(model: Any, checkpoint: Union[str, Path], *, partial: bool = False
                 values = rounded(values, real.dtype)
             real.copy_(values.to(real.dtype))
     if not isinstance(model, Mapping):
-        _warn_of_the_rest(model, Path(checkpoint), found)
+        _warn_of_statistics(model, Path(checkpoint), found)
 
 
-def _warn_of_the_rest(model: Any, checkpoint: Path, loaded: set[int]) -> None:
-    """What a checkpoint lacks may make the model another than the one that was validated."""
+def _warn_of_statistics(model: Any, checkpoint: Path, loaded: set[int]) -> None:
     statistics = [
         name
         for name, buffer in model.named_buffers()
@@ -104,6 +105,10 @@ def _warn_of_the_rest(model: Any, checkpoint: Path, loaded: set[int]) -> None:
             " torch.optim.swa_utils.update_bn",
             stacklevel=3,
         )
+
+
+def _check_the_rest(model: Any, checkpoint: Path) -> None:
+    """What a checkpoint lacks may make the model another than the one that was validated."""
     file = checkpoint / _digests.FILE
     if file.exists():
         of_run = {_WRAPPERS.sub("", n): text for n, text in json.loads(file.read_bytes()).items()}
@@ -113,11 +118,11 @@ def _warn_of_the_rest(model: Any, checkpoint: Path, loaded: set[int]) -> None:
             if of_run.get(_WRAPPERS.sub("", name), text) != text
         ]
         if different:
-            warnings.warn(
+            raise ValueError(
                 f"the run of {checkpoint} had other values in {listed(different)}, which it has"
                 " not saved (expected the same: load the weights, or set the seed, that the"
-                " training script did)",
-                stacklevel=3,
+                " training script did; if it set none, that is the run's --seed). To load the"
+                " checkpoint all the same, pass partial=True"
             )
 
 

@@ -4,11 +4,16 @@ from __future__ import annotations
 
 import contextlib
 import itertools
-import random
 import sys
+import weakref
 from typing import Any, Generator, Iterable, Iterator, Optional, Sequence
 
 import numpy as np
+
+from ._chance import RandomNumbers
+
+# For each loader with persistent workers, the copy that has these processes.
+_persistent: weakref.WeakKeyDictionary[Any, Any] = weakref.WeakKeyDictionary()
 
 
 class Epoch:
@@ -127,10 +132,13 @@ class SampledEpoch(Epoch):
                 yield from zip(itertools.count(first, stride), batches)
 
     def _load(self, select: Any) -> Generator[Any, None, None]:
-        loader = _narrowed(self.loader, select)
+        loader, selection = _narrowed(self.loader)
+        selection.select = select
         try:
             yield from loader
         finally:
+            if selection.select is select:
+                selection.select = None  # It would keep the loader and its processes alive.
             # Accelerate takes a loader that was left early for the active one.
             if loader in getattr(getattr(loader, "gradient_state", 0), "dataloader_references", ()):
                 loader.end()
@@ -158,56 +166,30 @@ def length_of(loader: Any) -> Optional[int]:
         return None
 
 
-def _narrowed(loader: Any, select: Any) -> Any:
+def _narrowed(loader: Any) -> tuple[Any, _Selection]:
     """A copy of a DataLoader, with all its options, that loads the selected indices only."""
     copy = object.__new__(type(loader))
     fields = vars(copy)  # A DataLoader refuses a new sampler as an attribute.
     fields.update(vars(loader))
     if "base_dataloader" in fields:  # Accelerate's wrapper.
-        fields["base_dataloader"] = _narrowed(loader.base_dataloader, select)
-    else:
-        name = "sampler" if loader.batch_sampler is None else "batch_sampler"
-        fields[name] = _Selection(fields[name], select)
-        fields["_iterator"] = None  # Persistent workers would go on with the former sampler.
-        fields["in_order"] = True
-    return copy
+        fields["base_dataloader"], selection = _narrowed(loader.base_dataloader)
+        return copy, selection
+    name = "sampler" if loader.batch_sampler is None else "batch_sampler"
+    fields[name] = _Selection(fields[name])
+    fields["_iterator"] = None  # The loader's own processes would go on with its whole sampler.
+    fields["in_order"] = True
+    if loader.persistent_workers:
+        copy = _persistent.setdefault(loader, copy)
+    return copy, vars(copy)[name]
 
 
 class _Selection:
     """A sampler that yields some of another's indices."""
 
-    def __init__(self, sampler: Any, select: Any) -> None:
+    def __init__(self, sampler: Any) -> None:
         self._sampler = sampler
-        self._select = select
+        self.select: Any = None
         self.batch_size = getattr(sampler, "batch_size", None)
 
     def __iter__(self) -> Iterator[Any]:
-        yield from self._select(self._sampler)
-
-
-class RandomNumbers:
-    """Other states for the global generators of Python, NumPy and torch."""
-
-    def __init__(self, seed: int) -> None:
-        self._torch: Any = sys.modules.get("torch")
-        self._python = random.Random(seed).getstate()
-        self._numpy: Any = np.random.RandomState(seed).get_state()
-        self._tensor = self._torch and self._torch.Generator().manual_seed(seed).get_state()
-
-    @contextlib.contextmanager
-    def in_use(self) -> Iterator[None]:
-        self._swap()
-        try:
-            yield
-        finally:
-            self._swap()
-
-    def _swap(self) -> None:
-        python, numpy = random.getstate(), np.random.get_state()
-        random.setstate(self._python)
-        np.random.set_state(self._numpy)
-        self._python, self._numpy = python, numpy
-        if self._torch:
-            tensor = self._torch.get_rng_state()
-            self._torch.set_rng_state(self._tensor)
-            self._tensor = tensor
+        yield from self.select(self._sampler)

@@ -5,18 +5,20 @@ from __future__ import annotations
 import itertools
 import re
 import zlib
-from typing import Any, Iterator, Mapping, Optional
+from typing import Any, Iterator, Mapping
 
 import numpy as np
 
 from ._batches import Batches
-from ._epoch import RandomNumbers
+from ._chance import RandomNumbers
 from ._sharding import is_divided
 
 _SAMPLES = 8
 # A stream's second batch comes from another of its loader's processes than the first.
 _BATCHES = 2
 _NUMBERS = 4096
+# Two readings of a few samples could be augmented alike by chance.
+_READINGS = 3
 # Reading these in the script's own process opens no file that its loader's processes would inherit.
 _IN_MEMORY = {"builtins", "datasets", "numpy", "torch"}
 
@@ -28,6 +30,8 @@ def fingerprint(batches: Batches) -> dict[str, Any]:
     pieces = (piece for piece in map(batches.find, range(_SAMPLES)) if piece and piece.epoch == 0)
     if not batches.sampled:
         found = [_summary(batches.item(piece)) for piece in itertools.islice(pieces, _BATCHES)]
+        if is_divided(batches.loader):
+            return {}  # A rank's batches depend on how many ranks there are.
         return {"content": [text for text, _ in found], "sketch": [x for _, x in found]}
     loader: Any = batches.loader
     items = map(batches.item, pieces)
@@ -36,13 +40,13 @@ def fingerprint(batches: Batches) -> dict[str, Any]:
     order = list(itertools.islice(flat, 1 if is_divided(loader) else _SAMPLES))
     whole, places = _in_whole_data(loader.dataset, order)
     is_safe = loader.num_workers == 0 or type(whole).__module__.split(".")[0] in _IN_MEMORY
-    found = (_read(loader.dataset, order) if is_safe else None) or []
+    texts, sketch = _read(loader.dataset, order) if is_safe else ([], [])
     return {
         "order": [_summary(index)[0] for index in order],
         "content": [_summary(place)[0] for place in places]
         + [""] * (_SAMPLES - len(order))
-        + [text for text, _ in found],
-        "sketch": [x for _, x in found],
+        + texts,
+        "sketch": sketch,
     }
 
 
@@ -53,16 +57,20 @@ def _in_whole_data(dataset: Any, order: list[Any]) -> tuple[Any, list[Any]]:
     return dataset, order
 
 
-def _read(dataset: Any, order: list[Any]) -> Optional[list[Summary]]:
-    """None if the samples are augmented with random numbers that no seed of ours decides."""
-    readings = []
-    for _ in range(2):
+def _read(dataset: Any, order: list[Any]) -> tuple[list[str], list[float]]:
+    """Digests and projections, except those that augmentation changes whatever our seed is."""
+    digests, projections = [], []
+    for _ in range(_READINGS):
         with RandomNumbers(0).in_use():
             try:
-                readings.append([_summary(dataset[index]) for index in order])
+                found = [_summary(dataset[index]) for index in order]
             except Exception:  # It may serve only whole batches, and real faults show in the loop.
-                return None
-    return readings[0] if readings[0] == readings[1] else None
+                return [], []
+        digests.append([text for text, _ in found])
+        projections.append([x for _, x in found])
+    if digests.count(digests[0]) < _READINGS:
+        return [], []
+    return digests[0], projections[0] if projections.count(projections[0]) == _READINGS else []
 
 
 def _summary(sample: Any) -> Summary:

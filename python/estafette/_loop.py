@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import collections
+import functools
 import itertools
 import math
 import threading
 from typing import TYPE_CHECKING, Any, Iterable, Iterator, Mapping, NamedTuple, Optional
 
+from . import _chance
 from ._batches import Batches, Key, Piece
 from ._fingerprint import fingerprint
 from ._refusal import Refusal
@@ -61,6 +63,7 @@ class Loop:
         self._latest: list[Any] = []
         self._found_steps: Optional[int] = None
         self._data: Optional[Mapping[str, Any]] = None
+        self._common: Optional[_chance.RandomNumbers] = None
         self.start = 0
         """The number of its first step in the run's queue."""
         self.origin = worker._trained
@@ -105,15 +108,54 @@ class Loop:
         """The batches of the present step that the script has yet to take."""
         return len(self._pending) if self._order is self._worker._order else 0
 
-    def begin(self) -> None:
+    def begin(self, before: Optional[Loop]) -> None:
         """Afterwards the loop is over at once if the run has trained it before."""
         worker = self._worker
+        if before is not None:
+            before._draw_alike()
+        # Between two loops, a script may shuffle its data, and all workers must do that alike.
+        self._common = _chance.RandomNumbers.present()
+        _chance.part((self.number, worker._shard, worker._position))
         self.over = worker._end is not None
         if not self.over:
             answer = self._tell()
             self.over = worker._queued and self._is_behind(answer)
+            self._check_ranks()
         self._is_awake = not worker._idle
         worker._global_step = self.origin
+
+    def _draw_alike(self) -> None:
+        if self._common is not None:
+            self._common.swap()
+            self._common = None
+
+    def _check_ranks(self) -> None:
+        """An island must be able to deal a step of the run to its ranks, or they would repeat it."""
+        first = self._batches.find(0) if self._width % self._ranks else None
+        if first and (self._samples(first) or 0) < self._ranks * self._fewest_samples():
+            self._worker._refuse(
+                Refusal(
+                    f"the run's steps have {self._width} batches, which cannot be divided among"
+                    f" this island's {self._ranks} ranks, so some would be trained twice (expected"
+                    " the same ranks times batches_per_step in all workers, a DataLoader whose"
+                    " batches have samples for each rank, or divide=True for other batches)"
+                )
+            )
+
+    def _samples(self, piece: Piece) -> Optional[int]:
+        """None unless the batch may be cut. Only a script knows whether the first axis is theirs."""
+        if not (self._batches.sampled or self.plan.divide):
+            return None
+        return self._batches.size(piece) if piece.end is None else piece.end - piece.first
+
+    def _fewest_samples(self) -> int:
+        return 2 if self._normalizes else 1
+
+    @functools.cached_property
+    def _normalizes(self) -> bool:
+        model = self._worker._replica.model
+        modules = () if isinstance(model, Mapping) else model.modules()
+        return any("BatchNorm" in type(module).__name__ for module in modules)
 
     def _tell(self, *, started: bool = False) -> Mapping[str, Any]:
         worker, batches = self._worker, self._batches
@@ -164,8 +206,8 @@ class Loop:
                 "divide=True with batches that cannot be divided (expected a DataLoader with a"
                 " batch_size, or batches of tensors that all have their samples in the first axis)"
             )
-        normalizes = _normalizes_batches(self._worker._replica.model)
-        most = min((samples or 1) // (2 if normalizes else 1), _MOST_PARTS)
+        normalizes = self._normalizes
+        most = min((samples or 1) // self._fewest_samples(), _MOST_PARTS)
         if most < 2 or self._width != self._own_width or (normalizes and not self.plan.divide):
             self._told_parts = 1
         elif self.plan.divide:
@@ -255,14 +297,7 @@ class Loop:
                 worker._wait_for_others()
             return
         self.covered = covered if self.steps is None else min(covered, self.steps - first // units)
-        if self._width % self._ranks and len(keys) % self._ranks:
-            worker._warn(
-                f"the run's steps have {self._width} batches, which do not divide among this"
-                f" island's {self._ranks} ranks, so some are trained twice; make ranks times"
-                " batches_per_step the same in all workers, or start a run with"
-                " --set shards.queue=false"
-            )
-        # As with DistributedSampler, a rank that runs out before the others repeats a batch.
+        # As with DistributedSampler, a rank for which nothing is left repeats a batch.
         self._pending.extend([*own, *[keys[0] if keys else None] * count][:count])
         self._is_short = count < self.plan.batches_per_step
         self._following = self._guesses(first, order.count, covered)
@@ -285,7 +320,30 @@ class Loop:
             for lane in range(self._width):
                 pieces = [self._piece(step * self._width + lane, a, b) for step, a, b in spans]
                 keys.append(tuple(piece for piece in pieces if piece is not None))
-        return [key for key in keys if key]
+        return self._for_all_ranks([key for key in keys if key])
+
+    def _for_all_ranks(self, keys: list[Key]) -> list[Key]:
+        """Cuts the samples of the batches anew if some ranks would get fewer than others."""
+        # A script that drops the last batch may count on their size, and repeats one alone too.
+        is_fixed = getattr(self._batches.loader, "drop_last", False) and not self.plan.divide
+        if len(keys) % self._ranks == 0 or (is_fixed and self._width % self._ranks == 0):
+            return keys
+        pieces = [(piece, self._samples(piece) or 0) for key in keys for piece in key]
+        samples, parts = sum(n for _, n in pieces), len(keys) + -len(keys) % self._ranks
+        if samples < parts * self._fewest_samples() or not all(n for _, n in pieces):
+            return keys
+        starts = [0, *itertools.accumulate(n for _, n in pieces)]
+        cuts = [part * samples // parts for part in range(parts + 1)]
+        return [
+            tuple(
+                piece._replace(
+                    first=piece.first + max(first - at, 0), end=piece.first + min(end - at, n)
+                )
+                for (piece, n), at in zip(pieces, starts)
+                if at < end and first < at + n
+            )
+            for first, end in zip(cuts, cuts[1:])
+        ]
 
     def _piece(self, number: int, first: int, end: int) -> Optional[Piece]:
         piece, units = self._batches.find(number), self._worker._units
@@ -327,9 +385,12 @@ class Loop:
             self.reach(self._trained if worker._queued else worker._position * worker._shards)
             worker._trained = int(worker._global_step)
             if worker._steps == self._steps_before and worker._ended_steps > self._ended_before + 1:
-                worker._warn(
-                    "a loop over share has ended without a call of step, but its batches count as"
-                    " trained (expected a validation loop to go through its loader directly)"
+                worker._refuse(
+                    Refusal(
+                        "a loop over share has ended without a call of step, so its batches would"
+                        " count as trained (expected worker.step after each, and a validation loop"
+                        " that goes through its loader directly)"
+                    )
                 )
         self._drop()
 
@@ -337,6 +398,7 @@ class Loop:
         self.over = self._is_closed = True
         self._pending.clear()
         self._batches.close()
+        self._draw_alike()
 
     def is_untouched(self) -> bool:
         """Whether the script has at most looked at the batches of a step."""
@@ -348,8 +410,3 @@ class Loop:
         self._drop()
         self._worker._loops = self.number
         self._worker._epochs -= self.plan.epochs or 1
-
-
-def _normalizes_batches(model: Any) -> bool:
-    modules = () if isinstance(model, Mapping) else model.modules()
-    return any("BatchNorm" in type(module).__name__ for module in modules)

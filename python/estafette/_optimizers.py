@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import itertools
+import math
 import sys
 import weakref
-from typing import Any, Callable, Iterable, Iterator, Mapping, NamedTuple, Optional
+from typing import Any, Iterable, Iterator, Mapping, NamedTuple, Optional
 
 import numpy as np
 
@@ -34,23 +35,38 @@ class _Copy(NamedTuple):
 
 
 class Optimizers:
-    def __init__(self, warn: Callable[[str], None]) -> None:
-        self._warn = warn
+    def __init__(self) -> None:
         self._stepped: dict[int, weakref.ref[Any]] = {}
+        self._steps = 0
+        self._first_steps: dict[int, tuple[weakref.ref[Any], int]] = {}
+        # Those that were trained in several of the script's steps. Any other may belong to one
+        # step, as an adversarial example does.
+        self._lasting: set[int] = set()
+        self._known: set[int] = set()
         self._copies: list[_Copy] = []
         self._before_exchange: Optional[list[tuple[bytes, bytes]]] = None
         self._overwritten: list[str] = []
-        self._has_judged = False
         _HOOKS.add(self)
 
     def has_stepped(self, tensor: Any) -> bool:
         """Whether an optimizer has, since the last check."""
         return id(tensor) in self._stepped and self._stepped[id(tensor)]() is tensor
 
+    def end_step(self) -> None:
+        self._steps += 1
+
     def after_step(self, optimizer: Any) -> None:
         for tensor in _held_by(optimizer):
-            if id(tensor) not in self._stepped and tensor.grad is not None:
-                self._stepped[id(tensor)] = weakref.ref(tensor)
+            key = id(tensor)
+            if tensor.grad is None or (key in self._known and key in self._stepped):
+                continue
+            self._stepped[key] = weakref.ref(tensor)
+            first, step = self._first_steps.get(key, (None, 0))
+            if first is None or first() is not tensor:
+                self._first_steps[key] = self._stepped[key], self._steps
+                self._lasting.discard(key)
+            elif step < self._steps:
+                self._lasting.add(key)
 
     def before_exchange(self) -> None:
         if self._copies and self._before_exchange is None:
@@ -74,30 +90,37 @@ class Optimizers:
                 " estafette.join(dict(zip(names, copies))), and copy them into the model before"
                 " each forward pass, also in the function for evaluate"
             )
-        if not self._has_judged:
-            known = {id(tensor.original) for tensor in exchanged.values()} | set(map(id, others))
-            stepped = [tensor() for key, tensor in self._stepped.items() if key not in known]
-            held = [t for t in _held_by(given) if id(t) not in known and t.requires_grad]
-            foreign = {id(t): t for t in stepped + held if t is not None and is_ordinary(t)}
-            if foreign:
-                self._judge(list(foreign.values()), exchanged)
+        # A parameter that was replaced during the round was the model's at its start.
+        before = self._known
+        self._known = {id(tensor.original) for tensor in exchanged.values()} | set(map(id, others))
+        self._first_steps = {k: v for k, v in self._first_steps.items() if v[0]() is not None}
+        self._lasting &= self._first_steps.keys()
+        stepped = [self._stepped[key]() for key in self._stepped if key in self._lasting]
+        held = [tensor for tensor in _held_by(given) if self.has_stepped(tensor)]
+        foreign = {id(t): t for t in stepped + held if t is not None and id(t) not in self._known}
+        self._judge([t for k, t in foreign.items() if k not in before and is_ordinary(t)], exchanged)
         self._stepped.clear()
+        self.end_step()
 
     def _judge(self, foreign: list[Any], exchanged: Mapping[str, Tensor]) -> None:
-        self._has_judged = True
+        if not foreign:
+            return
         # A dict of `parameter.data`, or the views of a flat parameter, are the same memory.
         memory = {_memory(tensor.original) for tensor in exchanged.values()}
         foreign = [tensor for tensor in foreign if _memory(tensor) not in memory]
-        if not foreign:
-            return
-        masters = [tensor for tensor in foreign if self.has_stepped(tensor)]
-        self._copies = list(itertools.islice(self._copies_among(masters, exchanged), _MOST_COPIES))
-        if not self._copies:
-            self._warn(
-                "an optimizer steps tensors that are not in the model that has joined, so each"
-                " worker has its own, and checkpoints have none. Their shapes are"
+        if foreign and not self._copies:
+            found = self._copies_among(foreign, exchanged)
+            self._copies = list(itertools.islice(found, _MOST_COPIES))
+        # Copies of the parameters cannot be larger than those that no optimizer steps itself.
+        idle = [t for t in exchanged.values() if not (t.is_buffer or self.has_stepped(t.original))]
+        room = sum(math.prod(tensor.shape) for tensor in idle) if self._copies else 0
+        if sum(tensor.numel() for tensor in foreign) > room:
+            raise Refusal(
+                "an optimizer trains tensors that are not in the model that has joined, so each"
+                " worker would have its own, and checkpoints none. Their shapes are"
                 f" {listed(str(list(tensor.shape)) for tensor in foreign)} (expected all that is"
-                " trained in one module, such as a torch.nn.ModuleDict)"
+                " trained in one module). Join torch.nn.ModuleDict(dict(model=model, head=head)),"
+                " or make a lone tensor a parameter of the model, and start a new run"
             )
 
     def _copies_among(self, masters: list[Any], exchanged: Mapping[str, Tensor]) -> Iterator[_Copy]:

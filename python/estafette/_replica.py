@@ -6,7 +6,7 @@ import contextlib
 import math
 import mmap
 import sys
-from typing import Any, Callable, Container, ContextManager, Iterator, Mapping, Optional
+from typing import Any, Container, ContextManager, Iterator, Mapping, Optional
 
 import numpy as np
 
@@ -24,13 +24,7 @@ class Replica:
     """Copies a model's tensors to and from the vectors that it shares with the worker."""
 
     def __init__(
-        self,
-        model: Any,
-        buffers: Optional[bool],
-        frozen: Optional[bool],
-        optimizer: Any,
-        rank: Optional[int],
-        warn: Callable[[str], None],
+        self, model: Any, buffers: Optional[bool], frozen: Optional[bool], rank: Optional[int]
     ) -> None:
         """rank: in its island, if it has one. All ranks share the vectors, and copy their parts."""
         is_module = not isinstance(model, Mapping)
@@ -38,13 +32,15 @@ class Replica:
             model = _sharding.unwrapped(model)
         if is_module and rank is not None:
             _sharding.check(model)
+        if not is_module:
+            _make_writable(model)
         self.model = model
         self._gathering = _sharding.gathering_modules(model) if is_module else []
         self._reshard()
         self.buffers = buffers
         self.damping = 1.0  # The share of a round's change that the buffers keep.
         self._rank = rank or 0
-        self._warn = warn
+        self._frozen = frozen
         self._offered = candidates(model, buffers, frozen)
         self.tensors: dict[str, Tensor] = {}
         """Those that take part. Until the run has said which, those that a new run would have."""
@@ -53,7 +49,7 @@ class Replica:
         self._vectors: list[dict[str, Values]] = []
         self._offsets: dict[str, int] = {}
         self._pinning: Optional[Pinning] = None
-        self._optimizers = Optimizers(warn)
+        self.optimizers = Optimizers()
         self._unexchanged: Optional[Unexchanged] = None
         self._batch_counts: list[tuple[Any, Any]] = []
 
@@ -89,8 +85,8 @@ class Replica:
         self._follow()
         parameters = {} if isinstance(self.model, Mapping) else parameters_of(self.model)
         if self._unexchanged is not None:
-            self._unexchanged.check(parameters, self.tensors, self._optimizers.has_stepped)
-        self._optimizers.check(optimizer, self.tensors, parameters.values())
+            self._unexchanged.check(parameters, self.tensors, self.optimizers.has_stepped)
+        self.optimizers.check(optimizer, self.tensors, parameters.values())
 
     def _reshard(self) -> None:
         _sharding.reshard(self._gathering)
@@ -98,7 +94,7 @@ class Replica:
     def _follow(self) -> None:
         """Finds the tensors that have taken the place of exchanged ones, as after `.to()`."""
         if isinstance(self.model, Mapping):
-            return
+            return self._follow_dict(self.model)
         parameters, buffers = parameters_of(self.model), buffers_of(self.model)
         present = set(map(id, parameters.values()))
         unfit = []
@@ -121,6 +117,24 @@ class Replica:
                 " estafette.join once the model is complete, as after resize_token_embeddings"
             )
 
+    def _follow_dict(self, model: Any) -> None:
+        """With JAX, and often with NumPy, a step puts new arrays into the dict."""
+        _make_writable(model)
+        unfit = [name for name in model if name not in self.tensors and hasattr(model[name], "shape")]
+        for name, tensor in self.tensors.items():
+            now = model.get(name)
+            is_alike = isinstance(now, np.ndarray) == isinstance(tensor.original, np.ndarray)
+            if is_alike and hasattr(now, "shape") and shape_of(now) == tensor.shape:
+                tensor.original = now
+            else:
+                unfit.append(name)
+        if unfit:
+            raise Refusal(
+                f"the script has added, removed or resized {listed(unfit)} in the dict that has"
+                " joined, so each worker would keep its own (expected a complete dict at"
+                " estafette.join, whose arrays keep their kind and shape)"
+            )
+
     def map(self, command: Mapping[str, Any]) -> None:
         with open(command["file"], "r+b") as file:
             memory = mmap.mmap(file.fileno(), 0)
@@ -140,7 +154,8 @@ class Replica:
         self._pinning = Pinning(np.frombuffer(memory, "u1")[: command["vectors"][2]])
         self._pinning.prepare(self.tensors.values())
         if not isinstance(self.model, Mapping):
-            self._unexchanged = Unexchanged(self.model, self.tensors, self.buffers, self._warn)
+            self.optimizers.check(None, self.tensors, self.model.parameters())
+            self._unexchanged = Unexchanged(self.model, self.tensors, self.buffers, self._frozen)
             self._batch_counts = [
                 (module, module.num_batches_tracked.clone())
                 for name, module in self.model.named_modules()
@@ -188,7 +203,7 @@ class Replica:
         if self._pinning is not None:
             self._pinning.prepare(self.tensors.values())
         if what != "write":
-            self._optimizers.before_exchange()
+            self.optimizers.before_exchange()
         if what in ("read", "show"):
             # All workers end with the counts in the checkpoints. Without a momentum, a layer needs
             # its count for as long as it trains.
@@ -229,6 +244,14 @@ class Replica:
                 self.model.eval()
             undo.enter_context(_sparing_graphs())
             yield
+
+
+def _make_writable(model: Any) -> None:
+    """The arrays of JAX and the scalars of NumPy cannot be changed in place."""
+    for name, value in list(model.items()):
+        is_writable = value.flags.writeable if isinstance(value, np.ndarray) else False
+        if hasattr(value, "__array__") and not (is_writable or hasattr(value, "detach")):
+            model[name] = np.array(value)
 
 
 def _sparing_graphs() -> ContextManager[Any]:

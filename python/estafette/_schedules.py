@@ -9,12 +9,16 @@ import warnings
 import weakref
 from typing import TYPE_CHECKING, Any, Callable, Iterator, Optional
 
+from . import _source
+from ._refusal import Refusal
+
 if TYPE_CHECKING:
     from ._loop import Loop
     from ._worker import Worker
 
-_ONE_PROCESS = "worker.share(loader, scheduler=scheduler), with the length that one process needs"
 _BY_RUN = "a rate that follows from worker.global_step, or a scheduler of torch"
+# A schedule's function is searched for its end over so many steps, or over those of the loop.
+_HORIZON = 100_000
 
 # The classes of the schedulers are changed, because an attribute of their own would get into their
 # state dicts. Their step() reports here.
@@ -31,8 +35,12 @@ class _Clock:
         """Its steps for each of the run's; None while the script steps it."""
         self.is_driven = False
         """Whether it goes on even in steps in which the script does not call it."""
+        self.is_in_loop = False
+        """Whether the script has called it in one of its steps."""
         self.is_whole = False
         """Whether it is known to be made for all steps of the run."""
+        self.length: Optional[int] = None
+        """Its own steps; 0 if it has no end, and None until that was looked for."""
         self.passed = 0
         self.calls = [0, 0]
         """How often the script has called it in its step before, and in this one."""
@@ -41,8 +49,8 @@ class _Clock:
 class Schedules:
     """Steps each scheduler that the script would step after every batch.
 
-    One that is as long as the loop, or as an equal share of it, ends with the loop. Any other goes
-    as fast as it would in a worker with an equal share.
+    One that is as long as the loop, or as an equal share of it, ends with the loop. Any other
+    counts the run's steps, as in one process, unless the script shows that it counts its own.
     """
 
     def __init__(self, worker: Worker) -> None:
@@ -52,6 +60,7 @@ class Schedules:
         self._loop: Optional[Loop] = None
         self._rates: Optional[list[float]] = None
         self._searched = self._inside = self._by_hand = self._restarted = False
+        self._may_break = self._counts_steps = False
         self._rates_seen = self._dealt = 0
         self._step = 0.0
 
@@ -70,6 +79,7 @@ class Schedules:
     def begin(self, loop: Loop) -> None:
         """A plain loop begins, whose schedulers the script need not name."""
         self._loop, self._rates = loop, None
+        self._may_break, self._counts_steps = _source.may_break(), _source.counts_steps()
         torch = sys.modules.get("torch")
         if torch is not None and not self._searched:
             self._searched, self._restarted = True, self._worker._position > 0
@@ -88,6 +98,10 @@ class Schedules:
             rivals = [each for each in self._clocks if each.optimizer is scheduler.optimizer]
             if clock.is_driven or len(rivals) == 1:
                 clock.pace = self._pace_by_length(scheduler, clock, 1) or clock.pace
+
+    def are_stepped(self) -> bool:
+        """Whether a scheduler moves within the script's loop."""
+        return any(clock.is_driven or clock.is_in_loop for clock in self._clocks.values())
 
     def _activate(self) -> None:
         global _active
@@ -125,8 +139,12 @@ class Schedules:
         changed = self._rates is not None and self._rates != self._present_rates()
         has_trained = self._worker._dealt > self._dealt
         since, self._step, self._dealt = step - self._step, step, self._worker._dealt
+        # In its first step of a loop, a script may set the rate of that epoch.
+        has_fallen = self._rates_seen > 1 and _highest(self._present_rates()) < _highest(self._rates)
         for scheduler, clock in list(self._clocks.items()):
             before, now = clock.calls
+            has_fallen &= clock.is_in_loop or now == 0  # A scheduler has only now come into use.
+            clock.is_in_loop |= now > 0
             clock.calls = [now, 0] if has_trained else [before, 0]
             if has_trained and now == 0 and not clock.is_driven:
                 clock.origin += since  # The script does not use it in this part of the run.
@@ -137,8 +155,8 @@ class Schedules:
                 self.advance(scheduler, int((step - clock.origin) * clock.pace + 1e-6))
         self._rates_seen = 1 if self._rates is None else self._rates_seen + 1
         self._rates = self._present_rates()
-        if changed and not self._by_hand:
-            self._by_hand = True
+        self._by_hand |= changed
+        if changed and has_fallen:
             self._check_own_count()
 
     def advance(self, scheduler: Any, position: int) -> None:
@@ -156,11 +174,18 @@ class Schedules:
         groups = [group for each in optimizers for group in getattr(each, "param_groups", ())]
         return sorted({float(group["lr"]) for group in groups if "lr" in group})
 
+    def _length(self, scheduler: Any, clock: _Clock) -> int:
+        if clock.length is None:
+            steps = self._loop.expected_steps if self._loop else 0
+            clock.length = _length_of(scheduler, max(_HORIZON, 2 * steps)) or 0
+        return clock.length
+
     def _pace_by_length(self, scheduler: Any, clock: _Clock, calls: int) -> Optional[float]:
         """None unless it is about as long as the loop, or as an equal share of it."""
-        loop, length = self._loop, _length_of(scheduler)
-        if loop is None or not length or loop.plan.kind != "whole" or clock.origin != loop.origin:
+        loop = self._loop
+        if loop is None or loop.plan.kind != "whole" or clock.origin != loop.origin:
             return None
+        length = self._length(scheduler, clock)
         steps, shards = loop.expected_steps, self._worker._shards
         slack = max(loop.plan.epochs or 1, steps / 50) * calls
         # A scheduler that is stepped once an epoch must not pass for one of a tiny loop.
@@ -170,39 +195,45 @@ class Schedules:
     def _pace(self, scheduler: Any, clock: _Clock, calls: int) -> Optional[float]:
         """For a scheduler that the script calls so often in each step; None to leave it alone."""
         by_length = self._pace_by_length(scheduler, clock, calls)
-        worker, loop, length = self._worker, self._loop, _length_of(scheduler)
+        worker, loop = self._worker, self._loop
         if by_length is not None or loop is None:
             return by_length or calls
         if loop.plan.kind == "endless":
             return None  # Only the script knows for how many of its own steps it is made.
-        # A length that is no number of epochs is a limit of steps, which counts for each worker.
-        if clock.is_whole and (not length or loop.is_epochs(length / calls)):
+        length, steps = self._length(scheduler, clock), loop.expected_steps
+        is_epochs = not length or loop.is_epochs(length / calls)
+        of_share = calls / worker._shards
+        if clock.is_whole:
+            # A length that is no number of epochs is a limit of steps, which counts for each worker.
+            return calls if is_epochs else of_share
+        ends_anyway = 0 < length * worker._shards <= calls * steps
+        if ends_anyway or worker._counts_on_equal_shares or loop.plan.kind == "repeated":
+            return of_share
+        if worker._follows_run or not (self._counts_steps or (self._may_break and not is_epochs)):
             return calls
-        ends_anyway = length is not None and length * worker._shards <= calls * loop.expected_steps
-        if loop.plan.kind in ("whole", "epoch") and not (ends_anyway or clock.is_whole):
-            if worker._shards > 1 and not worker._counts_on_equal_shares:
-                self._worker._warn(
-                    f"the script's {type(scheduler).__name__} takes one step for every"
-                    f" {worker._shards} of the run, so a schedule that is made for all batches will"
-                    f" not end (expected {_ONE_PROCESS})"
-                )
-        return calls / worker._shards
+        # The script leaves its loop at a limit of its own steps, unless the data ends before.
+        is_known = loop.plan.kind == "whole" and steps and length
+        return min(calls, length / steps) if is_known else of_share
 
     def _check_own_count(self) -> None:
+        """The script has lowered its rate by hand."""
         worker = self._worker
         if worker._follows_run or worker._knows_position:
             return
-        is_finite = self._loop is not None and self._loop.plan.kind != "endless"
+        is_finite = self._loop is not None and self._loop.plan.kind in ("whole", "epoch")
+        is_prepared = worker._counts_on_equal_shares or self._may_break or self._counts_steps
         if self._restarted and not worker.state:
-            self._worker._warn(
-                f"this process goes on after {worker._position:,} steps, but its learning rate"
-                f" seems to begin anew (expected {_BY_RUN})"
+            why = f"this process goes on after {worker._position:,} steps, but begins to count anew"
+        elif worker._shards > 1 and is_finite and not is_prepared:
+            why = f"it takes only one of {worker._shards} steps, so its schedule would not end"
+        else:
+            return
+        worker._refuse(
+            Refusal(
+                f"the script lowers its learning rate by its own count of steps, and {why} (expected"
+                f" {_BY_RUN}, with batches_per_step=N if N batches make a step)"
             )
-        elif worker._shards > 1 and is_finite and not worker._counts_on_equal_shares:
-            self._worker._warn(
-                "the script changes its learning rate by its own count, but takes only one of"
-                f" {worker._shards} steps, so its schedule may not end (expected {_BY_RUN})"
-            )
+        )
 
     def has_had_its_share(self, loop: Loop) -> bool:
         """Whether the worker must leave the rest to others, or its own schedule would overrun."""
@@ -221,6 +252,10 @@ class Schedules:
                 f" may count on that (expected {_BY_RUN}; work then follows speed)"
             )
         return True
+
+
+def _highest(rates: Optional[list[float]]) -> float:
+    return max(rates or (), default=0.0)
 
 
 def _base() -> Any:
@@ -256,17 +291,37 @@ def _reporting(step: Callable[..., Any]) -> Callable[..., Any]:
     return reporting
 
 
-def _length_of(scheduler: Any) -> Optional[int]:
+def _length_of(scheduler: Any, horizon: int) -> Optional[int]:
     """The steps after which a schedule ends; None if it has no end, or does not tell."""
     parts = getattr(scheduler, "_schedulers", None)
     if parts and hasattr(scheduler, "_milestones"):
-        last = _length_of(parts[-1])
+        last = _length_of(parts[-1], horizon)
         return last and last + max(scheduler._milestones, default=0)
     if parts:
-        return max(_length_of(part) or 0 for part in parts) or None
+        return max(_length_of(part, horizon) or 0 for part in parts) or None
     # Transformers gives a partial function to LambdaLR.
     for function in getattr(scheduler, "lr_lambdas", ()):
         if length := getattr(function, "keywords", {}).get("num_training_steps"):
             return int(length)
+        if length := _end_of_decay(function, horizon):
+            return length
     lengths = [getattr(scheduler, name, None) for name in ("total_steps", "T_max", "total_iters")]
     return next((int(length) for length in lengths if length), None)
+
+
+def _end_of_decay(function: Callable[[int], float], horizon: int) -> Optional[int]:
+    """The step at which a schedule's function has come down to zero, or steadily to a floor."""
+    before, falls = 0.0, 0
+    for step in range(horizon):
+        try:
+            now = function(step)
+        except Exception:  # It looks its values up in a table, which ends here.
+            return step
+        if 0 < now < 1e-30:  # An exponential decay would reach zero only by rounding.
+            return None
+        if now <= 0 < before:
+            return step
+        if now >= before and falls > 2:
+            return step - 1
+        before, falls = now, falls + 1 if now < before else 0
+    return None

@@ -11,6 +11,7 @@ from types import FrameType
 from typing import TYPE_CHECKING, Any, Generic, Iterable, Iterator, Optional, TypeVar
 
 from ._loop import Loop, Plan
+from ._refusal import Refusal
 
 if TYPE_CHECKING:
     from ._worker import Worker
@@ -133,12 +134,18 @@ class Share(Generic[Batch]):
 
     def _after_batch(self) -> None:
         # A loader around this one may fetch a little ahead, so that a few steps prove nothing.
-        dealt, steps = self.worker._dealt, self.worker._steps
+        worker = self.worker
+        dealt, steps = worker._dealt, worker._steps
         if steps and dealt == 32 * self._batches_per_step and steps <= 20:
-            self.worker._warn(
-                f"the script took {dealt} batches for {steps} steps, so the run miscounts its steps"
-                " (expected worker.share(loader, batches_per_step=N) if N batches make a step)"
-            )
+            # With a queue, each batch is trained once all the same, and only a schedule suffers.
+            if not worker._queued or worker._follows_run or worker._schedules.are_stepped():
+                worker._refuse(
+                    Refusal(
+                        f"the script took {dealt} batches for {steps} steps, so the run would"
+                        " miscount its steps (expected worker.share(loader, batches_per_step=N) if"
+                        " N batches make a step, and worker.step also for a batch that is skipped)"
+                    )
+                )
 
     def _leave(self, loop: Loop, caller: Optional[FrameType]) -> None:
         """The script has dropped the iterator. After `break`, it needs the run's model."""

@@ -6,7 +6,7 @@ from typing import Any, Callable, Mapping, Optional
 
 from ._digests import sampled
 from ._refusal import Refusal
-from ._selection import buffers_of, is_batch_count, is_ordinary, listed, parameters_of
+from ._selection import buffers_of, in_queues, is_batch_count, is_ordinary, listed, parameters_of
 from ._tensors import Tensor, plain
 
 _SAMPLES = 256
@@ -18,7 +18,7 @@ _ROUNDS_BETWEEN_LOOKS = 32
 class Unexchanged:
     """Each worker would have its own values of them, and no checkpoint any.
 
-    Training them is refused. Other changes get a warning, because they may be those of a cache.
+    Changing them is refused, except for caches and queues, and unless the script has left them out.
     """
 
     def __init__(
@@ -26,16 +26,20 @@ class Unexchanged:
         model: Any,
         exchanged: Mapping[str, Tensor],
         buffers: Optional[bool],
-        warn: Callable[[str], None],
+        frozen: Optional[bool],
     ) -> None:
         self._model = model
-        self._warn = warn
+        self._frozen = frozen
         self._rounds = 0
         parameters = parameters_of(model)
         self._kinds_at_join = {name: (type(p), p.shape) for name, p in parameters.items()}
         saved = set() if buffers is False else set(map(plain, model.state_dict()))
-        self._buffers = {name for name in saved if not is_batch_count(name)}
-        self._reported: set[str] = set()
+        saved -= in_queues(model)
+        self._buffers = {
+            name: buffer.shape
+            for name, buffer in buffers_of(model).items()
+            if name in saved and not is_batch_count(name)
+        }
         self._first = {
             name: _sample(tensor)
             for name, tensor in {**parameters, **self._watched_buffers()}.items()
@@ -43,7 +47,9 @@ class Unexchanged:
         }
 
     def _watched_buffers(self) -> dict[str, Any]:
-        return {name: b for name, b in buffers_of(self._model).items() if name in self._buffers}
+        """One that has changed its shape is a cache, which the model fills again by itself."""
+        buffers = buffers_of(self._model)
+        return {name: b for name, b in buffers.items() if self._buffers.get(name) == b.shape}
 
     def check(
         self,
@@ -65,9 +71,9 @@ class Unexchanged:
         self._rounds += 1
         # Each look waits for the device, so they become rare once training is under way.
         if self._rounds & (self._rounds - 1) == 0 or self._rounds % _ROUNDS_BETWEEN_LOOKS == 0:
-            self._report(rest, "frozen")
+            self._refuse_changes({} if self._frozen is False else rest, "frozen")
             buffers = self._watched_buffers()
-            self._report({n: b for n, b in buffers.items() if id(b) not in known}, "buffers")
+            self._refuse_changes({n: b for n, b in buffers.items() if id(b) not in known}, "buffers")
 
     def _moved(self, name: str, tensor: Any) -> bool:
         if not is_ordinary(tensor):
@@ -96,16 +102,13 @@ class Unexchanged:
             " frozen=True to estafette.join or estafette.attach, and start a new run"
         )
 
-    def _report(self, tensors: Mapping[str, Any], option: str) -> None:
-        changed = [n for n, t in tensors.items() if n not in self._reported and self._moved(n, t)]
-        self._reported.update(changed)
-        if changed:
-            self._warn(
+    def _refuse_changes(self, tensors: Mapping[str, Any], option: str) -> None:
+        if changed := [name for name, tensor in tensors.items() if self._moved(name, tensor)]:
+            raise Refusal(
                 f"training changes {listed(changed)}, which this run does not exchange, so each"
-                " worker has its own values, and checkpoints have none of them (expected a new run"
-                f" with {option}=True in estafette.join or estafette.attach, and tensors that are"
-                " finite and keep their shape"
-                + ("; or buffers=False, if they do not matter)" if option == "buffers" else ")")
+                " worker would have its own values, and checkpoints none of them (expected a new"
+                f" run with {option}=True in estafette.join or estafette.attach, and tensors that"
+                f" are finite when the script joins; or {option}=False, if they do not matter)"
             )
 
 

@@ -6,7 +6,6 @@ import atexit
 import contextlib
 import copy
 import json
-import linecache
 import math
 import os
 import reprlib
@@ -18,7 +17,7 @@ import zlib
 from pathlib import Path
 from typing import Any, Callable, Iterable, Mapping, NamedTuple, NoReturn, Optional, Tuple, Union
 
-from . import _files, _island, _notebook, _system
+from . import _chance, _files, _island, _notebook, _source, _system
 from ._dealer import Dealer, Place
 from ._link import Link
 from ._loop import Loop, Plan
@@ -34,6 +33,7 @@ _MAX_OVERFLOWS = 50
 _MAX_LATE_EPOCHS = 1000
 # The digests of more tensors are joined, so that they fit into a message.
 _MAX_DIGESTS = 64
+_OWN_LOOPS = "own", "finite"
 
 Measure = Callable[[], Union[float, Tuple[float, float]]]
 
@@ -115,6 +115,7 @@ class Worker:
         self._tokenizer = tokenizer
         self._shard, self._shards, self._position = 0, 1, 0
         self._rate = 1.0
+        self._has_decayed = self._lacks_length = False
         self._global_step = 0.0
         self._units = 0  # Of a step, if the run has a queue.
         self._order: Optional[Order] = None
@@ -133,7 +134,7 @@ class Worker:
         self._schedules = Schedules(self)
         # What the script has looked at shows what it counts on.
         self._counts_on_equal_shares = self._knows_position = False
-        self._follows_run = self._follows_rate = self._waits_for_stop = False
+        self._follows_run = self._follows_rate = self._reads_stop = self._waits_for_stop = False
         self._expected: Optional[int] = None  # The position, if the worker simply goes on.
         self._losses: list[Any] = []
         self._overflows = 0
@@ -153,9 +154,8 @@ class Worker:
         self._on_interrupt = signal.getsignal(signal.SIGINT)
         self.state = {}
         island = _island.find(path)
-        self._replica = Replica(
-            model, buffers, frozen, optimizer, island.rank if island else None, self._warn
-        )
+        self._replica = Replica(model, buffers, frozen, island.rank if island else None)
+        _chance.part_at_first_loader()
         self._interruptible(False)
         self._link = island.connect(path) if island else Link(path)
         self._dealer = Dealer(self._link.rank, self._link.ranks)
@@ -216,12 +216,9 @@ class Worker:
     @property
     def should_stop(self) -> bool:
         """Whether the run is over. Without this check or share(), step() ends the script."""
-        self._checks_stop = True
+        self._checks_stop = self._reads_stop = True
         if self._loops == 0 and not self._steps:
-            # Only `while not worker.should_stop` shows that the script has no end of its own.
-            caller = sys._getframe(1)
-            line = linecache.getline(caller.f_code.co_filename, caller.f_lineno).strip()
-            self._waits_for_stop |= not line or line.startswith("while ")
+            self._waits_for_stop |= _source.is_endless(unknown=True)
         return self._end is not None
 
     def share(
@@ -259,21 +256,40 @@ class Worker:
         loss: of this step, a number or a tensor with one element, which stays on its device.
         tokens: tokens (or samples) in this step; the run's length is measured in them.
         """
-        if self._told is None or (self._idle and self._told != "own"):
-            self._tell_loop({"kind": "own"})
+        if self._told is None or (self._idle and self._told not in _OWN_LOOPS):
+            self._begin_own_loop()
         self._wake()
         if self._end is not None:
             raise RunOver(self._end)
+        if self._lacks_length and self._follows_rate and not self._loops:
+            self._refuse_rate("a loop without share")
         self._steps += 1
         self._stepping = threading.current_thread()
-        if self._steps == 1:
-            self._check_seed()
+        self._replica.optimizers.end_step()
         # A CUDA graph writes the loss of each step into the same memory.
         own = loss.detach().clone() if hasattr(loss, "detach") else copy.copy(loss)
         self._open_losses.append(own)
         self._open_tokens += int(tokens)
         if self._loop is None or not self._loop.pending:
             self._end_step()
+
+    def _begin_own_loop(self) -> None:
+        # A script that both follows the run's schedule and watches its end has the run's length.
+        follows = self._follows_rate and self._reads_stop
+        is_endless = self._waits_for_stop or follows or _source.is_endless(unknown=False)
+        answer = self._tell_loop({"kind": "own" if is_endless else "finite"})
+        self._lacks_length = not is_endless and answer.get("scheduled", False)
+        # A script that has read its shard may count on the same shuffle in all workers.
+        _chance.part(None if self._knows_shard else (self._shard, self._position))
+
+    def _refuse_rate(self, loop: str) -> NoReturn:
+        self._refuse(
+            Refusal(
+                f"the script follows learning_rate_scale in {loop}, so the run cannot know where"
+                " that schedule is to end (expected --tokens, or one loop over"
+                " worker.share(loader, epochs=N))"
+            )
+        )
 
     def _end_step(self) -> None:
         """Ends the run's step, which is usually one of the script's."""
@@ -334,12 +350,10 @@ class Worker:
             else:
                 before.leave()
         self._loop = loop = Loop(self, loader, plan)
-        loop.begin()
-        if loop.number == 1 and self._follows_rate and self._about_loop.get("scheduled"):
-            self._warn(
-                "learning_rate_scale has ended with the script's first loop, because the run cannot"
-                " know how many follow (expected --tokens, or one loop with epochs=N)"
-            )
+        loop.begin(before)
+        has_decayed = self._follows_rate and self._has_decayed
+        if loop.number > 0 and has_decayed and not loop.over and self._about_loop.get("scheduled"):
+            self._refuse_rate("several loops")
         if plan.divide and not self._queued and loop.number == 0:
             self._warn(
                 "divide=True has no effect, because each worker of this run has its own part of the"
@@ -403,17 +417,6 @@ class Worker:
             print(f"estafette: {text}", file=sys.stderr)
             self._warnings.append(text)
 
-    def _check_seed(self) -> None:
-        """Identical losses tell the same, but only of workers that start from the same version."""
-        torch = sys.modules.get("torch")
-        seeded = torch is not None and torch.initial_seed() < 2**32  # Its own seeds are longer.
-        if seeded and self._shard == 1 and not self._knows_shard:
-            self._warn(
-                "the script sets a seed, and uses neither worker.share nor worker.shard, so all"
-                " workers may train on the same batches (expected each its own: for batch in"
-                " worker.share(loader))"
-            )
-
     def _send(self, message: Mapping[str, Any]) -> None:
         self._link.send(message)
 
@@ -459,12 +462,13 @@ class Worker:
 
     def _begin_step(self, command: Mapping[str, Any]) -> None:
         self._take_place(command)
+        self._has_decayed |= self._steps > 0 and command.get("rate", 1.0) < self._rate
         self._rate = command.get("rate", 1.0)
         self._tells_loss = command.get("tell", False)
         self._replica.damping = command.get("buffers", 1.0)
         if self._queued:
             self._order = Order(*(command[name] for name in Order._fields))
-        if self._loop is None or self._told == "own":
+        if self._loop is None or self._told in _OWN_LOOPS:
             progress = self._order.progress if self._order else self._position * self._shards
             self._global_step = max(self._global_step, progress)
 

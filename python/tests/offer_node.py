@@ -42,7 +42,7 @@ class Mapped:
         rank: Optional[int] = None,
     ) -> None:
         self.warnings: list[str] = []
-        self.replica = Replica(model, buffers, frozen, optimizer, rank, self.warnings.append)
+        self.replica = Replica(model, buffers, frozen, rank)
         self._optimizer = optimizer
         offer = self.replica.offer()
         offsets, self.places = offsets_for(offer, layout or new_layout(offer))

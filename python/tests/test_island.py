@@ -78,7 +78,7 @@ class IslandTest(unittest.TestCase):
                 for name in "losses", "validation", "parameters":
                     np.testing.assert_allclose(island[name], alone[name], atol=1e-5)
 
-    def test_a_rank_that_runs_out_first_repeats_a_batch(self) -> None:
+    def test_without_a_queue_a_rank_that_runs_out_first_repeats_a_batch(self) -> None:
         first, second = run("ddp", 2, 16)["seen"]
         self.assertEqual(first, [*range(16), *range(32, 48)])
         self.assertEqual(second, 2 * [*range(16, 32)])

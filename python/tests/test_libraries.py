@@ -315,7 +315,7 @@ class LibrariesTest(unittest.TestCase):
         whole = model.state_dict()
         model.state_dict = lambda: whole
         alone = object.__new__(_link.Link)
-        replica = _replica.Replica(model, False, False, None, None, self.fail)
+        replica = _replica.Replica(model, False, False, None)
         _files.save(Path(), replica, alone, None, self.fail)
         self.assertEqual(list(load_file("frozen.safetensors")), ["model.norm.weight"])
 

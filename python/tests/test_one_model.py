@@ -10,6 +10,7 @@ import warnings
 import weakref
 from pathlib import Path
 from typing import Any, Callable
+from unittest import mock
 
 import numpy as np
 from mock_node import EVALUATED, estafette
@@ -96,7 +97,9 @@ class OneModelTest(Case):
         def step(index: int, number: int) -> None:
             if thaw and number == 2:
                 models[index].requires_grad_(True)
-            learn(models[index], optimizers[index])
+            # In one process, each worker would see the optimizer of the other.
+            with mock.patch.object(workers[1 - index].replica.optimizers, "after_step"):
+                learn(models[index], optimizers[index])
 
         vector = torch.from_numpy(train(workers, step))
         saved = {
@@ -111,8 +114,7 @@ class OneModelTest(Case):
         estafette.load_into(loaded, files)
         for other in models[1], strict, loaded:
             torch.testing.assert_close(other.state_dict(), models[0].state_dict(), rtol=0, atol=0)
-        # In one process, each worker sees the optimizer of the other.
-        self.assertEqual([text for text in workers[0].warnings if "optimizer" not in text], [])
+        self.assertEqual(workers[0].warnings, [])
         return models[0]
 
     def test_running_statistics_take_part(self) -> None:
@@ -148,7 +150,6 @@ class OneModelTest(Case):
             worker = self.join(model, buffers=buffers)
             self.rounds(worker, lambda: None)
             self.assertTrue(np.isfinite(worker.write()).all())
-            self.assertEqual(worker.warnings, [])
 
     def test_statistics_that_overflow_are_set_back(self) -> None:
         model = network(nn.BatchNorm1d(8))
@@ -215,15 +216,13 @@ class ChoiceTest(Case):
         model = network(nn.BatchNorm1d(8).requires_grad_(False))
         worker = self.join(model, buffers=False, frozen=False)
         self.assertEqual(list(worker.replica.offer()), ["tensors"])
-        self.rounds(worker, lambda: model(torch.randn(9, 4)))
-        self.assertEqual(worker.warnings, [])
+        self.rounds(worker, lambda: (model(torch.randn(9, 4)), model[1].weight.data.mul_(0.9)))
 
-    def test_a_run_without_statistics_goes_on_with_one_warning(self) -> None:
+    def test_a_run_without_statistics_refuses_a_script_that_changes_them(self) -> None:
         model = network(nn.BatchNorm1d(8, affine=False))
         worker = self.join(model, "0.weight", "0.bias", "3.weight", "3.bias")
-        self.rounds(worker, lambda: model(torch.randn(9, 4)))
-        (warning,) = worker.warnings
-        self.assertRegex(warning, "1.running_mean, 1.running_var.*buffers=True")
+        with self.assertRaisesRegex(Refusal, "1.running_mean, 1.running_var.*buffers=True"):
+            self.rounds(worker, lambda: model(torch.randn(9, 4)))
 
     def test_a_range_of_tensors_counts_those_that_the_run_lacks(self) -> None:
         model = nn.BatchNorm1d(2)
@@ -233,7 +232,9 @@ class ChoiceTest(Case):
         self.assertEqual((model.running_var.tolist(), model.bias.tolist()), ([7, 7], [0, 0]))
 
     def test_a_queue_stays_with_its_worker(self) -> None:
-        worker = self.join(network(holding(queue=torch.randn(8), queue_ptr=torch.tensor([0]))))
+        model = network(holding(queue=torch.randn(8), queue_ptr=torch.tensor([0])))
+        worker = self.join(model)
+        self.rounds(worker, model[1].queue.normal_)
         self.assertEqual([name for name in worker.places if "queue" in name], [])
         self.assertEqual(worker.replica.digests(), {})
 
@@ -244,7 +245,6 @@ class ChoiceTest(Case):
             model[1].cache = grow(model[1].cache)
             self.rounds(worker, lambda: None)
             self.assertEqual(model[1].cache.tolist(), [1] * 5)
-            self.assertIn("1.cache", worker.warnings[0])
 
 
 class RefusalTest(Case):
@@ -282,14 +282,13 @@ class RefusalTest(Case):
         with self.assertRaisesRegex(Refusal, r"weight \[6, 2\] \(expected \[5, 2\]\)"):
             worker.write()
 
-    def test_a_large_average_that_the_script_keeps_in_its_model_gets_a_warning(self) -> None:
+    def test_a_large_average_that_the_script_keeps_in_its_model_is_refused(self) -> None:
         model = with_large_base()
         worker = self.join(model)
-        self.rounds(worker, lambda: model[0][1].weight.data.mul_(0.9))
-        (warning,) = worker.warnings
-        self.assertRegex(warning, "0.1.weight.*frozen=True")
+        with self.assertRaisesRegex(Refusal, "0.1.weight.*frozen=True"):
+            self.rounds(worker, lambda: model[0][1].weight.data.mul_(0.9))
 
-    def with_masters(self, flat: bool, follow: bool) -> Mapped:
+    def with_masters(self, flat: bool, follow: bool, outside: int = 0) -> None:
         model = network()
         parameters = list(model.parameters())
 
@@ -298,7 +297,9 @@ class RefusalTest(Case):
             return [torch.cat(pieces)] if flat else pieces
 
         masters = [each.requires_grad_() for each in copies()]
-        optimizer = torch.optim.SGD(masters, 0.01)
+        more = torch.zeros(outside, requires_grad=True)
+        more.grad = torch.ones(outside)
+        optimizer = torch.optim.SGD([*masters, more], 0.01)
         worker = self.join(model)
 
         def step() -> None:
@@ -310,29 +311,62 @@ class RefusalTest(Case):
             nn.utils.vector_to_parameters(torch.cat(masters).detach(), parameters)
 
         self.rounds(worker, step)
-        return worker
+        self.rounds(worker, step)
 
     def test_master_weights_are_refused_unless_they_follow_the_model(self) -> None:
         for flat in False, True:
-            self.assertEqual(self.with_masters(flat, follow=True).warnings, [])
+            self.with_masters(flat, follow=True)
+            with self.assertRaisesRegex(Refusal, "not in the model"):
+                self.with_masters(flat, follow=True, outside=1)
             with self.assertRaisesRegex(Refusal, "steps copies of 0.weight"):
                 self.with_masters(flat, follow=False)
 
-    def test_a_network_that_has_not_joined_gets_one_warning(self) -> None:
+    def test_a_network_that_has_not_joined_is_refused_whenever_it_begins_to_train(self) -> None:
         both = network(nn.Linear(8, 8))
-        optimizer = torch.optim.SGD(both.parameters(), 0.01)
         worker = self.join(both[:2])
-        self.rounds(worker, lambda: learn(both, optimizer))
-        (warning,) = worker.warnings
-        self.assertIn("[1, 8], [1]", warning)
+        own, every = (torch.optim.SGD(part.parameters(), 0.01) for part in (both[:2], both))
+        self.rounds(worker, lambda: learn(both, own))
+        with self.assertRaisesRegex(Refusal, r"\[1, 8\], \[1\] .*ModuleDict"):
+            self.rounds(worker, lambda: learn(both, every))
 
-    def test_a_dict_of_the_parameters_memory_gets_no_warning(self) -> None:
+    def test_a_tensor_that_one_step_optimizes_for_itself_is_no_part_of_the_model(self) -> None:
+        model, examples = network(), []
+        worker = self.join(model)
+
+        def attack() -> None:
+            examples.append(torch.zeros(4, requires_grad=True))
+            inner = torch.optim.SGD(examples[-1:], 0.1)
+            for _ in range(3):
+                model(examples[-1]).sum().backward()
+                inner.step()
+
+        self.rounds(worker, attack)
+        self.assertTrue(all(example.any() for example in examples))
+
+    def test_a_dict_of_the_parameters_memory_is_the_model(self) -> None:
         for view in torch.Tensor.detach, lambda p: p.detach().numpy():
             model = network()
             optimizer = torch.optim.SGD(model.parameters(), 0.01)
             worker = self.join({name: view(p) for name, p in model.named_parameters()})
             self.rounds(worker, lambda: learn(model, optimizer))
-            self.assertEqual(worker.warnings, [])
+            worker.read(7)
+            self.assertTrue((model[0].weight == 7).all())
+
+    def test_new_arrays_in_a_dict_are_exchanged_and_new_names_refused(self) -> None:
+        class Immutable:
+            """As an array of JAX is."""
+
+            def __init__(self, array: Any) -> None:
+                self.__array__ = lambda *_, **__: array.copy()
+
+        for kind in np.array, Immutable:
+            model = {"w": kind(np.zeros(2, "f4")), "b": np.float32(0)}
+            worker = self.join(model)
+            self.rounds(worker, lambda: model.update(w=kind(model["w"] + 1), b=model["b"] + 2))
+            np.testing.assert_allclose(worker.write(), [3.15, 3.15, 6.15], rtol=1e-6)
+            model["head"] = np.zeros(1)
+            with self.assertRaisesRegex(Refusal, "added, removed or resized head"):
+                worker.check()
 
     def test_the_hooks_keep_no_model_alive(self) -> None:
         model = network()
@@ -387,7 +421,7 @@ class DigestTest(Case):
         model[0][1].bias.data = torch.ones(600, dtype=torch.uint8)
         self.assertEqual(list(self.join(model).replica.digests()), ["0.1.weight"])
 
-    def test_a_checkpoint_warns_of_a_model_with_other_frozen_tensors(self) -> None:
+    def test_a_checkpoint_refuses_a_model_with_other_frozen_tensors(self) -> None:
         folder = Path(tempfile.mkdtemp(dir=self.folder))
         model = self.model(1)
         self.join(model).save(folder)
@@ -395,8 +429,12 @@ class DigestTest(Case):
         with warnings.catch_warnings():
             warnings.simplefilter("error")
             estafette.load_into(self.model(1), folder)
-        with self.assertWarnsRegex(UserWarning, "other values in 0.0.weight"):
-            estafette.load_into(self.model(2), folder)
+        other = self.model(2)
+        with self.assertRaisesRegex(ValueError, "other values in 0.0.weight"):
+            estafette.load_into(other, folder)
+        self.assertFalse(other[1].weight.equal(model[1].weight))
+        estafette.load_into(other, folder, partial=True)
+        self.assertTrue(other[1].weight.equal(model[1].weight))
 
     def test_a_checkpoint_warns_that_it_lacks_statistics(self) -> None:
         model = nn.BatchNorm1d(2)
@@ -426,7 +464,6 @@ class ShardedTest(Case):
         self.rounds(worker, lambda: learn(model, optimizer))
         worker.read(7)
         self.assertTrue((model[2].weight.full_tensor() == 7).all())
-        self.assertEqual(worker.warnings, [])
 
     def test_a_sharded_base_has_no_digests_and_must_not_thaw(self) -> None:
         model = self.sharded(with_large_base())

@@ -5,10 +5,15 @@ from __future__ import annotations
 import contextlib
 import io
 import itertools
+import math
+import os
 import queue
 import random
+import runpy
+import sys
 import threading
 import warnings
+from pathlib import Path
 from typing import Any, Callable, Iterator
 
 import numpy as np
@@ -126,7 +131,91 @@ def test_the_run_is_told_how_a_loop_ends() -> None:
     assert told(lambda worker: worker.share(data, epochs=None)) == ("endless", None)
     assert told(until_stopped) == ("repeated", 7)
     assert told(lambda worker: worker.should_stop or worker.share(data)) == ("epoch", 7)
-    assert told(lambda worker: range(2)) == ("own", None)
+    assert told(lambda worker: range(2)) == ("finite", None)
+
+
+@pytest.mark.parametrize(("script", "kind"), [
+    ("while not worker.should_stop: step()", "own"),
+    ("while True: step()", "own"),
+    ("for n in enumerate(itertools.count()): step()", "own"),
+    ("while True:\n  step()\n  if worker.should_stop: break", "own"),
+    ("while True:\n  for n in range(9):\n    step()\n    break", "own"),
+    ("for n in range(9):\n  if worker.should_stop: break\n  step()", "finite"),
+    ("while True:\n  step()\n  if worker.position > 1: break", "finite"),
+    ("while True:\n  step()\n  if worker.position > 1: sys.exit()", "finite"),
+    ("while worker.position < 2 and not worker.should_stop: step()", "finite"),
+    ("while not worker.should_stop:\n  step()\n  if worker.position > 1: break", "finite"),
+    ("while worker.position < 2 and not worker.should_stop:\n  for n in share: step()", "epoch"),
+])
+def test_only_a_loop_without_an_end_is_left_to_the_default_length(
+    script: str, kind: str, tmp_path: Path
+) -> None:
+    (tmp_path / "train.py").write_text(script)
+    with Queue(steps=3) as run, contextlib.suppress(SystemExit):
+        _, worker = join()
+        names = dict(worker=worker, step=lambda: worker.step(), itertools=itertools, sys=sys)
+        if "share" in script:
+            names["share"] = worker.share([1, 2])
+        runpy.run_path(str(tmp_path / "train.py"), names)
+    assert run.loops[0]["kind"] == kind
+
+
+def test_the_schedule_of_the_run_is_refused_in_a_loop_of_unknown_length() -> None:
+    with Queue(answer={"scheduled": True}), pytest.raises(RuntimeError, match="expected --tokens"):
+        _, worker = join()
+        for _ in range(9):
+            worker.step()
+            assert worker.learning_rate_scale
+
+
+def test_a_loop_over_share_that_trains_nothing_is_refused() -> None:
+    with Queue(), pytest.raises(RuntimeError, match="validation loop"):
+        list(join()[1].share([1, 2, 3]))
+
+
+class Pids(torch.utils.data.Dataset):  # type: ignore[name-defined]
+    def __len__(self) -> int:
+        return 6
+
+    def __getitem__(self, index: int) -> Any:
+        return np.array([index, os.getpid()])
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="other ways to start a process are slow")
+def test_persistent_workers_last_through_epochs_and_loops() -> None:
+    options = dict(num_workers=1, persistent_workers=True, multiprocessing_context="fork")
+    rows = train(Queue(), DataLoader(Pids(), 2, True, **options), loops=2, epochs=2)
+    indices, pids = np.array(rows).T
+    assert (np.sort(indices.reshape(4, 6)) == np.arange(6)).all()
+    assert len(set(pids)) == 1
+
+
+def island(ranks: int, loader: Any, width: int, **options: Any) -> list[list[list[int]]]:
+    """The batches of each rank, in a run whose rounds have one step of that width."""
+    seen = []
+    for rank in range(ranks):
+        with Queue(answer={"width": width}):
+            _, worker = join()
+            worker._link.rank, worker._link.ranks = rank, ranks
+            seen.append([])
+            for batch in worker.share(loader, **options):
+                seen[-1].append(batch.tolist())
+                worker.step()
+    return seen
+
+
+@pytest.mark.parametrize(("ranks", "width"), [(2, 1), (2, 3), (3, 2), (4, 4)])
+def test_an_island_of_any_size_takes_each_sample_once(ranks: int, width: int) -> None:
+    seen = island(ranks, LOADERS["sampled"](44), width)
+    assert sorted(n for own in seen for batch in own for n in batch) == list(range(44))
+    assert len(set(map(len, seen))) == 1
+
+
+def test_an_island_is_refused_if_it_would_repeat_batches_in_each_step() -> None:
+    for loader in DataLoader(range(9), 1), LOADERS["list"](44):
+        with pytest.raises(RuntimeError, match="cannot be divided among this island's 2 ranks"):
+            island(2, loader, 1)
+    assert island(2, LOADERS["list"](4), 1, divide=True) == [[[0, 1]], [[2, 3]]]
 
 
 @pytest.mark.parametrize("wrap", [iter, enumerate, tqdm, lambda it: itertools.islice(it, 2)])
@@ -287,13 +376,59 @@ def test_a_schedule_of_several_parts_is_followed() -> None:
     assert scheduled(Queue(lambda n: n % 6 == 0), warm) == [0.5, 0.875, 0.5, 0.125, 0]
 
 
-@pytest.mark.parametrize("loops", [1, 2])
-def test_any_other_schedule_takes_one_argument_and_says_so(loops: int) -> None:
-    named, unnamed = Queue(lambda n: n % 4 == 2), Queue(lambda n: n % 2 == 0)
-    assert scheduled(named, by_function, True, loops) == [0.9, 0.7, 0.5, 0.3, 0.1, 0]
-    assert scheduled(unnamed, by_function, False, loops)[-1] == 0.5
-    assert not named.warnings()
-    assert "scheduler=scheduler" in unnamed.warnings()
+SCHEDULES: dict[str, Callable[[Any], Any]] = {
+    "function": lambda o: by_function(o, None),
+    "floor": lambda o: schedulers.LambdaLR(o, lambda n: 0.6 + 0.4 * math.cos(n / 20 * math.pi)),
+    "halves": lambda o: schedulers.LambdaLR(o, lambda n: 1 if n < 10 else 0.1),
+    "milestones": lambda o: schedulers.MultiStepLR(o, [12, 18]),
+    "exponential": lambda o: schedulers.ExponentialLR(o, 0.9),
+    "cosine": lambda o: schedulers.CosineAnnealingLR(o, 20),
+    "shorter": lambda o: schedulers.LinearLR(o, 1, 0.1, 15),
+    "cycle": lambda o: schedulers.OneCycleLR(o, 1, total_steps=20),
+    "parts": lambda o: schedulers.SequentialLR(
+        o, [schedulers.ConstantLR(o, 0.5, 4), schedulers.LambdaLR(o, lambda n: 1 - n / 16)], [4]
+    ),
+}
+
+
+@pytest.mark.parametrize(("named", "loops"), [(True, 2), (False, 1), (False, 2)])
+@pytest.mark.parametrize("kind", SCHEDULES)
+def test_any_schedule_for_one_process_has_its_rates(kind: str, named: bool, loops: int) -> None:
+    optimizer = torch.optim.SGD(torch.nn.Linear(1, 1).parameters(), 1.0)
+    scheduler, alone = SCHEDULES[kind](optimizer), []
+    for _ in range(20):
+        scheduler.step()
+        alone.append(optimizer.param_groups[0]["lr"])
+    run = Queue(lambda n: n % 2 == 0)
+    rates = scheduled(run, lambda optimizer, _: SCHEDULES[kind](optimizer), named, loops)
+    # Two steps show how often the script calls a scheduler that it has not named.
+    assert rates[2:] == pytest.approx(alone[3::2], abs=1e-6)
+
+
+@pytest.mark.parametrize("limit", ["break", "range"])
+def test_a_schedule_for_a_limit_of_own_steps_ends_at_that_limit(limit: str) -> None:
+    def batches() -> Iterator[int]:
+        while True:
+            yield from worker.share(list(range(10 if limit == "range" else 18)))
+
+    def step() -> None:
+        rates.append(optimizer.param_groups[0]["lr"])
+        scheduler.step()
+        worker.step()
+
+    rates: list[float] = []
+    with Queue(lambda n: n % 2 == 0):
+        model = torch.nn.Linear(1, 1)
+        optimizer = torch.optim.SGD(model.parameters(), 1.0)
+        scheduler, worker, data = by_function(optimizer, None), estafette.join(model), batches()
+        for _ in range(20 if limit == "range" else 0):
+            next(data)
+            step()
+        for _ in data if limit == "break" else ():
+            step()
+            if len(rates) == 20:
+                break
+    assert rates == pytest.approx([1 - n / 20 for n in range(20)])
 
 
 def test_a_scheduler_that_is_stepped_after_each_epoch_is_left_alone() -> None:
@@ -374,10 +509,14 @@ def test_a_script_that_counts_on_equal_shares_gets_no_more() -> None:
     assert (len(rates), rates[-1], run.warnings()) == (40, pytest.approx(0.025), "")
 
 
-def test_a_rate_that_begins_anew_in_a_replacement_is_warned_of() -> None:
-    run = Queue(lambda n: n >= 30, at=12)
-    by_hand(run, lambda _, batches, n: 1 - n / 20)
-    assert "goes on after" in run.warnings()
+def test_a_decay_by_a_count_that_cannot_reach_its_end_is_refused() -> None:
+    with pytest.raises(RuntimeError, match="count anew.*worker.global_step"):
+        by_hand(Queue(lambda n: n >= 30, at=12), lambda _, batches, n: 1 - n / len(batches))
+    for rate in lambda *of: 1 - of[2] / 40, lambda *of: 1 if of[2] < 9 else 0.1:
+        with pytest.raises(RuntimeError, match="would not end.*worker.global_step"):
+            by_hand(Queue(lambda n: n % 2 == 0), rate)
+    warm = by_hand(Queue(lambda n: n % 2 == 0), lambda _, batches, n: min(1, (n + 1) / 4))
+    assert warm == [0.25, 0.5, 0.75] + [1] * 17
 
 
 def test_an_evaluation_that_returns_no_number_is_named_and_training_goes_on() -> None:

@@ -97,14 +97,12 @@ class ShareTest(unittest.TestCase):
     def test_accumulated_batches_are_not_repeated(self) -> None:
         self.assertEqual(trained(range(20), Run(at=3), per_step=2), [12, 14, 16, 18])
 
-    def test_undeclared_accumulation_is_warned_of(self) -> None:
-        with Run() as run, contextlib.redirect_stderr(io.StringIO()):
+    def test_undeclared_accumulation_is_refused(self) -> None:
+        with self.assertRaisesRegex(RuntimeError, "batches_per_step=N"), Run():
             worker = estafette.join({"w": np.zeros(1)})
             for batch in worker.share(range(200)):
                 if batch % 4:
                     worker.step(1.5)
-        (warning,) = [report["warning"] for report in run.reports if "warning" in report]
-        self.assertIn("batches_per_step=N", warning)
 
     def test_an_endless_loop_around_a_share_ends_with_the_run(self) -> None:
         with Run(steps=3):

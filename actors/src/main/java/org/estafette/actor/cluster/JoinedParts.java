@@ -169,6 +169,8 @@ final class JoinedParts {
     }
     if (processes == null) {
       checkEngine(config);
+    } else {
+      processes.seed(config.seed());
     }
     NodeFiles files;
     RunParts parts;

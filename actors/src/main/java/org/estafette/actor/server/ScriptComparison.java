@@ -58,20 +58,28 @@ record ScriptComparison(ScriptData own, ScriptData first, boolean queued) {
                 : "the same batch size"));
   }
 
-  /** Why both seem to have other samples; empty if they don't. */
+  /** Why both have other samples; empty if they don't, or if that cannot be told. */
   Optional<String> otherSamples() {
     if (own.hasOtherOrderThan(first)) {
       return Optional.of(
-          "its loader takes the samples in another order than the run's first process, so some are"
-              + " trained twice and others never (expected a sampler that shuffles with a fixed"
-              + " seed, or with the global generator of Python, NumPy or torch)");
+          "its loader takes the samples in another order than the run's first process, so some"
+              + " would be trained twice and others never (expected the same data, and a sampler"
+              + " that shuffles with a fixed seed, or with the global generator of Python, NumPy or"
+              + " torch)");
     }
     return own.hasOtherSamplesThan(first)
         ? Optional.of(
-            "its first samples are not those of the run's first process. Unless they are only"
-                + " augmented at random, some samples are trained twice, and held-out ones may be"
-                + " trained on (expected the same data in the same order: give random_split and any"
-                + " generator of your own a fixed seed)")
+            "its first samples are not those of the run's first process, so held-out ones might"
+                + " be trained on (expected the same data in the same order in every worker: split"
+                + " and shuffle it with a fixed seed, and augment it with the global generator of"
+                + " Python, NumPy or torch)")
         : Optional.empty();
+  }
+
+  /** Whether both have cut equally many samples out of their data, but not the same ones. */
+  boolean isOtherSplit() {
+    return own.batches() == first.batches()
+        && !own.hasOtherOrderThan(first)
+        && own.hasOtherPlacesThan(first);
   }
 }

@@ -63,7 +63,7 @@ final class ScriptLength {
       return true;
     }
     boolean endKnown = loops.kind() == ScriptLoop.Kind.WHOLE && loops.expectedEnd() > 0;
-    if (now.tokens() >= limit && loops.kind().isFinite() && !endKnown && !passedDefault) {
+    if (now.tokens() >= limit && !endKnown && !passedDefault) {
       passedDefault = true;
       note.accept(
           String.format(

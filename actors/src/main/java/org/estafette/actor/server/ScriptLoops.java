@@ -92,7 +92,7 @@ final class ScriptLoops {
   /** Whether that loop of a follower is one that no leading script has begun yet. */
   boolean awaitsLeader(ScriptLoop loop) {
     Saved now = latest;
-    if (loop.kind() == Kind.OWN || (now != null && now.loop() < 0 && ofFollower == null)) {
+    if (loop.kind().isOwn() || (now != null && now.loop() < 0 && ofFollower == null)) {
       return false; // A script that draws its own batches has no loops to follow.
     }
     // The first loop cannot wait, because the leader's first round may wait for the follower's.
@@ -101,7 +101,7 @@ final class ScriptLoops {
 
   /** Whether that loop would begin before the latest one is over. */
   boolean wouldCut(ScriptLoop loop) {
-    return first != null && loop.kind() != Kind.OWN && loop.number() > first.number() && !isOver();
+    return first != null && !loop.kind().isOwn() && loop.number() > first.number() && !isOver();
   }
 
   /**
@@ -115,7 +115,7 @@ final class ScriptLoops {
     Saved before = latest;
     boolean anew = leads && replacesFirst(worker, loop);
     first = anew ? null : first;
-    boolean past = before != null && loop.kind() != Kind.OWN && loop.number() < before.loop();
+    boolean past = before != null && !loop.kind().isOwn() && loop.number() < before.loop();
     if (before != null && !past && !anew) {
       // A follower that came first decides no more than how many batches make a step.
       boolean overrules = leads && ofFollower != null;
@@ -139,7 +139,8 @@ final class ScriptLoops {
     }
     reopen();
     long end = now.steps() < 0 ? -1 : now.start() + now.steps();
-    boolean scheduled = unlimited() && end > 0;
+    // A script that draws its own batches does not tell where its schedule would have to end.
+    long scheduled = loop.kind() == Kind.FINITE && now.loop() < 0 ? Loop.ENDLESS : Math.max(0, end);
     return new LoopAnswer(
         "",
         0,
@@ -148,14 +149,14 @@ final class ScriptLoops {
         Math.min(done(), Math.max(inItsModel, now.start())),
         now.skipped(),
         end,
-        scheduled ? end : 0);
+        unlimited() ? scheduled : 0);
   }
 
   private Optional<LoopAnswer> compare(PeerId worker, ScriptLoop loop, Saved before) {
     ScriptData data = ofFollower == null ? before.data() : ofFollower;
     ScriptComparison both = new ScriptComparison(loop.data(), data, model.loops().isPresent());
     Optional<String> refusal = both.otherTensors();
-    if (refusal.isPresent() || loop.kind() == Kind.OWN || isNew(loop, before)) {
+    if (refusal.isPresent() || loop.kind().isOwn() || isNew(loop, before)) {
       return refusal.map(LoopAnswer::refused);
     }
     if (both.needsOtherWidth()) {
@@ -165,6 +166,10 @@ final class ScriptLoops {
     if (first != null && loop.kind().isFinite() && both.otherLength().isPresent()) {
       return both.otherLength().map(LoopAnswer::refused);
     }
+    // After a resume, only another split of the same data is sure to be no intended change.
+    if (both.otherSamples().isPresent() && (first != null || both.isOtherSplit())) {
+      return both.otherSamples().map(LoopAnswer::refused);
+    }
     if (ofFollower == null) {
       both.otherLength().or(both::otherSamples).ifPresent(why -> dataDiffers(worker, why));
     }
@@ -173,7 +178,7 @@ final class ScriptLoops {
 
   /** What holds for a follower. Its word changes nothing for the others. */
   private Saved follow(PeerId worker, ScriptLoop loop) {
-    boolean own = loop.kind() == Kind.OWN;
+    boolean own = loop.kind().isOwn();
     Saved now = latest;
     if (now == null || (ofFollower != null && !own && isNew(loop, now))) {
       long start = own ? 0 : (long) Math.ceil(done());
@@ -207,7 +212,7 @@ final class ScriptLoops {
   private void checkFollowers(Saved now) {
     for (PeerId worker : List.copyOf(followers)) {
       ScriptLoop loop = told.get(worker);
-      if (loop != null && (loop.kind() == Kind.OWN || loop.number() >= now.loop())) {
+      if (loop != null && (loop.kind().isOwn() || loop.number() >= now.loop())) {
         compare(worker, loop, now)
             .map(a -> a.width() > 0 ? "it has other ranks than the run; join again" : a.refusal())
             .ifPresent(why -> dismiss.accept(worker, why));
@@ -245,19 +250,20 @@ final class ScriptLoops {
   private boolean replacesFirst(PeerId worker, ScriptLoop loop) {
     return first != null
         && worker.equals(firstWorker)
-        && loop.kind() != Kind.OWN
+        && !loop.kind().isOwn()
         && loop.number() == first.number()
         && loop.start() < 0
         && done() == firstAt;
   }
 
   private Saved note(PeerId worker, ScriptLoop loop) {
-    Saved before = ofFollower != null && loop.kind() == Kind.OWN ? null : latest;
+    Saved before = ofFollower != null && loop.kind().isOwn() ? null : latest;
     ofFollower = null;
     Saved now;
-    if (loop.kind() == Kind.OWN) {
+    if (loop.kind().isOwn()) {
       // Such a loop has no number, so it only stands in until the first real one.
-      now = before != null ? before : new Saved(-1, 0, -1, 0, false, tokensGiven, loop.data());
+      ScriptData data = before == null ? loop.data() : before.data();
+      now = before != null && before.loop() >= 0 ? before : saved(-1, 0, -1, 0, loop.kind(), data);
     } else if (before == null || isNew(loop, before)) {
       now = next(loop, before);
       takeAsFirst(worker, loop);

@@ -42,8 +42,28 @@ final class ScriptComparisonTest {
     assertThat(of(List.of("a", "x"), List.of(), 0.5).otherSamples().orElseThrow())
         .contains("another order");
     assertThat(of(List.of("a"), List.of("x"), 0.5).otherSamples().orElseThrow())
-        .contains("random_split");
+        .contains("held-out ones");
     assertThat(of(List.of("a"), List.of("c"), -0.5).otherSamples()).isPresent();
+  }
+
+  private static ScriptData stream(int accumulated, String digest, double sketch) {
+    return new ScriptData(0, accumulated, 1, List.of(), List.of(digest), List.of(sketch), Map.of());
+  }
+
+  @Test
+  void aStreamShouldNotDifferByItsAugmentationOrItsBatchSize() {
+    assertThat(stream(1, "a", 0.5).hasOtherSamplesThan(stream(1, "a", -0.5))).isFalse();
+    assertThat(stream(1, "a", 0.5).hasOtherSamplesThan(stream(2, "b", -0.5))).isFalse();
+    assertThat(stream(1, "a", 0.5).hasOtherSamplesThan(stream(1, "b", 0.5))).isTrue();
+    assertThat(stream(1, "00000000", 0.5).hasOtherSamplesThan(stream(1, "00000000", -0.5)))
+        .isTrue();
+  }
+
+  @Test
+  void onlyOtherPlacesInTheSameOrderShouldBeAnotherSplit() {
+    assertThat(of(List.of("a"), List.of("x", "d"), 0.5).isOtherSplit()).isTrue();
+    assertThat(of(List.of("a"), List.of("c", "x"), -0.5).isOtherSplit()).isFalse();
+    assertThat(of(List.of("x"), List.of("x", "d"), 0.5).isOtherSplit()).isFalse();
   }
 
   @Test

@@ -576,6 +576,7 @@ public final class TrainCommand implements Callable<Integer>, TrainingProgram.Ow
     try (Processes trainers =
         program.processes(folder.logs(), "", ProcessShare.of(known.config().device(), workers))) {
       RunConfig config = known.config();
+      trainers.seed(config.seed());
       if (here) {
         config = model(trainers, config, folder, out);
       }
@@ -601,6 +602,7 @@ public final class TrainCommand implements Callable<Integer>, TrainingProgram.Ow
     RunFolder folder = tenure.begin(run);
     try (Processes one =
         program.processes(folder.logs(), "first-", ProcessShare.of(run.config().device(), 1))) {
+      one.seed(run.config().seed());
       return run.with(model(one, run.config(), folder, out), folder);
     } catch (Exception e) {
       tenure.rollBack(run, folder);

@@ -32,6 +32,9 @@ public record ScriptData(
   /** Machines may decode the same picture a little differently. */
   private static final double TOLERANCE = 0.1;
 
+  /** The digest of a batch without integers and texts. */
+  private static final String NO_LABELS = "00000000";
+
   /** A guest can send any number of digests, and each checkpoint keeps them. */
   private static final int MOST = 128;
 
@@ -70,11 +73,29 @@ public record ScriptData(
     return differ(order, other.order);
   }
 
-  /** Whether the first samples of both hold other values. */
+  /** Whether the first samples of both lie elsewhere in the data from which they were split. */
+  public boolean hasOtherPlacesThan(ScriptData other) {
+    int places = Math.min(order.size(), other.order.size());
+    return differ(content.stream().limit(places).toList(), other.content);
+  }
+
+  /** Whether the first samples of both hold other values, and not only by their augmentation. */
   public boolean hasOtherSamplesThan(ScriptData other) {
+    // Without an order, the digests are those of whole batches.
+    boolean ofBatches = order.isEmpty() || other.order.isEmpty();
+    boolean sameSize =
+        order.isEmpty() == other.order.isEmpty()
+            && accumulated == other.accumulated
+            && batches == other.batches;
+    if (ofBatches && !sameSize) {
+      return false;
+    }
+    // A stream cannot be read twice to find what is random in it, so its labels have to tell.
+    boolean labelled = ofBatches && content.stream().anyMatch(digest -> !NO_LABELS.equals(digest));
     return differ(content, other.content)
-        || IntStream.range(0, Math.min(sketch.size(), other.sketch.size()))
-            .anyMatch(i -> Math.abs(sketch.get(i) - other.sketch.get(i)) > TOLERANCE);
+        || (!labelled
+            && IntStream.range(0, Math.min(sketch.size(), other.sketch.size()))
+                .anyMatch(i -> Math.abs(sketch.get(i) - other.sketch.get(i)) > TOLERANCE));
   }
 
   private static boolean differ(List<String> one, List<String> other) {

@@ -433,7 +433,7 @@ public final class ProcessTrainer implements LocalTrainer {
         throw process.failed(
             "begins a loop of the kind "
                 + answer.path("loop").path("kind")
-                + " (expected own, endless, repeated, epoch or whole)");
+                + " (expected own, finite, endless, repeated, epoch or whole)");
       }
       loop = begun;
       LoopAnswer reply = run.begin(begun);

@@ -38,6 +38,7 @@ public final class Processes implements AutoCloseable {
   private final Map<Integer, StartingProcess> starting = new HashMap<>();
   private final Map<Integer, JoinedProcess> joined = new HashMap<>();
   private boolean closed;
+  private long seed;
 
   /**
    * @param command starts a process
@@ -73,6 +74,11 @@ public final class Processes implements AutoCloseable {
     this.folder = folder;
     this.prefix = prefix;
     this.share = share;
+  }
+
+  /** Sets the run's seed, with which all scripts begin. Call it before any process is started. */
+  public synchronized void seed(long ofRun) {
+    seed = ofRun;
   }
 
   /**
@@ -149,6 +155,7 @@ public final class Processes implements AutoCloseable {
   private Map<String, String> environment(int index) {
     Map<String, String> own = new LinkedHashMap<>();
     own.put("ESTAFETTE_INDEX", Integer.toString(index));
+    own.put("ESTAFETTE_SEED", Long.toString(seed)); // See python/sitecustomize.py.
     String path = System.getenv("PYTHONPATH");
     String client = home.resolve("python").toAbsolutePath().toString();
     own.put(

@@ -31,8 +31,11 @@ public record ScriptLoop(
     ScriptData data) {
   /** How a loop ends. */
   public enum Kind {
-    /** The script draws its own batches, and nothing is known about its end. */
+    /** The script draws its own batches until the run is over. */
     OWN,
+
+    /** The script draws its own batches, and comes to an end by itself. */
+    FINITE,
     /** It goes on until the run is over. */
     ENDLESS,
     /** It is one epoch of those that the script takes until the run is over. */
@@ -44,12 +47,17 @@ public record ScriptLoop(
 
     /** Whether the script comes to an end by itself. */
     public boolean isFinite() {
-      return this == EPOCH || this == WHOLE;
+      return this == EPOCH || this == WHOLE || this == FINITE;
     }
 
-    /** Whether the loop does. */
+    /** Whether the run's queue has a last step for the loop. */
     public boolean ends() {
-      return isFinite() || this == REPEATED;
+      return !isOwn() && this != ENDLESS;
+    }
+
+    /** Whether the script draws its own batches. */
+    public boolean isOwn() {
+      return this == OWN || this == FINITE;
     }
   }
 

@@ -1,0 +1,101 @@
+"""Reads from a script's source how the loops end that it is in."""
+
+from __future__ import annotations
+
+import ast
+import functools
+import inspect
+import linecache
+from typing import Iterator, Optional, Union
+
+_Loop = Union[ast.For, ast.While]
+_ENDINGS = {"exit", "_exit", "quit", "stop", "finish", "SystemExit"}
+_COUNTERS = {"range", "trange", "islice"}
+
+
+def is_endless(*, unknown: bool) -> bool:
+    """Whether only the run can end one of them. unknown: the answer if there is no source."""
+    loops = list(_enclosing())
+    if loops[:1] == [None]:
+        return unknown
+    return any(loop is not None and _goes_on(loop) and not _leaves(loop) for loop in loops)
+
+
+def may_break() -> bool:
+    """Whether the script can leave the innermost one before its data ends."""
+    loop = _innermost()
+    return loop is not None and _leaves(loop)
+
+
+def counts_steps() -> bool:
+    """Whether the innermost one has a length of its own, and only draws from its data."""
+    loop = _innermost()
+    if not isinstance(loop, ast.For):
+        return loop is not None
+    calls = [node for node in ast.walk(loop.iter) if isinstance(node, ast.Call)]
+    # What is given to share is the data.
+    data = {part for call in calls if _name(call.func) == "share" for part in ast.walk(call)}
+    return any(_name(call.func) in _COUNTERS for call in calls if call not in data)
+
+
+def _innermost() -> Optional[_Loop]:
+    return next((each for each in _enclosing() if each is not None and not _yields(each)), None)
+
+
+def _enclosing() -> Iterator[Optional[_Loop]]:
+    """From the inside out, through the callers. None stands for a caller without a source."""
+    frame = inspect.currentframe()
+    while frame is not None:
+        if frame.f_globals.get("__package__") != __package__:
+            source = "".join(linecache.getlines(frame.f_code.co_filename, frame.f_globals))
+            if not source:
+                yield None
+            yield from _loops_at(source, frame.f_lineno)
+        # What has started the script, such as a notebook's kernel, has loops of its own.
+        frame = None if frame.f_code.co_name == "<module>" else frame.f_back
+
+
+@functools.lru_cache(64)
+def _loops_at(source: str, line: int) -> list[_Loop]:
+    try:
+        nodes = ast.walk(ast.parse(source))
+    except (SyntaxError, ValueError):  # The file has been edited since the script began.
+        return []
+    loops = [node for node in nodes if isinstance(node, (ast.For, ast.While))]
+    return [loop for loop in reversed(loops) if loop.lineno <= line <= (loop.end_lineno or 0)]
+
+
+def _goes_on(loop: _Loop) -> bool:
+    if isinstance(loop, ast.While) and isinstance(loop.test, ast.UnaryOp):
+        return _name(loop.test.operand) == "should_stop"
+    if _yields(loop):
+        return False  # Whoever takes from a generator decides when that ends.
+    if isinstance(loop, ast.While):
+        return isinstance(loop.test, ast.Constant)
+    items = loop.iter
+    while isinstance(items, ast.Call) and _name(items.func) in ("enumerate", "tqdm") and items.args:
+        items = items.args[0]
+    return isinstance(items, ast.Call) and _name(items.func) in ("count", "cycle")
+
+
+def _yields(loop: _Loop) -> bool:
+    return any(isinstance(node, (ast.Yield, ast.YieldFrom)) for node in ast.walk(loop))
+
+
+def _leaves(node: ast.AST, *, depth: int = 0) -> bool:
+    """Whether it has a way out of the loop, other than because the run is over."""
+    if isinstance(node, ast.If) and _name(node.test) == "should_stop":
+        return any(_leaves(each, depth=depth) for each in node.orelse)
+    if isinstance(node, (ast.FunctionDef, ast.Lambda)):
+        return False
+    if isinstance(node, ast.Return) or (isinstance(node, ast.Break) and depth == 1):
+        return True
+    if isinstance(node, (ast.Call, ast.Raise)):
+        if _name(node.func if isinstance(node, ast.Call) else node.exc) in _ENDINGS:
+            return True
+    depth += isinstance(node, (ast.For, ast.While))
+    return any(_leaves(each, depth=depth) for each in ast.iter_child_nodes(node))
+
+
+def _name(node: Optional[ast.AST]) -> str:
+    return node.attr if isinstance(node, ast.Attribute) else getattr(node, "id", "")
