@@ -104,7 +104,6 @@ for epoch in range(3):
     for row in order[:80][worker.shard :: worker.shards]:
         model["w"] = model["w"] + 0.01
         worker.step(numpy.random.rand(), tokens=20_000)
-worker.finish()
 numpy.save(f"final-{worker.shard}", [model["w"][0], *order[80:]])
 """
     )

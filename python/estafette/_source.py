@@ -6,11 +6,15 @@ import ast
 import functools
 import inspect
 import linecache
-from typing import Iterator, Optional, Union
+import sys
+from types import CodeType, FrameType
+from typing import Any, Callable, Iterator, Optional, Union
 
 _Loop = Union[ast.For, ast.While]
 _ENDINGS = {"exit", "_exit", "quit", "stop", "finish", "SystemExit"}
 _COUNTERS = {"range", "trange", "islice"}
+# Python reserves no name for this one of its six monitors.
+_TOOL = 4
 
 
 def is_endless(*, unknown: bool) -> bool:
@@ -42,17 +46,62 @@ def _innermost() -> Optional[_Loop]:
     return next((each for each in _enclosing() if each is not None and not _yields(each)), None)
 
 
+def after_loops(function: Callable[[], None]) -> None:
+    """Calls it when the script has left the outermost one, unless by an exception.
+
+    Python can tell that from version 3.12 on, without slowing other code down.
+    """
+    monitoring, frames = getattr(sys, "monitoring", None), list(_callers())
+    if monitoring is None or not frames or monitoring.get_tool(_TOOL) not in (None, __package__):
+        return
+    # A library that has called the script may have loops of its own.
+    files = {frames[0].f_code.co_filename, getattr(sys.modules["__main__"], "__file__", "")}
+    own = [frame for frame in frames if frame.f_code.co_filename in files]
+    found = [(frame.f_code, loop) for frame in own for loop in _loops_of(frame) or ()]
+    if not found:
+        return
+    code, loop = found[-1]
+    lines = range(loop.lineno, (loop.body[-1].end_lineno or 0) + 1)
+
+    def leave(left: CodeType, *_: Any) -> None:
+        monitoring.set_local_events(_TOOL, left, 0)
+        if left is code and sys.exc_info()[0] is None:
+            function()
+
+    def reach(reached: CodeType, line: int) -> None:
+        if line not in lines:
+            leave(reached)
+
+    if monitoring.get_tool(_TOOL) is None:
+        monitoring.use_tool_id(_TOOL, __package__)
+    events = monitoring.events
+    monitoring.register_callback(_TOOL, events.LINE, reach)
+    monitoring.register_callback(_TOOL, events.PY_RETURN, leave)
+    monitoring.set_local_events(_TOOL, code, events.LINE | events.PY_RETURN)
+
+
 def _enclosing() -> Iterator[Optional[_Loop]]:
-    """From the inside out, through the callers. None stands for a caller without a source."""
+    """From the inside out. None stands for a caller without a source."""
+    for loops in map(_loops_of, _callers()):
+        yield from [None] if loops is None else loops
+
+
+def _callers() -> Iterator[FrameType]:
     frame = inspect.currentframe()
     while frame is not None:
         if frame.f_globals.get("__package__") != __package__:
-            source = "".join(linecache.getlines(frame.f_code.co_filename, frame.f_globals))
-            if not source:
-                yield None
-            yield from _loops_at(source, frame.f_lineno)
+            yield frame
         # What has started the script, such as a notebook's kernel, has loops of its own.
         frame = None if frame.f_code.co_name == "<module>" else frame.f_back
+
+
+def _loops_of(frame: FrameType) -> Optional[list[_Loop]]:
+    source = "".join(linecache.getlines(frame.f_code.co_filename, frame.f_globals))
+    if not source:
+        return None
+    # A loop around the definition of a function is not running in its frame.
+    first = 0 if frame.f_code.co_name == "<module>" else frame.f_code.co_firstlineno
+    return [loop for loop in _loops_at(source, frame.f_lineno) if loop.lineno > first]
 
 
 @functools.lru_cache(64)

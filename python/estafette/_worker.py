@@ -258,6 +258,8 @@ class Worker:
         """
         if self._told is None or (self._idle and self._told not in _OWN_LOOPS):
             self._begin_own_loop()
+        if self._told == "finite" and not self._loops and (self._idle or not self._steps):
+            _source.after_loops(self._after_own_loop)
         self._wake()
         if self._end is not None:
             raise RunOver(self._end)
@@ -281,6 +283,10 @@ class Worker:
         self._lacks_length = not is_endless and answer.get("scheduled", False)
         # A script that has read its shard may count on the same shuffle in all workers.
         _chance.part(None if self._knows_shard else (self._shard, self._position))
+
+    def _after_own_loop(self) -> None:
+        if self._end is None and not self._loops:
+            self.finish()
 
     def _refuse_rate(self, loop: str) -> NoReturn:
         self._refuse(

@@ -160,6 +160,33 @@ def test_only_a_loop_without_an_end_is_left_to_the_default_length(
     assert run.loops[0]["kind"] == kind
 
 
+@pytest.mark.skipif(sys.version_info < (3, 12), reason="needs sys.monitoring")
+def test_the_code_after_a_loop_without_share_has_the_model_of_the_run() -> None:
+    def epoch() -> None:
+        for _ in range(2):
+            model["w"] += 1
+            worker.step()
+
+    def phase() -> None:
+        for _ in range(2):
+            epoch()
+
+    with Queue() as run:
+        model, worker = join()
+        for _ in range(3):
+            epoch()
+            assert (model["w"] > 1).all()
+        assert (model["w"] == FINAL).all()
+        phase()
+        assert (model["w"] == FINAL).all()
+        with contextlib.suppress(OSError):
+            for _ in range(2):
+                epoch()
+                open("no/such/file")
+        assert (model["w"] == FINAL + 2).all()
+    assert len(run.tokens) == 12
+
+
 def test_the_schedule_of_the_run_is_refused_in_a_loop_of_unknown_length() -> None:
     with Queue(answer={"scheduled": True}), pytest.raises(RuntimeError, match="expected --tokens"):
         _, worker = join()
