@@ -82,7 +82,8 @@ class _AfterImport:
 
             def execute_and_call(module: Any) -> None:
                 execute(module)
-                self._functions.pop(module.__name__, lambda _: None)(module)
+                if function := self._functions.pop(module.__name__, None):
+                    function(module)
 
             spec.loader.exec_module = execute_and_call
         return spec

@@ -44,7 +44,7 @@ class RandomNumbers:
         return kept
 
     def _keep(self) -> None:
-        self._python = [source.getstate() for source in (random, *_seeds_of_numpy())]
+        self._python = [source.getstate() for source in _of_python()]
         self._numpy = np.random.get_state()
         self._tensor = self._torch and self._torch.get_rng_state()
         self._unseeded = weakref.WeakKeyDictionary(
@@ -54,7 +54,7 @@ class RandomNumbers:
     def swap(self) -> None:
         python, numpy, tensor, unseeded = self._python, self._numpy, self._tensor, self._unseeded
         self._keep()
-        for source, state in zip((random, *_seeds_of_numpy()), python):
+        for source, state in zip(_of_python(), python):
             source.setstate(state)
         np.random.set_state(numpy)
         for generator, drawn in _unseeded_of_numpy():
@@ -116,6 +116,10 @@ def part_at_first_loader() -> None:
 
     setattr(parting, "_parts", True)
     data.DataLoader.__iter__ = parting
+
+
+def _of_python() -> list[Any]:
+    return [random, *_seeds_of_numpy()]
 
 
 def _seeds_of_numpy() -> list[random.Random]:

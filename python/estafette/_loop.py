@@ -130,7 +130,7 @@ class Loop:
             self._common = None
 
     def _check_ranks(self) -> None:
-        """An island must be able to deal a step of the run to its ranks, or they would repeat it."""
+        """An island must be able to deal a step to its ranks, or they would repeat batches."""
         first = self._batches.find(0) if self._width % self._ranks else None
         if first and (self._samples(first) or 0) < self._ranks * self._fewest_samples():
             self._worker._refuse(
@@ -143,7 +143,7 @@ class Loop:
             )
 
     def _samples(self, piece: Piece) -> Optional[int]:
-        """None unless the batch may be cut. Only a script knows whether the first axis is theirs."""
+        """None unless the batch may be cut. Only a script knows which axis has its samples."""
         if not (self._batches.sampled or self.plan.divide):
             return None
         return self._batches.size(piece) if piece.end is None else piece.end - piece.first

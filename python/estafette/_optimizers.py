@@ -98,7 +98,8 @@ class Optimizers:
         stepped = [self._stepped[key]() for key in self._stepped if key in self._lasting]
         held = [tensor for tensor in _held_by(given) if self.has_stepped(tensor)]
         foreign = {id(t): t for t in stepped + held if t is not None and id(t) not in self._known}
-        self._judge([t for k, t in foreign.items() if k not in before and is_ordinary(t)], exchanged)
+        new = [t for key, t in foreign.items() if key not in before and is_ordinary(t)]
+        self._judge(new, exchanged)
         self._stepped.clear()
         self.end_step()
 

@@ -120,7 +120,7 @@ class Replica:
     def _follow_dict(self, model: Any) -> None:
         """With JAX, and often with NumPy, a step puts new arrays into the dict."""
         _make_writable(model)
-        unfit = [name for name in model if name not in self.tensors and hasattr(model[name], "shape")]
+        unfit = [n for n in model if n not in self.tensors and hasattr(model[n], "shape")]
         for name, tensor in self.tensors.items():
             now = model.get(name)
             is_alike = isinstance(now, np.ndarray) == isinstance(tensor.original, np.ndarray)

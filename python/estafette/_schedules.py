@@ -140,7 +140,8 @@ class Schedules:
         has_trained = self._worker._dealt > self._dealt
         since, self._step, self._dealt = step - self._step, step, self._worker._dealt
         # In its first step of a loop, a script may set the rate of that epoch.
-        has_fallen = self._rates_seen > 1 and _highest(self._present_rates()) < _highest(self._rates)
+        has_fallen = changed and _highest(self._present_rates()) < _highest(self._rates)
+        has_fallen &= self._rates_seen > 1
         for scheduler, clock in list(self._clocks.items()):
             before, now = clock.calls
             has_fallen &= clock.is_in_loop or now == 0  # A scheduler has only now come into use.
@@ -204,7 +205,7 @@ class Schedules:
         is_epochs = not length or loop.is_epochs(length / calls)
         of_share = calls / worker._shards
         if clock.is_whole:
-            # A length that is no number of epochs is a limit of steps, which counts for each worker.
+            # A length that is no number of epochs is a limit of steps for each worker.
             return calls if is_epochs else of_share
         ends_anyway = 0 < length * worker._shards <= calls * steps
         if ends_anyway or worker._counts_on_equal_shares or loop.plan.kind == "repeated":
@@ -230,8 +231,8 @@ class Schedules:
             return
         worker._refuse(
             Refusal(
-                f"the script lowers its learning rate by its own count of steps, and {why} (expected"
-                f" {_BY_RUN}, with batches_per_step=N if N batches make a step)"
+                f"the script lowers its learning rate by its own count of steps, and {why}"
+                f" (expected {_BY_RUN}, with batches_per_step=N if N batches make a step)"
             )
         )
 

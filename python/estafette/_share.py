@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import dis
 import inspect
 import itertools
 import math
@@ -12,6 +11,7 @@ from typing import TYPE_CHECKING, Any, Generic, Iterable, Iterator, Optional, Ty
 
 from ._loop import Loop, Plan
 from ._refusal import Refusal
+from ._source import instruction
 
 if TYPE_CHECKING:
     from ._worker import Worker
@@ -153,10 +153,10 @@ class Share(Generic[Batch]):
         if loop.over or loop is not worker._loop:
             return
         while caller is not None and caller.f_code.co_flags & inspect.CO_GENERATOR:
-            if _instruction(caller) in _LEAVING:
+            if instruction(caller) in _LEAVING:
                 break
             caller = caller.f_back  # A wrapper, such as tqdm's, is being dropped too.
-        has_left = caller is not None and _instruction(caller) in _LEAVING
+        has_left = caller is not None and instruction(caller) in _LEAVING
         try:
             if has_left and worker._end is None:
                 self._after_break()
@@ -167,10 +167,6 @@ class Share(Generic[Batch]):
         except BaseException as error:
             assert caller is not None
             _raise_in(caller, error)
-
-
-def _instruction(frame: FrameType) -> str:
-    return dis.opname[frame.f_code.co_code[frame.f_lasti]]
 
 
 def _raise_in(frame: FrameType, error: BaseException) -> None:

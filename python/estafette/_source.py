@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import dis
 import functools
 import inspect
 import linecache
@@ -63,14 +64,16 @@ def after_loops(function: Callable[[], None]) -> None:
     code, loop = found[-1]
     lines = range(loop.lineno, (loop.body[-1].end_lineno or 0) + 1)
 
-    def leave(left: CodeType, *_: Any) -> None:
+    def leave(left: CodeType, *_: Any, is_handler: bool = False) -> None:
         monitoring.set_local_events(_TOOL, left, 0)
-        if left is code and sys.exc_info()[0] is None:
+        if left is code and not is_handler and sys.exc_info()[0] is None:
             function()
 
     def reach(reached: CodeType, line: int) -> None:
         if line not in lines:
-            leave(reached)
+            # A handler's first line is reached before Python has noted its exception.
+            is_handler = instruction(sys._getframe(1)) == "PUSH_EXC_INFO"
+            leave(reached, is_handler=is_handler)
 
     if monitoring.get_tool(_TOOL) is None:
         monitoring.use_tool_id(_TOOL, __package__)
@@ -78,6 +81,10 @@ def after_loops(function: Callable[[], None]) -> None:
     monitoring.register_callback(_TOOL, events.LINE, reach)
     monitoring.register_callback(_TOOL, events.PY_RETURN, leave)
     monitoring.set_local_events(_TOOL, code, events.LINE | events.PY_RETURN)
+
+
+def instruction(frame: FrameType) -> str:
+    return dis.opname[frame.f_code.co_code[frame.f_lasti]]
 
 
 def _enclosing() -> Iterator[Optional[_Loop]]:

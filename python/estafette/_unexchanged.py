@@ -72,8 +72,8 @@ class Unexchanged:
         # Each look waits for the device, so they become rare once training is under way.
         if self._rounds & (self._rounds - 1) == 0 or self._rounds % _ROUNDS_BETWEEN_LOOKS == 0:
             self._refuse_changes({} if self._frozen is False else rest, "frozen")
-            buffers = self._watched_buffers()
-            self._refuse_changes({n: b for n, b in buffers.items() if id(b) not in known}, "buffers")
+            buffers = {n: b for n, b in self._watched_buffers().items() if id(b) not in known}
+            self._refuse_changes(buffers, "buffers")
 
     def _moved(self, name: str, tensor: Any) -> bool:
         if not is_ordinary(tensor):

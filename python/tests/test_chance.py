@@ -41,7 +41,8 @@ with Queue(lambda step: step % 3 == 0 if index else step % 3 > 0):
 with Queue():
     worker = estafette.join({"w": np.zeros(1)})
     if "torch" in sys.modules:
-        seen["in a loader"] = [next(iter(torch.utils.data.DataLoader(range(999), 9, True))).tolist()]
+        loader = torch.utils.data.DataLoader(range(999), 9, True)
+        seen["in a loader"] = [next(iter(loader)).tolist()]
     np.random.seed(5)
     worker.shard
     worker.step()
