@@ -222,7 +222,7 @@ class Schedules:
         if worker._follows_run or worker._knows_position:
             return
         is_finite = self._loop is not None and self._loop.plan.kind in ("whole", "epoch")
-        is_prepared = worker._counts_on_equal_shares or self._may_break or self._counts_steps
+        is_prepared = worker._counts_on_equal_shares or self._counts_steps
         if self._restarted and not worker.state:
             why = f"this process goes on after {worker._position:,} steps, but begins to count anew"
         elif worker._shards > 1 and is_finite and not is_prepared:
