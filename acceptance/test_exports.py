@@ -292,7 +292,7 @@ def test_the_export_of_an_overfitted_run_is_its_best_model(
     write(tmp_path / "train.jsonl", [to_anna(*pair) for pair in PAIRS])
     Estafette(tmp_path).run(
         "train", "--model", models / "chat", *options, "--lr", "1e-3", "--tokens", 12000,
-        "--workers", 1, "--out", "run", *EXACT, *settings({"evaluation.every": 2}))
+        "--workers", 1, "--out", "run", *EXACT, *settings({"evaluation.every": 0.05}))
     run = RunFolder(tmp_path / "run")
     assert run.summary()["verdict"]["recommended"] == "best"
     folder = export(resident, run.path)
