@@ -690,8 +690,9 @@ public final class RunMonitor {
     Metric.ProgressPoint last = points.last();
     boolean begins = stalls && !stalled;
     stalled = stalls;
- throughput.review(at); snapshot = takeSnapshot(snapshot.seconds());
- boolean halted = stalls || snapshot.rate() == 0;
+    throughput.review(at);
+    snapshot = takeSnapshot(snapshot.seconds());
+    boolean halted = stalls || snapshot.rate() == 0;
     if (last != null
         && (begins
             || (points.isTime(at) && (halted || last.reportedTokens() != reportedTokens())))) {

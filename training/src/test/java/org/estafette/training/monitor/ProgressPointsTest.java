@@ -161,17 +161,18 @@ final class ProgressPointsTest {
   }
 
   @Test
-void theThroughputShouldNotOutliveItsStepsIfAllPushesAreRefused() {
-pushUntil(100);
+  void theThroughputShouldNotOutliveItsStepsIfAllPushesAreRefused() {
+    pushUntil(100);
 
-monitor.tick(110, false);
-assertThat(monitor.now().rate()).isEqualTo(1000);
-monitor.tick(200, false);
-assertThat(monitor.now().rate()).isZero();
-assertThat(points.getLast().tokensPerSecond()).isZero();
-}
+    monitor.tick(110, false);
+    assertThat(monitor.now().rate()).isEqualTo(1000);
+    monitor.tick(200, false);
+    assertThat(monitor.now().rate()).isZero();
+    assertThat(points.getLast().tokensPerSecond()).isZero();
+  }
 
-@Test void aShortRoundShouldNotDecideAWorkersSpeed() {
+  @Test
+  void aShortRoundShouldNotDecideAWorkersSpeed() {
     for (int i = 0; i < 100; i++) {
       push(0.1, 1000);
     }
