@@ -64,7 +64,10 @@ class Page(Display):
         }
         for name, value in values.items():
             if row["type"] == "progress" and isinstance(value, (int, float)):
-                self._curves.setdefault(name, []).append((row["local_steps"], value))
+                tokens = row["tokens"] + row.get("unpushed_tokens", 0)
+                if name in ("validation loss", "held-out score"):
+                    tokens = row.get("validated_tokens", row["tokens"])
+                self._curves.setdefault(name, []).append((tokens, value))
 
     def refresh(self, summary: dict[str, Any] | None, ended: bool) -> None:
         if ended:
@@ -97,17 +100,17 @@ class Page(Display):
 
 
 def _chart(name: str, points: list[tuple[float, float]]) -> str:
-    steps, last = points[-1]
+    tokens, last = points[-1]
     low, high = min(y for _, y in points), max(y for _, y in points)
     line = " ".join(
-        f"{50 + 260 * x / max(1, steps):.0f},{130 - 100 * (y - low) / (high - low or 1):.0f}"
+        f"{50 + 260 * x / max(1, tokens):.0f},{130 - 100 * (y - low) / (high - low or 1):.0f}"
         for x, y in [*points[:: 1 + len(points) // MOST_POINTS], points[-1]]
     )
     return (
         '<svg width="330" height="155" font-size="12" fill="currentColor" role="img">'
         f'<text x="50" y="16">{name} {last:.3g}</text><g text-anchor="end">'
         f'<text x="45" y="34">{high:.3g}</text><text x="45" y="132">{low:.3g}</text>'
-        f'<text x="310" y="146">step {steps:,}</text></g>'
+        f'<text x="310" y="146">{tokens:,} tokens</text></g>'
         '<path d="M50 30V130H310" fill="none" stroke="gray"/>'
         f'<polyline points="{line}" fill="none" stroke="#0072b2" stroke-width="2"/></svg>'
     )

@@ -101,6 +101,13 @@ def test_a_run_suggests_calls_and_no_commands(line: str, call: str) -> None:
     assert shown == call.format(repr(str(folder)))
 
 
+def test_a_notebook_draws_each_loss_at_the_tokens_of_its_model() -> None:
+    page = _display.Page()
+    page.row({"type": "progress", "tokens": 1000, "unpushed_tokens": 500, "train_loss": 3.0,
+              "validated_tokens": 800, "validation_loss": 4.0})
+    assert all(f">{tokens} tokens<" in page.html(None) for tokens in ("1,500", "800"))
+
+
 def test_a_notebook_keeps_a_caution_above_its_log() -> None:
     page = _display.Page()
     for line in ["  caution   no GPU is used", *["more"] * 500]:
