@@ -93,19 +93,20 @@ public final class HeldOutExamples {
   }
 
   /**
-   * The records that would flatter a validation, since their prompts are trained on. If that is
-   * most of them, the prompts are tasks, like "Write a poem", and only copies count. If all are
-   * copies, there is nothing else to validate on.
+   * The records that would flatter a validation, since their prompts are trained on. There are none
+   * if nothing else would remain, or if most prompts are tasks with many answers, like "Write a
+   * poem".
    */
   public static Predicate<Row> trainedOn(List<Row> training, List<Row> validation) {
     Set<Long> prompts = training.stream().map(Row::prompt).collect(Collectors.toSet());
     Predicate<Row> asked = row -> prompts.contains(row.prompt());
-    if (2 * validation.stream().filter(asked).count() <= validation.size()) {
+    List<Row> shared = validation.stream().filter(asked).toList();
+    if (2 * shared.size() <= validation.size()) {
       return asked;
     }
     Set<Long> examples = LongStream.of(keys(training, 0)).boxed().collect(Collectors.toSet());
-    Predicate<Row> copy = row -> examples.contains(key(row.examples().getFirst(), 0));
-    return validation.stream().allMatch(copy) ? _ -> false : copy;
+    boolean copies = LongStream.of(keys(shared, 0)).allMatch(examples::contains);
+    return copies && shared.size() < validation.size() ? asked : _ -> false;
   }
 
   private static int wanted(int records, double share) {

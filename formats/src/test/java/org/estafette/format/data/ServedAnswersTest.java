@@ -249,8 +249,7 @@ class ServedAnswersTest extends ChatFolder {
   void copiesOfTrainingChatsShouldNotPassForHeldOut() throws IOException {
     String heldOut = json("b.jsonl", ONE + ONE.replace('A', 'C')).toString();
     open(json("a.jsonl", ONE + ONE.replace('A', 'B')), false, 100, "validation", heldOut);
-    assertThat(data.notices)
-        .anyMatch(line -> line.contains("1 of 2 records for validation are left out"));
+    assertThat(data.notices).anyMatch(line -> line.contains("1 of 2 validation examples are also"));
   }
 
   private List<String> formerly(Path file, String template) {

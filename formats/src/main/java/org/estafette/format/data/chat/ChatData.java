@@ -231,7 +231,7 @@ public final class ChatData implements AutoCloseable {
               String.format(
                   Locale.ROOT,
                   "%,d of %,d records for validation are left out, because the training data has"
-                      + " them or their prompts",
+                      + " their prompts",
                   all - validation.size(),
                   all)));
     }

@@ -80,6 +80,8 @@ final class MisleadingChatsTest extends ChatFolder {
     assertThat(trained(file, "validation", some).validation()).hasSize(5);
     assertThat(data.notices).anyMatch(line -> line.contains("2 of 7 records for validation"));
     assertThat(trained(file, "validation", most).validation()).hasSize(2);
+    String tasks = json("d.jsonl", chats(0, 3) + chats(3, 4).replace("'A'", "'B'")).toString();
+    assertThat(trained(file, "validation", tasks).validation()).hasSize(4);
     assertThat(trained(file, "validation", most, "reading", "unchecked-data").validation())
         .hasSize(10);
   }
