@@ -356,7 +356,7 @@ public final class LiveRun implements RunView, Consumer<Metric> {
             moves && left.isPresent() ? (Double) left.getAsDouble() : null,
             ends ? s.totalTokensPerSecond() : moves ? s.rate() : 0,
             s.localSteps(),
-            state == RunState.ENDED ? s.totalSeconds() : s.totalSecondsAt(at),
+            ends ? s.totalSeconds() : s.totalSecondsAt(at),
             latest.tokens() - s.tokens(),
             !stall.isEmpty()),
         new RunStatus.Scores(
