@@ -164,7 +164,9 @@ final class HyperparameterOptionsTest {
 
   private List<String> cautionsOfAdapter(String line) throws IOException {
     List<String> notices = new ArrayList<>();
-    open(CHATS.replace("MODEL", "@/adapter") + line, notices::add).close();
+    // The base has random weights, so some of its tokens look as if it had never learned them.
+    String accepted = " --set model.lora.tokens=";
+    open(CHATS.replace("MODEL", "@/adapter") + line + accepted, notices::add).close();
     return notices.stream().filter(notice -> notice.contains("no effect")).toList();
   }
 
