@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, Generic, Iterable, Iterator, Optional, Ty
 
 from ._loop import Loop, Plan
 from ._refusal import Refusal
-from ._source import instruction
+from ._source import after_iterator, instruction
 
 if TYPE_CHECKING:
     from ._worker import Worker
@@ -75,6 +75,7 @@ class Share(Generic[Batch]):
         plan = Plan(self._kind(), self._epochs, self._batches_per_step, self._seed, self._divide)
         loop = worker._begin_loop(self._loader, plan)
         worker._schedules.begin(loop)
+        after_iterator(lambda value: value is self, lambda: self._abandon(loop))
         try:
             for batch in self._from_queue(loop) if worker._queued else self._from_shard(loop):
                 self._before_batch(batch, loop)
@@ -146,6 +147,14 @@ class Share(Generic[Batch]):
                         " N batches make a step, and worker.step also for a batch that is skipped)"
                     )
                 )
+
+    def _abandon(self, loop: Loop) -> None:
+        """The script has left its loop for good, although a variable still holds the iterator."""
+        worker = self.worker
+        if loop is worker._loop and not (loop.over or loop.is_untouched()):
+            if worker._end is None:
+                self._after_break()
+            worker.finish()
 
     def _leave(self, loop: Loop, caller: Optional[FrameType]) -> None:
         """The script has dropped the iterator. After `break`, it needs the run's model."""

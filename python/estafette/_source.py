@@ -48,20 +48,78 @@ def _innermost() -> Optional[_Loop]:
 
 
 def after_loops(function: Callable[[], None]) -> None:
-    """Calls it when the script has left the outermost one, unless by an exception.
-
-    Python can tell that from version 3.12 on, without slowing other code down.
-    """
-    monitoring, frames = getattr(sys, "monitoring", None), list(_callers())
-    if monitoring is None or not frames or monitoring.get_tool(_TOOL) not in (None, __package__):
+    """Calls it when the script has left the outermost one, unless by an exception."""
+    frames = list(_callers())
+    if not frames:
         return
     # A library that has called the script may have loops of its own.
     files = {frames[0].f_code.co_filename, getattr(sys.modules["__main__"], "__file__", "")}
     own = [frame for frame in frames if frame.f_code.co_filename in files]
     found = [(frame.f_code, loop) for frame in own for loop in _loops_of(frame) or ()]
-    if not found:
+    if found:
+        _after(*found[-1], function)
+
+
+def after_iterator(is_share: Callable[[Any], bool], function: Callable[[], None]) -> None:
+    """Calls it when the script has left the loops that use a variable with an iterator.
+
+    The variable keeps the iterator alive, so only the source shows that it is done with.
+    is_share: whether a value is the loader that the iterator is to come from.
+    """
+    frame = next((frame for frame in _callers() if _takes_batches(frame) and _loops_of(frame)), None)
+    if frame is None:
         return
-    code, loop = found[-1]
+    loop = (_loops_of(frame) or [])[-1]
+    inside, values = set(ast.walk(loop)), {**frame.f_globals, **frame.f_locals}
+    nodes = list(ast.walk(_scope_of(frame)))
+
+    def is_loader(node: ast.AST) -> bool:
+        return _name(node) == "share" or is_share(values.get(getattr(node, "id", "")))
+
+    holders = {
+        target.id
+        for node in nodes
+        if isinstance(node, ast.Assign) and any(map(is_loader, ast.walk(node.value)))
+        for target in node.targets
+        if isinstance(target, ast.Name) and _holds_iterator(values.get(target.id))
+    }
+    # A call such as bar.close() takes no batches.
+    receivers = {node.value for node in nodes if isinstance(node, ast.Attribute)}
+    uses = {
+        node
+        for node in nodes
+        if isinstance(node, ast.Name) and node.id in holders and isinstance(node.ctx, ast.Load)
+    } - receivers
+    is_shared = any(isinstance(node, (ast.Global, ast.Nonlocal)) for node in nodes)
+    if uses and uses <= inside and (frame.f_code.co_name == "<module>" or not is_shared):
+        _after(frame.f_code, loop, function)
+
+
+def _holds_iterator(value: Any) -> bool:
+    return isinstance(value, Iterator) or "iterable" in getattr(value, "__dict__", ())
+
+
+def _takes_batches(frame: FrameType) -> bool:
+    """A generator, such as a progress bar's, only passes batches on."""
+    return not frame.f_code.co_flags & inspect.CO_GENERATOR
+
+
+def _scope_of(frame: FrameType) -> ast.AST:
+    tree = _parsed("".join(linecache.getlines(frame.f_code.co_filename, frame.f_globals)))
+    functions = [
+        node
+        for node in ast.walk(tree)
+        if isinstance(node, (ast.FunctionDef, ast.AsyncFunctionDef))
+        and node.lineno <= frame.f_lineno <= (node.end_lineno or 0)
+    ]
+    return functions[-1] if functions else tree
+
+
+def _after(code: CodeType, loop: _Loop, function: Callable[[], None]) -> None:
+    """Python can tell when a loop is left from version 3.12 on, without slowing other code down."""
+    monitoring = getattr(sys, "monitoring", None)
+    if monitoring is None or monitoring.get_tool(_TOOL) not in (None, __package__):
+        return
     lines = range(loop.lineno, (loop.body[-1].end_lineno or 0) + 1)
 
     def leave(left: CodeType, *_: Any, is_handler: bool = False) -> None:
@@ -111,13 +169,17 @@ def _loops_of(frame: FrameType) -> Optional[list[_Loop]]:
     return [loop for loop in _loops_at(source, frame.f_lineno) if loop.lineno > first]
 
 
+@functools.lru_cache(16)
+def _parsed(source: str) -> ast.AST:
+    try:
+        return ast.parse(source)
+    except (SyntaxError, ValueError):  # The file has been edited since the script began.
+        return ast.parse("")
+
+
 @functools.lru_cache(64)
 def _loops_at(source: str, line: int) -> list[_Loop]:
-    try:
-        nodes = ast.walk(ast.parse(source))
-    except (SyntaxError, ValueError):  # The file has been edited since the script began.
-        return []
-    loops = [node for node in nodes if isinstance(node, (ast.For, ast.While))]
+    loops = [node for node in ast.walk(_parsed(source)) if isinstance(node, (ast.For, ast.While))]
     return [loop for loop in reversed(loops) if loop.lineno <= line <= (loop.end_lineno or 0)]
 
 

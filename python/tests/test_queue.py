@@ -187,6 +187,46 @@ def test_the_code_after_a_loop_without_share_has_the_model_of_the_run() -> None:
     assert len(run.tokens) == 12
 
 
+def _breaks_out_of_a_bar(model: Any, worker: Any) -> Any:
+    batches = worker.share(list(range(50)))
+    for _ in range(2):
+        bar = tqdm(enumerate(batches))
+        for number, _ in bar:
+            model["w"] += 1
+            worker.step()
+            if number == 2:
+                break
+    bar.close()
+    return model["w"].copy()
+
+
+def _counts_its_steps(model: Any, worker: Any) -> Any:
+    batches = iter(worker.share(list(range(50))))
+    for _ in range(6):
+        model["w"] += 1 + next(batches)
+        worker.step()
+    return model["w"].copy()
+
+
+def _goes_on_in_another_loop(model: Any, worker: Any) -> Any:
+    batches = iter(worker.share(list(range(6))))
+    for _ in range(2):
+        model["w"] += 1 + next(batches)
+        worker.step()
+    for _ in batches:
+        worker.step()
+    return model["w"].copy()
+
+
+@pytest.mark.parametrize(
+    "script", [_breaks_out_of_a_bar, _counts_its_steps, _goes_on_in_another_loop]
+)
+def test_a_variable_with_the_iterator_does_not_keep_the_runs_model_away(script: Any) -> None:
+    with Queue() as run:
+        assert (script(*join()) == FINAL).all()
+    assert len(run.tokens) == 6
+
+
 def test_the_schedule_of_the_run_is_refused_in_a_loop_of_unknown_length() -> None:
     with Queue(answer={"scheduled": True}), pytest.raises(RuntimeError, match="expected --tokens"):
         _, worker = join()
