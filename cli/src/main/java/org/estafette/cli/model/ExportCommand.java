@@ -209,7 +209,12 @@ public final class ExportCommand implements Callable<Integer> {
     model.cautions().forEach(ExportCommand::caution);
     ModelCard card = cardOf(full, chosenType);
     Map<String, Path> beside = export.write(model, card.text(stem(), tokenizer), card.terms());
-    if (!target.resolveSibling(GgufExport.MODELFILE).equals(beside.get(GgufExport.MODELFILE))) {
+    Optional<String> obstacle = model.whyNotForOllama();
+    if (obstacle.isPresent()) {
+      tell(Notice.note("there is no Modelfile, so use llama-server: " + obstacle.get()));
+    } else if (!target
+        .resolveSibling(GgufExport.MODELFILE)
+        .equals(beside.get(GgufExport.MODELFILE))) {
       caution(
           target.resolveSibling(GgufExport.MODELFILE) + " has other content and was left as it is");
     }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.estafette.algorithm.model.GptConfig;
 import org.estafette.algorithm.model.llama.LlamaConfig;
@@ -96,6 +97,11 @@ public final class GgufModel {
   /** Sentences on where the file differs from the model, or from the type that was asked for. */
   public List<String> cautions() {
     return List.copyOf(cautions);
+  }
+
+  /** Why Ollama would get the model's chats wrong, so that it must have no {@link #modelfile}. */
+  public Optional<String> whyNotForOllama() {
+    return modelfile.obstacle();
   }
 
   /**

@@ -10,6 +10,7 @@ import org.estafette.format.ModelFileException;
 import org.estafette.format.gguf.SampleChat.Mode;
 import org.estafette.format.model.ModelTerms;
 import org.estafette.format.tokenizer.ChatTokenizer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The file from which {@code ollama create} makes a model.
@@ -35,9 +36,12 @@ final class Modelfile {
   private final GgufTokenizer tokenizer;
   private final Consumer<String> cautions;
 
+  /** Why Ollama cannot ask the model as it was trained; null if it can. */
+  private @Nullable String obstacle;
+
   /**
    * @param architecture the model's, in llama.cpp
-   * @param cautions is told what will not work in Ollama
+   * @param cautions is told where Ollama differs
    */
   Modelfile(
       GgufTokenizer tokenizer, Sampling sampling, String architecture, Consumer<String> cautions) {
@@ -69,17 +73,16 @@ final class Modelfile {
       return;
     }
     if (architecture.equals(GEMMA4)) {
-      cautions.accept(
+      obstacle =
           "Ollama writes the chats of every Gemma 4 in Google's form, which is not that of this"
-              + " model's template; use llama-server");
+              + " model's template";
       return;
     }
     ChatFormat format = tokenizer.chat().orElse(null);
     if (format == null) {
-      cautions.accept(
-          "chats will not work in Ollama 0.24, which joins their messages without a template: the"
-              + " model's does not write all turns alike, so the Modelfile has no copy of it; add a"
-              + " TEMPLATE, or use llama-server");
+      obstacle =
+          "Ollama 0.24 runs no Jinja, and this model's template cannot be translated, since it does"
+              + " not write all turns alike";
       return;
     }
     String source =
@@ -126,6 +129,10 @@ final class Modelfile {
             + (brief
                 ? "; unlike the template it turns thinking on, so send \"think\": false"
                 : ""));
+  }
+
+  Optional<String> obstacle() {
+    return Optional.ofNullable(obstacle);
   }
 
   /**

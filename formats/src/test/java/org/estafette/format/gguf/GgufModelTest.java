@@ -177,12 +177,10 @@ final class GgufModelTest {
   @Test
   void whatWillNotWorkInOllamaShouldBeSaid() throws IOException {
     chatModel("{% for m in messages %}{{ loop.index }}. {{ m.content }}<|im_end|>{% endfor %}");
-    assertThat(modelfile()).doesNotContain("TEMPLATE").contains("PARAMETER stop \"<|im_end|>\"");
-    assertThat(open().cautions())
-        .singleElement()
-        .asString()
-        .contains("chats will not work in Ollama");
+    assertThat(open().whyNotForOllama().orElseThrow()).contains("cannot be translated");
+    assertThat(open().cautions()).isEmpty();
     chatModel("{% for tool in tools or [] %}{{ tool.function.name }}{% endfor %}" + Samples.CHATML);
+    assertThat(open().whyNotForOllama()).isEmpty();
     assertThat(modelfile()).contains("TEMPLATE");
     assertThat(open().cautions()).singleElement().asString().contains("refuse requests with tools");
   }

@@ -179,6 +179,17 @@ final class ExportCommandTest {
   }
 
   @Test
+  void aModelWhoseChatsOllamaWouldGetWrongShouldHaveNoModelfile() throws IOException {
+    Path base = TinyFolders.model(dir.resolve("base"), "");
+    Files.writeString(
+        base.resolve("chat_template.jinja"),
+        "{% for m in messages %}{{ loop.index }}. {{ m.content }}{{ eos_token }}{% endfor %}");
+    assertThat(run("checkpoint export @/base @/a.gguf").err()).contains("there is no Modelfile");
+    assertThat(dir.resolve("a.gguf")).exists();
+    assertThat(dir.resolve("Modelfile")).doesNotExist();
+  }
+
+  @Test
   void anExportShouldHaveACardAndTheLicenceOfItsBase() throws IOException {
     Path base = TinyFolders.model(dir.resolve("base"), "");
     Files.writeString(base.resolve("README.md"), "---\nlicense: gemma\n---\n# Tiny");

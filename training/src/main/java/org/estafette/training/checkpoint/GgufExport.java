@@ -31,7 +31,8 @@ public final class GgufExport {
   }
 
   /**
-   * Writes the model, and beside it its Modelfile, its card and the files of its licence.
+   * Writes the model, and beside it its card, the files of its licence and, if Ollama can run it,
+   * its Modelfile.
    *
    * @return where each of these is, by its usual name
    */
@@ -40,7 +41,9 @@ public final class GgufExport {
     String name = target.getFileName().toString();
     String stem = name.replaceFirst("\\.[^.]*$", "");
     Map<String, byte[]> texts = new LinkedHashMap<>();
-    texts.put(MODELFILE, model.modelfile(name, terms).getBytes(StandardCharsets.UTF_8));
+    if (model.whyNotForOllama().isEmpty()) {
+      texts.put(MODELFILE, model.modelfile(name, terms).getBytes(StandardCharsets.UTF_8));
+    }
     texts.put(ModelTerms.CARD, card.getBytes(StandardCharsets.UTF_8));
     texts.putAll(terms.files());
     Path folder = target.toAbsolutePath().resolveSibling(".");
