@@ -163,7 +163,9 @@ final class SweepLoop {
     try {
       if (best.isPresent()) {
         TrialInputs.check(folder.run(best.get().number()), folder.run(trials.size() + 1));
+        TrialInputs.checkFunctions(folder, folder.run(best.get().number()));
       }
+      TrialInputs.checkFunctions(folder, folder.run(trials.size() + 1));
     } catch (ConfigException e) {
       throw new TrialRunner.Obstacle(ExitStatus.USAGE.code(), String.valueOf(e.getMessage()));
     }

@@ -8,9 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.estafette.cli.InProcessCli;
 import org.estafette.cli.InProcessCli.Result;
 import org.estafette.cli.process.ExitStatus;
+import org.estafette.format.model.PretrainedModelsTest;
 import org.estafette.training.record.summary.Summary;
 import org.estafette.training.sweep.SweepFolder;
 import org.estafette.training.sweep.Trial;
@@ -134,6 +136,35 @@ final class SweepCommandTest {
     assertThat(resumed.status()).isEqualTo(ExitStatus.USAGE.code());
     assertThat(resumed.err()).contains("had other data", "text.txt", "begin a new sweep");
     assertThat(folder.resolve("trials.jsonl")).content().hasLineCount(1);
+  }
+
+  @Test
+  @Tag("nightly")
+  void shouldRefuseToRankScoresOfAnotherFunction() throws IOException {
+    Path folder = dir.resolve("judged");
+    String function = "def mark(completions, **_):\n    return [1.0] * len(completions)\n";
+    Path judge = Files.writeString(dir.resolve("judge.py"), function);
+    Path chats =
+        Files.write(
+            dir.resolve("chats.jsonl"),
+            IntStream.range(0, 6)
+                .mapToObj(i -> "{\"prompt\": \"" + i + "?\", \"completion\": \"A.\"}")
+                .toList());
+    Result begun =
+        sweep(
+            folder,
+            "--model=" + PretrainedModelsTest.folder("stories260K"),
+            "--data=" + chats,
+            "--epochs=1",
+            "--score=" + judge + ":mark",
+            "--range=inner.rate=0.001..0.01",
+            "--trials=1");
+    assertThat(begun.status()).as(begun.err()).isZero();
+
+    Files.writeString(judge, function.replace("1.0", "0.0"));
+    assertThat(sweep(folder, "--resume", "--trials=2").err()).contains("judge.py has changed");
+    Files.writeString(judge, function);
+    assertThat(sweep(folder, "--resume", "--trials=2").status()).isZero();
   }
 
   @Test

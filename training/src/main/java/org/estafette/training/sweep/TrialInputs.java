@@ -2,12 +2,20 @@ package org.estafette.training.sweep;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.estafette.format.model.KnownDigests;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.section.EvaluationSection;
+import org.estafette.training.config.section.RewardsSection;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.files.DataCheck;
 import org.estafette.training.record.RunFolder;
+import org.estafette.training.text.Json;
 
 /** Checks that the files which trials read have not changed, since their results are ranked. */
 public final class TrialInputs {
@@ -31,6 +39,44 @@ public final class TrialInputs {
               + earlier.path()
               + " began with other files of the model or the tokenizer (expected no change, so"
               + " that the trials compare); put them back as they were, or begin a new sweep");
+    }
+  }
+
+  /**
+   * Compares the files of a trial's functions with those that earlier trials had, and records any
+   * that is new.
+   *
+   * @throws ConfigException if one has changed
+   */
+  public static void checkFunctions(SweepFolder sweep, RunFolder trial) throws IOException {
+    if (!Files.exists(trial.config())) {
+      return;
+    }
+    RunConfig config = ConfigReader.recorded(trial.config());
+    List<Path> files =
+        Stream.concat(
+                config.rewards().functions().stream(),
+                Stream.of(config.output().evaluation().judge()))
+            .filter(EvaluationSection::isReward)
+            .map(RewardsSection::fileOf)
+            .filter(Files::exists)
+            .toList();
+    Path record = sweep.runs().resolve("functions.json");
+    Map<String, String> digests = new TreeMap<>();
+    if (Files.exists(record)) {
+      digests.putAll(Json.LINES.readerForMapOf(String.class).readValue(record.toFile()));
+    }
+    for (Path file : files) {
+      String now = KnownDigests.of(file, _ -> {});
+      if (!digests.computeIfAbsent(file.toString(), _ -> now).equals(now)) {
+        throw new ConfigException(
+            file
+                + " has changed since the sweep's earlier trials (expected no change, so that their"
+                + " scores compare); put it back as it was, or begin a new sweep");
+      }
+    }
+    if (!files.isEmpty()) {
+      RunFolder.replace(record, Json.line(digests) + "\n");
     }
   }
 

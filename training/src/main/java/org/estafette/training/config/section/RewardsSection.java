@@ -168,8 +168,12 @@ public record RewardsSection(
     return EvaluationSection.isReward(score) ? withFile(score, Path::getFileName) : score;
   }
 
+  /** The file of a function such as "rewards.py:name". */
+  public static Path fileOf(String function) {
+    return Path.of(function.substring(0, function.lastIndexOf(':')));
+  }
+
   private static String withFile(String function, UnaryOperator<Path> change) {
-    int colon = function.lastIndexOf(':');
-    return change.apply(Path.of(function.substring(0, colon))) + function.substring(colon);
+    return change.apply(fileOf(function)) + function.substring(function.lastIndexOf(':'));
   }
 }
