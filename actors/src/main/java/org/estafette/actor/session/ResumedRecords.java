@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 record ResumedRecords(RunFolder folder, Resumption from, List<Metric> past) {
   void restore(RunMonitor monitor, MetricsRecorder metrics, TensorBoard board) throws IOException {
+    // If this start is killed, the earlier report must not pass for the run's.
+    Platform.current().files().deleteIfExists(folder.report());
     SavedCounters counters = from.counters();
     if (counters != null) {
       monitor.restoreCounters(counters);

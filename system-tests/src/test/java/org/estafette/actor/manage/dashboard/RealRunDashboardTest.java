@@ -207,6 +207,7 @@ class RealRunDashboardTest {
                     .count()
                 >= 3);
     second.destroyForcibly().waitFor();
+    assertThat(run().resolve("report.html")).doesNotExist();
 
     awaitState("no answer");
     assertThat(browser.text("header"))
