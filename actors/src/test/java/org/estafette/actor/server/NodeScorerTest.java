@@ -139,7 +139,7 @@ final class NodeScorerTest {
   private RunParts withOwnData(String... settings) throws IOException {
     Path other = Files.writeString(dir.resolve("own.txt"), "Some other words.\n".repeat(9000));
     try (RunParts plain = TinyRuns.parts(other, settings)) {
-      DataUse own = new DataUse.Own(1, new RunData(false, 100));
+      DataUse own = new DataUse.Own(1, new RunData(false, 100, false));
       return keep(RunBuilder.open(plain.config(), own, ReadProgress.NONE, _ -> {}));
     }
   }

@@ -42,7 +42,7 @@ final class InvitingRun implements AutoCloseable {
   final Invitation invitation;
 
   private final Path folder;
-  private final RunParts parts;
+  final RunParts parts;
   private final Queue<Guest> guests = new ConcurrentLinkedQueue<>();
 
   /** A node, its network, and what it has printed. */

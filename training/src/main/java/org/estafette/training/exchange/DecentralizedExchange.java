@@ -119,7 +119,7 @@ public final class DecentralizedExchange extends Exchange {
 
   /** Whether the coordinator deals the samples, so that each is taken once. */
   public boolean deals() {
-    return setup().feed().shared();
+    return setup().feed().assigned();
   }
 
   /** The coordinator's account of a run that goes on from that state, or is new if it is null. */

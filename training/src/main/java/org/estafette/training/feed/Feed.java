@@ -47,6 +47,7 @@ public final class Feed {
   private final boolean inTurns;
 
   private final boolean queued;
+  private final boolean assigned;
   private final StepBudget budget;
   private final Supplier<DataTransform> transforms;
   private final @Nullable Curriculum curriculum;
@@ -65,8 +66,9 @@ public final class Feed {
     this.config = plan.config();
     this.dataset = dataset;
     this.queued = queues(plan);
+    this.assigned = run == null ? shared() : shared() || run.shared();
     this.inTurns =
-        config.withoutServer() && shared() && !queued && !(dataset instanceof StreamedText);
+        config.withoutServer() && assigned && !queued && !(dataset instanceof StreamedText);
     DataOrder order = ConfiguredMethods.order(config);
     this.curriculum = order instanceof Curriculum chosen ? chosen : null;
 
@@ -170,6 +172,14 @@ public final class Feed {
   /** Whether the workers share the dataset's only shard, and take each of its samples once. */
   public boolean shared() {
     return byEpochs() || streams() || queued;
+  }
+
+  /**
+   * Whether the coordinator assigns this node's steps. It does if the run's data is {@link
+   * #shared}, even if the node has data of its own.
+   */
+  public boolean assigned() {
+    return assigned;
   }
 
   /** Whether the workers are users' scripts, which take their batches from one queue. */

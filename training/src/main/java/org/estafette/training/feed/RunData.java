@@ -5,8 +5,9 @@ package org.estafette.training.feed;
  *
  * @param preferences whether it is pairs of a chosen and a rejected answer, which decides the loss
  * @param steps the run's length in local steps, over which the learning rate falls
+ * @param shared see {@link Feed#shared}
  */
-public record RunData(boolean preferences, long steps) {
+public record RunData(boolean preferences, long steps, boolean shared) {
   /**
    * @throws IllegalArgumentException if there are no steps
    */
@@ -18,6 +19,7 @@ public record RunData(boolean preferences, long steps) {
 
   /** Of a node that has the run's data. */
   public static RunData of(Feed feed) {
-    return new RunData(Feed.isPreferences(feed.dataset()), Math.max(1, feed.budget().steps()));
+    return new RunData(
+        Feed.isPreferences(feed.dataset()), Math.max(1, feed.budget().steps()), feed.shared());
   }
 }

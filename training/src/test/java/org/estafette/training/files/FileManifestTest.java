@@ -41,7 +41,7 @@ final class FileManifestTest {
                 "unread",
                 0,
                 "data",
-                new RunData(false, 9),
+                new RunData(false, 9, false),
                 "parts",
                 List.of(part),
                 "phrases",

@@ -53,7 +53,7 @@ final class InvitedFilesTest {
   private record Claims(List<ListedPart> parts, String stamps) implements FileSource {
     @Override
     public byte[] manifest() {
-      return FileManifest.of(parts, Map.of(), new RunData(false, 100), "").json();
+      return FileManifest.of(parts, Map.of(), new RunData(false, 100, false), "").json();
     }
 
     @Override

@@ -68,7 +68,10 @@ public final class ManifestFuzz {
             files);
     var withheld = ListedPart.withheld(Part.DATA, "it is private", 5, "b".repeat(64));
     return FileManifest.of(
-            List.of(served, withheld), Map.of("data.path", List.of(7L)), new RunData(false, 9), "")
+            List.of(served, withheld),
+            Map.of("data.path", List.of(7L)),
+            new RunData(false, 9, false),
+            "")
         .json();
   }
 
@@ -77,7 +80,7 @@ public final class ManifestFuzz {
     return List.of(
         withNames("model", "config.json", "a/é.safetensors"),
         withNames("text.txt", ""),
-        FileManifest.pending(7, new RunData(true, 1)).json(),
+        FileManifest.pending(7, new RunData(true, 1, false)).json(),
         "model\na/b\nc.d".getBytes(StandardCharsets.UTF_8),
         "model\na/../../b".getBytes(StandardCharsets.UTF_8));
   }

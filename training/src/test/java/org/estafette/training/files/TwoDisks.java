@@ -90,7 +90,7 @@ final class TwoDisks {
         new ServedFiles(
             config,
             false,
-            new RunData(false, 100),
+            new RunData(false, 100, false),
             opened,
             a.resolve("out"),
             new ServedStages(Optional::empty, Optional::empty),

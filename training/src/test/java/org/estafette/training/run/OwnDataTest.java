@@ -34,7 +34,10 @@ final class OwnDataTest {
     try (RunParts all = TinyRuns.parts(text, "workers.count", "1");
         RunParts own =
             RunBuilder.open(
-                config, new DataUse.Own(2, new RunData(false, 400)), ReadProgress.NONE, _ -> {})) {
+                config,
+                new DataUse.Own(2, new RunData(false, 400, false)),
+                ReadProgress.NONE,
+                _ -> {})) {
       assertThat(own.feed().ownData()).isTrue();
       assertThat(own.dataset().shardTokens(0) + own.dataset().shardTokens(1))
           .isEqualTo(all.dataset().shardTokens(0));
@@ -59,7 +62,10 @@ final class OwnDataTest {
 
       try (RunParts own =
           RunBuilder.open(
-              config, new DataUse.Own(2, new RunData(false, steps)), ReadProgress.NONE, _ -> {})) {
+              config,
+              new DataUse.Own(2, new RunData(false, steps, false)),
+              ReadProgress.NONE,
+              _ -> {})) {
         assertThat(own.budget().steps()).isEqualTo(steps);
         assertThat(loss(own, 1, 0)).isPositive();
       }
@@ -71,7 +77,10 @@ final class OwnDataTest {
     RunConfig config = onChats();
     assertThatThrownBy(() ->
             RunBuilder.open(
-                config, new DataUse.Own(1, new RunData(true, 400)), ReadProgress.NONE, _ -> {}))
+                config,
+                new DataUse.Own(1, new RunData(true, 400, false)),
+                ReadProgress.NONE,
+                _ -> {}))
         .hasMessageContaining("this node's data is not preferences");
   }
 }
