@@ -152,6 +152,9 @@ def test_ollama_has_the_log_probabilities_of_transformers(
     """Ollama computes these families with code of its own, and a cache in f16."""
     base = saved(tmp_path / "base", variant)
     resident.run("checkpoint", "export", base, tmp_path / "model.gguf")
+    if variant.startswith("gemma4"):  # Its template is not Google's, so only raw prompts work.
+        assert not (tmp_path / "Modelfile").exists()
+        (tmp_path / "Modelfile").write_text("FROM ./model.gguf\n")
     ollama.create("tiny", tmp_path / "Modelfile")
     # Its sliding windows hold one token more.
     config = base / "config.json"

@@ -59,7 +59,7 @@ def load_into(model: Any, checkpoint: Union[str, Path], *, partial: bool = False
             problems.append(f"{name} is not in the model")
             continue
         if name.endswith("running_var"):
-            np.maximum(array, 0, out=array)  # As the workers do, since momentum may overshoot.
+            np.maximum(array, 0, out=array)  # Earlier releases could save a negative one.
         pairs.append((target, array))
         shape = tuple(as_real(target).shape)
         if shape != array.shape:

@@ -227,7 +227,10 @@ public final class StateCheckpoints {
       FlatVector parameters, long version, long tokens, Map<String, byte[]> files)
       throws IOException {
     return writeBest(
-        Checkpoint.builder(run, version).model(layout, parameters, model.names()), tokens, files);
+        Checkpoint.builder(run, version)
+            .model(layout, Variances.clamped(layout, parameters), model.names()),
+        tokens,
+        files);
   }
 
   /** The same for a model with paths. */
@@ -429,7 +432,7 @@ public final class StateCheckpoints {
         .vectors()
         .forEach((name, vector) -> {
           if (name.equals(ServerState.PARAMETERS)) {
-            b.model(layout, vector, model.names());
+            b.model(layout, Variances.clamped(layout, vector), model.names());
           } else {
             b.vector(name, layout, vector);
           }
