@@ -17,6 +17,7 @@ final class StandIn {
   private final String key;
   private final ActorRef<WorkerMessage> actor;
   private volatile @Nullable Sender registered;
+  private volatile BiConsumer<StandIn, WorkerMessage> forward;
 
   /**
    * @param name of the actor, unique in its system
@@ -25,12 +26,15 @@ final class StandIn {
   StandIn(
       ActorSystem<?> system, String name, String key, BiConsumer<StandIn, WorkerMessage> forward) {
     this.key = key;
+    this.forward = forward;
     Behavior<WorkerMessage> behavior =
         Behaviors.receiveMessage(message -> {
           if (message instanceof WorkerMessage.Stop) {
+            // The run remembers stopped actors, which must not keep a whole link alive.
+            this.forward = (_, _) -> {};
             return Behaviors.stopped();
           }
-          forward.accept(this, message);
+          this.forward.accept(this, message);
           return Behaviors.same();
         });
     // Unlike the guardian's children, these can be started from the thread of a socket.
