@@ -66,7 +66,7 @@ def after_iterator(is_share: Callable[[Any], bool], function: Callable[[], None]
     The variable keeps the iterator alive, so only the source shows that it is done with.
     is_share: whether a value is the loader that the iterator is to come from.
     """
-    frame = next((frame for frame in _callers() if _takes_batches(frame) and _loops_of(frame)), None)
+    frame = next((each for each in _callers() if _takes_batches(each) and _loops_of(each)), None)
     if frame is None:
         return
     loop = (_loops_of(frame) or [])[-1]
