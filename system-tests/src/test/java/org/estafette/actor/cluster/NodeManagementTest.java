@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.estafette.actor.control.Origin;
@@ -116,6 +117,8 @@ final class NodeManagementTest {
 
   @Test
   void shouldRefuseAManagementPortThatIsTakenAndLeaveNothingBehind() throws Exception {
+    // A node that has lost its cluster in an earlier test does not wait for its transport to end.
+    Set<Thread> earlier = Thread.getAllStackTraces().keySet();
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
         RunParts parts =
             TinyRuns.parts(
@@ -131,6 +134,7 @@ final class NodeManagementTest {
           .atMost(Duration.ofSeconds(20))
           .untilAsserted(() ->
               assertThat(Thread.getAllStackTraces().keySet())
+                  .filteredOn(thread -> !earlier.contains(thread))
                   .extracting(Thread::getName)
                   .noneMatch(name -> name.startsWith("estafette-")));
     }
