@@ -4,9 +4,12 @@ from __future__ import annotations
 
 import re
 import signal
+import sys
 
 import pytest
+from safetensors.numpy import load_file
 
+import marking
 import samples
 from joining import join_line, until_pushed
 from launcher import Command, settings
@@ -17,6 +20,7 @@ pytestmark = [pytest.mark.nightly, pytest.mark.scalar_kernels]
 
 INTERRUPTED = 130
 LINE = Link(megabits=10, round_trip_ms=20)
+SLOW = Link(megabits=3, round_trip_ms=0)
 #: 1.3 million parameters; a smaller model always goes through the coordinator.
 GPT = settings({
     "model.gpt.layers": 2, "model.gpt.heads": 4, "model.gpt.width": 224, "model.context": 8,
@@ -71,6 +75,35 @@ def test_members_spare_the_coordinator_while_one_dies_and_another_joins(network:
     train.wait(INTERRUPTED)
     saved = desktop.run("evaluate", run.path, "--json").json()
     assert saved["validation_loss"] < 2.5, "an untrained model has 5.5"
+
+
+@pytest.mark.parametrize("route", ["direct", "relay"])
+def test_the_model_has_every_batch_after_a_leave_a_kill_and_an_interrupt(
+    network: Network, route: str
+) -> None:
+    """On these lines the nodes send fragments, and so hold counted steps back for some rounds."""
+    desktop, *others = (network.add(name, link=SLOW) for name in ("desktop", *"abc"))
+    run = RunFolder(desktop.folder / "run")
+    script = ["--workers", 1, "--", sys.executable, marking.__file__]
+    train = desktop.start(
+        "train", "--invite", "--members", "--out", run.path,
+        *settings({"workers.await-nodes": 4}), *script,
+    )
+    line = [*join_line(train), "--route", route, *script]
+    stays, leaves, dies = (machine.start(*line) for machine in others)
+
+    until_pushed(leaves, run, 5)
+    leaves.signal(signal.SIGTERM)
+    until_pushed(dies, run, 2, len(run.metrics()))
+    others[2].signal(signal.SIGKILL)
+    until_pushed(stays, run, 3, len(run.metrics()))
+    assert (DIRECT in train.screen) == (route == "direct")
+    train.signal(signal.SIGINT)
+    train.wait(INTERRUPTED)
+    desktop.start("train", "--resume", run.path, *script).wait(timeout=600)
+
+    assert any("are assigned again" in str(metric) for metric in run.metrics())
+    assert marking.lacking(load_file(run.model() / "model.safetensors")["marks"]) == []
 
 
 def drop(machine: Machine, *rules: str) -> None:

@@ -75,6 +75,17 @@ public sealed interface Decision {
   record Wasted(PeerId worker, int incarnation, long round, int steps, long tokens, String reason)
       implements Decision {}
 
+  /**
+   * Steps that were counted no longer count and are assigned again, because a part of them has not
+   * reached the model and never will. They are those of the worker's latest applied pushes.
+   *
+   * @param sequence of the first of these pushes
+   * @param batches the samples of the steps, counted in whole batches
+   */
+  record Withdrawn(
+      PeerId worker, int incarnation, long sequence, int steps, long tokens, double batches)
+      implements Decision {}
+
   /** A synchronous round ended with {@code participants} pushes. */
   record RoundClosed(long round, int participants, long version) implements Decision {}
 

@@ -41,7 +41,8 @@ public sealed interface Event {
           shard,
           result.counted(),
           result.coverage(),
-          0);
+          0,
+          null);
     }
 
     /** Whether the loss or the pseudo-gradient is NaN or infinite. */

@@ -84,4 +84,12 @@ public enum Refusal {
   public String key() {
     return name().toLowerCase(Locale.ROOT);
   }
+
+  /**
+   * Whether the worker's codec must drop its error. The error may have spoiled the push, rounds in
+   * quarantine would pile up in it, and an expired round would come later still.
+   */
+  public boolean dropsError() {
+    return badContent() || this == QUARANTINED || this == EXPIRED;
+  }
 }

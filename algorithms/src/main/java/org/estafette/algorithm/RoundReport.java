@@ -1,6 +1,7 @@
 package org.estafette.algorithm;
 
 import org.estafette.memory.Coverage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A worker's report on the round behind a push.
@@ -14,6 +15,7 @@ import org.estafette.memory.Coverage;
  * @param coverage the parameters that the round trained; the server ignores the rest of the push
  * @param headStart if the round was overlapped, the seconds from the push before until its answer;
  *     otherwise 0
+ * @param part of the model that the push carries; null if it carries all
  */
 public record RoundReport(
     int steps,
@@ -23,16 +25,23 @@ public record RoundReport(
     int shard,
     long counted,
     Coverage coverage,
-    double headStart) {
+    double headStart,
+    @Nullable PushPart part) {
 
   /** A round in which every token counts. */
   public RoundReport(int steps, long tokens, double seconds, double meanLoss, int shard) {
-    this(steps, tokens, seconds, meanLoss, shard, tokens, Coverage.ALL, 0);
+    this(steps, tokens, seconds, meanLoss, shard, tokens, Coverage.ALL, 0, null);
   }
 
   /** The same for a round that began so many seconds before the server's answer arrived. */
   public RoundReport withHeadStart(double other) {
-    return new RoundReport(steps, tokens, seconds, meanLoss, shard, counted, coverage, other);
+    return new RoundReport(steps, tokens, seconds, meanLoss, shard, counted, coverage, other, part);
+  }
+
+  /** The same for a push that carries only that part of the model; null for all of it. */
+  public RoundReport withPart(@Nullable PushPart other) {
+    return new RoundReport(
+        steps, tokens, seconds, meanLoss, shard, counted, coverage, headStart, other);
   }
 
   /** Whether the round read tokens, but had nothing to learn from: equal rewards, for example. */

@@ -104,6 +104,7 @@ public final class History implements HistoryListener {
         events.add(new HistoryEvent.Refused(at, name, r.reason()));
         decided(name);
       }
+      case Decision.Withdrawn w -> events.add(HistoryEvent.Withdrawn.of(at, w));
       case Decision.Assigned a -> assigned.add(a);
       default -> {}
     }

@@ -1,5 +1,6 @@
 package org.estafette.history;
 
+import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.data.StepNumbers;
 
@@ -49,6 +50,23 @@ public sealed interface HistoryEvent {
   record Steps(long first, int count, int samples, int batchSize) {
     /** For other runs, and for a history that records no steps. */
     public static final Steps NONE = new Steps(0, 0, 1, 1);
+  }
+
+  /**
+   * The steps of a worker's applied pushes from that sequence number on no longer count, because a
+   * part of them has not reached the model. They are assigned again.
+   */
+  record Withdrawn(double at, int slot, int incarnation, long sequence) implements HistoryEvent {
+    /** The event for a server's decision. */
+    public static Withdrawn of(double at, Decision.Withdrawn steps) {
+      return new Withdrawn(at, steps.worker().slot(), steps.incarnation(), steps.sequence());
+    }
+
+    boolean includes(PushId push) {
+      return push.slot() == slot
+          && push.incarnation() == incarnation
+          && push.sequence() >= sequence;
+    }
   }
 
   /** The server refused the push. */

@@ -22,7 +22,6 @@ import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.server.ResumePosition;
 import org.estafette.actor.server.RunResult;
-import org.estafette.actor.worker.ErrorFeedbackFile;
 import org.estafette.actor.worker.RegionSetup;
 import org.estafette.actor.worker.TrainingThreads;
 import org.estafette.actor.worker.WorkerListener;
@@ -384,8 +383,5 @@ public final class Coordinator extends Role implements AutoCloseable {
   @Override
   public void close() {
     node.close();
-    if (server.result.state() == CompletableFuture.State.SUCCESS) {
-      ErrorFeedbackFile.delete(plan.run());
-    }
   }
 }

@@ -13,7 +13,6 @@ import org.estafette.actor.control.Dismissal;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.protocol.RunDescription;
-import org.estafette.actor.worker.ErrorFeedbackFile;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.setting.Settings;
@@ -80,9 +79,6 @@ public final class JoinedRun implements AutoCloseable {
       version = version(files, notices);
       reusable &= former != null && former.equals(version);
     }
-    if (before != null && before.run() != found.run()) {
-      ErrorFeedbackFile.delete(before.run()); // Its coordinator may have been killed.
-    }
     if (!reusable) {
       close(); // First, because there may not be memory for both.
     }
@@ -147,14 +143,6 @@ public final class JoinedRun implements AutoCloseable {
       return NodeFiles.version(files, notices);
     } catch (IOException e) {
       return null; // Loading tries harder, and explains a failure.
-    }
-  }
-
-  /** The node with that key ends. If it has lost its run, nobody else frees its shared memory. */
-  void abandon(String key) {
-    RunDescription last = run;
-    if (last != null && lostAt != null) {
-      ErrorFeedbackFile.deleteOfNode(last.run(), key);
     }
   }
 

@@ -183,10 +183,6 @@ public final class RejoinLoop implements AutoCloseable {
           route.moveTo(next.get());
         }
       }
-    } finally {
-      if (rejoins()) { // Otherwise its parent starts a successor, or cleans up.
-        plan.joined().abandon(plan.offer().key());
-      }
     }
   }
 

@@ -129,7 +129,8 @@ final class GuestClaims implements Consumer<Metric> {
             r.shard(),
             tokens < r.tokens() ? Math.min(r.counted(), tokens) : r.counted(),
             r.coverage(),
-            r.headStart() > 0 ? Math.min(r.headStart(), LONGEST_ROUND) : 0));
+            r.headStart() > 0 ? Math.min(r.headStart(), LONGEST_ROUND) : 0,
+            r.part()));
   }
 
   private long tokens(PeerId id, int steps, long claimed) {

@@ -149,6 +149,11 @@ interface ModelSource extends AutoCloseable {
     return false;
   }
 
+  /** Whether steps count that workers have yet to send in some parameters. */
+  default boolean holdsBack() {
+    return false;
+  }
+
   /** Whether fetching the state now would take too much of slow lines. */
   default boolean sparesLines() {
     return false;

@@ -724,6 +724,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
 
   /** Takes a worker whose script is out of data out of the rounds. */
   private void excuse(RegisteredWorker worker) {
+    slowLines.roundsEnd(worker);
     workers.remove(worker.id(), worker.incarnation());
     monitor.workers().expectBack(worker.id());
     leftRounds(worker, new MemberMonitor.Cause("its script is out of data", true));
@@ -940,6 +941,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     if (scoring != null && end instanceof RunEnd.Finished) {
       scoring.finished();
     }
+    workers.all().forEach(slowLines::roundsEnd);
     model.end(end);
   }
 

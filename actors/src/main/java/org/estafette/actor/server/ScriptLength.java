@@ -57,13 +57,13 @@ final class ScriptLength {
       return false;
     }
     long limit = config.now().tokens();
-    usedUp = !loops.unlimited() && now.tokens() >= limit;
+    usedUp = !loops.unlimited() && now.tokens() >= limit && !model.holdsBack();
     if (usedUp || model.finished()) {
       usedUp = true;
       return true;
     }
     boolean endKnown = loops.kind() == ScriptLoop.Kind.WHOLE && loops.expectedEnd() > 0;
-    if (now.tokens() >= limit && !endKnown && !passedDefault) {
+    if (loops.unlimited() && now.tokens() >= limit && !endKnown && !passedDefault) {
       passedDefault = true;
       note.accept(
           String.format(

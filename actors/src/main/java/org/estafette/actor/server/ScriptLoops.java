@@ -332,7 +332,8 @@ final class ScriptLoops {
 
   /** Whether all steps of the latest loop are in the model, so that the workers get no more. */
   boolean isOver() {
-    return model.loops().filter(ledger -> ledger.done() >= open.end()).isPresent();
+    return model.loops().filter(ledger -> ledger.done() >= open.end()).isPresent()
+        && !model.holdsBack();
   }
 
   /** Whether the run goes on until its scripts end. */

@@ -33,6 +33,7 @@ import org.estafette.algorithm.View;
 import org.estafette.algorithm.ledger.LoopLedger;
 import org.estafette.algorithm.path.ModuleStore;
 import org.estafette.algorithm.scheduler.ExchangeTimes;
+import org.estafette.algorithm.server.HeldBack;
 import org.estafette.algorithm.server.RoundCoordinator;
 import org.estafette.algorithm.server.ScriptQueue;
 import org.estafette.algorithm.server.Server;
@@ -483,6 +484,11 @@ final class ServerDriver implements ModelSource {
   }
 
   @Override
+  public boolean holdsBack() {
+    return new HeldBack(server).any();
+  }
+
+  @Override
   public ServerState current(boolean now) {
     return server.state();
   }
@@ -524,6 +530,7 @@ final class ServerDriver implements ModelSource {
       View nobody = new View(PeerId.SERVER, 1, generation, new TreeSet<>());
       handle(new Event.PeersChanged(nobody, now()));
     }
+    new HeldBack(server).withdrawAll(effects);
   }
 
   @Override

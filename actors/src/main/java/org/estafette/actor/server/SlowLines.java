@@ -1,6 +1,9 @@
 package org.estafette.actor.server;
 
+import java.util.HashSet;
+import java.util.Set;
 import org.estafette.actor.control.RegisteredWorker;
+import org.estafette.algorithm.PeerId;
 import org.estafette.memory.FlatVector;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.exchange.PortPlan;
@@ -12,6 +15,7 @@ final class SlowLines {
   private final ModelSource model;
   private final LinkMonitor links;
   private final boolean large;
+  private final Set<PeerId> slowAtLast = new HashSet<>();
   private @Nullable FlatVector latest;
 
   SlowLines(RunConfig config, long parameters, ModelSource model, LinkMonitor links) {
@@ -33,6 +37,15 @@ final class SlowLines {
         && (isUnmeasured(worker) || model.exchangeTimes().isSlowForModels(worker.id()));
   }
 
+  /** Keeps what is known of the worker's line, which the server forgets when its rounds end. */
+  void roundsEnd(RegisteredWorker worker) {
+    if (model.exchangeTimes().isSlowForModels(worker.id())) {
+      slowAtLast.add(worker.id());
+    } else {
+      slowAtLast.remove(worker.id());
+    }
+  }
+
   /** Whether a whole model might hold up the worker's first exchanges for long. */
   boolean isTooEarly(RegisteredWorker worker) {
     return large && !worker.isBeside() && isUnmeasured(worker);
@@ -40,7 +53,9 @@ final class SlowLines {
 
   /** Whether the worker should be asked about its own copy before it is sent a model. */
   boolean asksForCopy(RegisteredWorker worker) {
-    return links.end(worker.id()) != null && mayBeSlow(worker) && (large || !isUnmeasured(worker));
+    return links.end(worker.id()) != null
+        && mayBeSlow(worker)
+        && (large || !isUnmeasured(worker) || slowAtLast.contains(worker.id()));
   }
 
   /**

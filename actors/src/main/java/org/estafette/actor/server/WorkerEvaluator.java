@@ -257,6 +257,8 @@ final class WorkerEvaluator implements ModelEvaluator {
               if (m != null && m.measured()) {
                 untrained.put(worker.id(), m.loss());
                 withData.add(worker);
+              } else if (m != null && m.failure().isEmpty()) {
+                withoutData.add(worker); // The final model would travel in vain too.
               }
               ask(request);
             });

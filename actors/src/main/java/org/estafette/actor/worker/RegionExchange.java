@@ -22,7 +22,6 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.View;
-import org.estafette.algorithm.codec.PersistentMemory;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.server.LocalSgdWorker;
 import org.estafette.algorithm.server.region.RegionServer;
@@ -78,7 +77,7 @@ final class RegionExchange implements AutoCloseable {
     this.sink = update -> inbox.add(new WorkerMessage.Arrived(update));
     var actor = context.getSelf();
     this.notSent = why -> actor.tell(new WorkerMessage.NotSent(why));
-    this.encoder = setup.encoders().newEncoder(PersistentMemory.NONE);
+    this.encoder = setup.encoders().newEncoder();
     if (encoder != null && !encoder.agree(registered.codecs())) {
       log.warn(
           "{}: the main server does not support codec {}: pushes are sent uncompressed",

@@ -71,7 +71,8 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
   private final PausableTimers<WorkerMessage> pausable;
   private final WorkerInbox inbox;
   private final WorkerFaults faults;
-  private final ErrorFeedbackFile errors;
+
+  private final @Nullable PushEncoder encoder;
   private final TrainingThread thread;
   private final ServerRegistration server;
   private final WorkerSlot slot;
@@ -125,10 +126,9 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
     this.pausable = new PausableTimers<>(timers, clock);
     this.inbox = new WorkerInbox(context.getSelf());
     this.faults = new WorkerFaults(port.activeFaults(), port::killDriver);
-    this.errors = new ErrorFeedbackFile(setup.run(), key);
+
     // Within a region, links are fast.
-    PushEncoder encoder =
-        setup.region().isEmpty() ? setup.parts().exchange().newEncoder(errors) : null;
+    this.encoder = setup.region().isEmpty() ? setup.parts().exchange().newEncoder() : null;
     this.thread =
         new TrainingThread(
             "estafette-" + key, () -> setup.newTrainer(encoder), port::lease, faults, inbox::add);
@@ -152,6 +152,9 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
     this.server = new ServerRegistration(context, timers, setup);
     this.loops = new ScriptContact(timers, context.getSelf()::tell, server::tell);
     thread.tellLoopsTo(loops);
+    if (encoder != null) {
+      thread.beforeLastPush(encoder::sendAll);
+    }
     setup.threads().start(thread);
     this.slot = new WorkerSlot(setup, thread, faults, context.getSelf()::tell);
     this.local = new LocalEffects(context, key, port, thread, slot, pausable);
@@ -270,7 +273,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
 
   private void onPing(WorkerMessage.Ping ping) {
     progress.pinged(ping);
-    if (ping.roundToEnd() > 0) {
+    if (ping.roundToEnd() > 0 && !leaving) {
       thread.endRounds(slot.registration(), ping.roundToEnd());
     }
   }
@@ -312,7 +315,10 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
         }
       }
       case WorkerMessage.Arrived m -> {
-        if (leaving && exchange instanceof ServerExchange && m.update() instanceof GlobalModel) {
+        if (leaving
+            && exchange instanceof ServerExchange
+            && m.update() instanceof GlobalModel answer
+            && (answer.assignment() == null || !holdsBack())) {
           m.update().discard(); // The last push has been answered.
           deregister(null);
           return Behaviors.stopped();
@@ -499,7 +505,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
   private Behavior<WorkerMessage> onRunOver(WorkerMessage.RunOver m) {
     getContext().getLog().debug("{}: run over: {}", key, m.reason());
     getContext().getSystem().classicSystem().eventStream().publish(m);
-    errors.delete();
+
     if (RunEnd.parse(m.reason()) instanceof RunEnd.Finished && thread.endFinished()) {
       awaitsScript = true;
       loops.close();
@@ -528,12 +534,25 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
 
   private Behavior<WorkerMessage> leave(WorkerExchange.Departure why) {
     leaving = exchange.beginLeaving(why);
-    if (leaving) {
-      thread.giveUp("the worker is leaving");
-      return this;
+    if (!leaving) {
+      deregister(null);
+      return Behaviors.stopped();
     }
-    deregister(null);
-    return Behaviors.stopped();
+    if (encoder != null) {
+      encoder.sendAll();
+    }
+    if (holdsBack()) {
+      // Giving up an overlapped round would lose the steps that the trainer has kept.
+      thread.endRounds(slot.registration(), Long.MAX_VALUE);
+    } else {
+      thread.giveUp("the worker is leaving");
+    }
+    return this;
+  }
+
+  /** Whether the worker needs another push to send all of the steps that the run has counted. */
+  private boolean holdsBack() {
+    return encoder != null && encoder.holdsBack();
   }
 
   private void deregister(@Nullable String failure) {
@@ -542,9 +561,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
 
   private void deregister(@Nullable String failure, @Nullable ProcessEnd process) {
     PeerId self = slot.id();
-    if (failure == null) {
-      errors.delete();
-    }
+
     if (self != null) {
       progress.leaving();
       server.tell(new ServerMessage.Deregister(self.slot(), slot.incarnation(), failure, process));

@@ -101,6 +101,7 @@ final class TrainingThread extends Thread {
   private volatile @Nullable InitialParameters ofScript;
   private boolean asksScript;
   private LoopContact loops = LoopContact.NONE;
+  private Runnable beforeLastPush = () -> {};
   private volatile boolean interrupted = true;
   private volatile boolean released;
   private volatile @Nullable Lease finalModel;
@@ -251,6 +252,11 @@ final class TrainingThread extends Thread {
   /** Says whom a script tells of its loops. Call it before the thread starts. */
   void tellLoopsTo(LoopContact run) {
     loops = run;
+  }
+
+  /** Says what to do when a script's data ends within a round. Call it before the thread starts. */
+  void beforeLastPush(Runnable action) {
+    beforeLastPush = action;
   }
 
   /**
@@ -456,6 +462,9 @@ final class TrainingThread extends Thread {
     }
     if (snapshot.isPresent()) {
       snapshot.get().endRound(order, result.steps());
+    }
+    if (t instanceof ProcessTrainer script && script.isAtEnd()) {
+      beforeLastPush.run();
     }
     long ended = System.nanoTime();
     Lease delta = t.finishRound(leases);

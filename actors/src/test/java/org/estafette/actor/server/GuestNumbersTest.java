@@ -188,7 +188,7 @@ final class GuestNumbersTest {
   private Object push(Worker from, boolean odd) throws ReflectiveOperationException {
     Header header = from.header();
     RoundReport report =
-        new RoundReport(from.steps(), 32L * from.steps(), 0.1, 1, 0, 32, Coverage.ALL, 0);
+        new RoundReport(from.steps(), 32L * from.steps(), 0.1, 1, 0, 32, Coverage.ALL, 0, null);
     if (odd && random.nextInt(8) == 0) {
       header = changed(header);
     } else if (odd) {

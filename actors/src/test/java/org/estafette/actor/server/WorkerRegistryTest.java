@@ -15,7 +15,7 @@ class WorkerRegistryTest {
 
   private static WorkerRecord saved(int slot, int incarnation) {
     return new WorkerRecord(
-        slot, incarnation, 7, 3, 0.1, 0, true, false, 0, 0, 0, 0, 0, false, null);
+        slot, incarnation, 7, 3, 0.1, 0, true, false, 0, 0, 0, 0, 0, false, null, null);
   }
 
   private static int register(WorkerRegistry registry, String key) {

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.estafette.algorithm.PushPart;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.memory.FlatVector;
@@ -88,9 +88,9 @@ public final class AutoProvider implements CodecProvider {
     return Optional.of(create(request)); // Answers are encoded as pushes are.
   }
 
-  private static final class Codec implements PushCodec, Packing.Source {
+  private static final class Codec implements PushCodec, Packing.Source, PartialCodec {
     private final Layout layout;
-    private final Supplier<Float32Vector> errors;
+    private final Request request;
     private final List<PushCodec> codecs;
     private final int flushEvery;
 
@@ -105,13 +105,14 @@ public final class AutoProvider implements CodecProvider {
     private double seconds = Double.NaN;
     private double stepSeconds;
     private boolean overlaps;
+    private boolean whole;
     private double bits;
     private double bytesPerSecond = Double.POSITIVE_INFINITY;
 
     Codec(Request request) {
       this.layout = request.layout();
       this.flushEvery = request.flushEvery();
-      this.errors = request.errors();
+      this.request = request;
       this.codecs =
           IntStream.range(0, CODECS.size()).mapToObj(index -> codec(index, request)).toList();
     }
@@ -142,6 +143,16 @@ public final class AutoProvider implements CodecProvider {
     @Override
     public void bits(double chosen) {
       bits = chosen;
+    }
+
+    @Override
+    public void whole(boolean needed) {
+      whole = needed;
+    }
+
+    @Override
+    public @Nullable PushPart part() {
+      return feedback == null ? null : feedback.part();
     }
 
     /** Whether a round trip of that many bytes is quick enough. */
@@ -175,8 +186,8 @@ public final class AutoProvider implements CodecProvider {
 
     private ErrorFeedback choose() {
       int chosen = 0;
-      int fragments = codecs.size() - 1;
-      while (!flushes && chosen < fragments && !suits(chosen)) {
+      int last = whole ? BITS.indexOf(1.0) : codecs.size() - 1;
+      while (!flushes && chosen < last && !suits(chosen)) {
         chosen++;
       }
       writer = CODECS.get(chosen);
@@ -186,7 +197,7 @@ public final class AutoProvider implements CodecProvider {
     private ErrorFeedback ensureFeedback() {
       ErrorFeedback started = feedback;
       if (started == null) {
-        started = new ErrorFeedback(codecs.getFirst(), errors.get(), 0);
+        started = new ErrorFeedback(codecs.getFirst(), request.flushing(0));
         feedback = started;
       }
       return started;

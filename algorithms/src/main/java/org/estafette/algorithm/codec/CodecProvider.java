@@ -82,8 +82,7 @@ public interface CodecProvider extends MethodProvider {
    * @param values of the options that {@link #methodInfo} declares
    * @param feedback whether error feedback is on: errors should then be small, but may be biased
    * @param flushEvery rounds between flushes of the {@link ErrorFeedback} buffer; 0 for never
-   * @param errors allocates the zeroed error buffer, if possible in memory that outlives the
-   *     worker's process
+   * @param errors allocates the zeroed error buffer
    * @param kernels of the device that compresses
    */
   record Request(
@@ -94,7 +93,7 @@ public interface CodecProvider extends MethodProvider {
       int flushEvery,
       Supplier<Float32Vector> errors,
       CodecOps kernels) {
-    /** For a codec whose error buffer is not persistent. */
+    /** For a codec on the CPU that never flushes its error. */
     public Request(Layout layout, long seed, OptionValues values, boolean feedback) {
       this(
           layout,
@@ -124,11 +123,6 @@ public interface CodecProvider extends MethodProvider {
     /** This request with another device's kernels. */
     public Request on(CodecOps device) {
       return new Request(layout, seed, values, feedback, flushEvery, errors, device);
-    }
-
-    /** This request with other memory for the errors. */
-    Request with(Supplier<Float32Vector> memory) {
-      return new Request(layout, seed, values, feedback, flushEvery, memory, kernels);
     }
 
     /** The value of an option that the codec declares. */

@@ -139,7 +139,7 @@ public final class EncodedVector implements Lease {
   }
 
   /** Whether the payload is decided: a repeated message is sent in the same form. */
-  boolean settled() {
+  public boolean settled() {
     return settled;
   }
 

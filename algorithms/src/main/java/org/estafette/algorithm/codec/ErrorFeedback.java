@@ -3,6 +3,7 @@ package org.estafette.algorithm.codec;
 import java.lang.foreign.MemorySegment;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
+import org.estafette.algorithm.PushPart;
 import org.estafette.device.CodecOps;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * then replaced by their mean in the model, which matters if their data differ (error averaging in
  * the same paper).
  *
+ * <p>A codec that leaves parameters out gives way to one bit for each if the push must be whole.
+ *
  * <p>A push that had no effect goes back into e. So the parameters x and the weighted errors of all
  * workers always add up to what they would be without the codec.
  *
@@ -33,31 +36,35 @@ import org.jspecify.annotations.Nullable;
  * error is discarded, since it may be the cause, if training diverges or a push is refused as
  * damaged, expired or in quarantine.
  */
-final class ErrorFeedback implements PushCodec, Packing.Source {
+final class ErrorFeedback implements PushCodec, Packing.Source, PartialCodec {
   /** Name of the error buffer among the codec's vectors. */
   static final String ERROR = "error";
 
   private static final CodecProvider FLUSH_CODEC = new EightBitProvider();
 
+  private static final CodecProvider WHOLE_CODEC = new OneBitProvider();
+
+  /**
+   * A codec with less than a bit for each parameter is taken to need so many pushes for all of a
+   * step. The default top-k sends one element in 32.
+   */
+  private static final int SPARSE_TURNS = 32;
+
   private PushCodec codec;
   private final Float32Vector error;
   private final KernelCodec flushCodec;
+  private final PushCodec wholeCodec;
   private final int flushEvery;
+  private long round;
+  private boolean whole;
 
-  /** Whether the next push flushes the error. */
-  private boolean flushes;
-
-  /**
-   * Feedback around a codec.
-   *
-   * @param error the zeroed error buffer
-   * @param flushEvery rounds between flushes of the error; 0 for never
-   */
-  ErrorFeedback(PushCodec codec, Float32Vector error, int flushEvery) {
+  /** Feedback around a codec, with an error of zero. */
+  ErrorFeedback(PushCodec codec, CodecProvider.Request request) {
     this.codec = codec;
-    this.error = error;
+    this.error = request.errors().get();
     this.flushCodec = QuantizedProvider.nearest(8, error.length());
-    this.flushEvery = flushEvery;
+    this.wholeCodec = WHOLE_CODEC.create(request);
+    this.flushEvery = request.flushEvery();
   }
 
   /** Whether the error is flushed after this round. */
@@ -65,10 +72,15 @@ final class ErrorFeedback implements PushCodec, Packing.Source {
     return every > 0 && round > 0 && round % every == 0;
   }
 
-  /** Upper limit of the bytes of a push of {@code length} elements. */
-  static long maxBytes(PushCodec codec, long length, int flushEvery) {
+  /** Upper limit of the bytes of a push with feedback around that codec. */
+  static long maxBytes(PushCodec codec, CodecProvider.Request request) {
+    return maxBytes(
+        codec, WHOLE_CODEC.create(request), request.layout().length(), request.flushEvery());
+  }
+
+  private static long maxBytes(PushCodec codec, PushCodec whole, long length, int flushEvery) {
     long flushBytes = flushEvery == 0 ? 0 : CodecOps.bytes(8, length);
-    return Math.max(codec.maxBytes(), flushBytes);
+    return Math.max(Math.max(codec.maxBytes(), whole.maxBytes()), flushBytes);
   }
 
   /** Switches to another codec and keeps the error. */
@@ -79,12 +91,36 @@ final class ErrorFeedback implements PushCodec, Packing.Source {
 
   @Override
   public long maxBytes() {
-    return maxBytes(codec, error.length(), flushEvery);
+    return maxBytes(codec, wholeCodec, error.length(), flushEvery);
+  }
+
+  @Override
+  public void whole(boolean needed) {
+    whole = needed;
+  }
+
+  @Override
+  public @Nullable PushPart part() {
+    return whole || flushes(round, flushEvery) ? null : partOfCodec();
+  }
+
+  private @Nullable PushPart partOfCodec() {
+    PushPart fragment = FragmentsProvider.partOf(codec);
+    return fragment == null && Byte.SIZE * codec.maxBytes() < error.length()
+        ? new PushPart(Math.floorMod(round, SPARSE_TURNS), SPARSE_TURNS, false)
+        : fragment;
+  }
+
+  /** The codec that writes the next push. */
+  private PushCodec next() {
+    return flushes(round, flushEvery)
+        ? flushCodec
+        : whole && partOfCodec() != null ? wholeCodec : codec;
   }
 
   @Override
   public void round(long number, double seconds) {
-    flushes = flushes(number, flushEvery);
+    round = number;
     codec.round(number, seconds);
   }
 
@@ -100,7 +136,7 @@ final class ErrorFeedback implements PushCodec, Packing.Source {
 
   @Override
   public @Nullable Packing packing() {
-    Packing plain = Packing.of(flushes ? flushCodec : codec);
+    Packing plain = Packing.of(next());
     return plain == null ? null : plain.with(error);
   }
 
@@ -109,10 +145,7 @@ final class ErrorFeedback implements PushCodec, Packing.Source {
     if (!push.isFinite()) {
       return AS_IS;
     }
-    if (flushes) {
-      return flushCodec.encode(error, push, to);
-    }
-    if (codec instanceof KernelCodec kernel) {
+    if (next() instanceof KernelCodec kernel) {
       return kernel.encode(error, push, to);
     }
     error.axpy(1, push);
@@ -129,7 +162,9 @@ final class ErrorFeedback implements PushCodec, Packing.Source {
 
   @Override
   public @Nullable CodecProvider writer() {
-    return flushes ? FLUSH_CODEC : codec.writer();
+    return next().equals(codec)
+        ? codec.writer()
+        : next().equals(flushCodec) ? FLUSH_CODEC : WHOLE_CODEC;
   }
 
   @Override

@@ -6,6 +6,7 @@ import java.lang.foreign.ValueLayout;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.estafette.algorithm.PushPart;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 @AutoService(CodecProvider.class)
 public final class FragmentsProvider implements PackedProvider {
   private static final Option<Integer> COUNT =
-      Option.integer("fragments", 4, Range.within(1, 1000), "Number of fragments, sent in turn.");
+      Option.integer(
+          "fragments", 4, Range.within(1, PushPart.MOST), "Number of fragments, sent in turn.");
 
   private static final Option<Integer> BITS =
       Option.integer("fragment-bits", 1, Range.within(1, 8), "Bits per element: 1, 2, 4 or 8.");
@@ -63,6 +65,13 @@ public final class FragmentsProvider implements PackedProvider {
   /** A codec with so many fragments of one bit. */
   static PushCodec inOneBit(Request request, int count) {
     return new Codec(request.kernels(), request.layout(), count, 1);
+  }
+
+  /** The part that a codec sends next; null unless it sends fragments. */
+  static @Nullable PushPart partOf(PushCodec codec) {
+    return codec instanceof Codec own && own.count > 1
+        ? new PushPart(own.turn, own.count, false)
+        : null;
   }
 
   private static final class Codec extends KernelCodec implements Packing.Source {

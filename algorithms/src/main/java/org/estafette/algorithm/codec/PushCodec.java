@@ -97,8 +97,8 @@ public interface PushCodec extends PushPreparation {
   }
 
   /**
-   * Restores what {@link #memory} returned in an earlier incarnation of the worker. By default
-   * vectors of the same names are overwritten.
+   * Restores what {@link #memory} returned when a simulation was saved. By default vectors of the
+   * same names are overwritten.
    */
   default void restore(SequencedMap<String, FlatVector> saved) {
     memory()
@@ -128,8 +128,8 @@ public interface PushCodec extends PushPreparation {
   default void returned(PushReturn why, Float32Vector push) {}
 
   /**
-   * The server refused a push as corrupt, or training produced NaN or infinity. The accumulated
-   * error may be the cause and must be dropped, along with all pushes in flight.
+   * The accumulated error must be dropped, along with all pushes in flight: it may have made a push
+   * corrupt, or the run has assigned its steps again.
    */
   default void forget() {}
 }

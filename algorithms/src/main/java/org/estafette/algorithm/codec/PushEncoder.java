@@ -5,16 +5,14 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.estafette.algorithm.PushFormat;
-import org.estafette.algorithm.method.Methods;
+import org.estafette.algorithm.PushPart;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.train.Difference;
 import org.estafette.algorithm.train.PushPreparation;
@@ -52,18 +50,18 @@ public final class PushEncoder implements PushPreparation {
   private final boolean readsAnswers;
   private final Map<Encoding, CodecProvider> writers = new HashMap<>();
   private final Deque<SentPush> unanswered = new ArrayDeque<>();
-  private final ErrorJournal journal;
+
   private boolean agreed = true;
   private double bytesPerSecond = Double.POSITIVE_INFINITY;
 
-  private PushEncoder(
-      CodecProvider provider,
-      PushCodec codec,
-      CodecProvider.Request request,
-      ErrorJournal journal) {
+  /** Whether the worker is about to stop, so that the server's wish does not count. */
+  private boolean stopping;
+
+  private boolean holdsBack;
+
+  private PushEncoder(CodecProvider provider, PushCodec codec, CodecProvider.Request request) {
     this.provider = provider;
     this.codec = codec;
-    this.journal = journal;
     this.encoding = provider.encoding();
     this.readsAnswers = provider.createForAnswers(request).isPresent();
     this.layout = request.layout();
@@ -83,35 +81,14 @@ public final class PushEncoder implements PushPreparation {
    * @throws IllegalArgumentException if an option is invalid, or the codec would make pushes larger
    */
   public static Optional<PushEncoder> of(CodecProvider provider, CodecProvider.Request request) {
-    return of(provider, request, PersistentMemory.NONE);
-  }
-
-  /**
-   * An encoder that keeps its error buffer in persistent memory and recovers that of the previous
-   * incarnation.
-   */
-  public static Optional<PushEncoder> of(
-      CodecProvider provider, CodecProvider.Request request, PersistentMemory memory) {
-    ErrorJournal journal = new ErrorJournal(memory, request.layout().length());
-    CodecProvider.Request persistent = request.with(journal::errors);
-    PushCodec codec = provider.create(persistent);
-    boolean feedback = request.feedback() && codec.maxBytes() > 0;
-    int flushEvery = request.flushEvery();
-    journal.maxPushBytes(
-        feedback
-            ? ErrorFeedback.maxBytes(codec, request.layout().length(), flushEvery)
-            : codec.maxBytes());
-    PushCodec complete =
-        feedback ? new ErrorFeedback(codec, persistent.errors().get(), flushEvery) : codec;
-    Optional<PushEncoder> encoder = of(provider, request, complete, journal);
-    encoder.ifPresent(e -> journal.recover().ifPresent(e::resumeFrom));
-    return encoder;
+    PushCodec codec = provider.create(request);
+    return of(provider, request, codec, request.feedback());
   }
 
   /**
    * What a worker holds for its codec.
    *
-   * @param state bytes that are kept between pushes, with the journal of the error
+   * @param state bytes that are kept between pushes
    * @param push bytes for encoded pushes
    * @param changesStart whether a round starts from a changed copy of the server's answer
    * @param keepsAnswer whether an answer is kept until the next, which builds on it
@@ -122,7 +99,7 @@ public final class PushEncoder implements PushPreparation {
   }
 
   /**
-   * What an encoder with persistent memory takes. It makes the codec, but no error feedback.
+   * What an encoder takes. It makes the codec, but no error feedback.
    *
    * @param slowLink whether a codec that adapts to the link is to count as compressing
    * @throws IllegalArgumentException as {@link #of} does
@@ -139,16 +116,10 @@ public final class PushEncoder implements PushPreparation {
     long length = request.layout().length();
     boolean feedback = request.feedback() || adapts;
     long push =
-        Float.BYTES
-            * floats(
-                feedback
-                    ? ErrorFeedback.maxBytes(codec, length, request.flushEvery())
-                    : codec.maxBytes());
+        Float.BYTES * floats(feedback ? ErrorFeedback.maxBytes(codec, request) : codec.maxBytes());
     long own = codec.memory().values().stream().mapToLong(v -> Float.BYTES * v.length()).sum();
-    // A codec's own vector of the model's size may be the journal's error buffer.
-    boolean journal = feedback || own >= Float.BYTES * length;
     return new Memory(
-        own + (journal ? ErrorJournal.bytes(length, push) : 0),
+        own + (feedback ? Float.BYTES * length : 0),
         // A small buffer stays in its pool after a repeated push has made a second one necessary.
         Pages.releases(push) ? push : 2 * push,
         feedback || own > 0,
@@ -158,19 +129,17 @@ public final class PushEncoder implements PushPreparation {
   /** Like {@link #of}, for the server's answers to one worker. */
   public static Optional<PushEncoder> ofAnswers(
       CodecProvider provider, CodecProvider.Request request) {
-    ErrorJournal none = new ErrorJournal(PersistentMemory.NONE, request.layout().length());
-    return provider.createForAnswers(request).flatMap(codec -> of(provider, request, codec, none));
+    return provider.createForAnswers(request).flatMap(codec -> of(provider, request, codec, false));
   }
 
   private static Optional<PushEncoder> of(
-      CodecProvider provider,
-      CodecProvider.Request request,
-      PushCodec codec,
-      ErrorJournal journal) {
+      CodecProvider provider, CodecProvider.Request request, PushCodec codec, boolean feedback) {
     checkShrinks(provider, request, codec);
     return codec.maxBytes() == 0
         ? Optional.empty()
-        : Optional.of(new PushEncoder(provider, codec, request, journal));
+        : Optional.of(
+            new PushEncoder(
+                provider, feedback ? new ErrorFeedback(codec, request) : codec, request));
   }
 
   private static void checkShrinks(
@@ -187,38 +156,6 @@ public final class PushEncoder implements PushPreparation {
               request.layout(),
               plain));
     }
-  }
-
-  /** Restores the previous incarnation's error buffer and unanswered push. */
-  private void resumeFrom(ErrorJournal.Recovered recovered) {
-    SequencedMap<String, FlatVector> kept = new LinkedHashMap<>();
-    kept.put(ErrorFeedback.ERROR, recovered.errors());
-    journal.begin();
-    codec.restore(kept);
-    if (recovered.push().byteSize() > 0) {
-      reader(recovered.encoding()).ifPresent(reader -> resumeFrom(recovered, reader));
-    }
-    journal.end();
-  }
-
-  private void resumeFrom(ErrorJournal.Recovered recovered, CodecProvider reader) {
-    Float32Vector push = Float32Vector.allocate(layout.length());
-    try {
-      reader.decode(recovered.push(), layout, push);
-    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-      return; // Losing a push is better than a worker that can never start.
-    }
-    SentPush sent =
-        new SentPush(
-            recovered.incarnation(), recovered.generation(), recovered.sequence(), null, push);
-    unanswered.add(sent);
-    journal.sent(sent, recovered.encoding(), recovered.push());
-  }
-
-  private Optional<CodecProvider> reader(String name) {
-    return Stream.concat(Stream.of(provider), Methods.of(CodecProvider.class).all().stream())
-        .filter(p -> p.encoding().toString().equals(name))
-        .findFirst();
   }
 
   /** Elements per vector. */
@@ -278,9 +215,42 @@ public final class PushEncoder implements PushPreparation {
     }
   }
 
-  /** See {@link PushCodec#bits}. */
-  public synchronized void bits(double chosen) {
-    codec.bits(chosen);
+  /**
+   * Prepares the codec for the push of a round.
+   *
+   * @param format the server's wish; null if it has none
+   * @param seconds of the round's steps; NaN before they are taken
+   * @param mayBeWhole false if the trainer has handed over only a fragment
+   */
+  public synchronized void round(
+      long round, @Nullable PushFormat format, double seconds, boolean mayBeWhole) {
+    codec.round(format == null ? round : format.turn(), seconds);
+    codec.bits(format == null ? 0 : format.bits());
+    if (codec instanceof PartialCodec partial) {
+      partial.whole(mayBeWhole && (stopping || (format != null && format.whole())));
+    }
+  }
+
+  /**
+   * Has the next push that can carry every parameter do so, because its worker is about to stop.
+   */
+  public synchronized void sendAll() {
+    stopping = true;
+  }
+
+  /** Whether {@link #sendAll} has yet to take effect. */
+  public synchronized boolean isStopping() {
+    return stopping;
+  }
+
+  /** Whether the worker has parts of its steps that no push has carried. */
+  public synchronized boolean holdsBack() {
+    return holdsBack;
+  }
+
+  /** The part of the model that the latest push has carried; null for every parameter. */
+  public synchronized @Nullable PushPart part() {
+    return holdsBack && codec instanceof PartialCodec partial ? partial.part() : null;
   }
 
   /** Whether it sends the bits that the server asks for. */
@@ -306,7 +276,6 @@ public final class PushEncoder implements PushPreparation {
     if (push.settled()) {
       return null;
     }
-    journal.begin();
     boolean encodes = agreed && codec.encodesNext();
     Lease source = push.source();
     Packing packing = encodes && source != null ? Packing.of(codec) : null;
@@ -321,11 +290,9 @@ public final class PushEncoder implements PushPreparation {
               : null);
     }
     EncodedVector.Payload payload = EncodedVector.payload(push);
-    if (payload == null || codec.memory().isEmpty()) {
-      journal.end();
-      return null;
-    }
-    return payload.retain(0);
+    holdsBack = payload != null && codec instanceof PartialCodec partial && partial.part() != null;
+    stopping &= holdsBack;
+    return payload == null || codec.memory().isEmpty() ? null : payload.retain(0);
   }
 
   private boolean fits(Lease push) {
@@ -348,7 +315,6 @@ public final class PushEncoder implements PushPreparation {
             : encoder.read((Float32Vector) source.vector(), null);
     if (finite) {
       push.pack(payload(memory, packing.bytes()), packed);
-      journal.changedOnly(onlyFragment ? packing.blocks() : null);
     } else {
       memory.close();
       codec.forget();
@@ -370,8 +336,7 @@ public final class PushEncoder implements PushPreparation {
     if (codec.memory().isEmpty()) {
       return adapts() ? new RoundStart(parameters, null, false) : parameters;
     }
-    codec.round(format == null ? round : format.turn(), Double.NaN);
-    codec.bits(format == null ? 0 : format.bits());
+    round(round, format, Double.NaN, true);
     Packing next = Packing.of(codec);
     if (next == null) {
       return parameters;
@@ -390,13 +355,6 @@ public final class PushEncoder implements PushPreparation {
   /** Records the push just encoded as unanswered; call before sending it. */
   public synchronized void sent(SentPush push) {
     unanswered.add(push);
-    journal.sent(push);
-    journal.end();
-  }
-
-  /** Updates the journal's copy while the worker is idle. */
-  public synchronized void idle() {
-    journal.copy();
   }
 
   /**
@@ -486,10 +444,7 @@ public final class PushEncoder implements PushPreparation {
     }
   }
 
-  /**
-   * Pushes whose outcome the codec has not been told yet, in the order in which they were sent. The
-   * worker's next incarnation finds them here.
-   */
+  /** Pushes whose outcome the codec has not been told yet, in the order in which they were sent. */
   public Deque<SentPush> unanswered() {
     return unanswered;
   }
@@ -502,17 +457,13 @@ public final class PushEncoder implements PushPreparation {
   /** The push was applied. */
   public synchronized void applied(SentPush push) {
     codec.applied();
-    journal.applied(push);
     free(push);
   }
 
   /** The push had no effect on the server. */
   public synchronized void returned(SentPush push, PushReturn why) {
     Float32Vector vector = vector(push);
-    journal.begin();
     codec.returned(why, vector);
-    journal.returned(push);
-    journal.end();
     if (push.payload() != null) {
       Pages.release(vector); // It was decoded for this.
     }
@@ -525,10 +476,8 @@ public final class PushEncoder implements PushPreparation {
    */
   public synchronized void takeBack(PackedVector push, int slice, int slices, double share) {
     if (codec.memory().get(ErrorFeedback.ERROR) instanceof Float32Vector error) {
-      journal.begin();
       push.slice(slice, slices).addTo(push.blocks().cut(error, slice, slices), share);
-      journal.changedOnly(push.blocks());
-      journal.end();
+      holdsBack = true;
     }
   }
 
@@ -536,10 +485,8 @@ public final class PushEncoder implements PushPreparation {
   public synchronized void forget() {
     unanswered.forEach(PushEncoder::free);
     unanswered.clear();
-    journal.begin();
     codec.forget();
-    journal.forget();
-    journal.end();
+    holdsBack = false;
   }
 
   private static void free(SentPush push) {
@@ -550,9 +497,7 @@ public final class PushEncoder implements PushPreparation {
 
   /** See {@link PushCodec#restore}. */
   public synchronized void restore(SequencedMap<String, FlatVector> saved) {
-    journal.begin();
     codec.restore(saved);
-    journal.end();
   }
 
   /** The codec's vectors kept between pushes; not copied. */

@@ -9,7 +9,8 @@ public enum PushReturn {
   REFUSED,
   /**
    * The server or the worker went away before an answer came, and the push is not in the parameters
-   * from which its successor started.
+   * from which its successor started. The built-in worker calls {@link PushCodec#forget} instead,
+   * because the run assigns those steps again.
    */
   LOST,
   /** The server has answered a later push of the same worker and accepts no earlier ones. */

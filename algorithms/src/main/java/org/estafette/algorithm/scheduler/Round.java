@@ -43,14 +43,23 @@ public record Round(
 
   /** This round, if the size of its push need not follow the learning rate. */
   public Round withoutRate() {
+    return with(Double.NaN, doneBefore);
+  }
+
+  /** This round, after so many steps were taken out of the model's count. */
+  public Round afterWithdrawal(long withdrawn) {
+    return with(rate, doneBefore - withdrawn);
+  }
+
+  private Round with(double meanRate, long done) {
     return new Round(
         steps,
         share,
         shard,
         start,
         stride,
-        Double.NaN,
-        doneBefore,
+        meanRate,
+        done,
         assignedAt,
         prefetched,
         overlaps,

@@ -5,6 +5,9 @@ public interface ScheduledWorker extends TimedWorker {
   /** Its current round, or else its latest. */
   Round round();
 
+  /** The steps of earlier rounds that the push of this one will bring in full. */
+  int earlierSteps();
+
   /** The share of the weights that this round has. */
   InFlight inFlight();
 

@@ -93,7 +93,7 @@ public final class Weights implements Weighting {
     if (worker.ownData()) {
       return;
     }
-    double pace = FRESH_STEPS * round.steps() / age;
+    double pace = FRESH_STEPS * (round.steps() + worker.earlierSteps()) / age;
     if (Double.isNaN(worker.speed()) && age >= FIRST_DELAY * round.steps()) {
       // It was taken for as fast as any only because nothing was known when the run began.
       pace = Math.min(pace, UNKNOWN_PACE);

@@ -107,6 +107,30 @@ abstract class AbstractServer implements Server {
       case Event.RoundTrained e -> e.delta().close();
       case Event.RoundDropped e -> {}
     }
+    reviewHeldBack(event.at(), effects);
+  }
+
+  /** Assigns the steps again that workers hold back and will not send. */
+  final void reviewHeldBack(double at, Effects effects) {
+    List<KnownWorker> stranded =
+        atRest() ? budget.holders().stream().filter(this::willNotSend).toList() : List.of();
+    stranded.forEach(worker -> withdraw(worker, effects));
+    if (!stranded.isEmpty()) {
+      onWorkersChanged(at, effects);
+    }
+  }
+
+  private boolean willNotSend(KnownWorker worker) {
+    return worker.heldBack.isLost()
+        || (worker.waiting() && !worker.heldBack.travels() && budget.inLastRounds());
+  }
+
+  final void withdraw(KnownWorker worker, Effects effects) {
+    if (!worker.heldBack.isEmpty()) {
+      Decision.Withdrawn steps = budget.withdraw(worker);
+      tokens -= steps.tokens();
+      effects.decided(steps);
+    }
   }
 
   private void received(Message message, double at, Effects effects) {
@@ -172,6 +196,9 @@ abstract class AbstractServer implements Server {
     }
     KnownWorker worker = join(h, effects);
     worker.timings.pulled(pull);
+    if (pull.diverged()) {
+      worker.heldBack.lose();
+    }
     onPull(pull, worker, at, effects);
   }
 
@@ -206,6 +233,8 @@ abstract class AbstractServer implements Server {
 
   private void leave(KnownWorker worker, Effects effects) {
     int lost = budget.reclaim(worker);
+    withdraw(worker, effects);
+    worker.heldBack.restart();
     guard.left(worker);
     model.forget(worker.id());
     forget(worker);
@@ -225,6 +254,10 @@ abstract class AbstractServer implements Server {
     push.discard();
     effects.decided(new Decision.Refused(h, why.reason(), why.detail()));
     guard.refused(h, why, checked, effects);
+    KnownWorker sender = workers.find(h.sender());
+    if (sender != null && why.reason().dropsError()) {
+      sender.heldBack.lose();
+    }
   }
 
   /**

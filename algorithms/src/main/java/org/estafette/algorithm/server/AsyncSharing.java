@@ -97,9 +97,20 @@ abstract sealed class AsyncSharing extends StepSharing
    * @param standard whose speed the round should have
    * @param fallback whose speed counts if that one is unknown
    */
-  static double overdueAt(Round round, KnownWorker backup, Timings standard, Timings fallback) {
+  static double overdueAt(
+      KnownWorker holder, KnownWorker backup, Timings standard, Timings fallback) {
+    Round round = holder.round();
     Timings known = standard.speedKnown() ? standard : fallback;
     double training = known.speedKnown() ? round.steps() * known.steps.step(round.share()) : 0;
-    return round.assignedAt() + 2 * (training + Math.max(0, backup.timings.overhead())) + PATIENCE;
+    // A push that brings earlier steps too is awaited longer, unless they are quicker to repeat.
+    double ofHeldBack =
+        known.speedKnown()
+            ? Math.min(
+                holder.heldBack.steps() * known.secondsPerStep(),
+                holder.timings.exchange() + holder.timings.forWholePush())
+            : 0;
+    return round.assignedAt()
+        + 2 * (training + ofHeldBack + Math.max(0, backup.timings.overhead()))
+        + PATIENCE;
   }
 }

@@ -25,7 +25,8 @@ final class Deliveries {
   /** When the push of the worker's round should arrive; NaN if its speed is unknown. */
   static double due(KnownWorker worker) {
     return worker.round().assignedAt()
-        + worker.timings.roundSeconds(worker.round().work(), worker.round().prefetched());
+        + worker.timings.roundSeconds(worker.round().work(), worker.round().prefetched())
+        + (worker.heldBack.wantsWhole() ? worker.timings.forWholePush() : 0);
   }
 
   /**
@@ -53,7 +54,7 @@ final class Deliveries {
       // Nothing speaks against it yet. If it turns out to be slow, its round is repeated.
       delivered = steps -> now + (steps + worker.assignedSteps()) / workers.active.fastestSpeed();
     } else {
-      double begins = free(worker, now);
+      double begins = free(worker, now) + worker.timings.forWholePush();
       delivered =
           steps -> begins + worker.timings.roundSeconds(wanted.withSteps(steps), prefetched);
     }
@@ -77,7 +78,8 @@ final class Deliveries {
     double steps = 0;
     for (KnownWorker other : workers.all()) {
       if (other != worker && counts(other) && budget.samplesFor(other, false) > 0) {
-        double seconds = time - free(other, now) - other.timings.exchange();
+        double seconds =
+            time - free(other, now) - other.timings.exchange() - other.timings.forWholePush();
         steps += seconds > 0 ? Math.floor(Math.max(0, seconds * other.timings.speed() - TIE)) : 0;
       }
     }

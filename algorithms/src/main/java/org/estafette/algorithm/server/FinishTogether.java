@@ -55,9 +55,20 @@ final class FinishTogether extends AsyncSharing {
     int steps = super.grant(worker, wanted, at);
     // One slow round must not rule a worker out. If it stays slow, its steps are repeated.
     boolean secondChance = worker.participation.aside() && !worker.rating.tried;
+    int least = isWorthALastRound(worker) ? Math.min(1, steps) : 0;
     return secondChance
         ? steps
-        : deliveries.stepsFor(worker, wanted.withSteps(steps), leftFor(worker), false, at);
+        : Math.max(
+            least,
+            deliveries.stepsFor(worker, wanted.withSteps(steps), leftFor(worker), false, at));
+  }
+
+  /** Only another push brings in the steps that a worker holds back, unless others repeat them. */
+  private boolean isWorthALastRound(KnownWorker worker) {
+    double ownRound = worker.timings.roundSeconds(1) + worker.timings.forWholePush();
+    return worker.heldBack.needsAnotherRound()
+        && (!budget.racesRounds()
+            || ownRound < worker.heldBack.steps() / workers.active.fastestSpeed());
   }
 
   @Override
@@ -111,15 +122,17 @@ final class FinishTogether extends AsyncSharing {
   private double lateAt(KnownWorker holder, KnownWorker backup, double now) {
     Round round = holder.round();
     if (!budget.racesRounds()) {
-      return overdueAt(round, backup, backup.timings, holder.timings);
+      return overdueAt(holder, backup, backup.timings, holder.timings);
     }
     // Measured times vary, so a repetition must promise to be clearly quicker.
-    double again = CHANCE * backup.timings.roundSeconds(round.work(), false);
+    Work lost = round.work().withSteps(round.steps() + holder.heldBack.steps());
+    double again =
+        CHANCE * (backup.timings.roundSeconds(lost, false) + backup.timings.forWholePush());
     if (now + again < Deliveries.due(holder)) {
       return now;
     }
     return holder.timings.predictable() || Double.isNaN(again)
-        ? overdueAt(round, backup, backup.timings, holder.timings)
+        ? overdueAt(holder, backup, backup.timings, holder.timings)
         : round.assignedAt() + again;
   }
 

@@ -35,6 +35,6 @@ final class FirstComeFirstServed extends AsyncSharing {
 
   @Override
   double repeatAt(KnownWorker holder, KnownWorker backup, double now) {
-    return overdueAt(holder.round(), backup, holder.timings, backup.timings);
+    return overdueAt(holder, backup, holder.timings, backup.timings);
   }
 }

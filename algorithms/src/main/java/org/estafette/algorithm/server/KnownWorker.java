@@ -26,6 +26,7 @@ final class KnownWorker implements Workers.Worker, ScheduledWorker {
   private static final Activity TRAINING = new Training(null, null);
 
   final Receipts receipts = new Receipts();
+  final UnsentSteps heldBack = new UnsentSteps();
   final Timings timings;
   final Standing standing = new Standing();
   final SlowWorkers.Rating rating = new SlowWorkers.Rating();
@@ -33,6 +34,9 @@ final class KnownWorker implements Workers.Worker, ScheduledWorker {
 
   /** The number of the latest long round that it was given as the only worker. */
   long lastLoneRound;
+
+  /** The share of its assigned steps that its latest push had. A region's server takes few. */
+  double shareTaken = 1;
 
   private final PeerId id;
   private final KnownWorkers all;
@@ -99,6 +103,7 @@ final class KnownWorker implements Workers.Worker, ScheduledWorker {
     }
     if (overlapped() != null) {
       roundNumber++; // The worker may have begun that round, so no other may have its number.
+      heldBack.overlapAbandoned();
     }
     if (holdsSteps()) {
       activity = UNANSWERED;
@@ -161,6 +166,11 @@ final class KnownWorker implements Workers.Worker, ScheduledWorker {
     round = round.withoutRate();
   }
 
+  /** Keeps the age of the round, which is measured in the model's steps, when their count falls. */
+  void stepsWithdrawn(long steps) {
+    round = round.afterWithdrawal(steps);
+  }
+
   Activity activity() {
     return activity;
   }
@@ -168,6 +178,11 @@ final class KnownWorker implements Workers.Worker, ScheduledWorker {
   @Override
   public Round round() {
     return round;
+  }
+
+  @Override
+  public int earlierSteps() {
+    return heldBack.wantsWhole() && heldBack.parts() > 1 ? heldBack.steps() : 0;
   }
 
   /** The highest number that was given to a round or skipped. */

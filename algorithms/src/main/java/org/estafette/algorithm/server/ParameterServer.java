@@ -219,7 +219,7 @@ public final class ParameterServer extends AbstractServer {
     }
     sender.receipts.recordApplied(h);
     workers.covers(sender, report.coverage());
-    tokens += budget.complete(sender, report);
+    tokens += budget.complete(sender, push);
     effects.decided(new Decision.Applied(h, report, staleness, weight, version, merged));
     held.add(sender, h.sequence(), new Outcome.Applied(version, staleness, weight));
     push.discard();

@@ -284,7 +284,7 @@ public final class RoundCoordinator extends AbstractServer {
     worker.receipts.recordSeen(h);
     scheduled.weighting().accepted(push, worker, scheduled);
     measure(worker, push, at);
-    tokens += budget.complete(worker, push.report());
+    tokens += budget.complete(worker, push);
     if (!worker.holdsSteps()) {
       worker.startWaiting();
     }

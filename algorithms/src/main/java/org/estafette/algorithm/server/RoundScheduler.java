@@ -4,6 +4,7 @@ import static org.estafette.algorithm.scheduler.Constants.COST_OF_HIDDEN;
 import static org.estafette.algorithm.scheduler.Constants.EXCHANGES_OF_A_CUT_ROUND;
 import static org.estafette.algorithm.scheduler.Constants.MOST_STEPS;
 
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import org.estafette.algorithm.Assignment;
@@ -172,7 +173,24 @@ final class RoundScheduler {
     if (overlaps) {
       prefetch(worker, at);
     }
+    worker.heldBack.begins(mayBeLast(worker, order, origin));
     return new Assignment(worker.roundNumber(), order, reason, worker.overlapped(), format(worker));
+  }
+
+  /** Whether the others may take all steps that are left while the worker is on that round. */
+  private boolean mayBeLast(KnownWorker worker, TrainOrder order, Origin origin) {
+    if (worker.timings.codec.turn().isEmpty() || worker.overlapped() != null) {
+      return false;
+    }
+    if (worker.participation.aside() && origin != Origin.PREFETCHED) {
+      return false; // The round is only a trial.
+    }
+    Timings timings = worker.timings;
+    double steps = worker.shareTaken * order.steps() * order.share();
+    double meanwhile =
+        timings.speedKnown() ? (timings.exchange() + timings.forWholePush()) * timings.speed() : 0;
+    double ofAll = (steps + meanwhile) * active.stepsPerStepOf(worker);
+    return budget.unassigned() < ofAll;
   }
 
   /** Adds the overlapped round, which follows the current one, if there are steps for it. */
@@ -283,7 +301,10 @@ final class RoundScheduler {
 
   private @Nullable PushFormat format(KnownWorker worker) {
     OptionalLong turn = worker.timings.codec.turn();
-    return turn.isPresent() ? roster.format(worker, turn.getAsLong()) : null;
+    PushFormat format = turn.isPresent() ? roster.format(worker, turn.getAsLong()) : null;
+    return worker.heldBack.wantsWhole()
+        ? Objects.requireNonNullElse(format, new PushFormat(0, worker.roundNumber())).wholeIf(true)
+        : format;
   }
 
   /** Cuts a lone worker's round for the sake of checkpoints and newcomers. */

@@ -53,7 +53,8 @@ final class SavedWorkers {
         w.timings.warmingUp(),
         coverage == null || coverage.isAll()
             ? null
-            : Base64.getEncoder().encodeToString(CoverageBytes.write(coverage)));
+            : Base64.getEncoder().encodeToString(CoverageBytes.write(coverage)),
+        w.heldBack.state());
   }
 
   /** Replaces all workers by those of the state. */
@@ -67,6 +68,9 @@ final class SavedWorkers {
       worker.skipRoundsTo(r.round());
       worker.receipts.restore(r);
       worker.timings.restore(r);
+      if (r.heldBack() != null) {
+        worker.heldBack.restore(r.heldBack());
+      }
       if (r.coverage() != null) {
         workers.covers(worker, CoverageBytes.read(Base64.getDecoder().decode(r.coverage())));
       } else if (r.applied() != 0) {

@@ -1,8 +1,12 @@
 package org.estafette.algorithm.server;
 
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.estafette.algorithm.Assignment;
+import org.estafette.algorithm.Decision;
+import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.ledger.ExtraSteps;
 import org.estafette.algorithm.ledger.Samples;
@@ -11,6 +15,7 @@ import org.estafette.algorithm.scheduler.Round;
 import org.estafette.algorithm.scheduler.Work;
 import org.estafette.algorithm.server.Activity.Voided;
 import org.estafette.algorithm.train.TrainOrder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The accounts of a run's samples: each is unassigned, held by a worker, or done. Every round ends
@@ -25,6 +30,7 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
 
   private final BatchSize batchSize;
   private final ExtraSteps extra;
+  private final Set<KnownWorker> holders = new LinkedHashSet<>();
   private long[] shardProgress;
 
   /** The length of the run. */
@@ -140,9 +146,27 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
     return unassignedSamples() > 0;
   }
 
-  /** Whether the budget is all assigned, and was not cut short. */
+  /**
+   * Whether the budget is all assigned or {@linkplain #keptForOthers kept}, and was not cut short.
+   */
   final boolean nearsItsEnd() {
-    return !cutShort && !available();
+    return !cutShort && unassigned() <= keptForOthers(null);
+  }
+
+  /**
+   * The last batches that are kept for workers other than this one, because those need one more
+   * round to send the steps that they hold back.
+   */
+  final long keptForOthers(@Nullable KnownWorker worker) {
+    return holders.stream()
+        .filter(w -> w != worker && w.heldBack.needsAnotherRound())
+        .filter(w -> !w.waiting() && w.overlapped() == null && !w.participation.aside())
+        .count();
+  }
+
+  /** Whether some workers are on what may be their last round, or are past it. */
+  final boolean inLastRounds() {
+    return !available() || workers.any(w -> w.heldBack.mayBeLast() && !w.participation.aside());
   }
 
   /** Whether no samples are left for now. */
@@ -152,7 +176,7 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
 
   /** Whether the whole run is done, and not only a script's loop. */
   final boolean completed() {
-    return doneSamples >= runSamples;
+    return doneSamples >= runSamples && holders().isEmpty();
   }
 
   /**
@@ -248,7 +272,8 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
    *
    * @return the tokens that count towards the run's length
    */
-  final long complete(KnownWorker worker, RoundReport report) {
+  final long complete(KnownWorker worker, PseudoGradient push) {
+    RoundReport report = push.report();
     boolean counts = !workers.takesExtraSteps(worker);
     int steps = counts ? report.steps() : 0;
     Samples assigned = held(worker);
@@ -262,8 +287,55 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
     shardProgress[worker.shard()] += steps;
     doneSteps += steps;
     doneSamples += (long) steps * assigned.ofStep();
+    if (counts) {
+      Samples done = new Samples(assigned.first(), steps, assigned.ofStep());
+      worker.heldBack.accepted(
+          new UnsentSteps.Round(push.header().sequence(), worker.shard(), done, report.tokens()),
+          report.part(),
+          push.delta().values() instanceof Outline);
+      noteHolder(worker);
+      worker.shareTaken = Math.min(1, (double) steps / assigned.steps());
+    }
     worker.completeRound();
     return counts ? report.tokens() : 0;
+  }
+
+  private void noteHolder(KnownWorker worker) {
+    if (!worker.heldBack.isEmpty()) {
+      holders.add(worker);
+    }
+  }
+
+  /** The workers that have {@link UnsentSteps}. */
+  final List<KnownWorker> holders() {
+    holders.removeIf(worker -> worker.heldBack.isEmpty());
+    return List.copyOf(holders);
+  }
+
+  /** Takes the steps that a worker holds back out of the count, and returns them to the data. */
+  final Decision.Withdrawn withdraw(KnownWorker worker) {
+    List<UnsentSteps.Round> rounds = worker.heldBack.withdraw();
+    int steps = 0;
+    long samples = 0;
+    for (UnsentSteps.Round round : rounds) {
+      putBack(round.samples(), false);
+      int shard = round.shard() % shardProgress.length; // A resumed run may have fewer shards.
+      shardProgress[shard] = Math.max(0, shardProgress[shard] - round.samples().steps());
+      steps += round.samples().steps();
+      samples += round.samples().count();
+    }
+    doneSteps -= steps;
+    doneSamples -= samples;
+    for (KnownWorker each : workers.all()) {
+      each.stepsWithdrawn(steps);
+    }
+    return new Decision.Withdrawn(
+        worker.id(),
+        worker.receipts.incarnation(),
+        rounds.getFirst().sequence(),
+        steps,
+        rounds.stream().mapToLong(UnsentSteps.Round::tokens).sum(),
+        (double) samples / batch);
   }
 
   /**
@@ -285,6 +357,10 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
     // A round on probation is voided as it is sent, before its worker could spoil it.
     release(worker, why != Voided.ON_PROBATION && worker.standing.suspect());
     worker.voidRound(why);
+    if (why == Voided.OVERTAKEN) {
+      worker.heldBack
+          .lose(); // Its next push will be refused, and the run's end cannot wait for it.
+    }
   }
 
   /** Takes back all samples that the worker holds. Those that a rival has too stay with it. */
@@ -347,6 +423,8 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
     doneSamples = batchSize.samplesIn(doneSteps, saved.tokens(), saved.samples());
     shardProgress = progress.clone();
     countHeld();
+    holders.clear();
+    workers.all().forEach(this::noteHolder);
   }
 
   private void countHeld() {

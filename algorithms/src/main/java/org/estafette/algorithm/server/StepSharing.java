@@ -25,7 +25,9 @@ abstract sealed class StepSharing permits AsyncSharing, SyncSharing {
 
   /** The unassigned batches that the worker may get, of which the last may be a part. */
   final long leftFor(KnownWorker worker) {
-    return Math.ceilDiv(budget.samplesFor(worker, standsBack(worker)), budget.batch);
+    long left = Math.ceilDiv(budget.samplesFor(worker, standsBack(worker)), budget.batch);
+    long least = worker.heldBack.needsAnotherRound() ? 1 : 0;
+    return Math.min(left, Math.max(least, left - budget.keptForOthers(worker)));
   }
 
   /** Whether the worker is considered for a round now. */

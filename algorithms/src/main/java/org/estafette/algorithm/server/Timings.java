@@ -16,6 +16,12 @@ import org.jspecify.annotations.Nullable;
  * them when the worker's push arrives. All times are in seconds.
  */
 final class Timings {
+  /** One bit for each parameter is at most as long as this many pushes of parts. */
+  private static final int PARTS_IN_A_BIT = 4;
+
+  /** A push is half of an exchange through the server, and decides the length of a direct one. */
+  private static final double SHARE_OF_PUSH = 0.75;
+
   final StepTimes steps = new StepTimes();
   final Link link;
   final WorkerCodec codec;
@@ -138,6 +144,11 @@ final class Timings {
   /** What an exchange adds to a round that does not hide it. */
   double exchange() {
     return link.times.latest();
+  }
+
+  /** What a whole push adds to that, for a worker that otherwise sends parts of the model. */
+  double forWholePush() {
+    return (Math.min(worker.heldBack.parts(), PARTS_IN_A_BIT) - 1) * exchange() * SHARE_OF_PUSH;
   }
 
   double sentAt() {

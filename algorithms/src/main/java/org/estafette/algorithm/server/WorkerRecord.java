@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param begins whether its round began with whole parameters, while later answers are encoded
  * @param coverage the parameters that it trains, as {@link org.estafette.memory.CoverageBytes} in
  *     Base64; null for all
+ * @param heldBack its counted steps that the saved model lacks in some parameters; null for none
  */
 public record WorkerRecord(
     int slot,
@@ -38,7 +39,8 @@ public record WorkerRecord(
     int appliedIncarnation,
     long applied,
     boolean begins,
-    @Nullable String coverage) {
+    @Nullable String coverage,
+    UnsentSteps.@Nullable State heldBack) {
 
   /** The worker without its current round, as if it had left. */
   WorkerRecord gone() {
@@ -57,6 +59,7 @@ public record WorkerRecord(
         appliedIncarnation,
         applied,
         false,
-        coverage);
+        coverage,
+        heldBack);
   }
 }

@@ -9,6 +9,12 @@
  * <p>Allowed here: the participant contract, outer optimizers, pace. Not allowed: drivers, models,
  * data, clocks.
  *
+ * <h2>Counted steps</h2>
+ *
+ * Each step that a server counts is in the model once, or is assigned again. {@code StepBudget}
+ * follows a step until its push is accepted, and {@link UnsentSteps} from then until every
+ * parameter has arrived.
+ *
  * <h2>Overlap</h2>
  *
  * A worker that overlaps keeps training while its push is in flight. Round r starts from the
@@ -43,7 +49,8 @@
  *   <li>A push was refused: neither round's number is assigned again.
  *   <li>NaN in its own training: it stops and reports {@code diverged}.
  *   <li>A node that is asked to stop submits a round that has its parameters; otherwise it drops it
- *       and waits for the answer to its push.
+ *       and waits for the answer to its push. If it holds steps back, it first makes one whole
+ *       push.
  *   <li>A checkpoint holds the server's state only; overlapped rounds are assigned again.
  * </ul>
  */

@@ -56,7 +56,7 @@ class CoveredPushesTest {
       ServerRig rig, int slot, long sequence, double value, Coverage coverage) {
     PseudoGradient whole = rig.push(slot, sequence, value);
     return new PseudoGradient(
-        whole.header(), whole.delta(), new RoundReport(10, 100, 5, 1, 0, 100, coverage, 0));
+        whole.header(), whole.delta(), new RoundReport(10, 100, 5, 1, 0, 100, coverage, 0, null));
   }
 
   private static void round(ServerRig rig, long sequence, Coverage first, Coverage second) {

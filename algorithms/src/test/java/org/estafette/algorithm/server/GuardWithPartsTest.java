@@ -69,7 +69,8 @@ class GuardWithPartsTest {
         0,
         counted,
         Coverage.ALL,
-        0);
+        0,
+        null);
   }
 
   @Test

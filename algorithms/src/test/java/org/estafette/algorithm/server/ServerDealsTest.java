@@ -5,7 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.ledger.Loop;
@@ -23,7 +25,9 @@ import org.estafette.algorithm.scheduler.Round;
 import org.estafette.algorithm.scheduler.Work;
 import org.estafette.algorithm.train.LearningRate;
 import org.estafette.algorithm.train.StepScale;
+import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Float64Vector;
+import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
 import org.junit.jupiter.api.Test;
 
@@ -136,7 +140,12 @@ final class ServerDealsTest {
       lines.add(worker + " loses " + budget.reclaim(worker));
     } else {
       int steps = Math.max(1, worker.assignedSteps() - random.nextInt(4) / 3);
-      budget.complete(worker, new RoundReport(steps, 10, 1, 1, 0));
+      budget.complete(
+          worker,
+          new PseudoGradient(
+              new Header(1, worker.id(), 1, worker.roundNumber(), 1, 0, 0),
+              Lease.unpooled(Float32Vector.allocate(1)),
+              new RoundReport(steps, 10, 1, 1, 0)));
       lines.add(worker + " pushes " + steps + ", done " + budget.samplesDone());
     }
   }

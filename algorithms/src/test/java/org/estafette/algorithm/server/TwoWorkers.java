@@ -70,7 +70,7 @@ public final class TwoWorkers implements AutoCloseable {
         new PseudoGradient(
             push.header(),
             push.delta(),
-            new RoundReport(1, 10, 1, Double.NaN, 0, counted, Coverage.ALL, 0)));
+            new RoundReport(1, 10, 1, Double.NaN, 0, counted, Coverage.ALL, 0, null)));
   }
 
   /** The same with that report. */

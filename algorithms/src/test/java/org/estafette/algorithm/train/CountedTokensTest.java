@@ -156,7 +156,7 @@ class CountedTokensTest {
 
   @Test
   void pushesShouldBeWeighedByTheTokensThatCounted() {
-    RoundReport report = new RoundReport(2, 1000, 1, 3, 0, 60, Coverage.ALL, 0);
+    RoundReport report = new RoundReport(2, 1000, 1, 3, 0, 60, Coverage.ALL, 0, null);
     assertThat(Averaging.TOKENS.weight(report)).isEqualTo(60);
     assertThat(Averaging.QUALITY.weight(report)).isEqualTo(60 * 30);
   }

@@ -14,7 +14,6 @@ import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.gateway.Greeting;
 import org.estafette.actor.https.HttpsDialer;
 import org.estafette.actor.https.NotAdmittedException;
-import org.estafette.actor.worker.ErrorFeedbackFile;
 import org.estafette.cache.UserCache;
 import org.estafette.cli.process.ExitStatus;
 import org.estafette.notice.Label;
@@ -109,14 +108,6 @@ public final class WaitingNode {
    * @throws JoinException if this machine has been removed
    */
   void run() throws IOException, InterruptedException {
-    try {
-      takePartInEach();
-    } finally {
-      ErrorFeedbackFile.deleteOrphans();
-    }
-  }
-
-  private void takePartInEach() throws IOException, InterruptedException {
     Last last = Last.NONE;
     NextAttempt attempts = new NextAttempt();
     screen.accept(
@@ -126,7 +117,6 @@ public final class WaitingNode {
     for (Found found; (found = next(last)) != null; ) {
       if (found.run() != last.run()) {
         attempts = new NextAttempt();
-        ErrorFeedbackFile.deleteOrphans();
       }
       long began = System.nanoTime();
       int status = takePart(found.pairing());
@@ -196,7 +186,7 @@ public final class WaitingNode {
   private @Nullable Found await(Pairing read, Pairing as, Last last)
       throws IOException, InterruptedException {
     Invitation replaces = as.replaces();
-    boolean swept = false;
+
     NoRunNotices notices = new NoRunNotices(System::nanoTime, screen);
     try (HttpsDialer dialer = dialer(as)) {
       while (read.equals(stored())) {
@@ -227,10 +217,6 @@ public final class WaitingNode {
           throw e;
         } catch (IOException e) {
           notices.failed(e);
-        }
-        if (!swept) { // Not sooner: a node that joins its run again at once takes its buffers over.
-          swept = true;
-          ErrorFeedbackFile.deleteOrphans();
         }
         if (leaving.await(next - System.nanoTime(), TimeUnit.NANOSECONDS)) {
           throw new InterruptedException();

@@ -6,7 +6,6 @@ import java.util.Optional;
 import org.estafette.algorithm.codec.CodecProvider;
 import org.estafette.algorithm.codec.Encoding;
 import org.estafette.algorithm.codec.FeedbackUse;
-import org.estafette.algorithm.codec.PersistentMemory;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.method.Methods;
@@ -151,10 +150,9 @@ record ChaosCase(
     return codec.isEmpty() ? Precision.FLOAT64 : Precision.FLOAT32;
   }
 
-  /** The run's codec, whose errors are kept in {@code memory}. */
-  PushEncoder encoder(PersistentMemory memory) {
+  PushEncoder encoder() {
     CodecProvider provider = CODECS.get(codec);
-    PushEncoder encoder = PushEncoder.of(provider, request(provider), memory).orElseThrow();
+    PushEncoder encoder = PushEncoder.of(provider, request(provider)).orElseThrow();
     encoder.link(100); // Bytes per second: slow enough for "auto" to compress.
     return encoder;
   }

@@ -1,16 +1,13 @@
 package org.estafette.lab.chaos;
 
-import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
-import org.estafette.algorithm.codec.PersistentMemory;
 import org.estafette.algorithm.mailbox.MergingQueue;
 import org.estafette.algorithm.mailbox.QueueOptions;
 import org.estafette.algorithm.server.LocalSgdWorker;
@@ -24,7 +21,6 @@ import org.estafette.history.HistoryChecker;
 import org.estafette.history.Violation;
 import org.estafette.lab.history.ErrorFeedbackCheck;
 import org.estafette.lab.history.Replay;
-import org.estafette.memory.Float32Vector;
 import org.estafette.memory.VectorPool;
 import org.estafette.simulation.Link;
 import org.estafette.simulation.ServerSimulator;
@@ -32,7 +28,6 @@ import org.estafette.simulation.SimulatedServerParts;
 import org.estafette.simulation.SimulatedWorkerParts;
 import org.estafette.simulation.SimulationPlan;
 import org.estafette.simulation.StepTime;
-import org.jspecify.annotations.Nullable;
 
 /** Runs a case and checks its history. The same seed gives the same verdict. */
 public final class ChaosRun {
@@ -46,7 +41,7 @@ public final class ChaosRun {
   private final UnaryOperator<Server> mutation;
   private final VectorPool pool;
   private final ErrorFeedbackCheck feedback = new ErrorFeedbackCheck(1);
-  private final Map<Integer, InProcessMemory> errors = new HashMap<>();
+
   private final History history;
   private final List<Server> servers = new ArrayList<>();
   private final List<LocalTrainer> trainers = new ArrayList<>();
@@ -59,29 +54,6 @@ public final class ChaosRun {
     this.history = new History(true, new AssignedSteps(run.byEpochs(), 1));
     this.mutation = mutation;
     this.pool = VectorPool.unbounded("chaos", run.precision(), run.dimension());
-  }
-
-  /** Memory that outlives simulated workers. */
-  private static final class InProcessMemory implements PersistentMemory {
-    private @Nullable MemorySegment published;
-    private @Nullable MemorySegment allocated;
-
-    @Override
-    public @Nullable MemorySegment previous() {
-      return published;
-    }
-
-    @Override
-    public MemorySegment allocate(long bytes) {
-      MemorySegment memory = Float32Vector.allocate(bytes / Float.BYTES).segment();
-      allocated = memory;
-      return memory;
-    }
-
-    @Override
-    public void publish() {
-      published = allocated;
-    }
   }
 
   /** Runs the case of that seed, which may have a codec. */
@@ -182,12 +154,7 @@ public final class ChaosRun {
     trainers.add(trainer);
     ServerWorker worker = new LocalSgdWorker(1, run.timeout(), Double.NaN);
     return new SimulatedWorkerParts<>(
-        run.codec().isEmpty()
-            ? worker
-            : feedback.watch(
-                slot,
-                worker,
-                run.encoder(errors.computeIfAbsent(slot, s -> new InProcessMemory()))),
+        run.codec().isEmpty() ? worker : feedback.watch(slot, worker, run.encoder()),
         trainer,
         StepTime.constant(0.1 + 0.05 * slot));
   }

@@ -18,7 +18,6 @@ import org.estafette.algorithm.Message;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
-import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.codec.SentPush;
 import org.estafette.algorithm.server.ForwardingWorker;
@@ -33,10 +32,11 @@ import org.estafette.history.Violation.Guarantee;
 import org.estafette.memory.FlatVector;
 
 /**
- * Checks that error feedback loses nothing. At any time, the sum of a slot's pseudo-gradients
- * equals the pushes known to be applied, plus the error buffer e, plus the unanswered pushes. So x
- * − mean(e) is where the run would be without the codec. Also checks that a push that the worker
- * considers applied was applied, and that one returned to the error buffer was not.
+ * Checks that error feedback loses nothing. At any time, the sum of a worker's pseudo-gradients
+ * since its codec last dropped its error equals the pushes known to be applied, plus the error
+ * buffer e, plus the unanswered pushes. So x − mean(e) is where the run would be without the codec.
+ * Also checks that a push that the worker considers applied was applied, and that one returned to
+ * the error buffer was not.
  */
 public final class ErrorFeedbackCheck {
   private static final double TOLERANCE = 1e-4;
@@ -59,6 +59,11 @@ public final class ErrorFeedbackCheck {
     double[] pushed = {};
     double[] applied = {};
     double largest;
+
+    void clear(long length) {
+      pushed = new double[(int) length];
+      applied = new double[(int) length];
+    }
   }
 
   /**
@@ -73,10 +78,7 @@ public final class ErrorFeedbackCheck {
   /** Wraps a worker so that its pushes are encoded, and observes them before and after encoding. */
   public ServerWorker watch(int slot, ServerWorker worker, PushEncoder encoder) {
     Account account = accounts.computeIfAbsent(slot, s -> new Account());
-    if (account.pushed.length == 0) {
-      account.pushed = new double[(int) encoder.length()];
-      account.applied = new double[(int) encoder.length()];
-    }
+    account.clear(encoder.length());
     return new Watched(slot, account, worker, encoder);
   }
 
@@ -84,6 +86,7 @@ public final class ErrorFeedbackCheck {
     private final int slot;
     private final Account account;
     private final PushEncoder encoder;
+    private long generation;
 
     Watched(int slot, Account account, ServerWorker plain, PushEncoder encoder) {
       super(new EncodingWorker(new Counting(plain, account), encoder, 1, null, true));
@@ -94,27 +97,32 @@ public final class ErrorFeedbackCheck {
 
     @Override
     public void on(Event event, Effects effects) {
-      boolean corrupt = corrupt(event);
+      boolean mayForget = corrupt(event) || isOfNewServer(event);
       boolean answered = event instanceof Event.Received r && r.message() instanceof GlobalModel;
-      if (!corrupt && !answered) {
-        super.on(event, effects);
-        if (event instanceof Event.RoundTrained || event instanceof Event.Started) {
-          checkBalance(event.at()); // Covers a new push, or errors inherited from a predecessor.
-        }
-        return;
-      }
       double[] before = errors();
       Map<PushId, double[]> open = open();
       super.on(event, effects);
-      if (corrupt && encoder.unanswered().isEmpty() && isZero(errors())) {
-        // The codec has cleared its state, which may have caused the corruption.
+      if (mayForget && encoder.unanswered().isEmpty() && isZero(errors())) {
+        // The codec has dropped its error, and the run assigns the steps in it again.
         open.keySet().forEach(push -> account.statuses.put(push, Status.FORGOTTEN));
-        account.pushed = new double[before.length];
-        account.applied = new double[before.length];
+        account.clear(before.length);
       } else if (answered) {
         settle(before, open);
       }
       checkBalance(event.at());
+    }
+
+    private boolean isOfNewServer(Event event) {
+      long before = generation;
+      generation =
+          Math.max(
+              before,
+              switch (event) {
+                case Event.PeersChanged e -> e.view().generation();
+                case Event.Received(GlobalModel answer, double _) -> answer.header().generation();
+                default -> 0;
+              });
+      return generation > before;
     }
 
     private static boolean corrupt(Event event) {
@@ -123,9 +131,7 @@ public final class ErrorFeedbackCheck {
         case Event.Received r ->
             r.message() instanceof GlobalModel model
                 && model.outcome() instanceof Outcome.Refused why
-                && (why.reason().badContent()
-                    || why.reason() == Refusal.QUARANTINED
-                    || why.reason() == Refusal.EXPIRED);
+                && why.reason().dropsError();
         default -> false;
       };
     }

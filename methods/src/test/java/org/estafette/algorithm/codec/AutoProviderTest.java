@@ -3,6 +3,7 @@ package org.estafette.algorithm.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
+import org.estafette.algorithm.PushFormat;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
@@ -53,9 +54,8 @@ class AutoProviderTest {
     PushEncoder encoder =
         PushEncoder.of(auto, new CodecProvider.Request(LAYOUT, 1, values)).orElseThrow();
     encoder.link(Float.BYTES * LAYOUT.length() / pushSteps);
-    encoder.round(1, steps);
+    encoder.round(1, new PushFormat(bits, 1), steps, true);
     encoder.step(1, overlaps);
-    encoder.bits(bits);
     try (EncodedVector push =
         new EncodedVector(Lease.unpooled(Float32Vector.allocate(LAYOUT.length())))) {
       EncodedVector.Payload sent = encoder.encode(push, 0, 0, 1);

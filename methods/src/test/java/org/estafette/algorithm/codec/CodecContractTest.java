@@ -54,8 +54,7 @@ class CodecContractTest {
     List<PushCodec> all = new ArrayList<>(List.of(provider.create(request)));
     provider.createForAnswers(request).ifPresent(all::add);
     if (provider.feedback() != FeedbackUse.OWN) {
-      Float32Vector error = Float32Vector.allocate(layout.length());
-      all.add(new ErrorFeedback(provider.create(request.with(true)), error, 2));
+      all.add(new ErrorFeedback(provider.create(request.with(true)), request.flushing(2)));
     }
     return all;
   }

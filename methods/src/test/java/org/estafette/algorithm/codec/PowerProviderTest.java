@@ -3,6 +3,7 @@ package org.estafette.algorithm.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.lang.foreign.MemorySegment;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.estafette.algorithm.method.OptionValues;
@@ -72,7 +73,9 @@ class PowerProviderTest {
 
   @Test
   void theErrorShouldBeSentEventually() {
-    PushCodec codec = new ErrorFeedback(codec(1), Float32Vector.allocate(LAYOUT.length()), 0);
+    PushCodec codec =
+        new ErrorFeedback(
+            codec(1), new CodecProvider.Request(LAYOUT, 1, OptionValues.of(List.of(), Map.of())));
     Float32Vector rest = matrix();
     double all = rest.squaredNorm();
     Float32Vector push = matrix();

@@ -172,6 +172,7 @@ public final class DecentralizedExchange extends Exchange {
                     0,
                     0,
                     false,
+                    null,
                     null))
             .toList();
     return new ServerState(

@@ -2,7 +2,6 @@ package org.estafette.training.exchange;
 
 import java.util.Map;
 import java.util.Optional;
-import org.estafette.algorithm.codec.PersistentMemory;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.channel.ChannelConfig;
 import org.estafette.memory.Footprint;
@@ -66,11 +65,9 @@ public abstract sealed class Exchange permits CentralExchange, DecentralizedExch
 
   /**
    * A new encoder of the configured codec for one worker's pushes; null if they are not encoded.
-   *
-   * @param memory for the error-feedback residual, which may outlive the worker's process
    */
-  public final @Nullable PushEncoder newEncoder(PersistentMemory memory) {
-    return setup.codecs().pushes(memory).orElse(null);
+  public final @Nullable PushEncoder newEncoder() {
+    return setup.codecs().pushes().orElse(null);
   }
 
   /**

@@ -21,6 +21,11 @@ final class EventFormat {
     switch (event) {
       case HistoryEvent.Sent f ->
           named(o, "sent", f.name()).put("base", f.base()).put("digest", hex(f.digest()));
+      case HistoryEvent.Withdrawn f ->
+          o.put("fact", "withdrawn")
+              .put("slot", f.slot())
+              .put("life", f.incarnation())
+              .put("push", f.sequence());
       case HistoryEvent.Duplicated f -> named(o, "doubled", f.name());
       case HistoryEvent.Lost f -> named(o, "lost", f.name()).put("why", f.why());
       case HistoryEvent.Received f -> named(o, "received", f.name()).put("digest", hex(f.digest()));
@@ -64,6 +69,9 @@ final class EventFormat {
     String event = o.path("fact").asText();
     return switch (event) {
       case "sent" -> new HistoryEvent.Sent(at, name(o), number(o, "base").asLong(), digest(o));
+      case "withdrawn" ->
+          new HistoryEvent.Withdrawn(
+              at, number(o, "slot").asInt(), number(o, "life").asInt(), number(o, "push").asLong());
       case "doubled" -> new HistoryEvent.Duplicated(at, name(o));
       case "lost" -> new HistoryEvent.Lost(at, name(o), o.path("why").asText());
       case "received" -> new HistoryEvent.Received(at, name(o), digest(o));

@@ -144,6 +144,7 @@ public final class HistoryRecorder implements AutoCloseable {
         decided(PushId.of(r.header()));
         append(new HistoryEvent.Refused(at, PushId.of(r.header()), r.reason()));
       }
+      case Decision.Withdrawn w -> append(HistoryEvent.Withdrawn.of(at, w));
       case Decision.Assigned a -> assigned.add(a);
       default -> {}
     }

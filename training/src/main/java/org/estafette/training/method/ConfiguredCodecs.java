@@ -8,10 +8,10 @@ import java.util.Optional;
 import org.estafette.algorithm.codec.CodecProvider;
 import org.estafette.algorithm.codec.Encoding;
 import org.estafette.algorithm.codec.FeedbackUse;
-import org.estafette.algorithm.codec.PersistentMemory;
 import org.estafette.algorithm.codec.PushCodec;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.method.OptionValues;
+import org.estafette.algorithm.server.HeldBack;
 import org.estafette.algorithm.server.InitialParameters;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerWorker;
@@ -66,15 +66,14 @@ public final class ConfiguredCodecs {
   /**
    * A new encoder for one worker's pushes; empty if they are not encoded.
    *
-   * @param memory for the error-feedback residual
    * @throws ConfigException if an option of the codec is out of range, or it does not support the
    *     error-feedback setting
    */
-  public Optional<PushEncoder> pushes(PersistentMemory memory) {
+  public Optional<PushEncoder> pushes() {
     return config.withoutServer()
         ? Optional.empty()
         : MethodKind.CODEC.make(
-            choice, provider -> PushEncoder.of(provider, pushRequest(provider), memory));
+            choice, provider -> PushEncoder.of(provider, pushRequest(provider)));
   }
 
   /**
@@ -99,7 +98,11 @@ public final class ConfiguredCodecs {
   /** The same for a server whose workers may exchange directly. */
   public Server direct(Server plain, long run) {
     return new EncodingServer(
-        plain, this::answers, initial, parameters(), new DirectRounds(run, layout, config.seed()));
+        plain,
+        this::answers,
+        initial,
+        parameters(),
+        new DirectRounds(run, layout, config.seed(), new HeldBack(plain)));
   }
 
   /**
@@ -107,7 +110,7 @@ public final class ConfiguredCodecs {
    */
   public ServerWorker direct(ServerWorker worker) {
     return worker instanceof EncodingWorker encoding
-        ? new DirectWorker(encoding, encoding::takeBack, layout, config.seed())
+        ? new DirectWorker(encoding, encoding, layout, config.seed())
         : worker;
   }
 

@@ -85,6 +85,20 @@ public final class DecisionMetrics {
         at, o.worker(), o.marked() ? Metric.Kind.OUTLIER : Metric.Kind.ORDINARY, o.reason());
   }
 
+  static Metric of(double at, Decision.Withdrawn w) {
+    return new Metric.WorkerEvent(
+        at,
+        w.worker().toString(),
+        Metric.Kind.NOTE,
+        w.steps()
+            + " local steps ("
+            + w.tokens()
+            + " tokens) no longer count and are assigned again, because a part of them has not"
+            + " reached the model",
+        w.incarnation(),
+        w.steps());
+  }
+
   static Metric of(double at, Decision.Wasted w) {
     return new Metric.WorkerEvent(
         at,

@@ -524,6 +524,12 @@ public final class RunMonitor {
         counts.wasted(w.steps(), w.tokens());
         metrics.write(DecisionMetrics.of(at, w));
       }
+      case Decision.Withdrawn w -> {
+        work.withdraw(w);
+        counts.wasted(w.steps(), w.tokens());
+        points.wentBack();
+        metrics.write(DecisionMetrics.of(at, w));
+      }
       case Decision.Outlier o -> workers.write(o.worker(), DecisionMetrics.of(at, o));
       case Decision.RoundClosed r -> {}
     }

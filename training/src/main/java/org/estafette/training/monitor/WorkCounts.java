@@ -3,6 +3,7 @@ package org.estafette.training.monitor;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
 
@@ -110,6 +111,17 @@ public final class WorkCounts {
     if (!worker.isRegion()) {
       otherData.count(machines.machine(worker), round.steps() * share);
     }
+  }
+
+  /** Takes steps out of the count again. */
+  void withdraw(Decision.Withdrawn steps) {
+    tokens -= steps.tokens();
+    localSteps -= steps.steps();
+    batches -= steps.batches();
+    tokensBefore = Math.min(tokensBefore, tokens);
+    // After a resume, the steps may be older than these counts.
+    workerSteps.computeIfPresent(steps.worker(), (_, own) -> Math.max(0, own - steps.steps()));
+    workerBatches.computeIfPresent(steps.worker(), (_, own) -> Math.max(0, own - steps.batches()));
   }
 
   /** Notes whose data a round in a region has used. Its steps count when the region pushes. */

@@ -307,6 +307,11 @@ public final class ProcessTrainer implements LocalTrainer {
     return outOfData;
   }
 
+  /** Whether the script has left its loop. */
+  public boolean isAtEnd() {
+    return last;
+  }
+
   /** Whether the script is ending, and takes no more models. */
   private boolean exiting() {
     return last && outOfData.isEmpty();

@@ -376,13 +376,12 @@ public final class StateCheckpoints {
     Object digests = newest.attributes().get(DIGESTS);
     boolean formerServer = generation instanceof Number n && n.longValue() != state.generation();
     boolean differs =
-        formerServer
-            && (state.model() != null
-                ? !newest.folder().equals(resumedFrom)
-                : digests != null && !digests.equals(VectorDigests.of(state.vectors())));
+        state.model() != null
+            ? formerServer && !newest.folder().equals(resumedFrom)
+            : digests != null && !digests.equals(VectorDigests.of(state.vectors()));
     if (differs) {
-      // The previous server's last pushes were lost with it, so this version now has different
-      // contents.
+      // A version has other contents once the previous server's last pushes were lost with it, or a
+      // direct exchange has brought the values of its own last pushes.
       store.setAside(newest);
       return null;
     }

@@ -11,7 +11,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
-import org.estafette.algorithm.codec.PersistentMemory;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.path.Modules;
 import org.estafette.algorithm.path.SharedModules;
@@ -460,7 +459,7 @@ public final class SimulatedRun implements AutoCloseable {
   private @Nullable PushEncoder encoder(int slot) {
     PushEncoder encoder = encoders[slot];
     if (encoder == null) {
-      encoder = parts.exchange().newEncoder(PersistentMemory.NONE);
+      encoder = parts.exchange().newEncoder();
       encoders[slot] = encoder;
     }
     SimulationSection.Node node = node(slot);

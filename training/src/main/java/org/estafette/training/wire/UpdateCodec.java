@@ -17,6 +17,7 @@ import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.PushFormat;
+import org.estafette.algorithm.PushPart;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.Update;
@@ -179,6 +180,10 @@ public final class UpdateCodec {
     b.putInt(r.shard()).putLong(r.counted());
     optional(b, r.coverage().isAll() ? null : r.coverage(), UpdateCodec::coverage);
     b.putDouble(r.headStart());
+    optional(
+        b,
+        r.part(),
+        (to, part) -> flag(to.putInt(part.turn()).putInt(part.count()), part.restInTrainer()));
   }
 
   private static RoundReport report(ByteBuffer b) throws UnreadableUpdateException {
@@ -191,12 +196,17 @@ public final class UpdateCodec {
             b.getInt(),
             b.getLong(),
             follows(b) ? coverage(b) : Coverage.ALL,
-            b.getDouble());
+            b.getDouble(),
+            follows(b) ? new PushPart(b.getInt(), b.getInt(), follows(b)) : null);
     // It may exceed the tokens of the data: with rewards, those of the answers count.
     if (r.counted() < 0) {
       throw new UnreadableUpdateException("counted=" + r.counted() + " (expected >= 0)");
     }
     return r;
+  }
+
+  private static void flag(ByteBuffer b, boolean set) {
+    b.put((byte) (set ? 1 : 0));
   }
 
   private static void coverage(ByteBuffer b, Coverage coverage) {
@@ -271,7 +281,10 @@ public final class UpdateCodec {
     order(b, a.order());
     text(b, a.reason());
     optional(b, a.overlapped(), UpdateCodec::order);
-    optional(b, a.format(), (to, format) -> to.putDouble(format.bits()).putLong(format.turn()));
+    optional(
+        b,
+        a.format(),
+        (to, format) -> flag(to.putDouble(format.bits()).putLong(format.turn()), format.whole()));
   }
 
   private static Assignment assignment(ByteBuffer b) throws UnreadableUpdateException {
@@ -280,7 +293,7 @@ public final class UpdateCodec {
         order(b),
         text(b),
         follows(b) ? order(b) : null,
-        follows(b) ? new PushFormat(b.getDouble(), b.getLong()) : null);
+        follows(b) ? new PushFormat(b.getDouble(), b.getLong(), follows(b)) : null);
   }
 
   private static void order(ByteBuffer b, TrainOrder o) {

@@ -29,7 +29,8 @@ final class LossAverageTest {
       }
     }
     assertThat(monitor.now().withUnpushed().trainLoss()).isCloseTo(0.001, within(1e-4));
-    RoundReport all = new RoundReport(100, 10_000, 100, sum / counted, 0, counted, Coverage.ALL, 0);
+    RoundReport all =
+        new RoundReport(100, 10_000, 100, sum / counted, 0, counted, Coverage.ALL, 0, null);
     monitor.decided(
         100, new Decision.Applied(new Header(1, worker, 1, 1, 1, 0, 1), all, 0, 1, 1, false));
     assertThat(all.meanLoss()).isGreaterThan(0.02);

@@ -170,7 +170,7 @@ final class RunMonitorTest {
   private static void push(RunMonitor monitor, long round, int steps, double meanLoss) {
     Header push = new Header(1, PeerId.worker(0), 1, 1, round, 0, round);
     RoundReport report =
-        new RoundReport(steps, 10L * steps, 1, meanLoss, 0, 4L * steps, Coverage.ALL, 0);
+        new RoundReport(steps, 10L * steps, 1, meanLoss, 0, 4L * steps, Coverage.ALL, 0, null);
     monitor.decided(round, new Decision.Applied(push, report, 0, 1, round, false));
   }
 

@@ -298,13 +298,15 @@ final class DirectExchangeTest {
   }
 
   @Test
-  void aPushThatDiesWithItsWorkerShouldBeNamed() throws Exception {
+  void theStepsOfAPushThatDiesWithItsWorkerShouldBeAssignedAgain() throws Exception {
     double arrived = run("").pushes("worker-2").get(20).seconds();
     Outcome died = run("simulation.deaths=[{at:" + (arrived + 0.01) + ",slot:2,downtime:1e6}]");
 
-    assertThat(died.notes())
-        .contains("worker-2 is gone")
-        .contains("last push has not reached the model");
+    assertThat(died.metrics())
+        .anyMatch(m ->
+            m instanceof Metric.WorkerEvent e
+                && e.worker().equals("worker-2")
+                && e.reason().contains("are assigned again"));
   }
 
   @Test

@@ -84,7 +84,7 @@ class PayloadsTest {
       delta.set(i, i);
     }
     return new PseudoGradient(
-        HEADER, Lease.unpooled(delta), new RoundReport(1, 1, 1, 1, 0, 1, coverage, 0));
+        HEADER, Lease.unpooled(delta), new RoundReport(1, 1, 1, 1, 0, 1, coverage, 0, null));
   }
 
   @Test

@@ -117,7 +117,9 @@ final class UpdateCodecTest {
     Header header = new Header(7, PeerId.worker(3), 2, 11, 5, 42, 9);
     Update push =
         new PseudoGradient(
-            header, PAYLOAD, new RoundReport(2, 900, 1.25, -0.5, 1, counted, Coverage.ALL, 0));
+            header,
+            PAYLOAD,
+            new RoundReport(2, 900, 1.25, -0.5, 1, counted, Coverage.ALL, 0, null));
     assertThat(UpdateCodec.read(ByteBuffer.wrap(UpdateCodec.write(push)), PAYLOAD))
         .isEqualTo(new UpdateCodec.Read(push, null));
   }

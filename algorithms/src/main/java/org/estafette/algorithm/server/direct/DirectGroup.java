@@ -185,12 +185,12 @@ final class DirectGroup {
     }
   }
 
-  /** Keeps a receipt for the next orders; false if the sender of that push is gone. */
-  boolean add(Term term, int slices, BitSet lost) {
+  /** Keeps a receipt for the next orders, unless the sender of that push is gone. */
+  void add(Term term, int slices, BitSet lost) {
     Source push = term.source();
     Known worker = known.get(push.sender());
     if (worker == null || worker.incarnation != push.incarnation()) {
-      return false;
+      return;
     }
     // What is taken back gets the weight of a later push, and so would escape a discount.
     double share = Math.abs(term.factor()) / worker.weight;
@@ -199,7 +199,6 @@ final class DirectGroup {
       worker.receipts.remove();
     }
     worker.untold = REPETITIONS;
-    return true;
   }
 
   /** Sends a worker its orders, if it needs any. */

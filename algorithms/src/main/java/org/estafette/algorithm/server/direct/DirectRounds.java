@@ -30,6 +30,7 @@ import org.estafette.algorithm.codec.AutoFormats.Format;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.scheduler.DirectPlan;
 import org.estafette.algorithm.scheduler.Transfer;
+import org.estafette.algorithm.server.HeldBack;
 import org.estafette.algorithm.server.Outline;
 import org.estafette.algorithm.server.direct.DirectMessage.Call;
 import org.estafette.algorithm.server.direct.DirectMessage.Change;
@@ -113,13 +114,16 @@ public final class DirectRounds {
   private double mostNorm;
   private boolean announced;
 
-  /** Whether it goes on from a checkpoint, and has yet to say what that may have cost. */
-  private boolean tookOver;
+  private final HeldBack heldBack;
+
+  /** Whether the server has yet to act on pushes that have arrived or been given back. */
+  private boolean settled;
 
   /**
    * @param seed the run's
    */
-  public DirectRounds(long run, Layout layout, long seed) {
+  public DirectRounds(long run, Layout layout, long seed, HeldBack heldBack) {
+    this.heldBack = heldBack;
     this.length = layout.length();
     this.formats = new AutoFormats(layout);
     this.coordinates = Outline.coordinates(length, seed);
@@ -131,7 +135,6 @@ public final class DirectRounds {
   /** The server begins a generation. */
   public void started(long generation) {
     self = new Header(self.run(), PeerId.SERVER, 0, 0, generation, 0, 0);
-    tookOver = generation > 1;
   }
 
   /** Takes in a pull, and says whether its worker can take part. */
@@ -228,12 +231,6 @@ public final class DirectRounds {
   /** Makes a group of these workers, who have the same parameters. */
   public void regroup(List<PeerId> able, double now, Effects effects) {
     group.regroup(able, now, self, effects);
-    if (tookOver && !group.members().isEmpty()) {
-      tookOver = false;
-      notes.add(
-          "if the members also exchanged directly before the checkpoint, it may lack the last push"
-              + " of each, although its steps count");
-    }
     if (running == null && !group.partition().owners().contains(PeerId.SERVER)) {
       owner.dropResidual();
     }
@@ -253,16 +250,16 @@ public final class DirectRounds {
 
   private void settle(Term term, int slices, BitSet lost) {
     Source push = term.source();
-    if (!group.add(term, slices, lost) && !lost.isEmpty()) {
-      String note =
-          push.sender()
-              + " is gone, and "
-              + (lost.cardinality() == slices ? "" : "a part of ")
-              + "its last push has not reached the model, although its steps count";
-      if (!notes.contains(note)) {
-        notes.add(note);
-      }
-    }
+    group.add(term, slices, lost);
+    heldBack.arrived(push.sender(), push.incarnation(), push.number(), lost.isEmpty());
+    settled = true;
+  }
+
+  /** Whether pushes have arrived or been given back since the last call. */
+  public boolean takeSettled() {
+    boolean any = settled;
+    settled = false;
+    return any;
   }
 
   public boolean isMember(PeerId worker) {
@@ -319,8 +316,33 @@ public final class DirectRounds {
             .map(worker -> Objects.requireNonNull(cuts.get(worker)))
             .map(cut -> isUsable(cut.partition()) ? cut : new Cut(cut.format(), group.partition()))
             .toList();
-    Cut usual =
-        Collections.max(latest, Comparator.comparingInt(cut -> Collections.frequency(latest, cut)));
+    begin(
+        Collections.max(latest, Comparator.comparingInt(cut -> Collections.frequency(latest, cut))),
+        waiting,
+        parameters,
+        known,
+        now,
+        effects);
+  }
+
+  /** The senders of accepted pushes that no exchange has carried yet, the earliest first. */
+  public List<PeerId> leftOver() {
+    return accepted.stream().map(push -> push.term().source().sender()).distinct().toList();
+  }
+
+  /** Begins an exchange in the form of the earliest push that is {@link #leftOver}. */
+  public void beginForLeftOver(
+      Float32Vector parameters, Float32Vector known, double now, Effects effects) {
+    begin(accepted.getFirst().cut(), leftOver(), parameters, known, now, effects);
+  }
+
+  private void begin(
+      Cut usual,
+      List<PeerId> waiting,
+      Float32Vector parameters,
+      Float32Vector known,
+      double now,
+      Effects effects) {
     List<Accepted> carried = accepted.stream().filter(push -> push.cut().equals(usual)).toList();
     accepted.removeAll(carried);
     Exchange exchange =
@@ -332,7 +354,9 @@ public final class DirectRounds {
             group.receivers(exchanges),
             now,
             wire);
-    giveBack(push -> push.before() + MOST_WAIT <= exchanges);
+    giveBack(push ->
+        push.before() + MOST_WAIT <= exchanges
+            && !heldBack.isLastPush(push.term().source().sender()));
     double norm =
         exchange.contribute(parameters, known)
             + carried.stream()
@@ -592,6 +616,7 @@ public final class DirectRounds {
   /** Sends what must precede an answer to that worker. */
   public void beforeAnswer(PeerId to, Effects effects) {
     group.beforeAnswer(to, self, effects);
+    heldBack.told(to);
   }
 
   /**

@@ -46,9 +46,13 @@ public final class DirectWorker extends ForwardingWorker {
 
   private static final String WANT = "sums";
 
-  /** What takes back a slice that has not reached the model. */
+  /** The worker's codec. */
   public interface Errors {
+    /** Takes back that share of a slice which has not reached the model. */
     void takeBack(PackedVector push, int slice, int slices, double share);
+
+    /** Whether the worker stops after its latest push, whose form then fits no exchange. */
+    boolean isLastPush();
   }
 
   /** A push that awaits its receipt. */
@@ -274,6 +278,7 @@ public final class DirectWorker extends ForwardingWorker {
       direct =
           format != null
               && !partition.owners().isEmpty()
+              && !errors.isLastPush()
               && (direct || format.bits() < DIRECT_BELOW_BITS);
     }
     if (direct && !repeated && format != null) {

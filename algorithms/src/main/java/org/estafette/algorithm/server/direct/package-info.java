@@ -16,11 +16,10 @@
  *
  * <p>The server alone decides which sums count, so all members keep the same parameters. One that
  * lacks a sum gets it from the server. Whatever is late is left out, and a receipt has its sender
- * add that slice to its next push. Work is thus lost only with its worker, which the server notes.
+ * add that slice to its next push. If that never comes, the server assigns the steps again.
  *
- * <p>A push that is on its way is in no checkpoint, so a failover may lose one push of each member,
- * as it may lose what their codecs hold back. {@link org.estafette.algorithm.scheduler.DirectPlan}
- * has the rules.
+ * <p>The members' last pushes carry every parameter, and share one last exchange. {@link
+ * org.estafette.algorithm.scheduler.DirectPlan} has the rules.
  */
 @NullMarked
 package org.estafette.algorithm.server.direct;

@@ -16,7 +16,13 @@ record Answer(PeerId to, Receiver receiver, GlobalModel model) {
         model.header(), parameters, model.answers(), model.outcome(), model.assignment());
   }
 
-  /** The same answer with a wish for the next push. */
+  /** Whether the next push must carry every parameter. */
+  private boolean asksForWhole() {
+    Assignment next = model.assignment();
+    return next != null && next.format() != null && next.format().whole();
+  }
+
+  /** The same answer with another wish for the next push, which stays whole if it had to be. */
   Answer asking(PushFormat format) {
     Assignment next = model.assignment();
     return next == null
@@ -30,6 +36,10 @@ record Answer(PeerId to, Receiver receiver, GlobalModel model) {
                 model.answers(),
                 model.outcome(),
                 new Assignment(
-                    next.round(), next.order(), next.reason(), next.overlapped(), format)));
+                    next.round(),
+                    next.order(),
+                    next.reason(),
+                    next.overlapped(),
+                    format.wholeIf(asksForWhole()))));
   }
 }

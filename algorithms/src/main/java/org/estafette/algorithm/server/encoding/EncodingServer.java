@@ -31,6 +31,7 @@ import org.estafette.algorithm.codec.FragmentsProvider;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.codec.Series;
 import org.estafette.algorithm.server.ForwardingServer;
+import org.estafette.algorithm.server.HeldBack;
 import org.estafette.algorithm.server.InitialParameters;
 import org.estafette.algorithm.server.Release;
 import org.estafette.algorithm.server.Server;
@@ -161,6 +162,11 @@ public final class EncodingServer extends ForwardingServer {
       super.on(passed, encoding);
     }
     encoding.sendShared(ServerSchedule.roundsBegun(this) != rounds);
+    while (group != null && group.rounds.takeSettled()) {
+      EncodingEffects further = new EncodingEffects(effects, event.at());
+      new HeldBack(this).review(event.at(), further);
+      further.sendShared(false);
+    }
   }
 
   /** The event with outlines in place of heads; null if nothing is left of it. */
@@ -251,6 +257,9 @@ public final class EncodingServer extends ForwardingServer {
     receiver.turn = Math.max(receiver.turn, Receiver.OWN_TURN);
     if (receiver.encoder == null || !receiver.encoder.encoding().equals(encoding)) {
       receiver.encoder = encoders.apply(encoding).orElse(null);
+    }
+    if (receiver.encoder == null) {
+      receivers.forget(worker); // The worker keeps no answer to such a push either.
     }
   }
 
@@ -366,7 +375,8 @@ public final class EncodingServer extends ForwardingServer {
         encoder.round(turn, Double.NaN);
         sent = direct != null ? direct : difference(answer, encoder, base, together);
       }
-      if (receivers.isShared(receiver) && (next == null || receiver.misfits >= MOST_MISFITS)) {
+      boolean rests = next == null && (group == null || !group.staysToTheEnd(answer.to()));
+      if (receivers.isShared(receiver) && (rests || receiver.misfits >= MOST_MISFITS)) {
         receivers.fork(receiver);
       }
       return sent;

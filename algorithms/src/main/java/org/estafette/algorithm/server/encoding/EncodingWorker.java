@@ -18,9 +18,10 @@ import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Pull;
-import org.estafette.algorithm.PushFormat;
+import org.estafette.algorithm.PushPart;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.codec.EncodedVector;
+import org.estafette.algorithm.codec.Encoding;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.codec.PushReturn;
 import org.estafette.algorithm.codec.SentPush;
@@ -28,6 +29,7 @@ import org.estafette.algorithm.server.ForwardingWorker;
 import org.estafette.algorithm.server.InitialParameters;
 import org.estafette.algorithm.server.ServerWorker;
 import org.estafette.algorithm.server.WorkerState;
+import org.estafette.algorithm.server.direct.DirectWorker;
 import org.estafette.algorithm.train.Difference;
 import org.estafette.algorithm.train.RoundStart;
 import org.estafette.memory.Blocks;
@@ -43,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * push as far as the server's answers tell. Answers that are differences become whole parameters
  * here (see {@link EncodingServer}).
  */
-public final class EncodingWorker extends ForwardingWorker {
+public final class EncodingWorker extends ForwardingWorker implements DirectWorker.Errors {
   private static final String UNANSWERED = "unanswered-";
   private static final String RECEIVED = "received-";
 
@@ -54,8 +56,8 @@ public final class EncodingWorker extends ForwardingWorker {
   private final double stepAhead;
   private final boolean mayOverlap;
 
-  /** The parameters that encoded answers build on; null if answers are not encoded. */
-  private final @Nullable LastAnswer received;
+  /** The parameters that encoded answers build on. */
+  private final LastAnswer received = new LastAnswer();
 
   private final @Nullable InitialParameters initial;
 
@@ -63,6 +65,12 @@ public final class EncodingWorker extends ForwardingWorker {
   private @Nullable Pull measuring;
 
   private int incarnation;
+  private long generation;
+
+  /** The part of the model that the latest push carries; null for all of it. */
+  private @Nullable PushPart part;
+
+  private boolean lastPush;
 
   /** The round that the latest answer has assigned. */
   private @Nullable Assignment assigned;
@@ -174,7 +182,6 @@ public final class EncodingWorker extends ForwardingWorker {
     this.initial = initial;
     this.stepAhead = stepAhead;
     this.encoder = encoder;
-    this.received = encoder.readsAnswers() ? new LastAnswer() : null;
   }
 
   @Override
@@ -192,22 +199,41 @@ public final class EncodingWorker extends ForwardingWorker {
       return;
     }
     super.on(passed, new EncodingEffects(effects));
-    encoder.idle(); // The push is in flight and the next round has begun.
   }
 
-  /** See {@link PushEncoder#takeBack}. */
+  @Override
   public void takeBack(PackedVector push, int slice, int slices, double share) {
     encoder.takeBack(push, slice, slices, share);
     dropStart();
   }
 
   @Override
+  public boolean isLastPush() {
+    return lastPush;
+  }
+
+  /**
+   * A server assigns again what an earlier incarnation held back or had on its way, and so does its
+   * successor. Sending that as well would put those steps into the model twice.
+   */
+  private void talksTo(int ownIncarnation, long ofServer) {
+    boolean anew = ownIncarnation != incarnation || ofServer > generation;
+    incarnation = ownIncarnation;
+    generation = Math.max(generation, ofServer);
+    if (anew && (encoder.holdsBack() || !encoder.unanswered().isEmpty())) {
+      encoder.forget();
+      dropStart();
+    }
+  }
+
+  @Override
   public @Nullable Lease lastAnswer() {
-    return received == null || received.parameters == null ? null : received.parameters.retain();
+    return received.parameters == null ? null : received.parameters.retain();
   }
 
   /** Takes over an answer, and returns it with whole parameters; null if it is of no use. */
   private @Nullable GlobalModel receive(GlobalModel model, Effects effects) {
+    talksTo(incarnation, model.header().generation());
     Pull pull = measuring;
     if (pull != null && model.answers() == pull.header().sequence()) {
       measuring = null;
@@ -218,25 +244,23 @@ public final class EncodingWorker extends ForwardingWorker {
         return null;
       }
     }
-    GlobalModel whole = model;
-    if (received != null) {
-      if (model.base() == InitialParameters.BASE
-          && initial != null
-          && model.header().generation() >= received.generation) {
-        initial.values().ifPresent(received::beginWith);
-      }
-      String problem = received.problem(model);
-      if (problem != null) {
-        // The worker asks again after its timeout and then receives whole parameters.
-        effects.decided(new Decision.Refused(model.header(), Refusal.UNKNOWN_VERSION, problem));
-        model.discard();
-        return null;
-      }
-      if (!changesOnlyHeldFragment(model)) {
-        dropStart();
-      }
-      whole = received.complete(model, effects);
+
+    if (model.base() == InitialParameters.BASE
+        && initial != null
+        && model.header().generation() >= received.generation) {
+      initial.values().ifPresent(received::beginWith);
     }
+    String problem = received.problem(model);
+    if (problem != null) {
+      // The worker asks again after its timeout and then receives whole parameters.
+      effects.decided(new Decision.Refused(model.header(), Refusal.UNKNOWN_VERSION, problem));
+      model.discard();
+      return null;
+    }
+    if (!changesOnlyHeldFragment(model)) {
+      dropStart();
+    }
+    GlobalModel whole = received.complete(model, effects);
     assigned = model.assignment();
     answered(whole);
     return whole;
@@ -287,9 +311,8 @@ public final class EncodingWorker extends ForwardingWorker {
       heldFragment = difference.fragment();
     }
     Assignment round = super.state().current();
-    PushFormat format = round == null ? null : round.format();
-    encoder.round(format == null ? e.round() : format.turn(), e.seconds());
-    encoder.bits(format == null ? 0 : format.bits());
+    encoder.round(
+        e.round(), round == null ? null : round.format(), e.seconds(), heldFragment == null);
     encoder.step(e.seconds() / Math.max(1, e.result().steps()), e.overlaps());
     return new Event.RoundTrained(
         e.round(),
@@ -341,7 +364,7 @@ public final class EncodingWorker extends ForwardingWorker {
 
     @Override
     public void send(PeerId to, Message message) {
-      incarnation = message.header().incarnation();
+      talksTo(message.header().incarnation(), message.header().generation());
       if (message instanceof Pull pull && pull.diverged()) {
         encoder.forget();
         dropStart();
@@ -350,7 +373,7 @@ public final class EncodingWorker extends ForwardingWorker {
           to,
           switch (message) {
             case PseudoGradient push -> encoded(push);
-            case Pull pull when received != null -> {
+            case Pull pull when encoder.readsAnswers() -> {
               received.keep(true);
               yield offering(pull);
             }
@@ -361,38 +384,47 @@ public final class EncodingWorker extends ForwardingWorker {
 
   private PseudoGradient encoded(PseudoGradient push) {
     Header h = push.header();
-    boolean own = push.delta() instanceof EncodedVector;
-    EncodedVector delta = own ? (EncodedVector) push.delta() : new EncodedVector(push.delta());
+    EncodedVector delta =
+        push.delta() instanceof EncodedVector own ? own : new EncodedVector(push.delta());
+    if (!delta.settled()) { // Otherwise the push is being repeated.
+      encode(delta, h);
+    }
+    // A codec without answers of its own gets them for the pushes that another has written for it.
+    Encoding encoding = EncodedVector.encoding(delta);
+    received.keep(
+        encoding != null && (encoder.readsAnswers() || !encoding.equals(encoder.encoding())));
+    if (EncodedVector.packed(delta).stream()
+        .noneMatch(sent -> sent.blocks().equals(heldFragment))) {
+      dropStart(); // The error has changed elsewhere, too.
+    }
+    return new PseudoGradient(h, delta, push.report().withPart(part));
+  }
+
+  private void encode(EncodedVector delta, Header h) {
+    boolean stopping = encoder.isStopping();
     EncodedVector.Payload kept =
         encoder.encode(delta, h.sender().slot(), h.incarnation(), h.sequence());
     if (kept != null) {
       encoder.sent(new SentPush(h.incarnation(), h.generation(), h.sequence(), kept, null));
     }
-    if (received != null) {
-      received.keep(EncodedVector.payload(delta) != null);
-    }
-    if (EncodedVector.packed(delta).stream()
-        .noneMatch(sent -> sent.blocks().equals(heldFragment))) {
-      dropStart(); // The error has changed elsewhere, too.
-    }
-    return own ? push : new PseudoGradient(h, delta, push.report());
+    PushPart sent = encoder.part();
+    part = sent == null ? null : new PushPart(sent.turn(), sent.count(), heldFragment != null);
+    lastPush = stopping && sent == null;
   }
 
   /**
    * Reports outcomes to the codec. Only the first answer to a push counts; later ones repeat it.
-   * The answer to a pull says which pushes of the worker the server has, or found in a checkpoint.
+   * The answer to a pull says which pushes of the worker the server has.
    */
   private void answered(GlobalModel model) {
-    long generation = model.header().generation();
     Iterator<SentPush> pushes = encoder.unanswered().iterator();
     while (pushes.hasNext()) {
       SentPush push = pushes.next();
-      boolean sameSession = push.generation() == generation && push.incarnation() == incarnation;
-      if (generation < push.generation() || (sameSession && model.answers() < push.sequence())) {
+      if (model.header().generation() < push.generation() || model.answers() < push.sequence()) {
         return; // An answer to an earlier message, or from a former server.
       }
-      if (sameSession && model.answers() == push.sequence()) {
-        if (model.outcome() instanceof Outcome.Refused r && mustNotComeAgain(r.reason())) {
+      if (model.answers() == push.sequence()) {
+        if (model.outcome() instanceof Outcome.Refused r && r.reason().dropsError()) {
           encoder.forget();
           dropStart();
           return;
@@ -410,7 +442,7 @@ public final class EncodingWorker extends ForwardingWorker {
           && w.includes(push.incarnation(), push.sequence())) {
         encoder.applied(push);
       } else {
-        returned(push, sameSession ? PushReturn.SUPERSEDED : PushReturn.LOST);
+        returned(push, PushReturn.SUPERSEDED);
       }
     }
   }
@@ -418,11 +450,6 @@ public final class EncodingWorker extends ForwardingWorker {
   private void returned(SentPush push, PushReturn why) {
     encoder.returned(push, why);
     dropStart();
-  }
-
-  /** Rounds in quarantine would pile up in the error, and an expired one would come later still. */
-  private static boolean mustNotComeAgain(Refusal reason) {
-    return reason.badContent() || reason == Refusal.QUARANTINED || reason == Refusal.EXPIRED;
   }
 
   private static boolean applied(SentPush push, Outcome outcome) {
@@ -441,7 +468,7 @@ public final class EncodingWorker extends ForwardingWorker {
           UNANSWERED + push.sequence() + "@" + push.generation() + "@" + push.incarnation(),
           encoder.vector(push));
     }
-    if (received != null && received.parameters != null) {
+    if (received.parameters != null) {
       codec.put(
           RECEIVED + received.answer + "@" + received.generation, received.parameters.vector());
     }
@@ -454,6 +481,7 @@ public final class EncodingWorker extends ForwardingWorker {
   public void restore(WorkerState state) {
     super.restore(state);
     incarnation = state.incarnation();
+    generation = state.generation();
     encoder.restore(state.codec());
     state
         .codec()
@@ -470,7 +498,7 @@ public final class EncodingWorker extends ForwardingWorker {
                         null,
                         copyOf(saved)));
 
-          } else if (name.startsWith(RECEIVED) && received != null) {
+          } else if (name.startsWith(RECEIVED)) {
             received.keep(true);
             received.set(
                 Lease.unpooled(copyOf(saved)), Long.parseLong(parts[1]), Long.parseLong(parts[2]));
@@ -488,8 +516,6 @@ public final class EncodingWorker extends ForwardingWorker {
   public void close() {
     super.close();
     dropStart();
-    if (received != null) {
-      received.drop();
-    }
+    received.drop();
   }
 }

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Event;
@@ -17,6 +16,7 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PushFormat;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.scheduler.Transfer;
+import org.estafette.algorithm.server.HeldBack;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerSchedule;
 import org.estafette.algorithm.server.direct.DirectRounds;
@@ -84,7 +84,14 @@ final class GroupAnswers {
   }
 
   private boolean isWanted(PeerId worker, Receiver receiver, double now) {
-    return receiver.direct && receiver.turn != Receiver.NO_ROUND && rounds.wants(worker, now);
+    return receiver.direct
+        && (receiver.turn != Receiver.NO_ROUND || staysToTheEnd(worker))
+        && rounds.wants(worker, now);
+  }
+
+  /** A member whose steps are done still sums its slice of the others' last pushes. */
+  boolean staysToTheEnd(PeerId worker) {
+    return rounds.isMember(worker) && new HeldBack(server).inLastRounds();
   }
 
   /** Lets the rules compare the two ways, once in a round. */
@@ -118,16 +125,12 @@ final class GroupAnswers {
    */
   boolean holds(Answer answer, boolean endsRound) {
     GlobalModel message = answer.model();
-    if (Stream.concat(queued.stream(), awaiting.stream())
-        .anyMatch(held ->
-            held.receiver().equals(answer.receiver())
-                && held.model().answers() == message.answers())) {
-      rounds.askedAgain();
-      message.discard();
+    if (replacesHeld(queued, answer) || replacesHeld(awaiting, answer)) {
       return true;
     }
     if (!(endsRound || rounds.isStalledFor(answer.to()))
         || !rounds.canAnswer(answer.to())
+        || (message.assignment() == null && staysToTheEnd(answer.to()))
         || !(message.outcome() instanceof Outcome.Applied)
         || message.answers() == answer.receiver().request) {
       return false;
@@ -135,6 +138,24 @@ final class GroupAnswers {
 
     queued.add(new Answer(answer.to(), answer.receiver(), answer.with(NOTHING)));
     return true;
+  }
+
+  /** A second answer to a push only matters if it has a round, and the first had none. */
+  private boolean replacesHeld(List<Answer> held, Answer answer) {
+    for (int i = 0; i < held.size(); i++) {
+      Answer first = held.get(i);
+      if (first.receiver().equals(answer.receiver())
+          && first.model().answers() == answer.model().answers()) {
+        if (first.model().assignment() == null && answer.model().assignment() != null) {
+          held.set(i, new Answer(answer.to(), answer.receiver(), answer.with(NOTHING)));
+        } else {
+          rounds.askedAgain();
+          answer.model().discard();
+        }
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Takes over an event that the server within must not see, and says whether it was one. */
@@ -153,7 +174,7 @@ final class GroupAnswers {
       awaiting.replaceAll(inOneFormat(awaiting));
       // Those that leave the group now still get the sums by their names.
       regroupAndRelease(awaiting, now, effects, send);
-      if (!queued.isEmpty()) {
+      if (!queued.isEmpty() || hasLastPushes()) {
         effects.setTimer(BEGIN, 0); // Between two events, the server can be saved.
       }
     } else if (!rounds.isRunning() && !queued.isEmpty()) {
@@ -170,7 +191,20 @@ final class GroupAnswers {
         awaiting.addAll(queued);
         queued.clear();
       }
+    } else if (!rounds.isRunning() && model != null && hasLastPushes()) {
+      rounds.beginForLeftOver(
+          (Float32Vector) server.parameters(),
+          (Float32Vector) model.parameters().vector(),
+          now,
+          effects);
     }
+  }
+
+  /** The members' last pushes share one exchange, which begins when none of them has a round. */
+  private boolean hasLastPushes() {
+    return !rounds.leftOver().isEmpty()
+        && receivers.byWorker.entrySet().stream()
+            .noneMatch(e -> rounds.isMember(e.getKey()) && e.getValue().turn != Receiver.NO_ROUND);
   }
 
   /**
@@ -182,7 +216,7 @@ final class GroupAnswers {
         answers.stream()
             .map(answer -> answer.model().assignment())
             .map(next -> next == null ? null : next.format())
-            .filter(format -> format != null && format.bits() > 0)
+            .filter(format -> format != null && format.bits() > 0 && !format.whole())
             .map(PushFormat::bits)
             .sorted()
             .toList();

@@ -6,13 +6,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
-import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.scheduler.DirectPlan;
-import org.estafette.memory.Layout;
 import org.estafette.testing.RecordedEffects;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 final class DirectRoundsTest {
   private static final List<PeerId> WORKERS =
@@ -38,20 +34,5 @@ final class DirectRoundsTest {
     group.heard(from(newcomer), true, 1);
     group.regroup(WORKERS, 1, from(PeerId.SERVER), effects);
     assertThat(group.partition().owners()).contains(newcomer);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"1, 0", "2, 1"})
-  void aLaterServerShouldSayOnceWhatItsCheckpointMayLack(long generation, int notes) {
-    DirectRounds rounds = new DirectRounds(1, Layout.of("w", 1 << 12), 0);
-    rounds.started(generation);
-    for (PeerId worker : WORKERS) {
-      rounds.pulled(new Pull(from(worker), 1, false, new Pull.Offer(true, true, true, true, null)));
-    }
-
-    rounds.regroup(WORKERS, 0, effects);
-    rounds.regroup(WORKERS, 1, effects);
-
-    assertThat(rounds.takeNotes()).hasSize(notes).allMatch(note -> note.contains("last push"));
   }
 }

@@ -41,6 +41,8 @@ import org.estafette.testing.PooledEffects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class EncodingWorkerTest {
   private static final int LENGTH = 16;
@@ -197,41 +199,28 @@ class EncodingWorkerTest {
   }
 
   @Test
-  void aPushToAServerThatIsGoneShouldGoBackToTheCodec() {
+  void whatWasSentToAServerThatIsGoneShouldNotComeAgain() {
     trained(3, -5);
     worker.on(new Event.PeersChanged(view(2), 2), effects);
     answer(2, new Outcome.Welcome(1, 1));
-    assertThat(codec.outcomes).containsExactly(PushReturn.LOST);
-    assertThat(error()).containsExactly(3.0, -5.0);
-  }
-
-  /** The new server found it in a checkpoint; the answer of the old one was lost. */
-  @Test
-  void aPushThatTheNextServerHasShouldCountAsApplied() {
-    trained(3, -5);
-    worker.on(new Event.PeersChanged(view(2), 2), effects);
-    answer(2, new Outcome.Welcome(1, 2));
-    assertThat(codec.outcomes).containsExactly((PushReturn) null);
-    assertThat(error()).containsExactly(3.0, 0.0);
-  }
-
-  @Test
-  void aNewIncarnationShouldLearnTheOutcomeOfItsPredecessorsLastPush() {
-    trained(3, -5);
-    worker.close();
     assertThat(codec.outcomes).isEmpty();
-    for (boolean applied : new boolean[] {true, false}) {
-      try (EncodingWorker next =
-          new EncodingWorker(new LocalSgdWorker(7, 3, 0.5), encoder, 1, null, true)) {
-        next.on(
-            new Event.Started(new View(PeerId.worker(0), applied ? 2 : 3, 1, new TreeSet<>()), 0),
-            effects);
-        Outcome.Welcome welcome = applied ? new Outcome.Welcome(1, 2) : new Outcome.Welcome(2, 1);
-        next.on(received(1, 1, welcome), effects);
-        next.on(round(4, 0), effects);
-      }
+    assertThat(error()).as("the next server assigns those steps again").containsExactly(0.0, 0.0);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 3", "false, 0"})
+  void aNewIncarnationShouldKeepTheErrorOnlyIfNoPushWasOnItsWay(boolean answered, double kept) {
+    trained(3, -5);
+    if (answered) {
+      answer(1, new Outcome.Applied(6, 0, 1));
     }
-    assertThat(codec.outcomes).containsExactly(null, PushReturn.LOST);
+    worker.close();
+    try (EncodingWorker next =
+        new EncodingWorker(new LocalSgdWorker(7, 3, 0.5), encoder, 1, null, true)) {
+      next.on(new Event.Started(new View(PeerId.worker(0), 2, 1, new TreeSet<>()), 0), effects);
+    }
+    assertThat(error()).containsExactly(kept, 0.0);
+    assertThat(encoder.unanswered()).isEmpty();
   }
 
   @Test
