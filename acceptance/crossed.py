@@ -89,7 +89,7 @@ def possible(row: Row) -> bool:
     # PyTorch cannot know the random weights that would be the reference.
     if (row["model"], row["objective"]) == ("own", "preferences"):
         return False
-    # Peers compress only with a method of their own, which test_peer_work.py runs.
+    # Peers send whole models.
     if choice_of(row["exchange"]) == "gossip or relay" and row["codec"] != "none":
         return False
     return not refused(row.values())

@@ -50,8 +50,6 @@ public record Violation(Guarantee guarantee, double at, String detail) {
     MEAN_CONSERVED,
     /** D² and gradient tracking without message loss: corrections sum to 0. */
     CORRECTIONS_CANCEL,
-    /** All-reduce: once faults have ceased, all workers have the same parameters, bit for bit. */
-    ONE_MODEL,
     /**
      * By epochs: no step or part of one is in the model twice, so no sample is used more often than
      * asked.

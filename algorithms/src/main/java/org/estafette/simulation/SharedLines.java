@@ -22,11 +22,10 @@ import org.estafette.algorithm.PeerId;
  * it once it has all of it. A worker's codec is told the speed that its line has when all workers
  * use the coordinator's line at once.
  *
- * <p>With gossip and relay, a newcomer waits for the others' model. The workers' models, or one of
- * them in an all-reduce, also travel to the coordinator for each validation and checkpoint, unless
- * the previous ones are still on their way or the lines are too slow for that. The run ends when
- * the final ones have arrived. Other models that the coordinator gets or sends load the lines, but
- * nobody waits for them.
+ * <p>With gossip and relay, a newcomer waits for the others' model. The workers' models also travel
+ * to the coordinator for each validation and checkpoint, unless the previous ones are still on
+ * their way . The run ends when the final ones have arrived. Other models that the coordinator gets
+ * or sends load the lines, but nobody waits for them.
  */
 final class SharedLines {
   /** Transfers that end within so many seconds end together, since only rounding parts them. */

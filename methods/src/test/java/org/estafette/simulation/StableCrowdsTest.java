@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -370,8 +369,6 @@ final class StableCrowdsTest {
                   SCHEDULE,
                   new BatchSize(BATCH, 1),
                   new OptimizerLimits(Double.NaN, MOST_WEIGHT),
-                  0,
-                  OptionalInt.empty(),
                   workers)
               : WholeStepRoster.ofPeers(SCHEDULE);
       PeerPaces.Limits limits =

@@ -259,9 +259,6 @@ public sealed interface ServerMessage {
   record WantsToLeave(int slot, int incarnation, boolean idle, long sequence)
       implements ServerMessage, ControlMessage {}
 
-  /** A worker of an all-reduce has received its first parameters, and is ready to begin. */
-  record HasParameters(int slot, int incarnation) implements ServerMessage, ControlMessage {}
-
   /** See {@link org.estafette.algorithm.peer.PeerMembership#tried}. */
   record Tried(int slot, int incarnation, double secondsPerStep, boolean sound)
       implements ServerMessage, ControlMessage {}
@@ -356,12 +353,8 @@ public sealed interface ServerMessage {
     }
   }
 
-  /**
-   * A worker was asked for its parameters, but sends none.
-   *
-   * @param round up to which another worker's parameters hold its work; 0 if it has none yet
-   */
-  record NoParameters(int slot, int incarnation, long id, long round)
+  /** A worker was asked for its parameters, but has none yet. */
+  record NoParameters(int slot, int incarnation, long id)
       implements ServerMessage, ControlMessage {}
 
   /**

@@ -118,14 +118,7 @@ public sealed interface WorkerMessage {
    *
    * @param reached local steps of the whole run so far
    */
-  record SetPace(
-      int steps,
-      double length,
-      double stride,
-      long reached,
-      double share,
-      double bits,
-      boolean overlaps)
+  record SetPace(int steps, double length, double stride, long reached, double share)
       implements WorkerMessage, ControlMessage {}
 
   /** {@link org.estafette.algorithm.Pull} from another worker. */
@@ -145,11 +138,8 @@ public sealed interface WorkerMessage {
    *
    * @param id of the request; the answer has it as the version in its header
    * @param round after which the worker is to send them
-   * @param roundOnly whether another worker sends the same ones, so that this one names only its
-   *     round
    */
-  record ParametersWanted(long id, long round, boolean roundOnly)
-      implements WorkerMessage, ControlMessage {}
+  record ParametersWanted(long id, long round) implements WorkerMessage, ControlMessage {}
 
   /** The worker's parameters could not be passed to the channel. */
   record ParametersNotSent(ParametersWanted wanted, String reason) implements WorkerMessage {}

@@ -11,8 +11,8 @@ import org.estafette.training.monitor.LineAdvice;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings together what the scheduler and the pings have measured: tells the scheduler what lines
- * and processors take, and the user what holds the run back. Used by the actor's thread.
+ * Brings together what the scheduler and the pings have measured: tells the scheduler what
+ * processors take, and the user what holds the run back. Used by the actor's thread.
  */
 final class LineReview {
   private final ModelSource model;
@@ -32,12 +32,6 @@ final class LineReview {
     List<PeerId> slow = LineAdvice.slowWorkers(times);
     links.pingAll(model::whyUnused, model::roundToEnd, slow);
     workers.all().forEach(worker -> model.computes(worker.id(), end(worker.id()).computing()));
-    for (PeerId worker : slow) {
-      Line line = links.line(worker);
-      if (line != null) {
-        model.probed(worker, line.bytesPerSecond());
-      }
-    }
     advice.review(now, () -> times, this::line);
   }
 

@@ -2,11 +2,9 @@ package org.estafette.actor.server;
 
 import akka.actor.typed.javadsl.ActorContext;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.estafette.actor.control.PausableTimers;
 import org.estafette.actor.control.RegisteredWorker;
@@ -27,12 +25,6 @@ import org.jspecify.annotations.Nullable;
 final class MeanGatherer implements AutoCloseable {
   /** The name of the timer that ends the wait for answers. */
   static final String TIMER = "gather";
-
-  /**
-   * The only model that was asked for gets so many more timeouts. Its link is probably slow, and
-   * asking all workers instead would load the links far more.
-   */
-  private static final int MOST_EXTENSIONS = 8;
 
   /** When the workers are to send their parameters. */
   enum When {
@@ -59,14 +51,6 @@ final class MeanGatherer implements AutoCloseable {
 
   /** The pending request for parameters; null if there is none. */
   private @Nullable ParameterCollection collection;
-
-  /** The only worker that sends parameters for that request; null if all do. */
-  private @Nullable RegisteredWorker sender;
-
-  /** The timeout of that request, and how often it has been extended. */
-  private double seconds;
-
-  private int extensions;
 
   /**
    * @param gathered receives the answers to a request once they are complete or overdue
@@ -116,52 +100,18 @@ final class MeanGatherer implements AutoCloseable {
 
   /** Asks these workers for their parameters. If there are none, the request ends at once. */
   void request(List<RegisteredWorker> asked, When when, Duration timeout) {
-    request(asked, null, when, timeout);
-  }
-
-  /**
-   * The same for workers that keep one common model. Only one of them sends it, if possible one
-   * whose parameters need no link; the others say which of their rounds it holds.
-   */
-  void requestFromOne(List<RegisteredWorker> asked, When when, Duration timeout) {
-    RegisteredWorker sender =
-        asked.stream()
-            .max(
-                Comparator.comparing((RegisteredWorker w) ->
-                        round(w.id()) > 0 && RegisteredWorker.startedByRun(w.key()))
-                    .thenComparingLong(w -> round(w.id())))
-            .orElse(null);
-    request(asked, sender, when, timeout);
-  }
-
-  /**
-   * @param sender null if all send their parameters
-   */
-  private void request(
-      List<RegisteredWorker> asked,
-      @Nullable RegisteredWorker sender,
-      When when,
-      Duration timeout) {
     boolean atOnce = when == When.AT_ONCE;
     ParameterCollection request = new ParameterCollection(++lastRequestId, !atOnce, asked);
     collection = request;
-    this.sender = sender;
-    extensions = 0;
-    long latest =
-        sender == null
-            ? latestRound()
-            : asked.stream().mapToLong(w -> round(w.id())).max().orElseThrow();
+    long latest = latestRound();
     long common = when == When.AFTER_NEXT_ROUND ? latest + 1 : latest;
     for (RegisteredWorker w : asked) {
       long reached = rounds.getOrDefault(w.id().slot(), latest);
-      long round = atOnce ? 0 : sender != null ? common : Math.min(common, reached + 2);
-      w.actor()
-          .tell(
-              new WorkerMessage.ParametersWanted(
-                  request.id(), round, sender != null && !w.equals(sender)));
+      long round = atOnce ? 0 : Math.min(common, reached + 2);
+      w.actor().tell(new WorkerMessage.ParametersWanted(request.id(), round));
     }
     // A worker answers up to two rounds later, and a round of a large model takes minutes.
-    seconds = timeout.toNanos() / 1e9 + (atOnce ? 0 : 3 * longestRound);
+    double seconds = timeout.toNanos() / 1e9 + (atOnce ? 0 : 3 * longestRound);
     pausable.start(TIMER, new ServerMessage.TimerDue(TIMER), seconds);
     check();
   }
@@ -177,23 +127,14 @@ final class MeanGatherer implements AutoCloseable {
 
   void onNoParameters(ServerMessage.NoParameters m) {
     if (collection != null && collection.id() == m.id()) {
-      if (m.round() > 0) {
-        collection.takeRound(m.slot(), m.incarnation(), m.round());
-      } else {
-        collection.skip(m.slot(), m.incarnation());
-      }
+      collection.skip(m.slot(), m.incarnation());
       check();
     }
   }
 
   /** Ends the pending request with the answers that have arrived. */
   void onTimeout() {
-    if (collection != null
-        && sender != null
-        && collection.missing().equals(Set.of(sender.id().slot()))
-        && ++extensions <= MOST_EXTENSIONS) {
-      pausable.start(TIMER, new ServerMessage.TimerDue(TIMER), seconds);
-    } else if (collection != null) {
+    if (collection != null) {
       if (!collection.missing().isEmpty()) {
         context.getLog().warn("no parameters received from slots {}", collection.missing());
       }

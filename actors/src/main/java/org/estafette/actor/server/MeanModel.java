@@ -21,7 +21,6 @@ import org.estafette.actor.server.MeanGatherer.When;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.ledger.LoopLedger;
-import org.estafette.algorithm.peer.ModelTraffic;
 import org.estafette.algorithm.peer.PeerProgress;
 import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.algorithm.server.ServerState;
@@ -72,11 +71,6 @@ final class MeanModel implements ModelSource {
 
   /** Whether the pending mean must be saved, because it may soon be the only copy of the model. */
   private boolean handingIn;
-
-  /** Whether the latest request was for the parameters of only one worker. */
-  private boolean askedOne;
-
-  private final ModelTraffic traffic = new ModelTraffic();
 
   /** Whether any worker had parameters when they were asked last. */
   private boolean answered;
@@ -180,16 +174,6 @@ final class MeanModel implements ModelSource {
   }
 
   @Override
-  public void probed(PeerId worker, double bytesPerSecond) {
-    coordinator.probed(worker, bytesPerSecond);
-  }
-
-  @Override
-  public void computes(PeerId worker, double seconds) {
-    coordinator.computes(worker, seconds);
-  }
-
-  @Override
   public void left(RegisteredWorker worker) {
     left(worker, false);
   }
@@ -204,9 +188,7 @@ final class MeanModel implements ModelSource {
 
   @Override
   public List<PeerId> busy() {
-    if (peers.awaitsDownloads()) {
-      return peers.downloading();
-    }
+
     TreeMap<Long, List<PeerId>> byRound =
         workers.all().stream()
             .map(RegisteredWorker::id)
@@ -224,9 +206,7 @@ final class MeanModel implements ModelSource {
               + monitor.machines().names(gatherer.missing())
               + ", because the final model is the mean of all workers";
     }
-    if (peers.awaitsDownloads()) {
-      return "the first parameters to reach all workers";
-    }
+
     return peers.started()
         ? ""
         : "more workers to join: a run without a server begins with all of its --workers "
@@ -246,7 +226,7 @@ final class MeanModel implements ModelSource {
       case ServerMessage.NeighbourRefused m when ending == null -> coordinator.onRefused(m);
       case ServerMessage.Rewired m when ending == null -> coordinator.onRewired(m);
       case ServerMessage.Deliver m -> gatherer.onParameters(m.update());
-      case ServerMessage.HasParameters m when ending == null -> peers.onParameters(m);
+
       case ServerMessage.NoParameters m -> gatherer.onNoParameters(m);
       case ServerMessage.TimerDue m -> onTimer(m.timer());
       case ServerMessage.Member m -> peers.onMember(m);
@@ -320,15 +300,6 @@ final class MeanModel implements ModelSource {
   }
 
   @Override
-  public boolean sparesLines() {
-    return outdated
-        && !pausable.paused()
-        && !gatherer.isPending()
-        && workers.all().stream().noneMatch(w -> RegisteredWorker.startedByRun(w.key()))
-        && traffic.rests(now(), coordinator.exchangeTimes());
-  }
-
-  @Override
   public boolean settle(List<PeerId> going) {
     if (coordinator.hasHolderBesides(going)) {
       return true;
@@ -353,29 +324,17 @@ final class MeanModel implements ModelSource {
 
   private void gather(When when) {
     lastRound = when == When.AT_ONCE ? -1 : gatherer.latestRound();
-    // Only at the end of a round do all workers of an all-reduce have the same model.
-    askedOne = when != When.AT_ONCE && ConfiguredPeers.compresses(config);
-    if (askedOne) {
-      traffic.asked(now());
-      gatherer.requestFromOne(coordinator.beginMean(), when, config.workers().timeout());
-    } else {
-      gatherer.request(coordinator.beginMean(), when, config.workers().timeout());
-    }
+    gatherer.request(coordinator.beginMean(), when, config.workers().timeout());
   }
 
   /** A stopped run waits for no round, and counts every round that the answers hold. */
   private void gatherAfterStop() {
     lastRound = Long.MAX_VALUE;
-    askedOne = false;
+
     gatherer.request(coordinator.beginMean(), When.AT_ONCE, STOP_TIMEOUT);
   }
 
   private void takeMean(ParameterCollection from) {
-    if (askedOne && !from.hasParameters()) {
-      askedOne = false;
-      gatherer.request(coordinator.beginMean(), When.AT_ONCE, config.workers().timeout());
-      return;
-    }
     for (ServerMessage.Mixed m : lateRounds) {
       long averaged = from.answered().getOrDefault(PeerId.worker(m.slot()), 0L);
       if (m.round() <= Math.min(lastRound, averaged) && coordinator.countLate(m)) {
@@ -388,9 +347,7 @@ final class MeanModel implements ModelSource {
     ParameterMean.Result result = from.result();
     answered = result != null;
     if (result != null) {
-      if (!askedOne) {
-        monitor.consensus(now(), result.consensus());
-      }
+      monitor.consensus(now(), result.consensus());
       monitor.gaps().inMean(progress);
       setMean(result.mean());
       if (handingIn && ending == null) {

@@ -76,9 +76,6 @@ interface ModelSource extends AutoCloseable {
     return ExchangeTimes.NONE;
   }
 
-  /** The line between a worker and the coordinator has been measured. */
-  default void probed(PeerId worker, double bytesPerSecond) {}
-
   /** A worker has said what its processor takes for an exchange. */
   default void computes(PeerId worker, double seconds) {}
 
@@ -146,11 +143,6 @@ interface ModelSource extends AutoCloseable {
    * Whether pushes that count are still on their way between the workers, which takes only moments.
    */
   default boolean isExchanging() {
-    return false;
-  }
-
-  /** Whether fetching the state now would take too much of slow lines. */
-  default boolean sparesLines() {
     return false;
   }
 

@@ -47,18 +47,6 @@ final class ParameterCollection implements AutoCloseable {
     return true;
   }
 
-  /** Accepts a worker's word that another's answer holds its work up to that round. */
-  void takeRound(int slot, int incarnation, long round) {
-    if (missing.remove(slot, incarnation)) {
-      answered.put(PeerId.worker(slot), round);
-    }
-  }
-
-  /** Whether any worker has sent parameters. */
-  boolean hasParameters() {
-    return mean.count() > 0;
-  }
-
   /** Stops waiting for this worker. */
   void skip(int slot, int incarnation) {
     missing.remove(slot, incarnation);

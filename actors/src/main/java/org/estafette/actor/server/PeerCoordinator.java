@@ -103,7 +103,7 @@ final class PeerCoordinator {
   /** Call this every few seconds while the run trains. */
   void tick() {
     ledger.tick(now());
-    group.remind();
+
     // A worker that is left out is told so again, because the message may have been lost.
     workers.all().stream()
         .filter(w -> membership.isLeftOut(w.id()))
@@ -190,14 +190,6 @@ final class PeerCoordinator {
 
   ExchangeTimes exchangeTimes() {
     return membership.exchangeTimes();
-  }
-
-  void probed(PeerId worker, double bytesPerSecond) {
-    membership.probed(worker, bytesPerSecond);
-  }
-
-  void computes(PeerId worker, double seconds) {
-    membership.computes(worker, seconds);
   }
 
   // Reports.
@@ -402,13 +394,7 @@ final class PeerCoordinator {
       tell(
           id,
           new WorkerMessage.SetPace(
-              pace.steps(),
-              pace.length(),
-              pace.stride(),
-              stepsDone(),
-              pace.share(),
-              pace.bits(),
-              pace.overlaps()));
+              pace.steps(), pace.length(), pace.stride(), stepsDone(), pace.share()));
     }
 
     @Override

@@ -8,11 +8,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.DoubleSupplier;
 import org.estafette.actor.control.PausableTimers;
 import org.estafette.actor.control.RegisteredWorker;
@@ -29,7 +27,6 @@ import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.Lease;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.exchange.DecentralizedExchange;
-import org.estafette.training.method.ConfiguredPeers;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
@@ -58,12 +55,6 @@ final class PeerGroup {
   private final DecentralizedExchange exchange;
   private final Map<Integer, WorkerMessage.PeerRegistered> welcomes = new HashMap<>();
   private final Map<Address, List<ActorRef<WorkerMessage>>> unreachable = new HashMap<>();
-
-  /**
-   * The workers whose first parameters are on their way, if the others must wait for that: in an
-   * all-reduce, each relays the updates of all.
-   */
-  private final Set<RegisteredWorker> downloading = new HashSet<>();
 
   private long generation;
   private long sequence;
@@ -126,31 +117,9 @@ final class PeerGroup {
         timedOut
             ? !workers.all().isEmpty()
             : !held && workers.all().size() >= config.workers().count();
-    if (!started && enough && downloading.isEmpty()) {
+    if (!started && enough) {
       start();
     }
-  }
-
-  void onParameters(ServerMessage.HasParameters m) {
-    if (downloading.removeIf(
-        w -> w.id().slot() == m.slot() && w.incarnation() == m.incarnation())) {
-      startIfComplete();
-    }
-  }
-
-  /** Whether the start waits for first parameters to arrive. */
-  boolean awaitsDownloads() {
-    return !downloading.isEmpty();
-  }
-
-  /** The workers that they have yet to reach. */
-  List<PeerId> downloading() {
-    return downloading.stream().map(RegisteredWorker::id).toList();
-  }
-
-  /** Has those workers answer again who may have their parameters by now. */
-  void remind() {
-    downloading.forEach(w -> w.actor().tell(Objects.requireNonNull(welcomes.get(w.id().slot()))));
   }
 
   void onTimer(String timer) {
@@ -196,12 +165,6 @@ final class PeerGroup {
     if (answer == null || !again) {
       answer = firstWelcome(worker, mean != null);
       welcomes.put(worker.id().slot(), answer);
-      downloading.removeIf(w -> w.id().equals(worker.id()));
-      if (!started
-          && answer.first() == WorkerMessage.First.SENT
-          && ConfiguredPeers.compresses(config)) {
-        downloading.add(worker);
-      }
     }
     worker.actor().tell(answer);
     if (answer.first() == WorkerMessage.First.SENT && mean != null) {
@@ -263,9 +226,6 @@ final class PeerGroup {
     record(new Decision.Left(worker.id(), worker.incarnation(), stepsLost));
     if (started && !membership.isLeftOut(worker.id())) {
       publish(true);
-    }
-    if (downloading.remove(worker)) {
-      startIfComplete();
     }
   }
 

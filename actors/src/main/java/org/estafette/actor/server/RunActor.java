@@ -532,9 +532,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   private void validateAndSave() {
     boolean save = checkpoints.due() && model.atRest();
     boolean validate = validations.due();
-    if ((save || validate) && !checkpoints.isRequested() && model.sparesLines()) {
-      return;
-    }
+
     if (PortPlan.large(setup.model().layout().length() * Float.BYTES)) {
       // Each holds on to a version, so they begin together or take turns.
       save &=

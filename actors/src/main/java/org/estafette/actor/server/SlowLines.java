@@ -28,8 +28,10 @@ final class SlowLines {
         && !model.exchangeTimes().ofWorkers().containsKey(worker.id());
   }
 
+  /** A peer sends whole models in every round anyway, and its own cannot stand for the mean. */
   boolean mayBeSlow(RegisteredWorker worker) {
-    return !worker.isBeside()
+    return !config.withoutServer()
+        && !worker.isBeside()
         && (isUnmeasured(worker) || model.exchangeTimes().isSlowForModels(worker.id()));
   }
 

@@ -4,8 +4,6 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Adapter;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -27,7 +25,6 @@ import org.estafette.algorithm.Header;
 import org.estafette.algorithm.KeyMessage;
 import org.estafette.algorithm.Message;
 import org.estafette.algorithm.NeighbourModel;
-import org.estafette.algorithm.NeighbourShare;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.RoundReport;
@@ -40,7 +37,6 @@ import org.estafette.algorithm.peer.RoundReceipt;
 import org.estafette.channel.Endpoint;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
-import org.estafette.training.method.ConfiguredPeers;
 import org.estafette.training.monitor.ComputingTime;
 import org.estafette.training.transport.UpdateSink;
 import org.jspecify.annotations.Nullable;
@@ -52,9 +48,6 @@ import org.jspecify.annotations.Nullable;
 final class PeerExchange implements WorkerExchange {
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
-  /** Each takes a vector of the port, which must keep room for the first parameters. */
-  private static final int MOST_EARLY = 4;
-
   private final ActorContext<WorkerMessage> context;
   private final WorkerSetup setup;
   private final ServerRegistration server;
@@ -65,7 +58,6 @@ final class PeerExchange implements WorkerExchange {
   private final Effects effects;
   private final UpdateSink sink;
   private final @Nullable UpdateMessageQueue mailbox;
-  private final Deque<Update> early = new ArrayDeque<>();
   private long supersededReported;
   private Map<Integer, WorkerMessage.Address> addresses = Map.of();
   private long generation = -1;
@@ -148,7 +140,7 @@ final class PeerExchange implements WorkerExchange {
       server.confirmed(); // Otherwise keep registering until the initial parameters arrive.
     }
     if (a.equals(registered)) {
-      confirmParameters();
+
       return; // The answer to a repeated registration.
     }
     leave();
@@ -187,7 +179,7 @@ final class PeerExchange implements WorkerExchange {
     WorkerMessage.PeerRegistered a = registered;
     if (peer != null && a != null) {
       peer.pace(
-          new RoundPace(m.steps(), m.length(), m.stride(), m.share(), m.bits(), m.overlaps()),
+          new RoundPace(m.steps(), m.length(), m.stride(), m.share()),
           m.reached() - setup.parts().peers().positionAfter(a.stepsBefore()));
     }
   }
@@ -246,17 +238,6 @@ final class PeerExchange implements WorkerExchange {
       onDeal(deal);
     }
     onEvent(new Event.Started(view(n), clock.getAsDouble()));
-    while (!early.isEmpty()) {
-      onEvent(new Event.Received(early.remove(), clock.getAsDouble()));
-    }
-  }
-
-  private void confirmParameters() {
-    if (resumed != null
-        && registered != null
-        && ConfiguredPeers.compresses(setup.parts().config())) {
-      server.tell(new ServerMessage.HasParameters(registered.slot(), registered.incarnation()));
-    }
   }
 
   private boolean awaitsParameters(WorkerMessage.PeerRegistered a) {
@@ -320,7 +301,7 @@ final class PeerExchange implements WorkerExchange {
       } else {
         resumed = model.parameters();
         server.confirmed();
-        confirmParameters();
+
         begin();
       }
       return;
@@ -334,21 +315,9 @@ final class PeerExchange implements WorkerExchange {
       peer.on(event, effects);
       computing.add(System.nanoTime() - began);
     } else if (event instanceof Event.Received r && r.message() instanceof Update u) {
-      keepOrDiscard(u);
+      u.discard();
     }
     answerWanted();
-  }
-
-  /** Slices can overtake the news of their graph, and unlike a model they do not come again. */
-  private void keepOrDiscard(Update update) {
-    if (update instanceof NeighbourShare share
-        && share.tag().isPacked()
-        && registered != null
-        && early.size() < MOST_EARLY) {
-      early.add(update);
-    } else {
-      update.discard();
-    }
   }
 
   @Override
@@ -376,7 +345,7 @@ final class PeerExchange implements WorkerExchange {
     CoordinatedPeer p = peer;
     if (p == null || !p.hasModel()) {
       // Until it has synchronized with its neighbours, its parameters must not enter the mean.
-      server.tell(new ServerMessage.NoParameters(self.slot(), slot.incarnation(), w.id(), 0));
+      server.tell(new ServerMessage.NoParameters(self.slot(), slot.incarnation(), w.id()));
       wanted = null;
       return;
     }
@@ -384,12 +353,6 @@ final class PeerExchange implements WorkerExchange {
       return;
     }
     wanted = null;
-    if (w.roundOnly()) {
-      // The other worker's model may be of exactly the wanted round.
-      long round = Math.min(p.reportedRound(), w.round());
-      server.tell(new ServerMessage.NoParameters(self.slot(), slot.incarnation(), w.id(), round));
-      return;
-    }
     Lease copy = setup.port().lease();
     copy.vector().copyFrom(p.parameters());
     Header header =
@@ -419,8 +382,7 @@ final class PeerExchange implements WorkerExchange {
       resumed.close();
       resumed = null;
     }
-    early.forEach(Update::discard);
-    early.clear();
+
     wanted = null;
     deal = null;
   }
@@ -485,11 +447,6 @@ final class PeerExchange implements WorkerExchange {
     ToNeighbours(Effects local) {
       super(local);
       this.local = local;
-    }
-
-    @Override
-    public void loadShared(Lease parameters) {
-      local.loadShared(parameters);
     }
 
     @Override

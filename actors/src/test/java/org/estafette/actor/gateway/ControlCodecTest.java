@@ -42,7 +42,6 @@ final class ControlCodecTest {
             "ToNeighbour",
             "WantsToLeave",
             "Tried",
-            "HasParameters",
             "Wasted",
             "WorkerEnded",
             "WorkerPaused");

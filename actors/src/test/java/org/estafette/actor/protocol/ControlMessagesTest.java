@@ -19,7 +19,6 @@ import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.model.Sampling;
 import org.estafette.algorithm.peer.DealtRound;
 import org.estafette.algorithm.peer.RoundReceipt;
-import org.estafette.algorithm.scheduler.Transfer;
 import org.estafette.channel.Endpoint;
 import org.estafette.device.DeviceUse;
 import org.estafette.training.config.ConfigReader;
@@ -141,20 +140,12 @@ final class ControlMessagesTest {
             4,
             0.1,
             5,
-            new RoundReceipt(
-                7,
-                8,
-                Map.of(1, 9L),
-                new byte[] {-3, 127},
-                Refusal.DIVERGED,
-                0.5,
-                new Transfer(2, 1.5))),
-        new WorkerMessage.SetPace(8, 1.5, 3, 100, 0.5, 2, true),
+            new RoundReceipt(7, 8, Map.of(1, 9L), new byte[] {-3, 127}, Refusal.DIVERGED, 0.5)),
+        new WorkerMessage.SetPace(8, 1.5, 3, 100, 0.5),
         new ServerMessage.WantsToLeave(3, 2, true, 8),
         new WorkerMessage.Deal(2, List.of(new DealtRound(7, 3, 40, 20, 160, 1)), true),
         new WorkerMessage.MayLeave(),
         new WorkerMessage.LeftOut(2),
-        new ServerMessage.HasParameters(3, 2),
         new ServerMessage.Tried(3, 2, 0.5, true),
         new ServerMessage.NeighbourRefused(1, 2, 3, 4, 5, 6, 7, 8, Refusal.OLD_EPOCH, "epoch=6"),
         new ServerMessage.Rewired(1, 2, 3, List.of(0, 4)),
@@ -168,7 +159,7 @@ final class ControlMessagesTest {
             List.of(new DeviceUse("GPU-1", 5, Double.NaN)),
             new ServerMessage.OpenRound(7, 3, 1536, Double.NaN, 512),
             Map.of("reward/mean", -0.25)),
-        new ServerMessage.NoParameters(1, 2, 3, 4),
+        new ServerMessage.NoParameters(1, 2, 3),
         new WorkerMessage.PeerRegistered(1, 2, both, 400, WorkerMessage.First.NEIGHBOUR, 0.2),
         new WorkerMessage.LiveWorkers(
             3,
@@ -176,7 +167,7 @@ final class ControlMessagesTest {
                 new WorkerMessage.Address(0, 1, worker.getRef(), both),
                 new WorkerMessage.Address(2, 3, worker.getRef(), sharedOnly))),
         new WorkerMessage.NeighbourPull(1, 2, 3, 4, 5, 6, 7, Double.NaN),
-        new WorkerMessage.ParametersWanted(7, Long.MAX_VALUE, true),
+        new WorkerMessage.ParametersWanted(7, Long.MAX_VALUE),
         new WorkerMessage.RegisterAgain(),
         new ServerMessage.Register("a", worker.getRef(), both, false, facts.dividingSteps(), null),
         new ServerMessage.NodeFailed("pi-1", "pi", "no memory", false),

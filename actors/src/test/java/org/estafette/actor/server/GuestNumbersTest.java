@@ -112,7 +112,7 @@ final class GuestNumbersTest {
     "false, strategy=sync",
     "false, strategy=sync privacy.secure-aggregation=true",
     "false, strategy=relay tuning=on local-steps.count=auto",
-    "false, strategy=relay relay.form=all-reduce",
+    "false, strategy=relay relay.form=sweep",
     "false, strategy=gossip",
     "true, strategy=async",
     "true, strategy=sync",
@@ -217,7 +217,7 @@ final class GuestNumbersTest {
         deal = from.take(WorkerMessage.Deal.class)) {
       dealt = deal.get().rounds().isEmpty() ? dealt : deal.get().rounds().getFirst().number();
     }
-    RoundReceipt receipt = new RoundReceipt(dealt, round, Map.of(), new byte[0], null, 1, null);
+    RoundReceipt receipt = new RoundReceipt(dealt, round, Map.of(), new byte[0], null, 1);
     ServerMessage.Mixed mixed =
         new ServerMessage.Mixed(
             from.slot,

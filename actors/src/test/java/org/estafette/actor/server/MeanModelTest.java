@@ -173,22 +173,11 @@ final class MeanModelTest {
     void answersWithNothing() {
       WorkerMessage.ParametersWanted wanted = awaited(WorkerMessage.ParametersWanted.class);
       runActor.tell(
-          new ServerMessage.NoParameters(admitted.slot(), admitted.incarnation(), wanted.id(), 0));
+          new ServerMessage.NoParameters(admitted.slot(), admitted.incarnation(), wanted.id()));
     }
 
     void answers() {
       answers(awaited(WorkerMessage.ParametersWanted.class));
-    }
-
-    void reportsRound(long round) {
-      RoundReceipt receipt = new RoundReceipt(0, 0, Map.of(), new byte[0], null, 1, null);
-      runActor.tell(
-          new ServerMessage.Mixed(
-              admitted.slot(), 1, round, 5, 160, 1, 2, 0, 0, 1, 1, 0, 0, receipt));
-    }
-
-    void namesRound(WorkerMessage.ParametersWanted wanted, long round) {
-      runActor.tell(new ServerMessage.NoParameters(admitted.slot(), 1, wanted.id(), round));
     }
 
     void answers(WorkerMessage.ParametersWanted wanted) {
@@ -238,7 +227,7 @@ final class MeanModelTest {
               1,
               0,
               0,
-              new RoundReceipt(0, 0, Map.of(), new byte[0], null, 1, null)));
+              new RoundReceipt(0, 0, Map.of(), new byte[0], null, 1)));
       runActor.tell(new ServerMessage.WantsToLeave(slot, 1, true, 0));
     }
     both.forEach(PlayedWorker::answers);
@@ -251,55 +240,6 @@ final class MeanModelTest {
     next.answersWithNothing();
     assertThat(CheckpointStore.open(result.get(20, TimeUnit.SECONDS).checkpoint()).attributes())
         .containsEntry("tokens", 320);
-  }
-
-  @Test
-  void anAllReduceShouldBeginOnlyWhenAllWorkersHaveTheirParameters() throws Exception {
-    reopen("strategy", "relay", "relay.form", "all-reduce", "workers.count", "2");
-    ActorRef<ServerMessage> runActor = runActor(saved());
-    PlayedWorker near = new PlayedWorker(runActor, "near");
-    PlayedWorker far = new PlayedWorker(runActor, "far");
-    runActor.tell(new ServerMessage.HasParameters(near.admitted.slot(), 1));
-
-    // The reminder comes after a while, and the graph would have come before it.
-    assertThat(far.awaited(WorkerMessage.PeerRegistered.class)).isEqualTo(far.admitted);
-    runActor.tell(new ServerMessage.HasParameters(far.admitted.slot(), 1));
-    assertThat(far.awaited(WorkerMessage.LiveWorkers.class).live()).hasSize(2);
-
-    runActor.tell(new ServerMessage.StopRun(RunEnd.INTERRUPTED));
-    near.answersWithNothing();
-    far.answersWithNothing();
-    assertThat(result.get(20, TimeUnit.SECONDS).failure()).isEmpty();
-  }
-
-  @Test
-  void oneWorkerShouldSendTheCommonModelAndAllIfItCannot() throws Exception {
-    reopen("strategy", "relay", "relay.form", "all-reduce", "workers.count", "2");
-    ActorRef<ServerMessage> runActor = runActor(null);
-    PlayedWorker behind = new PlayedWorker(runActor, "behind");
-    PlayedWorker ahead = new PlayedWorker(runActor, "ahead");
-    ahead.reportsRound(1);
-    CompletableFuture<RunControl.Reply> saved = new CompletableFuture<>();
-    runActor.tell(new ServerMessage.CheckpointNow("a test", saved));
-
-    WorkerMessage.ParametersWanted round = behind.awaited(WorkerMessage.ParametersWanted.class);
-    WorkerMessage.ParametersWanted model = ahead.awaited(WorkerMessage.ParametersWanted.class);
-    assertThat(round.roundOnly()).isTrue();
-    assertThat(model.roundOnly()).isFalse();
-    behind.reportsRound(1);
-    behind.namesRound(round, 1);
-    ahead.namesRound(model, 0);
-
-    for (PlayedWorker worker : List.of(behind, ahead)) {
-      WorkerMessage.ParametersWanted again = worker.awaited(WorkerMessage.ParametersWanted.class);
-      assertThat(again.roundOnly()).isFalse();
-      worker.answers(again);
-    }
-    assertThat(saved.get(20, TimeUnit.SECONDS)).isInstanceOf(RunControl.Reply.Done.class);
-    runActor.tell(new ServerMessage.StopRun(RunEnd.INTERRUPTED));
-    behind.answersWithNothing();
-    ahead.answersWithNothing();
-    assertThat(result.get(20, TimeUnit.SECONDS).failure()).isEmpty();
   }
 
   @Test

@@ -146,8 +146,7 @@ public final class CoordinatedPeer implements Peer {
           double share = lastOrder.share();
           trained.add(
               Optional.of(
-                  new RoundReceipt(
-                      dealtInTraining, sequence, Map.of(), sketch, fault, share, null)));
+                  new RoundReceipt(dealtInTraining, sequence, Map.of(), sketch, fault, share)));
           lastDealtDone = dealtInTraining;
           seconds = e.seconds();
           rate = e.result().rate();
@@ -353,11 +352,6 @@ public final class CoordinatedPeer implements Peer {
       this.driver = driver;
     }
 
-    @Override
-    public void loadShared(Lease parameters) {
-      driver.loadShared(parameters);
-    }
-
     /** Null unless the worker chooses its steps itself. */
     private @Nullable TrainOrder inRun(@Nullable TrainOrder order) {
       return order != null && !leaving() && steps instanceof Steps.Own own
@@ -412,12 +406,12 @@ public final class CoordinatedPeer implements Peer {
       if (decision instanceof Decision.Mixed round) {
         Optional<RoundReceipt> done =
             trained.isEmpty()
-                ? Optional.of(new RoundReceipt(0, sequence, Map.of(), new byte[0], null, 1, null))
+                ? Optional.of(new RoundReceipt(0, sequence, Map.of(), new byte[0], null, 1))
                 : trained.remove();
         if (done.isEmpty()) {
           return;
         }
-        RoundReceipt receipt = done.get().exchanged(averaged, peer.lastTransfer());
+        RoundReceipt receipt = done.get().exchanged(averaged);
         averaged.clear();
         reportedRound = round.round();
         if (receipt.dealt() != 0) {

@@ -4,7 +4,6 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.scheduler.Link;
 import org.estafette.algorithm.scheduler.StepTimes;
 import org.estafette.algorithm.scheduler.TimedWorker;
-import org.estafette.algorithm.scheduler.Transfer;
 import org.estafette.algorithm.scheduler.Wait;
 import org.jspecify.annotations.Nullable;
 
@@ -44,12 +43,6 @@ final class KnownPeer implements TimedWorker {
 
   /** The seconds that the latest round took beyond its steps. */
   double overhead;
-
-  /** The exchange of that round; null if its method does not compress. */
-  @Nullable Transfer transfer;
-
-  /** Its latest round, if that was an all-reduce in which it has missed nobody; otherwise 0. */
-  long reduced;
 
   /** Null until it has been given one. */
   @Nullable RoundPace pace;

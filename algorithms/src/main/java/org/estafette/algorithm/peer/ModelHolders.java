@@ -104,18 +104,6 @@ final class ModelHolders {
     }
   }
 
-  /** That worker has ended an all-reduce, so it has all that the others have reported. */
-  void reduced(PeerId worker) {
-    Holder heir = holders.get(worker);
-    for (Holder holder : holders.values()) {
-      if (holder != heir && holder.stay == Stay.STAYS) {
-        holder.passedOn = Math.max(holder.passedOn, holder.counted + 1);
-        holder.heir = heir;
-        holder.hasInherited = false;
-      }
-    }
-  }
-
   void leaving(PeerId worker, boolean idle, long sequence) {
     add(worker);
     Holder holder = Objects.requireNonNull(holders.get(worker));

@@ -1,9 +1,7 @@
 package org.estafette.algorithm.peer;
 
 import org.estafette.algorithm.Participant;
-import org.estafette.algorithm.scheduler.Transfer;
 import org.estafette.memory.FlatVector;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A worker without a server. It owns its parameters, takes local steps, and exchanges vectors with
@@ -32,17 +30,6 @@ public interface Peer extends Participant {
    * @param reached position in the learning-rate schedule that the run has reached at least
    */
   default void pace(RoundPace pace, double reached) {}
-
-  /**
-   * Makes a worker whose method {@linkplain PeerProvider#compresses compresses} send so many bits
-   * of each parameter, whatever its paces say. Call this before it starts.
-   */
-  default void keepBits(int bits) {}
-
-  /** Its latest exchange, if its method compresses; otherwise null. */
-  default @Nullable Transfer lastTransfer() {
-    return null;
-  }
 
   /** Number of messages queued for later rounds. */
   default int waiting() {

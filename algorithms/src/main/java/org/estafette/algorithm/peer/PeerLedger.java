@@ -133,11 +133,6 @@ public final class PeerLedger {
     return holders.passedOn(worker) && leaving().isEmpty() && hasHolderBesides(List.of(worker));
   }
 
-  /** See {@link ModelHolders#reduced}. */
-  void reduced(PeerId worker) {
-    holders.reduced(worker);
-  }
-
   /** The number of workers that it {@link #has}. */
   int size() {
     return members.size();

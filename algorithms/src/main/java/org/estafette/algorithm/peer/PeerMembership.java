@@ -1,7 +1,6 @@
 package org.estafette.algorithm.peer;
 
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,20 +13,16 @@ import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.guard.Outliers;
 import org.estafette.algorithm.peer.KnownPeer.Place;
 import org.estafette.algorithm.scheduler.ExchangeTimes;
-import org.estafette.algorithm.scheduler.Link;
-import org.estafette.algorithm.scheduler.LinkPlan;
 import org.estafette.algorithm.scheduler.Sketcher;
 import org.estafette.algorithm.scheduler.Transfer;
 import org.estafette.algorithm.scheduler.Wait;
-import org.estafette.algorithm.scheduler.Work;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Precision;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps track of who takes part in a run without a server. A worker is left out of the graph if its
- * updates are unusable, or if the {@code Roster} has it wait. Its trial steps and the probes of its
- * line show when it can return.
+ * updates are unusable, or if the {@code Roster} has it wait. Its trial steps show when it can
+ * return.
  */
 public final class PeerMembership {
   /**
@@ -68,9 +63,6 @@ public final class PeerMembership {
   private boolean extraSteps;
   private final Map<PeerId, KnownPeer> peers = new TreeMap<>();
 
-  /** By slot, so that a worker that joins anew has the probes of its line at once. */
-  private final Map<PeerId, Link> links = new HashMap<>();
-
   /**
    * @param usesAll whether no worker is too slow
    */
@@ -85,7 +77,7 @@ public final class PeerMembership {
 
   /** A worker has joined; the time of its step is NaN if it is unknown. */
   public void joined(PeerId worker, Abilities abilities, double secondsPerStep) {
-    KnownPeer peer = new KnownPeer(worker, abilities, link(worker));
+    KnownPeer peer = new KnownPeer(worker, abilities, paces.roster.newLink());
     peer.times.set(secondsPerStep);
     if (peers.put(worker, peer) != null) {
       paces.changeSoon();
@@ -180,8 +172,6 @@ public final class PeerMembership {
       paces.sketched(peer, receipt.sketch());
       compare(peer.id, receipt.sketch());
     }
-    peer.transfer = receipt.transfer();
-    peer.reduced = peer.transfer != null && round.held() == 0 ? round.round() : 0;
     paces.finished(peer, round.report(), share, at);
     List<KnownPeer> heard = those(p -> p.place == Place.IN && p.rounds > 0);
     if (paces.isDue(heard, ledger.size(), round.fresh() == 0)) {
@@ -190,27 +180,10 @@ public final class PeerMembership {
       paces.change(heard, workers::pace);
     }
     leaveOutIfSlow(peer, at);
-    leaveOutFar(round.round(), at);
+
     // It may have been the first to get a slow neighbour's last round.
     those(p -> receipt.averaged().containsKey(p.id.slot())).forEach(p -> leaveOutIfSlow(p, at));
     return true;
-  }
-
-  /** Every change of the graph costs an exchange, so those on slow lines go together. */
-  private void leaveOutFar(long round, double at) {
-    List<KnownPeer> far = those(p -> p.place == Place.IN && isFar(paces.review(p)));
-    List<KnownPeer> heirs =
-        far.isEmpty()
-            ? List.of()
-            : those(p -> p.place == Place.IN && p.reduced >= round && paces.review(p) == null);
-    if (!heirs.isEmpty() && far.stream().allMatch(p -> p.reduced <= heirs.getFirst().reduced)) {
-      ledger.reduced(heirs.getFirst().id);
-      far.forEach(p -> leaveOutIfSlow(p, at));
-    }
-  }
-
-  private static boolean isFar(@Nullable Wait wait) {
-    return wait != null && wait.exchange() != null;
   }
 
   private List<KnownPeer> those(Predicate<KnownPeer> condition) {
@@ -280,12 +253,7 @@ public final class PeerMembership {
     if (peer == null || peer.place == Place.IN) {
       return;
     }
-    // One lucky step must not make it the fastest, for whose sake the others wait.
-    if (isFar(peer.wait)) {
-      peer.times.record(Work.whole(1), secondsPerStep);
-    } else {
-      peer.times.set(secondsPerStep);
-    }
+    peer.times.set(secondsPerStep);
     peer.inARow = sound ? peer.inARow + 1 : 0;
     if (peer.place == Place.QUARANTINED && peer.inARow >= IN_A_ROW) {
       workers.decided(new Decision.Released(worker, IN_A_ROW, ""));
@@ -294,32 +262,13 @@ public final class PeerMembership {
     review();
   }
 
-  /** The coordinator has measured the line between a worker and itself. */
-  public void probed(PeerId worker, double bytesPerSecond) {
-    link(worker).times.probed(bytesPerSecond);
-  }
-
-  /** A worker has said what its processor takes for an exchange. */
-  public void computes(PeerId worker, double seconds) {
-    link(worker).times.computes(seconds);
-  }
-
-  private Link link(PeerId worker) {
-    return links.computeIfAbsent(worker, _ -> paces.roster.newLink());
-  }
-
-  /** What the workers' exchanges take, or would take if their lines did not keep them out. */
+  /** What the exchange of whole models takes. Workers wait for each other, so all get one time. */
   public ExchangeTimes exchangeTimes() {
     Map<PeerId, Transfer> times = new TreeMap<>();
-    boolean exchanges = those(peer -> peer.place == Place.IN).size() > 1;
-    for (KnownPeer peer : peers.values()) {
-      Wait wait = paces.review(peer);
-      LinkPlan link = paces.roster.link(peer);
-      if (wait != null && wait.exchange() != null) {
-        times.put(peer.id, wait.exchange());
-      } else if (exchanges && peer.place == Place.IN && link != null) {
-        times.put(peer.id, new Transfer(link.bits(), link.seconds()));
-      }
+    List<KnownPeer> exchanging = those(peer -> peer.place == Place.IN && peer.rounds > 1);
+    if (exchanging.size() > 1) {
+      Transfer exchange = new Transfer(Float.SIZE, PeerPaces.exchangeSeconds(exchanging));
+      exchanging.forEach(peer -> times.put(peer.id, exchange));
     }
     return new ExchangeTimes(paces.roster.plan().fastestStep(), times);
   }

@@ -2,10 +2,8 @@ package org.estafette.algorithm.peer;
 
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.IntToDoubleFunction;
 import java.util.function.LongSupplier;
@@ -14,11 +12,9 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.scheduler.Contribution;
-import org.estafette.algorithm.scheduler.LinkPlan;
 import org.estafette.algorithm.scheduler.PaceRules;
 import org.estafette.algorithm.scheduler.Roster;
 import org.estafette.algorithm.scheduler.Scheduler;
-import org.estafette.algorithm.scheduler.Transfer;
 import org.estafette.algorithm.scheduler.Wait;
 import org.estafette.algorithm.scheduler.Weighting;
 import org.estafette.algorithm.scheduler.Work;
@@ -111,17 +107,13 @@ public final class PeerPaces {
     if (!rules.isDue(heard.size(), live, cutOff)) {
       return false;
     }
-    Transfer quickest =
-        heard.stream()
-            .map(worker -> worker.transfer)
-            .filter(Objects::nonNull)
-            .min(Comparator.comparingDouble(Transfer::seconds))
-            .orElse(null);
-    roster.exchanged(
-        heard,
-        heard.stream().mapToDouble(worker -> worker.overhead).min().orElse(0),
-        heard.size() > 1 ? quickest : null); // A worker that is alone says nothing about the links.
+    roster.exchanged(exchangeSeconds(heard));
     return true;
+  }
+
+  /** The worker whose round took least beyond its steps has waited for nobody's steps. */
+  static double exchangeSeconds(List<KnownPeer> workers) {
+    return workers.stream().mapToDouble(worker -> worker.overhead).min().orElse(0);
   }
 
   /** Has the roster plan for these workers, of whom some may be left out now. */
@@ -155,15 +147,13 @@ public final class PeerPaces {
     for (int i = 0; i < weights.length; i++) {
       Work work = round.get(i).work();
       KnownPeer worker = known.get(i);
-      LinkPlan link = roster.link(worker);
+
       RoundPace pace =
           new RoundPace(
               work.steps(),
               factor * weights[i],
               runWideSchedule ? batches / work.steps() : 1,
-              work.share(),
-              link == null ? 0 : link.bits(),
-              link != null && link.overlaps());
+              work.share());
       if (!pace.equals(worker.pace)) {
         worker.pace = pace;
         announce.accept(worker.id, pace);

@@ -107,14 +107,6 @@ public interface PeerProvider extends MethodProvider {
   }
 
   /**
-   * Whether its workers keep one common model, and compress their updates to it as their {@link
-   * RoundPace} says.
-   */
-  default boolean compresses() {
-    return false;
-  }
-
-  /**
    * Whether one message gives a neighbour all that a worker has learned. If not, a missed message
    * loses work, and a worker that leaves hands in its work through a mean of all workers, from
    * which the others then start anew.

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * A worker's position in its data and in the learning-rate schedule. Both follow from the number of
  * finished rounds, since a worker that joins late or falls behind skips rounds.
  */
-public final class RoundOrders {
+final class RoundOrders {
   private RoundPace pace;
   private @Nullable RoundPace next;
   private double nextPosition;
@@ -20,7 +20,7 @@ public final class RoundOrders {
   private double position;
 
   /** Begins at that pace. */
-  public RoundOrders(RoundPace first) {
+  RoundOrders(RoundPace first) {
     this.pace = first;
   }
 
@@ -29,7 +29,7 @@ public final class RoundOrders {
    *
    * @param reached position in the schedule that the run has reached at least
    */
-  public void change(RoundPace to, double reached) {
+  void change(RoundPace to, double reached) {
     next = to;
     nextPosition = reached;
   }
@@ -38,7 +38,7 @@ public final class RoundOrders {
    * The local steps after {@code done} rounds: each worker trains on the shard with its slot's
    * number.
    */
-  public TrainOrder order(int slot, long done) {
+  TrainOrder order(int slot, long done) {
     if (next != null) {
       steps = stepsAfter(done);
       // The first stride is for all configured workers, and runs ahead if fewer take part.
@@ -65,7 +65,7 @@ public final class RoundOrders {
   }
 
   /** Factor on the latest round's pseudo-gradient. */
-  public double length() {
+  double length() {
     return pace.length();
   }
 }

@@ -9,15 +9,12 @@ import java.util.Locale;
  * @param length factor on the round's pseudo-gradient
  * @param stride how far one of its steps advances the learning-rate schedule
  * @param share see {@link org.estafette.algorithm.train.TrainOrder#share}
- * @param bits of each parameter that a worker sends, if its method compresses; otherwise 0
- * @param overlaps whether such a worker takes the next round's steps during an exchange
  */
-public record RoundPace(
-    int steps, double length, double stride, double share, double bits, boolean overlaps) {
+public record RoundPace(int steps, double length, double stride, double share) {
 
   /** With whole batches. */
   public RoundPace(int steps, double length, double stride) {
-    this(steps, length, stride, 1, 0, false);
+    this(steps, length, stride, 1);
   }
 
   /**

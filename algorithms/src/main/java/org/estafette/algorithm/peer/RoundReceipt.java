@@ -3,7 +3,6 @@ package org.estafette.algorithm.peer;
 import java.util.Map;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.scheduler.Sketcher;
-import org.estafette.algorithm.scheduler.Transfer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * @param sketch the direction of its update, from a {@code Sketcher}
  * @param fault why the worker has discarded its update; null if it has not
  * @param share of a batch that each of its steps had
- * @param transfer the round's exchange; null if the method does not compress
  */
 @SuppressWarnings("ArrayRecordComponent") // Only the coordinator reads it.
 public record RoundReceipt(
@@ -24,8 +22,7 @@ public record RoundReceipt(
     Map<Integer, Long> averaged,
     byte[] sketch,
     @Nullable Refusal fault,
-    double share,
-    @Nullable Transfer transfer) {
+    double share) {
 
   /** Nobody vouches for a guest's receipt. */
   public RoundReceipt {
@@ -33,7 +30,7 @@ public record RoundReceipt(
     share = share > 0 && share < 1 ? share : 1;
   }
 
-  RoundReceipt exchanged(Map<Integer, Long> used, @Nullable Transfer how) {
-    return new RoundReceipt(dealt, sequence, Map.copyOf(used), sketch, fault, share, how);
+  RoundReceipt exchanged(Map<Integer, Long> used) {
+    return new RoundReceipt(dealt, sequence, Map.copyOf(used), sketch, fault, share);
   }
 }

@@ -249,10 +249,6 @@ final class StepDealer {
   /** Towards the end, a slow worker must not hold steps that the others would take sooner. */
   private boolean getsAnother(Holdings held, Work work) {
     int ahead = held.rounds.size() - 1;
-    RoundPace pace = held.worker.pace;
-    if (ahead == 0 && pace != null && pace.overlaps()) {
-      return true; // It trains that round while the present one is exchanged.
-    }
     return ahead < MOST_ROUNDS_AHEAD
         && ahead * work.batches() < SECONDS_AHEAD * held.speed
         && (ownShards || batchesLeft() * held.speed >= (ahead + 2.0) * work.batches() * speeds);

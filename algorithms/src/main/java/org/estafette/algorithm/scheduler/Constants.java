@@ -53,9 +53,6 @@ public final class Constants {
   /** Seconds for which a step may only have waited for a core. For real machines; frozen. */
   static final double BRIEF_STEP = 0.1;
 
-  /** The same for the exchange of peers, which needs a core on each machine. For real machines. */
-  static final double BRIEF_EXCHANGE = 2;
-
   /** Seconds that anything may take while its code is compiled. For real machines; frozen. */
   static final double COLD_SECONDS = 4;
 
@@ -148,9 +145,6 @@ public final class Constants {
   /** Steps of the run in which the limits of links were measured; see {@link RoundPlan#scaled}. */
   static final double USUAL_RUN = 1000;
 
-  /** Steps that the bytes of an exchange may take in float32. With 1.5 steps: 8 and 6 %. */
-  static final double PLAIN_STEPS = 0.1;
-
   /** The same with 8, 4 or 2 bits, from runs of a small GPT. */
   static final double COMPRESSED_STEPS = 1.5;
 
@@ -184,25 +178,13 @@ public final class Constants {
    */
   public static final int ROUNDS_BETWEEN_JUMPS = 8;
 
-  /**
-   * The share of its own updates in flight from which an overlapping peer goes on. The rest is
-   * noise, which the others cancel: 4 and 5 %.
-   */
-  public static final double STEP_AHEAD = 0.8;
-
   // Who waits.
 
   /** Steps of the longest exchange that still helps. At 8.6 steps, four machines gain nothing. */
   static final double MOST_EXCHANGE_STEPS = 8;
 
-  /** The same for peers, whose steps also stop between rounds. With 8, four guests lose 13 %. */
-  static final double MOST_SHARED_STEPS = 5.6;
-
   /** The factor by which a time must beat its limit to undo a decision: 12 and 9 %. */
   static final double MARGIN = 1.2;
-
-  /** The same for a peer's link, as all wait for the model that it fetches: 68 and 94 %. */
-  static final double SHARED_MARGIN = 2;
 
   /** Its own steps that a worker waits between trials, to take below 1 % of all steps. Frozen. */
   public static final double STEPS_BETWEEN_TRIALS = 10;
@@ -242,18 +224,6 @@ public final class Constants {
 
   /** The longest rounds, beyond two timeouts, after which a peer is overdue. Frozen. */
   public static final int OVERDUE_ROUNDS = 10;
-
-  /** The share of a round's steps by which they may be late for an all-reduce, beyond a timeout. */
-  public static final double LATE_STEPS = 0.5;
-
-  /** The share by which each hop waits longer, so that only the peer next to a failure gives up. */
-  public static final double LATER_HOP = 0.25;
-
-  /** Timeouts for which a hop is awaited after a join, when the whole model travels. */
-  public static final double TIMEOUTS_AFTER_JOIN = 4;
-
-  /** The most timeouts, which double with each exchange that fails. */
-  public static final double MOST_TIMEOUTS = 64;
 
   // How much an update counts.
 

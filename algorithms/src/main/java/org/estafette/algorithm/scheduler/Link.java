@@ -6,7 +6,6 @@ import static org.estafette.algorithm.scheduler.Constants.HALF_BIT_STEPS;
 import static org.estafette.algorithm.scheduler.Constants.MARGIN;
 import static org.estafette.algorithm.scheduler.Constants.MOST_DIRECT_STEPS;
 import static org.estafette.algorithm.scheduler.Constants.ONE_BIT_STEPS;
-import static org.estafette.algorithm.scheduler.Constants.PLAIN_STEPS;
 
 import java.util.List;
 import java.util.Objects;
@@ -29,9 +28,9 @@ public final class Link {
   /** Half of the model in one bit, which only a direct exchange knows. */
   private static final double HALF = 0.5;
 
-  private static final List<Level> LEVELS =
+  /** A worker that compresses its pushes owes its error, so float32 is ruled out. */
+  private static final List<Level> COMPRESSED =
       List.of(
-          new Level(Float.SIZE, PLAIN_STEPS),
           new Level(8, COMPRESSED_STEPS),
           new Level(4, COMPRESSED_STEPS),
           new Level(2, COMPRESSED_STEPS),
@@ -39,8 +38,7 @@ public final class Link {
           new Level(HALF, HALF_BIT_STEPS),
           new Level(Transfer.FEWEST_BITS, Double.POSITIVE_INFINITY));
 
-  /** A worker that compresses its pushes owes its error, so float32 is ruled out. */
-  private static final List<Level> COMPRESSED = LEVELS.subList(1, LEVELS.size());
+  private static final List<Level> PLAIN = List.of(new Level(Float.SIZE, Double.POSITIVE_INFINITY));
 
   /**
    * How the bits have changed. Lines let short bursts through at once, so that small exchanges can
@@ -83,7 +81,7 @@ public final class Link {
       new State(List.of(), null, Double.NaN, new Changes(false, 0, 0, 0), null);
 
   public final LinkTimes times;
-  private List<Level> levels = only(Float.SIZE);
+  private List<Level> levels = PLAIN;
   private Changes changes = NEW.changes();
   private @Nullable LinkPlan plan;
 
@@ -103,24 +101,6 @@ public final class Link {
     this.times = times;
   }
 
-  static Link withAnyBits() {
-    return among(LEVELS);
-  }
-
-  static Link withBits(double bits) {
-    return among(only(bits));
-  }
-
-  private static Link among(List<Level> levels) {
-    Link link = new Link(new LinkTimes());
-    link.levels = levels;
-    return link;
-  }
-
-  private static List<Level> only(double bits) {
-    return List.of(new Level(bits, Double.POSITIVE_INFINITY));
-  }
-
   /** Whether the worker has begun to send the bits that it is asked for. */
   public boolean adapts() {
     return levels.equals(COMPRESSED);
@@ -128,7 +108,7 @@ public final class Link {
 
   /** Forgets the exchanges so far, and says whether the worker {@link #adapts} from now on. */
   public void restart(boolean adapts) {
-    levels = adapts ? COMPRESSED : only(Float.SIZE);
+    levels = adapts ? COMPRESSED : PLAIN;
     restore(NEW);
   }
 

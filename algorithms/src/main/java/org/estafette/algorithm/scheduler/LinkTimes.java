@@ -3,11 +3,10 @@ package org.estafette.algorithm.scheduler;
 import static org.estafette.algorithm.scheduler.Constants.REMEMBERED_EXCHANGES;
 
 import java.util.ArrayDeque;
-import java.util.Collections;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/** Times a link, from the rounds and exchanges on it and from probes. All times are in seconds. */
+/** Times a link, from the rounds and exchanges on it. All times are in seconds. */
 public class LinkTimes {
   /**
    * What a simulation saves of the latest round.
@@ -30,7 +29,6 @@ public class LinkTimes {
 
   private double overhead;
   private double latest;
-  private double bytesPerSecond = Double.NaN;
 
   /** Takes in an exchange during which nobody waited for another's steps. */
   final void record(Transfer exchange) {
@@ -63,11 +61,6 @@ public class LinkTimes {
     latest = Double.isNaN(exchange) ? latest : exchange;
   }
 
-  /** Takes in the speed of the line between the worker and the coordinator. */
-  public final void probed(double speed) {
-    bytesPerSecond = speed;
-  }
-
   /** Takes in what the processors at both ends take for an exchange. */
   public final void computes(double seconds) {
     computing = seconds;
@@ -76,11 +69,6 @@ public class LinkTimes {
   /** Whether the processors take more of an exchange than the line does. */
   final boolean isMostlyComputing() {
     return usual != null && computing > usual.seconds() / 2;
-  }
-
-  /** NaN if the line has not been probed. */
-  final double bytesPerSecond() {
-    return bytesPerSecond;
   }
 
   /** What the latest round took beyond its steps; negative if the worker began it early. */
@@ -96,15 +84,6 @@ public class LinkTimes {
   /** What an exchange takes as a rule, even if it is overlapped; 0 if that is not known. */
   public double usualSeconds() {
     return usual == null ? 0 : usual.seconds();
-  }
-
-  /**
-   * The quickest of the latest exchanges. The first ones after a join carry the whole model, so
-   * they can only lower the guess.
-   */
-  final double quickest(double guess) {
-    double least = recent.isEmpty() ? guess : Collections.min(recent);
-    return recent.size() < REMEMBERED_EXCHANGES ? Math.min(least, guess) : least;
   }
 
   /** The state to save. */

@@ -67,9 +67,8 @@ final class PlannedRoster extends Roster {
   }
 
   @Override
-  public void exchanged(
-      List<? extends TimedWorker> peers, double overhead, @Nullable Transfer quickest) {
-    links.exchanged(peers, overhead, quickest);
+  public void exchanged(double seconds) {
+    links.exchanged(seconds);
   }
 
   @Override
@@ -93,9 +92,6 @@ final class PlannedRoster extends Roster {
   public void replan(Collection<? extends TimedWorker> workers, long batches, double now) {
     excluded.clear();
     List<? extends TimedWorker> placed = place(workers, now);
-    excluded.putAll(
-        links.holdingUp(
-            placed, () -> RoundPlan.free(placed.stream().map(this::pace).toList(), batches), now));
     double share =
         choosesWork && leastShare < 1 ? shareOfFastest(paces(placed, 1, now), batches) : 1;
     long smaller = (long) (batches / share);

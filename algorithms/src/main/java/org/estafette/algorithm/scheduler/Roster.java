@@ -1,7 +1,6 @@
 package org.estafette.algorithm.scheduler;
 
 import java.util.Collection;
-import java.util.List;
 import java.util.function.Supplier;
 import org.estafette.algorithm.PushFormat;
 import org.estafette.algorithm.RoundReport;
@@ -35,14 +34,8 @@ public abstract class Roster {
   public abstract void stepped(
       TimedWorker worker, RoundReport report, double share, double overhead);
 
-  /**
-   * Takes in a round of these peers. The quickest of them has waited for nobody's steps.
-   *
-   * @param overhead the least that the round took beyond a worker's steps
-   * @param quickest of their exchanges; null if they do not compress
-   */
-  public abstract void exchanged(
-      List<? extends TimedWorker> peers, double overhead, @Nullable Transfer quickest);
+  /** Takes in the seconds that the exchange of a round has taken among peers. */
+  public abstract void exchanged(double seconds);
 
   /** The worker's step and link, as they have been measured. */
   public final Pace pace(TimedWorker worker) {

@@ -1,8 +1,5 @@
 package org.estafette.algorithm.scheduler;
 
-import static org.estafette.algorithm.scheduler.Constants.SLACK;
-
-import java.util.OptionalInt;
 import org.estafette.algorithm.pace.BatchSize;
 import org.estafette.algorithm.pace.LocalSteps;
 
@@ -31,20 +28,12 @@ public record Scheduler(Roster roster, Weighting weighting) {
   /**
    * For a new run without one.
    *
-   * @param parameters that an all-reduce compresses; 0 for another method
-   * @param bits that the user has chosen for each of them
    * @param places the most workers that the graph mixes well
    */
   public static Scheduler ofPeers(
-      LocalSteps schedule,
-      BatchSize batch,
-      OptimizerLimits optimizer,
-      long parameters,
-      OptionalInt bits,
-      int places) {
-    // Whoever has chosen the rounds expects them to be synchronous.
-    double longestStall = schedule instanceof LocalSteps.ByCost ? SLACK : Double.POSITIVE_INFINITY;
-    Links links = new SharedLink(parameters, bits, longestStall);
+      LocalSteps schedule, BatchSize batch, OptimizerLimits optimizer, int places) {
+
+    Links links = new SharedLink();
     return of(new PlannedRoster(Timing.SYNCHRONOUS, schedule, batch, links, places), optimizer);
   }
 

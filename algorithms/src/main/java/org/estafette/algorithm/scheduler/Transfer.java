@@ -6,8 +6,6 @@ package org.estafette.algorithm.scheduler;
  * @param bits of each parameter; 32 if they were not compressed, and below 1 for a fragment
  */
 public record Transfer(double bits, double seconds) {
-  /** The bits for a link that has not been measured. What they leave out follows later. */
-  public static final int FIRST_BITS = 1;
 
   /** One bit for each element of a quarter of the model. */
   public static final double FEWEST_BITS = 0.25;

@@ -5,7 +5,6 @@ import static org.estafette.algorithm.scheduler.Constants.MOST_STEPS;
 
 import java.util.Locale;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The roster's decision that a worker takes no part for now. Every reason that users read is made
@@ -13,9 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param at when the worker was last found too slow
  * @param text writes the reason, which few decisions are asked for
- * @param exchange what one would take, if a peer waits because of its link
  */
-public record Wait(double at, Supplier<String> text, @Nullable Transfer exchange) {
+public record Wait(double at, Supplier<String> text) {
   private static final String PROCESSOR = "a GPU or more free cores";
   private static final String LINK = "a faster link";
 
@@ -26,7 +24,7 @@ public record Wait(double at, Supplier<String> text, @Nullable Transfer exchange
 
   /** A wait without a reason, such as one that was saved or is about to end. */
   public static Wait since(double at) {
-    return new Wait(at, () -> "", null);
+    return new Wait(at, () -> "");
   }
 
   /**
@@ -46,8 +44,13 @@ public record Wait(double at, Supplier<String> text, @Nullable Transfer exchange
           plan.longestExchange() / margin / step);
     }
     if (plan.isTooFar(pace)) {
-      return new Wait(
-          at, tooFar(pace.link() / margin / step, plan.longestExchange() / margin / step), null);
+      return of(
+          at,
+          "an exchange over its line takes as long as %.0f steps of the fastest worker (expected"
+              + " at most %.0f), so its updates would come too late to help; a faster line, fewer"
+              + " trained parameters or a longer run would help",
+          pace.link() / margin / step,
+          plan.longestExchange() / margin / step);
     }
     double late = plan.shortest(pace) / step;
     return of(
@@ -74,21 +77,6 @@ public record Wait(double at, Supplier<String> text, @Nullable Transfer exchange
             steps);
   }
 
-  /** A peer's line would slow down the exchange of all, which may take at most so many seconds. */
-  static Wait slowLine(double at, Transfer exchange, double most, double step) {
-    return new Wait(at, tooFar(exchange.seconds() / step, most / step), exchange);
-  }
-
-  /** The fastest peer does better alone than over its line. */
-  static Wait fastestAlone(double at, Transfer exchange) {
-    return new Wait(
-        at,
-        () ->
-            "the fastest worker's line is too slow for an exchange, and it is faster alone than all"
-                + " others are; a faster line for that machine would help",
-        exchange);
-  }
-
   /** Faster workers have all places in the graph. */
   static Wait noPlace(double at, int places) {
     return of(
@@ -106,18 +94,7 @@ public record Wait(double at, Supplier<String> text, @Nullable Transfer exchange
         worker.link().times.latest() > worker.steps().step() ? LINK : PROCESSOR);
   }
 
-  private static Supplier<String> tooFar(double steps, double most) {
-    return () ->
-        String.format(
-            Locale.ROOT,
-            "an exchange over its line takes as long as %.0f steps of the fastest worker (expected"
-                + " at most %.0f), so its updates would come too late to help; a faster line, fewer"
-                + " trained parameters or a longer run would help",
-            steps,
-            most);
-  }
-
   private static Wait of(double at, String format, Object... values) {
-    return new Wait(at, () -> String.format(Locale.ROOT, format, values), null);
+    return new Wait(at, () -> String.format(Locale.ROOT, format, values));
   }
 }

@@ -9,9 +9,9 @@
  *       its {@link Pace}.
  *   <li><b>Its bits.</b> A {@link Link} takes the most bits whose time on the line is short for a
  *       run of this length, and overlaps an exchange of more than a quarter of a step. A server's
- *       workers have {@link OwnLinks}, and peers one {@link SharedLink}. Until its link is
- *       measured, a server's worker picks a codec itself, and offers the initial parameters to
- *       spare the link a whole model.
+ *       workers have {@link OwnLinks}; peers send whole models over one {@link SharedLink}. Until
+ *       its link is measured, a server's worker picks a codec itself, and offers the initial
+ *       parameters to spare the link a whole model.
  *   <li><b>The round.</b> {@link RoundLength} tries a few lengths, and takes the one in which the
  *       run learns fastest: one step if the others can cut their batches to fit, and more if they
  *       cannot, or if exchanges or {@linkplain CopyCost copies} are slow. If no batch was chosen, a
@@ -24,9 +24,8 @@
  *   <li><b>Who waits.</b> A worker gets a {@link Wait}, with the reason that users read, if its
  *       step or its exchange takes so long that it would use up samples and teach nothing. In
  *       synchronous rounds, and so among peers, it waits if the round is better without it. A peer
- *       also waits if its line would hold up the others, or if the graph is full. Trial steps show
- *       when it may return, for which it must beat the limit by a margin. A worker with data of its
- *       own never waits.
+ *       also waits if the graph is full. Trial steps show when it may return, for which it must
+ *       beat the limit by a margin. A worker with data of its own never waits.
  *   <li><b>Its weight.</b> {@link Weights} scales an update by its samples, its lateness and the
  *       {@link Agreement} ρ between workers. All updates that are {@link InFlight} at one moment
  *       then satisfy ρ·(Σw)² + (1 − ρ)·Σw² ≤ 1, so together they move the model no farther than one
@@ -42,8 +41,7 @@
  * CommonRound}. It gives the last steps to whoever delivers them first ({@code FinishTogether}),
  * and has {@code IdleWorkers} repeat rounds that hold up the end. A synchronous server gives up on
  * a late worker whose link is not measured yet. Peers get their work and weights together, once a
- * round ({@link SteadyPaces}). In an all-reduce, they train ahead from most of their own update,
- * and give up on a hop after a timeout.
+ * round ({@link SteadyPaces}).
  *
  * <p>The package {@code fixed} has the other roster and weightings, so no caller asks which kind of
  * run it serves. {@code DecisionsTest} records what both decide.

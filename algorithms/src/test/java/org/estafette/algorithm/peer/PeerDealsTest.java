@@ -79,7 +79,7 @@ final class PeerDealsTest implements PeerLedger.Workers {
   private KnownPeer member(PeerId id, boolean divides) {
     KnownPeer member =
         new KnownPeer(id, new PeerMembership.Abilities(false, divides), new Link(new LinkTimes()));
-    member.pace = divides ? new RoundPace(3, 1, 1, random.nextInt(1, 9) / 8.0, 0, false) : null;
+    member.pace = divides ? new RoundPace(3, 1, 1, random.nextInt(1, 9) / 8.0) : null;
     return member;
   }
 
@@ -106,7 +106,7 @@ final class PeerDealsTest implements PeerLedger.Workers {
     reported.put(worker, (long) at);
     ledger.finished(
         new Decision.Mixed(worker, new RoundReport(steps, 10, 1, 1, 0), at, 0, 0, 1, 0, 1),
-        new RoundReceipt(dealt.number(), at, Map.of(), new byte[0], null, dealt.share(), null),
+        new RoundReceipt(dealt.number(), at, Map.of(), new byte[0], null, dealt.share()),
         at);
     lines.add(worker + " reports " + steps + ", done " + ledger.samplesDone());
   }

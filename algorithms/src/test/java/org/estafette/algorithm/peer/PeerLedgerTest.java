@@ -64,7 +64,7 @@ final class PeerLedgerTest implements PeerLedger.Workers {
   private boolean report(PeerId worker, long round, DealtRound dealt) {
     return ledger.finished(
         new Decision.Mixed(worker, new RoundReport(2, 20, 1, 1, 0), round, 0, 0, 1, 0, 1),
-        new RoundReceipt(dealt.number(), round, Map.of(), new byte[0], null, 1, null),
+        new RoundReceipt(dealt.number(), round, Map.of(), new byte[0], null, 1),
         round);
   }
 
@@ -129,7 +129,7 @@ final class PeerLedgerTest implements PeerLedger.Workers {
             PeerLedger.HandOver.TO_NEIGHBOUR,
             this);
     KnownPeer dividing = member(A, true);
-    dividing.pace = new RoundPace(1, 1, 1, 3.0 / batch, 0, false);
+    dividing.pace = new RoundPace(1, 1, 1, 3.0 / batch);
     mixed.joined(List.of(dividing, member(B, false)), _ -> true, 0);
     int[] trained = new int[20 * batch];
 
@@ -143,8 +143,7 @@ final class PeerLedgerTest implements PeerLedger.Workers {
         }
         mixed.finished(
             new Decision.Mixed(worker, new RoundReport(1, 10, 1, 1, 0), round, 0, 0, 1, 0, 1),
-            new RoundReceipt(
-                dealt.number(), round, Map.of(), new byte[0], null, dealt.share(), null),
+            new RoundReceipt(dealt.number(), round, Map.of(), new byte[0], null, dealt.share()),
             round);
       }
     }

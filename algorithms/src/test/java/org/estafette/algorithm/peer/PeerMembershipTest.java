@@ -6,7 +6,6 @@ import static org.estafette.algorithm.scheduler.Constants.MOST_WEIGHT;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
@@ -34,8 +33,6 @@ final class PeerMembershipTest implements PeerLedger.Workers, PeerMembership.Wor
                   new LocalSteps.ByCost(1, 0.3),
                   BatchSize.INDIVISIBLE,
                   new OptimizerLimits(Double.NaN, MOST_WEIGHT),
-                  0,
-                  OptionalInt.empty(),
                   Integer.MAX_VALUE),
               true,
               new PeerPaces.Limits(_ -> 8, MOST_WEIGHT, () -> 10_000, false)),
@@ -57,7 +54,7 @@ final class PeerMembershipTest implements PeerLedger.Workers, PeerMembership.Wor
     RoundReport report = new RoundReport(1, 100, seconds, 1, 0);
     membership.finished(
         new Decision.Mixed(worker, report, rounds, neighboursHeard, 0, 1, 0, 1),
-        new RoundReceipt(0, 0, Map.of(), new byte[0], null, 1, null),
+        new RoundReceipt(0, 0, Map.of(), new byte[0], null, 1),
         2 * rounds);
   }
 

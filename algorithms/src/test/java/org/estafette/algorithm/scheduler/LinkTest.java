@@ -1,12 +1,10 @@
 package org.estafette.algorithm.scheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.within;
 
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
-import java.util.OptionalInt;
 import org.estafette.algorithm.pace.BatchSize;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.junit.jupiter.api.Test;
@@ -15,36 +13,37 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Four equal machines, whose step takes a second, exchange in the bits that were planned last. */
 final class LinkTest {
-  private final List<FakeWorker> peers = Collections.nCopies(4, new FakeWorker(1));
+  private final FakeWorker worker = new FakeWorker(1);
+  private final List<FakeWorker> workers = Collections.nCopies(4, worker);
+  private final Roster roster =
+      Scheduler.ofServer(
+              Timing.SYNCHRONOUS,
+              new LocalSteps.ByCost(1, 0.3),
+              BatchSize.INDIVISIBLE,
+              new OptimizerLimits(1, 8),
+              0.25)
+          .roster();
 
-  private Roster roster = roster(OptionalInt.empty());
   private long steps = 1000;
-  private double bits = Transfer.FIRST_BITS;
+  private double bits = 1;
 
-  private static Roster roster(OptionalInt bits) {
-    return Scheduler.ofPeers(
-            new LocalSteps.ByCost(1, 0.3),
-            BatchSize.INDIVISIBLE,
-            new OptimizerLimits(1, 8),
-            0,
-            bits,
-            4)
-        .roster();
+  LinkTest() {
+    worker.link().restart(true);
   }
 
   /** The plan after some rounds over a link on which float32 takes {@code cost} seconds. */
   private LinkPlan after(int rounds, double cost, double latency) {
     for (int round = 0; round < rounds; round++) {
-      roster.exchanged(peers, 0, new Transfer(bits, latency + cost * bits / Float.SIZE));
-      roster.replan(peers, peers.size() * steps, 0);
-      bits = Objects.requireNonNull(roster.link(peers.getFirst())).bits();
+      worker.link().record(new Transfer(bits, latency + cost * bits / Float.SIZE));
+      roster.replan(workers, workers.size() * steps, 0);
+      bits = Objects.requireNonNull(roster.link(worker)).bits();
     }
-    return Objects.requireNonNull(roster.link(peers.getFirst()));
+    return Objects.requireNonNull(roster.link(worker));
   }
 
   @ParameterizedTest
   @CsvSource({
-    "0.01, 32, false, 1",
+    "0.01, 8, false, 1",
     "0.5, 8, false, 1",
     "3, 8, true, 1",
     "10, 4, true, 2",
@@ -62,25 +61,25 @@ final class LinkTest {
   }
 
   @Test
-  void latencyAloneShouldCauseOverlapButNoCompression() {
+  void latencyAloneShouldCauseOverlapButNotFewerBits() {
     LinkPlan plan = after(6, 0.01, 1);
-    assertThat(plan.bits()).isEqualTo(32);
+    assertThat(plan.bits()).isEqualTo(8);
     assertThat(plan.overlaps()).isTrue();
   }
 
   @Test
   void aLinkThatChangesShouldBeFollowedInBothDirections() {
-    assertThat(after(20, 0.01, 0.02).bits()).isEqualTo(32);
+    assertThat(after(20, 0.01, 0.02).bits()).isEqualTo(8);
     assertThat(after(4, 240, 0.02).bits()).isEqualTo(Transfer.FEWEST_BITS);
     LinkPlan again = after(8, 0.01, 0.02);
-    assertThat(again.bits()).isEqualTo(32);
+    assertThat(again.bits()).isEqualTo(8);
     assertThat(again.overlaps()).isFalse();
   }
 
   @Test
   void oneSlowExchangeShouldChangeNothing() {
     after(6, 0.01, 0);
-    assertThat(after(1, 240, 0).bits()).isEqualTo(32);
+    assertThat(after(1, 240, 0).bits()).isEqualTo(8);
   }
 
   @Test
@@ -97,20 +96,11 @@ final class LinkTest {
   }
 
   @Test
-  void theUsersBitsShouldStay() {
-    roster = roster(OptionalInt.of(8));
-    bits = 8;
-    LinkPlan plan = after(6, 240, 0);
-    assertThat(plan.bits()).isEqualTo(8);
-    assertThat(plan.seconds()).isCloseTo(60, within(1e-9));
-  }
-
-  @Test
   void impossibleTimesShouldBeIgnored() {
-    roster.exchanged(peers, 0, new Transfer(0, 1));
-    roster.exchanged(peers, 0, new Transfer(2, Double.NaN));
-    roster.replan(peers, 1000, 0);
-    assertThat(roster.link(peers.getFirst())).isNull();
+    worker.link().record(new Transfer(0, 1));
+    worker.link().record(new Transfer(2, Double.NaN));
+    roster.replan(workers, 1000, 0);
+    assertThat(roster.link(worker)).isNull();
   }
 
   @Test
@@ -122,13 +112,13 @@ final class LinkTest {
     }
 
     assertThat(large).isLessThanOrEqualTo(5);
-    assertThat(after(12, 0.01, 0).bits()).as("once the line is really faster").isEqualTo(32);
+    assertThat(after(12, 0.01, 0).bits()).as("once the line is really faster").isEqualTo(8);
   }
 
   @ParameterizedTest
   @CsvSource({"false, 1", "true, 0.5"})
   void aLongRunShouldGetLongerExchangesOnlyThroughTheServer(boolean direct, double expected) {
-    Link link = Link.withAnyBits();
+    Link link = worker.link();
     link.direct(direct);
     link.record(new Transfer(1, 7));
 

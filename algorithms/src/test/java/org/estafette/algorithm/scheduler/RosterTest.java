@@ -3,9 +3,7 @@ package org.estafette.algorithm.scheduler;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.estafette.algorithm.pace.BatchSize;
 import org.estafette.algorithm.pace.LocalSteps;
@@ -20,9 +18,6 @@ final class RosterTest {
   private static final OptimizerLimits OPTIMIZER = new OptimizerLimits(1, 8);
   private static final BatchSize BATCH = new BatchSize(8, 1);
 
-  /** With the fewest bits, an exchange puts 1,000 bytes on a line. */
-  private static final long PARAMETERS = 16_000;
-
   private final FakeWorker fastest = new FakeWorker(1);
 
   static Stream<Named<Roster>> rosters() {
@@ -31,8 +26,7 @@ final class RosterTest {
   }
 
   private static Roster ofPeers(int places) {
-    return Scheduler.ofPeers(SCHEDULE, BATCH, OPTIMIZER, PARAMETERS, OptionalInt.empty(), places)
-        .roster();
+    return Scheduler.ofPeers(SCHEDULE, BATCH, OPTIMIZER, places).roster();
   }
 
   /** Plans for the fastest worker and this one, and carries out the decision on this one. */
@@ -78,46 +72,6 @@ final class RosterTest {
     assertThat(reason(roster, new FakeWorker(1).begins(99))).isEqualTo("takes part");
     assertThat(reason(roster, new FakeWorker(1).begins(10)))
         .startsWith("its round is not back after 90 s");
-  }
-
-  @Test
-  void aPeerShouldWaitForItsLineUntilThatIsTwiceAsFastAsNeeded() {
-    Roster roster = ofPeers(2);
-    FakeWorker far = new FakeWorker(1.5);
-
-    far.link().times.probed(100);
-    assertThat(reason(roster, far))
-        .startsWith("an exchange over its line takes as long as 10 steps");
-    far.link().times.probed(200);
-    assertThat(reason(roster, far)).contains("5 steps", "expected at most 2");
-    far.link().times.probed(400);
-    assertThat(reason(roster, far)).contains("3 steps", "expected at most 2");
-    far.link().times.probed(500);
-    assertThat(reason(roster, far)).isEqualTo("takes part");
-  }
-
-  @Test
-  void exchangesShouldCorrectProbesThatPromiseTooMuch() {
-    Roster roster = ofPeers(2);
-    FakeWorker far = new FakeWorker(1.5);
-    fastest.link().times.probed(1e6);
-    far.link().times.probed(1000);
-
-    List<String> reasons = new ArrayList<>();
-    for (int round = 0; round < 3; round++) {
-      roster.exchanged(List.of(fastest, far), 0, new Transfer(1, 80));
-      reasons.add(reason(roster, far));
-    }
-
-    assertThat(reasons.subList(0, 2)).as("these carry whole models").containsOnly("takes part");
-    assertThat(reasons.getLast()).contains("20 steps");
-  }
-
-  @Test
-  void theFastestPeerShouldTrainAloneIfOnlyItsLineIsSlow() {
-    fastest.link().times.probed(10);
-
-    assertThat(reason(ofPeers(2), new FakeWorker(2))).startsWith("the fastest worker's line");
   }
 
   @Test

@@ -128,9 +128,8 @@ record PeerScenario(
       String strategy, Methods<PeerProvider> methods, List<PeerScenario> all) {
     for (PeerProvider method : methods.all()) {
       for (Pace pace : Pace.values()) {
-        // The model of these runs is too small to be cut into slices and compressed.
+
         if (method.paces().contains(pace)
-            && !method.compresses()
             && all.stream().noneMatch(k -> k.provider == method && k.pace == pace)) {
           String name = strategy + "-" + method.methodInfo().name() + "-" + pace;
           all.add(of(name, method, pace, new Invariant.None()));

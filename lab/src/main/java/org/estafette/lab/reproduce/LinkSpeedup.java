@@ -35,7 +35,7 @@ final class LinkSpeedup implements LongExperiment {
   private enum Way {
     DEFAULT("the default"),
     RENTED("a rented coordinator"),
-    RELAY("relay"),
+
     RIVAL(PublishedMethod.STREAMING_DILOCO.title);
 
     final String title;
@@ -53,7 +53,7 @@ final class LinkSpeedup implements LongExperiment {
                 "simulation.lines.first-beside", "false",
                 "simulation.lines.coordinator-upload", "125000000",
                 "simulation.lines.coordinator-download", "125000000");
-        case RELAY -> Map.of("strategy", "relay");
+
         case RIVAL -> PublishedMethod.STREAMING_DILOCO.tune(links, runs, alone);
       };
     }
@@ -138,10 +138,6 @@ final class LinkSpeedup implements LongExperiment {
         LinkCase links = new LinkCase(crowd, line, usual);
         rows.add(new Row(links, Way.DEFAULT));
         rows.add(new Row(links.asGuests(), Way.DEFAULT));
-        if (!quick) {
-          rows.add(new Row(links, Way.RELAY));
-          rows.add(new Row(links.asGuests(), Way.RELAY));
-        }
         if (!quick && crowd.equals(LinkCase.FOUR)) {
           rows.add(new Row(links, Way.RIVAL));
         }
@@ -170,7 +166,6 @@ final class LinkSpeedup implements LongExperiment {
     goals.put(new Row(longAtHome(), Way.DEFAULT), 1.35);
     goals.put(new Row(new LinkCase(LinkCase.SIXTEEN, Line.GIGABIT, usual), Way.DEFAULT), 2.68);
     goals.put(new Row(new LinkCase(LinkCase.SIXTEEN, Line.OFFICE, usual), Way.DEFAULT), 1.48);
-    goals.put(new Row(new LinkCase(LinkCase.SIXTEEN, Line.OFFICE, usual), Way.RELAY), 1.41);
     return goals;
   }
 
@@ -181,11 +176,11 @@ final class LinkSpeedup implements LongExperiment {
   private static Claim neverWorse(Map<Row, LinkRuns.Speedups> results) {
     Row worst =
         results.keySet().stream()
-            .filter(row -> row.way() == Way.DEFAULT || row.way() == Way.RELAY)
+            .filter(row -> row.way() == Way.DEFAULT)
             .min(Comparator.comparingDouble(row -> mean(results, row)))
             .orElseThrow();
     return Claim.ofGoal(
-        "the default and relay have at least " + LEAST_SPEEDUP + ", also if all are guests",
+        "the default has at least " + LEAST_SPEEDUP + ", also if all are guests",
         mean(results, worst) >= LEAST_SPEEDUP,
         "at worst %.2f (%s)",
         mean(results, worst),

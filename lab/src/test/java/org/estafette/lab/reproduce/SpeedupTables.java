@@ -158,23 +158,14 @@ public final class SpeedupTables {
 
   private List<List<String>> methods() {
     List<List<String>> rows = new ArrayList<>();
-    rows.add(
-        List.of(
-            "machines",
-            "Mbit/s",
-            "steps",
-            "the default",
-            "`relay`",
-            "`relay` among guests",
-            "Streaming DiLoCo"));
+    rows.add(List.of("machines", "Mbit/s", "steps", "the default", "Streaming DiLoCo"));
+
     for (List<String> of : cases()) {
       rows.add(
           row(
               of,
               Stream.of(
                       onLines(of, "members", DEFAULT),
-                      onLines(of, "members", "relay"),
-                      onLines(of, "guests", "relay"),
                       onLines(of, "members", PublishedMethod.STREAMING_DILOCO.title))
                   .map(speedup -> speedup.map(Speedup::toString).orElse(""))));
     }

@@ -9,6 +9,7 @@ import java.util.Map;
 import org.estafette.training.config.reference.ChosenMethods;
 import org.estafette.training.config.reference.Reference;
 import org.estafette.training.config.reference.UnknownKeyCheck;
+import org.estafette.training.config.rule.AllReduceNames;
 import org.estafette.training.config.rule.AllRules;
 import org.estafette.training.config.rule.Conflicts;
 import org.estafette.training.config.rule.Tuning;
@@ -32,6 +33,7 @@ final class Resolver {
     if (request.isNew()) {
       SchedulerNote.of(request, all, Resolver::chosen).ifPresent(notes::add);
     }
+    AllReduceNames.note(all).ifPresent(notes::add);
     ChangedRun.keptDespiteFile(request, all).ifPresent(notes::add);
     ChangedRun.keptRecipe(request).ifPresent(notes::add);
     RunConfig config = RunConfig.read(all, List.copyOf(notes));

@@ -250,13 +250,7 @@ public final class DecentralizedExchange extends Exchange {
     // A step with rewards reports the tokens of its problems, but learns from their answers.
     double peakRate = config.rewards().enabled() ? Double.NaN : peakRate();
     return new PeerPaces(
-        Scheduler.ofPeers(
-            schedule,
-            batch,
-            new OptimizerLimits(peakRate, MOST_WEIGHT),
-            ConfiguredPeers.compresses(config) ? setup().model().trained().length() : 0,
-            ConfiguredPeers.bits(config),
-            places),
+        Scheduler.ofPeers(schedule, batch, new OptimizerLimits(peakRate, MOST_WEIGHT), places),
         runWide,
         new PeerPaces.Limits(longest, together, budget::steps, hasUnlikeShards()));
   }
@@ -266,7 +260,7 @@ public final class DecentralizedExchange extends Exchange {
   }
 
   private boolean isElastic() {
-    return config.topology().graph().name().equals("elastic") || ConfiguredPeers.compresses(config);
+    return config.topology().graph().name().equals("elastic");
   }
 
   /** About as many as each of so many workers has: two for each power of two. */
@@ -308,11 +302,8 @@ public final class DecentralizedExchange extends Exchange {
   public PortPlan port(int local, int served) {
     // A worker keeps the newest message of each neighbour and part while those of the next
     // exchanges arrive. With fewer vectors, it could block the message that it is waiting for.
-    // An all-reduce uses each message as it arrives, however many neighbours there are.
-    long most =
-        ConfiguredPeers.compresses(config)
-            ? heldNeighbours()
-            : Math.max(neighbours(), isElastic() ? elasticNeighbours(LARGE_GRAPH) : 0);
+
+    long most = Math.max(neighbours(), isElastic() ? elasticNeighbours(LARGE_GRAPH) : 0);
     long all = PER_NEIGHBOUR * most * local + served + 2L;
     return PortPlan.holding((int) Math.min(Integer.MAX_VALUE, all))
         .withSpares(setup().plan(), local, 1);
@@ -321,17 +312,7 @@ public final class DecentralizedExchange extends Exchange {
   /** The most workers that one worker hears from. */
   private long neighbours() {
     int count = config.workers().count();
-    return Math.min(
-        count,
-        2
-            + (ConfiguredPeers.compresses(config)
-                ? elasticNeighbours(count)
-                : ConfiguredPeers.maxNeighbours(config)));
-  }
-
-  /** How many of them have messages that take a worker's memory at the same time. */
-  private long heldNeighbours() {
-    return ConfiguredPeers.compresses(config) ? Math.min(2, neighbours()) : neighbours();
+    return Math.min(count, 2 + ConfiguredPeers.maxNeighbours(config));
   }
 
   @Override
@@ -362,7 +343,7 @@ public final class DecentralizedExchange extends Exchange {
   private Footprint ofPort(NodeFootprint node, PortPlan port) {
     long elsewhere = Math.min(config.workers().count() - node.local(), neighbours());
     return node.vectors("channel", "neighbours' messages", port.capacity())
-        .plus(node.vectors("channel", "messages to neighbours", heldNeighbours() * node.local()))
+        .plus(node.vectors("channel", "messages to neighbours", neighbours() * node.local()))
         .plus(node.streams(Math.max(node.remote(), elsewhere)));
   }
 

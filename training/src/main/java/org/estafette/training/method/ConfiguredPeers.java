@@ -2,7 +2,6 @@ package org.estafette.training.method;
 
 import java.util.Locale;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.stream.Collectors;
 import org.estafette.algorithm.mailbox.Delivery;
 import org.estafette.algorithm.mailbox.UpdateQueue;
@@ -95,40 +94,7 @@ public final class ConfiguredPeers {
 
   /** Whether every round ends with the exact mean, so that no worker's update stays near it. */
   public static boolean averagesExactly(RunConfig config) {
-    return config.peers().method().name().equals("sweep") || compresses(config);
-  }
-
-  /** See {@link PeerProvider#compresses}. */
-  public static boolean compresses(RunConfig config) {
-    return provider(config).compresses();
-  }
-
-  /**
-   * The bits of {@code exchange.codec}; empty if they follow the link.
-   *
-   * @throws ConfigException if the method compresses, but cannot use that codec
-   */
-  public static OptionalInt bits(RunConfig config) {
-    String codec = config.exchange().codec().name();
-    return switch (codec) {
-      // Only the scheduler of weights by agreement measures the links.
-      case "auto" ->
-          config.server().outer().byAgreement() ? OptionalInt.empty() : OptionalInt.of(Float.SIZE);
-      case "none" -> OptionalInt.of(Float.SIZE);
-      case "8-bit" -> OptionalInt.of(8);
-      case "4-bit" -> OptionalInt.of(4);
-      case "2-bit" -> OptionalInt.of(2);
-      case "1-bit" -> OptionalInt.of(1);
-      default -> {
-        if (compresses(config)) {
-          throw new ConfigException(
-              "estafette.exchange.codec = "
-                  + codec
-                  + " with an all-reduce (expected auto, none, 8-bit, 4-bit, 2-bit or 1-bit)");
-        }
-        yield OptionalInt.of(Float.SIZE); // Other methods have always ignored a user's codec.
-      }
-    };
+    return config.peers().method().name().equals("sweep");
   }
 
   private static Pace pace(RunConfig config) {
@@ -162,10 +128,7 @@ public final class ConfiguredPeers {
   /** A worker of run {@code run}. It owns {@code first} from now on. */
   public static Peer worker(
       RunConfig config, long run, Layout layout, Float32Vector first, boolean joins) {
-    Peer peer =
-        provider(config).create(request(config, run), graphView(config), layout, first, joins);
-    bits(config).ifPresent(peer::keepBits);
-    return peer;
+    return provider(config).create(request(config, run), graphView(config), layout, first, joins);
   }
 
   /** The method's own inner optimizer; empty if the configured one is used. */
@@ -215,16 +178,16 @@ public final class ConfiguredPeers {
               section,
               methodsSupporting(config, Pace.ASYNCHRONOUS)));
     }
-    if (bits(config).orElse(Float.SIZE) < Float.SIZE && !provider.compresses()) {
+    // Any other codec is only named as unused.
+    if (config.exchange().codec().name().matches("[1248]-bit")) {
       throw new ConfigException(
           String.format(
               Locale.ROOT,
-              "estafette.exchange.codec = %s with %s = %s, which does not compress (expected %s ="
-                  + " all-reduce, or no codec)",
+              "estafette.exchange.codec = %s with strategy = %s, whose workers send whole models"
+                  + " (expected no codec); to compress, leave out the strategy: the default one"
+                  + " also lets members exchange directly",
               config.exchange().codec().name(),
-              method,
-              provider.methodInfo().name(),
-              method));
+              section));
     }
     if (config.peers().doubleTrees()) {
       checkDoubleTrees(config);

@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
+import java.util.List;
 import java.util.Map;
 import org.estafette.algorithm.mailbox.MergingQueue;
 import org.estafette.training.config.reference.ShortForms;
@@ -36,7 +37,20 @@ final class EarlierSettings {
           }
           """);
 
+  private static final Config PLAIN_MEAN =
+      inPlaceOfAllReduce("strategy = sync, outer { rule = sgd, rate = 1 }");
+
+  private static final Config SCHEDULED_SERVER =
+      inPlaceOfAllReduce("strategy = async, grace.window = auto, exchange.overlap = auto")
+          .withFallback(PLAIN_MEAN);
+
   private EarlierSettings() {}
+
+  private static Config inPlaceOfAllReduce(String settings) {
+    return ConfigFactory.parseString(
+        "estafette {" + settings + "}",
+        ConfigParseOptions.defaults().setOriginDescription("the upgrade of an all-reduce"));
+  }
 
   /**
    * Every key, under today's name. The values keep their origins and comments.
@@ -51,7 +65,27 @@ final class EarlierSettings {
     all = withCodec(all);
     all = withoutUsualMailboxes(all);
     all = withMovedClasses(all);
-    return withRecipe(EarlierReading.upgrade(all.withFallback(MISSING)));
+    return withoutAllReduce(withRecipe(EarlierReading.upgrade(all.withFallback(MISSING))));
+  }
+
+  /**
+   * The workers of an all-reduce kept one model, so a server can go on from its checkpoint. Such a
+   * run stored an outer rule that it never used: it added the weighted updates as they were.
+   */
+  private static Config withoutAllReduce(Config written) {
+    Config all = written;
+    for (String strategy : List.of("gossip", "relay")) {
+      String key = ROOT + (strategy.equals("relay") ? "relay.form" : "gossip.method");
+
+      if (all.hasPath(key) && all.getAnyRef(key).equals("all-reduce")) {
+        all = withText(all, key, strategy.equals("relay") ? "model" : "dp-sgd", all.getValue(key));
+        if (all.getString(ROOT + "strategy").equalsIgnoreCase(strategy)) {
+          boolean scheduled = all.getAnyRef(ROOT + "outer.weight").equals("by-agreement");
+          all = (scheduled ? SCHEDULED_SERVER : PLAIN_MEAN).withFallback(all);
+        }
+      }
+    }
+    return all;
   }
 
   /** Tuning alone decided which defaults a run got. */

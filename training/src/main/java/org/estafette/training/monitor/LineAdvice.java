@@ -46,6 +46,9 @@ public final class LineAdvice {
       "members in place of guests, since those can exchange directly (invite your own machines with"
           + " --members),";
 
+  private static final String COMPRESSION =
+      "strategy = async, which compresses where gossip and relay send whole models, or else ";
+
   /** A worker's exchange over its line. */
   private record Use(PeerId worker, Transfer exchange, Line line) {}
 
@@ -102,7 +105,7 @@ public final class LineAdvice {
               found.subject(),
               found.facts(),
               seconds / now.fastestStep(),
-              found.remedy()));
+              withServer ? found.remedy() : COMPRESSION + found.remedy()));
     }
     suspected = found == null ? "" : found.remedy();
   }

@@ -152,13 +152,7 @@ public final class UnusedKeys {
           new Rule("gateway.machines-direct", "--machines", c -> c.network().gateway().machines()),
           new Rule("gateway.direct", "--invite", RunConfig::hasInvitation),
           new Rule("gateway.members", "--invite", RunConfig::hasInvitation),
-          new Rule(
-              "exchange.codec",
-              "a server, or the method all-reduce and outer.weight = by-agreement",
-              c ->
-                  !c.withoutServer()
-                      || c.exchange().codec().name().matches("none|[1248]-bit")
-                      || (ConfiguredPeers.compresses(c) && c.server().outer().byAgreement())),
+          new Rule("exchange.codec", "a server", c -> !c.withoutServer()),
           new Rule("exchange.error-feedback", "a server", c -> !c.withoutServer()),
           new Rule("exchange.flush-every", "a server", c -> !c.withoutServer()),
           new Rule("exchange.step-ahead", "a server", c -> !c.withoutServer()),

@@ -14,7 +14,6 @@ import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.peer.CoordinatedPeer;
 import org.estafette.algorithm.peer.DealtRound;
-import org.estafette.algorithm.peer.ModelTraffic;
 import org.estafette.algorithm.peer.Peer;
 import org.estafette.algorithm.peer.PeerLedger;
 import org.estafette.algorithm.peer.PeerMembership;
@@ -29,8 +28,6 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.simulation.Consensus;
 import org.estafette.simulation.PeerSimulator;
 import org.estafette.simulation.SimulationListener;
-import org.estafette.training.method.ConfiguredPeers;
-import org.estafette.training.monitor.Line;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.run.RunParts;
 import org.jspecify.annotations.Nullable;
@@ -58,8 +55,6 @@ final class SimulatedPeers
 
   /** Whether a worker that finds no neighbour with the model gets it from the coordinator. */
   private boolean sendsModel;
-
-  private final ModelTraffic traffic = new ModelTraffic();
 
   /** The version of the run when the workers last sent their models. */
   private long carriedVersion;
@@ -89,9 +84,9 @@ final class SimulatedPeers
   }
 
   /** A worker that is about to start, and whose speed is unknown if it is NaN. */
-  Peer newPeer(int slot, double secondsPerStep, Line line) {
+  Peer newPeer(int slot, double secondsPerStep) {
     PeerId id = PeerId.worker(slot);
-    membership.probed(id, line.bytesPerSecond());
+
     boolean fetches = ledger.hasHolder();
     if (!fetches) {
       stepsBefore = parts.peers().stepsBefore(ledger.inMean());
@@ -211,10 +206,6 @@ final class SimulatedPeers
     return parts.peers().stepsDone(ledger, monitor.now().localSteps(), monitor.now().tokens());
   }
 
-  void computes(PeerId worker, double seconds) {
-    membership.computes(worker, seconds);
-  }
-
   ExchangeTimes exchangeTimes() {
     return membership.exchangeTimes();
   }
@@ -240,7 +231,7 @@ final class SimulatedPeers
 
   private void settle() {
     while (ledger.settle(false, now())) {
-      carryModels(peers.size());
+      carryModels();
       takeMean();
     }
   }
@@ -252,20 +243,13 @@ final class SimulatedPeers
    * @param last whether the run is over once the models have arrived
    */
   void carryForValidation(boolean last) {
-    if (last || !(simulator.get().carriesToCoordinator() || sparesLines())) {
-      traffic.asked(now());
-      carryModels(ConfiguredPeers.compresses(parts.config()) ? 1 : peers.size());
+    if (last || !simulator.get().carriesToCoordinator()) {
+
+      carryModels();
     }
     if (last) {
       simulator.get().finishCarrying();
     }
-  }
-
-  private boolean sparesLines() {
-    var lines = parts.config().simulation().lines();
-    return lines != null
-        && !lines.firstBeside()
-        && traffic.rests(now(), membership.exchangeTimes());
   }
 
   /** Loads the lines if a real run would save a checkpoint now. */
@@ -277,10 +261,7 @@ final class SimulatedPeers
     }
   }
 
-  /**
-   * @param most workers that send theirs; one is enough if all have the same model
-   */
-  private void carryModels(int most) {
+  private void carryModels() {
     if (carriedVersion == monitor.now().version()) {
       return;
     }
@@ -289,7 +270,6 @@ final class SimulatedPeers
         peers.entrySet().stream()
             .filter(e -> ledger.has(e.getKey()) && e.getValue().hasModel())
             .map(Map.Entry::getKey)
-            .limit(most)
             .toList();
     senders.forEach(id -> simulator.get().carry(id, PeerId.SERVER, modelBytes()));
     sendsModel |= !senders.isEmpty();
@@ -324,14 +304,10 @@ final class SimulatedPeers
   ServerState takeMean() {
     Map<PeerId, Long> rounds = new TreeMap<>();
     List<FlatVector> models = new ArrayList<>();
-    // A common model is whole only at those who have finished its latest exchange.
-    long least = ConfiguredPeers.compresses(parts.config()) ? latestRound() : 0;
     peers.forEach((id, peer) -> {
       if (ledger.has(id) && peer.hasModel()) {
         rounds.put(id, peer.reportedRound());
-        if (peer.round() >= least) {
-          models.add(peer.parameters());
-        }
+        models.add(peer.parameters());
       }
     });
     if (!models.isEmpty()) {
@@ -341,14 +317,6 @@ final class SimulatedPeers
       monitor.gaps().inMean(ledger.endMean(rounds));
     }
     return parts.peers().state(mean, ledger.inMean(), parts.budget().steps(), graph, Map.of());
-  }
-
-  private long latestRound() {
-    return peers.entrySet().stream()
-        .filter(e -> ledger.has(e.getKey()) && e.getValue().hasModel())
-        .mapToLong(e -> e.getValue().round())
-        .max()
-        .orElse(0);
   }
 
   private double now() {

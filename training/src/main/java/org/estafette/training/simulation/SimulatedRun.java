@@ -477,8 +477,7 @@ public final class SimulatedRun implements AutoCloseable {
   private SimulatedWorkerParts<Peer> peer(int slot, int incarnation) {
     return new SimulatedWorkerParts<>(
         Objects.requireNonNull(peers)
-            .newPeer(
-                slot, nodes.isEmpty() ? stepSeconds(slot) : Double.NaN, line(PeerId.worker(slot))),
+            .newPeer(slot, nodes.isEmpty() ? stepSeconds(slot) : Double.NaN),
         ConfiguredMailbox.create(config),
         trainer(slot, null),
         stepTime(slot, incarnation));
@@ -584,7 +583,7 @@ public final class SimulatedRun implements AutoCloseable {
             .takeNotes()
             .forEach(text -> monitor.event(now(), Metric.RunKind.NOTE, EventTopic.LINK.text(text)));
       }
-      if (config.simulation().parameters() > 0) {
+      if (peers == null && config.simulation().parameters() > 0) {
         tellComputing();
       }
       advice.review(
@@ -601,12 +600,7 @@ public final class SimulatedRun implements AutoCloseable {
   private void tellComputing() {
     for (int slot = 0; slot < trainers.length; slot++) {
       PeerId worker = PeerId.worker(slot);
-      double seconds = lineAtFullSize(worker).computing();
-      if (peers == null) {
-        ServerSchedule.computes(server(), worker, seconds);
-      } else {
-        peers.computes(worker, seconds);
-      }
+      ServerSchedule.computes(server(), worker, lineAtFullSize(worker).computing());
     }
   }
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** When a run without a server compresses. */
+/** What runs when gossip or relay meet slow links, a codec or the name all-reduce. */
 final class PeerCodecsTest {
   private static RunConfig chosen(String settings) {
     Map<String, String> keys = new LinkedHashMap<>(Map.of("workers.count", "8"));
@@ -24,25 +24,37 @@ final class PeerCodecsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "strategy=gossip, dp-sgd, none",
-    "strategy=relay, sweep, none",
-    "strategy=gossip gateway.enabled=true, all-reduce, auto",
-    "strategy=relay simulation.bandwidth=1000, all-reduce, auto",
-    "strategy=relay simulation.lines.upload=1000, all-reduce, auto",
-    "strategy=gossip exchange.codec=2-bit, all-reduce, 2-bit",
-    "strategy=gossip gossip.method=all-reduce, all-reduce, auto",
-    "strategy=gossip gateway.enabled=true exchange.codec=none, dp-sgd, none",
-    "strategy=gossip gateway.enabled=true gossip.method=qg, qg, none",
-    "strategy=gossip gateway.enabled=true topology.kind=torus, dp-sgd, none",
-    "strategy=relay gateway.enabled=true mailbox=relay, sweep, none",
-    "strategy=gossip gossip.method=all-reduce local-steps.schedule=fixed, all-reduce, none",
-    "strategy=gossip gateway.enabled=true tuning=off, dp-sgd, none"
+    "strategy=gossip, dp-sgd, elastic",
+    "strategy=relay, sweep, elastic",
+    "strategy=gossip gateway.enabled=true workers.count=1, dp-sgd, elastic",
+    "strategy=relay gateway.enabled=true workers.count=1, sweep, elastic",
+    "strategy=relay simulation.bandwidth=1000, sweep, elastic",
+    "strategy=gossip gateway.enabled=true gossip.method=qg, qg, ring",
+    "strategy=gossip gateway.enabled=true topology.kind=torus, dp-sgd, torus",
+    "strategy=gossip gateway.enabled=true tuning=off, dp-sgd, ring"
   })
-  void linksThatMayBeSlowShouldGetTheAllReduceUnlessTheUserChooses(
-      String settings, String method, String codec) {
+  void peersShouldRunWhatIsNamedOnAnyLinks(String settings, String method, String graph) {
     RunConfig config = chosen(settings);
+    assertThat(config.withoutServer()).isTrue();
     assertThat(config.peers().method().name()).isEqualTo(method);
+    assertThat(config.topology().kind()).isEqualTo(graph);
+    assertThat(config.exchange().codec().name()).isEqualTo("none");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "strategy=gossip gossip.method=all-reduce, async, auto",
+    "strategy=relay relay.form=all-reduce exchange.codec=2-bit, async, 2-bit",
+    "strategy=relay relay.form=all-reduce local-steps.schedule=fixed, sync, auto",
+    "recipe=gossip gossip.method=all-reduce, sync, none"
+  })
+  void theNameAllReduceShouldSelectAServer(String settings, String strategy, String codec) {
+    RunConfig config = chosen(settings);
+    assertThat(config.strategyKind()).hasToString(strategy);
+    assertThat(config.source().getString("estafette.outer.rule")).isEqualTo("sgd");
+    assertThat(config.source().getDouble("estafette.outer.rate")).isEqualTo(1);
     assertThat(config.exchange().codec().name()).isEqualTo(codec);
+    assertThat(config.notes()).anyMatch(note -> note.contains("strategy = " + strategy));
   }
 
   @Test
@@ -57,9 +69,8 @@ final class PeerCodecsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "strategy=gossip gossip.method=qg exchange.codec=8-bit | gossip.method = all-reduce",
-        "strategy=relay exchange.codec=top-k | one that works with strategy = relay",
-        "strategy=relay relay.form=all-reduce relay.overlap=true | relay.overlap = true"
+        "strategy=gossip exchange.codec=2-bit | leave out the strategy",
+        "strategy=relay exchange.codec=top-k | one that works with strategy = relay"
       })
   void whatCannotWorkShouldBeRefusedWithTheRemedy(String settings, String message) {
     assertThatThrownBy(() -> ConfiguredPeers.check(chosen(settings))).hasMessageContaining(message);

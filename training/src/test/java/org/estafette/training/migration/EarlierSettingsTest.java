@@ -97,6 +97,25 @@ final class EarlierSettingsTest {
     assertThat(run.hasPath("exchange.bits")).isFalse();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "gossip, gossip.method, by-agreement, async",
+    "relay, relay.form, by-agreement, async",
+    "relay, relay.form, 1, sync"
+  })
+  void anAllReduceShouldBecomeAServerThatAddsTheUpdatesAsTheyAre(
+      String strategy, String key, String weight, String server) {
+    Config run =
+        upgraded(
+            "strategy = %s, %s = all-reduce, outer { weight = %s, rule = nesterov, rate = 0.7 }"
+                .formatted(strategy, key, weight));
+
+    assertThat(run.getString("strategy")).isEqualTo(server);
+    assertThat(run.getString("outer.rule")).isEqualTo("sgd");
+    assertThat(run.getDouble("outer.rate")).isEqualTo(1);
+    assertThat(run.getString(key)).isNotEqualTo("all-reduce");
+  }
+
   @Test
   void aMailboxThatTheRunHasChangedOrNamedShouldStay() {
     String fifo =

@@ -63,9 +63,6 @@ final class DecisionsTest {
       " tokens=12800 exchange.codec=auto workers.count=2 workers.speeds=[1,0.8]"
           + " simulation.nodes=[{upload:30,download:1e5}]";
 
-  /** A narrower model would travel whole. */
-  private static final String ALL_REDUCE = "strategy=relay model.gpt.width=32";
-
   private static final String FORMER = " tuning=off local-steps.count=3 ";
 
   @TempDir Path dir;
@@ -80,9 +77,6 @@ final class DecisionsTest {
       cases.put(strategy + "-hopeless-line", "strategy=" + strategy + HOPELESS_LINE + OVERLAP);
     }
     cases.put("gossip-poor-links", "strategy=gossip" + POOR + " exchange.codec=none @upload=2e4");
-    cases.put("all-reduce-poor-links", ALL_REDUCE + POOR);
-    cases.put("all-reduce-hopeless-line", ALL_REDUCE + HOPELESS_LINE);
-    cases.put("all-reduce-come-and-go", ALL_REDUCE + POOR + " @upload=2e4" + COME_AND_GO);
     cases.put(
         "async-alone", "workers.count=1 workers.speeds=[1] simulation.latency=300ms" + OVERLAP);
     cases.put("async-epochs", "tokens= epochs=1.5 simulation.deaths=[{at:9,slot:0}]");

@@ -106,22 +106,6 @@ final class SimulatedLinesTest {
         .isGreaterThan(0.8 * wholeDownload);
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"gossip", "relay"})
-  void peersShouldCompressAndSendTheCoordinatorOneModel(String strategy) throws Exception {
-    String slow =
-        "tuning=on tokens=12800 local-steps.schedule=by-cost model.gpt.width=48 strategy="
-            + strategy
-            + " @upload=4e3 @download=4e3 @coordinator-download=4e3";
-
-    Outcome whole = run(slow);
-    Outcome compressed = run(slow + " exchange.codec=auto");
-
-    double oneModel = compressed.model() / 4e3;
-    assertThat(compressed.trained()).isLessThan(0.3 * whole.trained());
-    assertThat(compressed.ended() - compressed.trained()).isBetween(oneModel, 1.2 * oneModel);
-  }
-
   @Test
   void workersShouldShareTheLineOfTheServer() throws Exception {
     Outcome free = run("strategy=sync" + HOMES);
@@ -228,16 +212,28 @@ final class SimulatedLinesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"async", "sync", "gossip", "relay"})
+  @ValueSource(strings = {"gossip", "relay"})
+  void peersOnSlowLinesShouldBeToldThatAServerCompresses(String strategy) throws Exception {
+    String peers = SCHEDULED + "strategy=" + strategy;
+
+    assertThat(run(peers + " @upload=1e4 @download=1e4").advice())
+        .singleElement()
+        .asString()
+        .contains("held back by the lines of", "strategy = async, which compresses");
+    assertThat(run(peers + " @upload=1e7 @download=1e7").advice()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"async", "sync"})
   void aHopelessLineShouldBeNamedAndNotSlowTheOthersDown(String strategy) throws Exception {
-    String overlap = strategy.endsWith("sync") ? " exchange.overlap=auto" : "";
+
     Outcome run =
         run(
             SCHEDULED
                 + "tokens=25600 workers.count=2 simulation.nodes=[{upload:8,download:1e5}]"
                 + " strategy="
                 + strategy
-                + overlap);
+                + " exchange.overlap=auto");
 
     assertThat(run.trained()).as("400 steps for each of two").isLessThan(440);
     assertThat(run.tokensOf("worker-2")).isLessThan(run.tokensOf("worker-0") / 10);
@@ -250,14 +246,6 @@ final class SimulatedLinesTest {
             () -> run("strategy=sync exchange.overlap=true privacy.secure-aggregation=true"))
         .hasMessageContaining("exchange.overlap")
         .hasMessageContaining("privacy.secure-aggregation");
-  }
-
-  @Test
-  void checkpointsShouldNotKeepTheSlowLinesOfPeersFull() throws Exception {
-    String peers =
-        SCHEDULED + "tokens=25600 model.gpt.width=48 strategy=relay @upload=4e3 @download=4e3";
-
-    assertThat(run(peers + " checkpoint.every=5s").ended()).isLessThan(1.05 * run(peers).ended());
   }
 
   @Test
@@ -287,25 +275,5 @@ final class SimulatedLinesTest {
     String relay = HOMES + "strategy=relay @first-beside=true @coordinator-upload=1e4 ";
 
     assertThat(run(relay + "@guests=true").trained()).isGreaterThan(1.1 * run(relay).trained());
-  }
-
-  @Test
-  void guestsThatHoldUpAnAllReduceShouldLeaveItTogether() throws Exception {
-    Outcome relay =
-        run(
-            SCHEDULED
-                + "strategy=relay relay.form=all-reduce workers.count=16 tokens=32000"
-                + " model.gpt.width=64 workers.step-seconds=0.4 simulation.parameters=150000000"
-                + " @first-beside=true @guests=true @upload=25e6 @download=25e6"
-                + " @coordinator-upload=25e6 @coordinator-download=25e6");
-
-    assertThat(relay.metrics())
-        .filteredOn(m ->
-            m instanceof Metric.WorkerEvent e
-                && e.worker().equals("worker-0")
-                && e.reason().startsWith("neighbours"))
-        .singleElement()
-        .asString()
-        .contains("neighbours are now  (");
   }
 }

@@ -15,7 +15,6 @@ import org.estafette.algorithm.scheduler.RoundPlan;
 import org.estafette.algorithm.scheduler.ScheduledWorker;
 import org.estafette.algorithm.scheduler.Scheduler;
 import org.estafette.algorithm.scheduler.TimedWorker;
-import org.estafette.algorithm.scheduler.Transfer;
 import org.estafette.algorithm.scheduler.Wait;
 import org.estafette.algorithm.scheduler.Work;
 import org.jspecify.annotations.Nullable;
@@ -90,9 +89,8 @@ public final class WholeStepRoster extends Roster {
   }
 
   @Override
-  public void exchanged(
-      List<? extends TimedWorker> peers, double overhead, @Nullable Transfer quickest) {
-    exchange = overhead;
+  public void exchanged(double seconds) {
+    exchange = seconds;
   }
 
   @Override

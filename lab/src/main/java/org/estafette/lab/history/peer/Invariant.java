@@ -33,9 +33,6 @@ public sealed interface Invariant {
   /** Pairwise averaging: one worker adds what the other subtracts. */
   record Pairs() implements Invariant {}
 
-  /** All workers keep one model, and use each message once, of whichever graph it is. */
-  record CommonModel() implements Invariant {}
-
   /** No observable invariant, as with asynchronous mixing. */
   record None() implements Invariant {}
 }

@@ -44,7 +44,7 @@ public final class PeerChecker {
     DeliveryCheck deliveries = new DeliveryCheck(findings, pairs, run.held());
     List<PeerHistoryCheck> checks = new ArrayList<>();
     checks.add(deliveries);
-    if (!pairs && !(run.invariant() instanceof Invariant.CommonModel)) {
+    if (!pairs) {
       checks.add(new GenerationCheck(findings, deliveries));
       checks.add(new TakenCheck(findings, deliveries));
     }
@@ -56,7 +56,7 @@ public final class PeerChecker {
       case Invariant.PushSum l -> checks.add(new PushSumMassCheck(findings, deliveries, l));
       case Invariant.Mixing l -> checks.add(new MixingCheck(findings, deliveries, l));
       case Invariant.Pairs l -> checks.add(new PairwiseAverageCheck(findings, deliveries));
-      case Invariant.CommonModel l -> checks.add(new CommonModelCheck(findings));
+
       case Invariant.None l -> {}
     }
     if (run.methods() != null) {

@@ -10,6 +10,7 @@ public final class AllRules {
   private static final List<Rule> RULES =
       Stream.of(
               Recipes.ALL,
+              AllReduceNames.ALL,
               MachineRules.ALL,
               RewardRules.ALL,
               FineTuneRules.ALL,

@@ -28,10 +28,6 @@ final class CrowdRules {
   static final String WEIGHT = "outer.weight";
   static final String BY_AGREEMENT = "by-agreement";
 
-  private static final String ALL_REDUCE = "all-reduce";
-  private static final String COMPRESSES =
-      "this method compresses its updates if the links are slow";
-
   /** Up to so many workers, a ring or a binary tree does as well. */
   private static final int FEW_PEERS = 4;
 
@@ -56,18 +52,6 @@ final class CrowdRules {
                   "all updates in flight move the model no farther than one of them")
               .listed(),
           choose(
-                  "gossip.method",
-                  ALL_REDUCE,
-                  run -> run.hasStrategy("gossip") && mayCompress(run),
-                  COMPRESSES)
-              .listed(),
-          choose(
-                  "relay.form",
-                  ALL_REDUCE,
-                  run -> run.hasStrategy("relay") && mayCompress(run),
-                  COMPRESSES)
-              .listed(),
-          choose(
                   "topology.kind",
                   "elastic",
                   CrowdRules::needsWiderGraph,
@@ -77,10 +61,7 @@ final class CrowdRules {
                   "topology.kind",
                   "complete",
                   run ->
-                      run.hasStrategy("gossip")
-                          && run.workers() == FEW_PEERS
-                          && byAgreement(run)
-                          && !reducesAll(run),
+                      run.hasStrategy("gossip") && run.workers() == FEW_PEERS && byAgreement(run),
                   "so few workers can all hear each other")
               .listed(),
           choose(
@@ -208,12 +189,13 @@ final class CrowdRules {
   }
 
   /** Whoever names a schedule for common rounds expects their plain mean, as in FedAvg. */
-  private static boolean hasUsualRounds(Draft run) {
+  static boolean hasUsualRounds(Draft run) {
     return run.isOpen(TuningRules.SCHEDULE) || run.is(TuningRules.SCHEDULE, "by-cost");
   }
 
   private static boolean hasUsualPeers(Draft run) {
-    return (reducesAll(run) || (run.isOpen("relay.form") && run.hasDefault("gossip.method")))
+    return run.isOpen("relay.form")
+        && run.hasDefault("gossip.method")
         && Stream.of(
                 "topology.kind",
                 "topology.weights",
@@ -229,25 +211,16 @@ final class CrowdRules {
 
   private static boolean needsWiderGraph(Draft run) {
     return !run.hasServer()
-        && (run.workers() > FEW_PEERS || run.has(Preset.JOB))
-        && byAgreement(run)
-        && !reducesAll(run);
+        && (run.workers() > FEW_PEERS
+            || run.has(Preset.JOB)
+            || Membership.of(run).takesOtherMachines())
+        && byAgreement(run);
   }
 
   static boolean mayHaveSlowLinks(Draft run) {
     return Membership.of(run).takesOtherMachines()
         || run.has(Preset.JOB)
         || SimulationSection.limitsBandwidth(run.values());
-  }
-
-  /** Whether the user has asked peers for a codec, or their links may turn out slow. */
-  private static boolean mayCompress(Draft run) {
-    return run.isNew()
-        && hasUsualPeers(run)
-        && run.hasDefault("mailbox")
-        && (run.isOpen("exchange.codec")
-            ? mayHaveSlowLinks(run) && byAgreement(run)
-            : run.text("exchange.codec").matches("auto|[1248]-bit"));
   }
 
   /**
@@ -259,12 +232,6 @@ final class CrowdRules {
         && run.is("exchange.codec", "auto")
         && !TuningRules.mayHavePhases(run)
         && run.hasDefault("privacy.secure-aggregation");
-  }
-
-  /** Whether the run has no server, and its method is the compressed all-reduce. */
-  static boolean reducesAll(Draft run) {
-    return !run.hasServer()
-        && run.is(run.hasStrategy("relay") ? "relay.form" : "gossip.method", ALL_REDUCE);
   }
 
   /** Whether several workers are weighed by agreement, now or once they have joined. */

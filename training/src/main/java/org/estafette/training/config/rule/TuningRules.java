@@ -204,9 +204,7 @@ final class TuningRules {
           choose(
                   "exchange.codec",
                   "auto",
-                  run ->
-                      run.hasServer()
-                          || (CrowdRules.reducesAll(run) && CrowdRules.byAgreement(run)),
+                  Draft::hasServer,
                   "updates are compressed only on slow links")
               .listed(),
           keep(
