@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -407,7 +408,7 @@ final class StableCrowdsTest {
                   new PeerProvider.Request(PLAN, 1, 0.9, 0.999, 0, OptionValues.none()),
                   Layout.of("x", DIMENSION),
                   Precision.FLOAT64);
-      GraphView graph = GraphView.elastic(this::graph);
+      GraphView graph = GraphView.elastic(n -> Optional.of(graph(n)), graph(1));
       CoordinatedPeer peer =
           new CoordinatedPeer(
               started
@@ -415,6 +416,7 @@ final class StableCrowdsTest {
                   : PeerWorker.starting(PLAN, graph, method, ones()),
               new CoordinatedPeer.Steps.Own(order -> order),
               0,
+              Double.POSITIVE_INFINITY,
               new Reports(id));
       peers.put(id, peer);
       double seconds = stepSeconds(slot);
@@ -516,6 +518,9 @@ final class StableCrowdsTest {
           distance = Math.sqrt(x.squaredNorm() / DIMENSION);
         }
       }
+
+      @Override
+      public void stillTraining() {}
 
       @Override
       public void tried(double secondsPerStep, boolean sound) {

@@ -64,7 +64,7 @@ public final class LiveRunFactory {
         origin.name(),
         origin.release(),
         config.strategy(),
-        star ? "server" : config.topology().kind(),
+        star ? "server" : config.ownGraph().orElse(config.topology().kind()),
         config.ownGraph().isPresent(),
         workers,
         ConfiguredMethods.gain(config),

@@ -259,6 +259,9 @@ public sealed interface ServerMessage {
   record WantsToLeave(int slot, int incarnation, boolean idle, long sequence)
       implements ServerMessage, ControlMessage {}
 
+  /** See {@link org.estafette.algorithm.peer.CoordinatedPeer.Reports#stillTraining}. */
+  record StillTraining(int slot, int incarnation) implements ServerMessage, ControlMessage {}
+
   /** See {@link org.estafette.algorithm.peer.PeerMembership#tried}. */
   record Tried(int slot, int incarnation, double secondsPerStep, boolean sound)
       implements ServerMessage, ControlMessage {}

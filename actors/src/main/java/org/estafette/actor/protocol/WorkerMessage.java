@@ -61,6 +61,9 @@ public sealed interface WorkerMessage {
   /** See {@link org.estafette.algorithm.peer.CoordinatedPeer#leaveOut}. */
   record LeftOut(int incarnation) implements WorkerMessage, ControlMessage {}
 
+  /** See {@link org.estafette.algorithm.peer.CoordinatedPeer#keepWaiting}. */
+  record KeepWaiting() implements WorkerMessage, ControlMessage {}
+
   /** The answer to {@link ServerMessage.WantsToLeave}: the run has the worker's work. */
   record MayLeave() implements WorkerMessage, ControlMessage {}
 

@@ -222,6 +222,7 @@ final class MeanModel implements ModelSource {
     switch (message) {
       case ServerMessage.Mixed m -> onMixed(m);
       case ServerMessage.WantsToLeave m -> onLeaving(m);
+      case ServerMessage.StillTraining m -> coordinator.onStillTraining(m);
       case ServerMessage.Tried m when ending == null -> coordinator.onTried(m);
       case ServerMessage.NeighbourRefused m when ending == null -> coordinator.onRefused(m);
       case ServerMessage.Rewired m when ending == null -> coordinator.onRewired(m);

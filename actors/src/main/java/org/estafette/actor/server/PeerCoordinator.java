@@ -26,7 +26,10 @@ import org.estafette.algorithm.peer.PeerMembership;
 import org.estafette.algorithm.peer.PeerProgress;
 import org.estafette.algorithm.peer.RoundPace;
 import org.estafette.algorithm.scheduler.ExchangeTimes;
+import org.estafette.training.method.PeerNotes;
 import org.estafette.training.monitor.RunMonitor;
+import org.estafette.training.record.EventTopic;
+import org.estafette.training.record.Metric;
 
 /**
  * Connects the {@link PeerLedger} and the {@link PeerMembership} to the worker actors: it passes
@@ -41,6 +44,7 @@ final class PeerCoordinator {
   private final PeerLedger ledger;
   private final PeerMembership membership;
   private final PeerGroup group;
+  private final PeerNotes notes;
   private final Set<PeerId> withOwnData = new HashSet<>();
   private final Set<PeerId> dividing = new HashSet<>();
 
@@ -74,6 +78,10 @@ final class PeerCoordinator {
     this.backAtMean = backAtMean;
     this.ledger = setup.parts().peers().newLedger(setup.start().resume(), new ToWorkers());
     this.membership = setup.parts().peers().newMembership(ledger, new ToWorkers());
+    this.notes =
+        new PeerNotes(
+            setup.config(),
+            text -> monitor.event(now(), Metric.RunKind.NOTE, EventTopic.ADVICE.text(text)));
     this.group =
         new PeerGroup(
             context,
@@ -84,6 +92,8 @@ final class PeerCoordinator {
             setup.log().clock(),
             setup.config(),
             monitor,
+            setup.log().live(),
+            notes,
             setup.start().resume(),
             workers,
             ledger,
@@ -205,6 +215,7 @@ final class PeerCoordinator {
     if (!membership.finished(round(m), m.receipt(), now())) {
       return false;
     }
+    notes.round(PeerId.worker(m.slot()), m.receipt());
     finished = stepsDone() >= budgetSteps;
     return true;
   }
@@ -236,6 +247,14 @@ final class PeerCoordinator {
         m.mass(),
         m.spread(),
         m.receipt().share());
+  }
+
+  /** A worker is in the steps of a long round, so its message is not lost. */
+  void onStillTraining(ServerMessage.StillTraining m) {
+    PeerId worker = PeerId.worker(m.slot());
+    if (workers.holds(worker, m.incarnation()) && membership.isAwaited(worker)) {
+      workers.tellAll(new WorkerMessage.KeepWaiting());
+    }
   }
 
   /** A worker that is left out has taken a trial step. */
@@ -270,13 +289,15 @@ final class PeerCoordinator {
     if (workers.holds(worker, m.incarnation())) {
       List<PeerId> neighbours =
           m.neighbours().stream().filter(slot -> slot >= 0).map(PeerId::worker).toList();
-      setup
-          .log()
-          .live()
-          .exchanges(
-              worker.toString(),
-              neighbours.stream().map(PeerId::toString).toList(),
-              m.generation());
+      if (m.generation() == group.generation()) {
+        setup
+            .log()
+            .live()
+            .exchanges(
+                worker.toString(),
+                neighbours.stream().map(PeerId::toString).toList(),
+                m.generation());
+      }
       decided(new Decision.Rewired(worker, m.generation(), neighbours));
     }
   }

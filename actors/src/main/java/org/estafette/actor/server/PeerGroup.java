@@ -27,6 +27,8 @@ import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.Lease;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.exchange.DecentralizedExchange;
+import org.estafette.training.method.PeerNotes;
+import org.estafette.training.monitor.LiveRun;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +51,8 @@ final class PeerGroup {
   private final DoubleSupplier clock;
   private final RunConfig config;
   private final RunMonitor monitor;
+  private final LiveRun live;
+  private final PeerNotes notes;
   private final WorkerRegistry workers;
   private final PeerLedger ledger;
   private final PeerMembership membership;
@@ -74,6 +78,8 @@ final class PeerGroup {
       DoubleSupplier clock,
       RunConfig config,
       RunMonitor monitor,
+      LiveRun live,
+      PeerNotes notes,
       @Nullable ServerState resume,
       WorkerRegistry workers,
       PeerLedger ledger,
@@ -87,10 +93,13 @@ final class PeerGroup {
     this.clock = clock;
     this.config = config;
     this.monitor = monitor;
+    this.live = live;
+    this.notes = notes;
     this.workers = workers;
     this.ledger = ledger;
     this.membership = membership;
     this.exchange = exchange;
+    workers.reserve(config.topology().places());
     if (resume != null) {
       generation = resume.generation();
     }
@@ -140,6 +149,7 @@ final class PeerGroup {
   private void start() {
     started = true;
     pausable.cancel(START);
+    notes.started(slot -> workers.find(PeerId.worker(slot)) != null);
     publish(false);
     enter(workers.all());
   }
@@ -238,7 +248,11 @@ final class PeerGroup {
   void publish(boolean lost) {
     generation++;
     monitor.graph(clock.getAsDouble(), generation, lost);
-    workers.tellAll(liveWorkers());
+    WorkerMessage.LiveWorkers present = liveWorkers();
+    live.graph(
+        notes.graphOf(present.live().stream().map(a -> PeerId.worker(a.slot())).toList()),
+        generation);
+    workers.tellAll(present);
     context
         .getLog()
         .info(

@@ -33,6 +33,7 @@ final class WorkerRegistry {
   private final Set<PeerId> wantingModel = new HashSet<>();
   private final Newest<ActorRef<WorkerMessage>> replaced = new Newest<>(REMEMBERED, actor -> {});
   private final int incarnationOffset;
+  private List<String> places = List.of();
 
   /**
    * A registry that never repeats an incarnation: neither one that was saved, nor one that a server
@@ -92,7 +93,18 @@ final class WorkerRegistry {
     return replaced.contains(actor);
   }
 
+  /** Keeps the first slots for the nodes with these keys. Call it before any worker registers. */
+  void reserve(List<String> keys) {
+    places = keys;
+    taken.set(0, keys.size());
+  }
+
   private int takeSlot(String key) {
+    // The first worker of a node that has several takes the node's place.
+    int place = places.indexOf(places.contains(key) ? key : key.replaceFirst("-0$", ""));
+    if (place >= 0) {
+      return place;
+    }
     int wanted = RegisteredWorker.numberInRun(key).orElse(0);
     int slot = taken.get(wanted) ? taken.nextClearBit(0) : wanted;
     taken.set(slot);

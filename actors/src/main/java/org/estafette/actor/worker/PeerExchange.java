@@ -115,6 +115,7 @@ final class PeerExchange implements WorkerExchange {
           answerWanted();
         }
       }
+      case WorkerMessage.KeepWaiting _ when peer != null -> peer.keepWaiting(effects);
       case WorkerMessage.NeighbourPull m -> onPull(m);
       case WorkerMessage.ParametersWanted m -> onWanted(m);
       case WorkerMessage.ParametersNotSent m -> onParametersNotSent(m);
@@ -427,6 +428,11 @@ final class PeerExchange implements WorkerExchange {
               m.spread(),
               superseded,
               receipt));
+    }
+
+    @Override
+    public void stillTraining() {
+      server.tell(new ServerMessage.StillTraining(self, slot.incarnation()));
     }
 
     @Override

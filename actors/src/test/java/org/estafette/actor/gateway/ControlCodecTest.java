@@ -42,6 +42,7 @@ final class ControlCodecTest {
             "ToNeighbour",
             "WantsToLeave",
             "Tried",
+            "StillTraining",
             "Wasted",
             "WorkerEnded",
             "WorkerPaused");
@@ -61,6 +62,7 @@ final class ControlCodecTest {
             "Kill",
             "MayLeave",
             "LeftOut",
+            "KeepWaiting",
             "LoopNoted",
             "ScriptPlaced",
             "MeasureHeldOut",

@@ -217,7 +217,7 @@ final class GuestNumbersTest {
         deal = from.take(WorkerMessage.Deal.class)) {
       dealt = deal.get().rounds().isEmpty() ? dealt : deal.get().rounds().getFirst().number();
     }
-    RoundReceipt receipt = new RoundReceipt(dealt, round, Map.of(), new byte[0], null, 1);
+    RoundReceipt receipt = new RoundReceipt(dealt, round, Map.of(), new byte[0], null, 1, false);
     ServerMessage.Mixed mixed =
         new ServerMessage.Mixed(
             from.slot,

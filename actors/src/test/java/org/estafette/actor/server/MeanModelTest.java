@@ -227,7 +227,7 @@ final class MeanModelTest {
               1,
               0,
               0,
-              new RoundReceipt(0, 0, Map.of(), new byte[0], null, 1)));
+              new RoundReceipt(0, 0, Map.of(), new byte[0], null, 1, false)));
       runActor.tell(new ServerMessage.WantsToLeave(slot, 1, true, 0));
     }
     both.forEach(PlayedWorker::answers);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.estafette.algorithm.server.WorkerRecord;
 import org.estafette.channel.Endpoint;
 import org.junit.jupiter.api.Test;
@@ -62,5 +63,15 @@ class WorkerRegistryTest {
 
   private static int slot(WorkerRegistry registry, String key) {
     return registry.register(key, null, null, MEMBER).id().slot();
+  }
+
+  @Test
+  void namedNodesShouldGetTheirPlacesInWhateverOrderTheyJoin() {
+    WorkerRegistry registry = new WorkerRegistry(List.of(), 1);
+    registry.reserve(List.of("hub", "left"));
+
+    assertThat(Stream.of("local-0", "left-1", "left-0", "hub", "hub"))
+        .extracting(key -> registry.register(key, null, null, MEMBER).id().slot())
+        .containsExactly(2, 3, 1, 0, 0);
   }
 }

@@ -1,5 +1,6 @@
 package org.estafette.algorithm.peer;
 
+import static org.estafette.algorithm.scheduler.Constants.OVERDUE_ROUNDS;
 import static org.estafette.algorithm.scheduler.Constants.STEPS_BETWEEN_TRIALS;
 
 import java.util.ArrayDeque;
@@ -43,6 +44,7 @@ public final class CoordinatedPeer implements Peer {
   /** With β₂ = 0.99, a step of Adam moves no parameter by more than so many learning rates. */
   private static final double ADAMS_LONGEST_STEP = 10;
 
+  private static final String NOTICE = "still-training";
   private static final String TRIAL = "trial";
   private static final double SHORTEST_PAUSE_SECONDS = 1;
 
@@ -53,6 +55,11 @@ public final class CoordinatedPeer implements Peer {
 
     /** See {@link PeerLedger#leaving}. */
     void leaving(boolean idle, long sequence);
+
+    /**
+     * The worker's round is long. If it {@link PeerMembership#isAwaited}, all {@link #keepWaiting}.
+     */
+    void stillTraining();
 
     /** See {@link PeerMembership#tried}. */
     void tried(double secondsPerStep, boolean sound);
@@ -73,6 +80,7 @@ public final class CoordinatedPeer implements Peer {
   private final Steps steps;
   private final Reports reports;
   private final double longestStep;
+  private final double noticeSeconds;
   private final Sketcher sketcher;
 
   /** The receipts of the rounds that are not averaged yet; an empty round has none. */
@@ -106,6 +114,17 @@ public final class CoordinatedPeer implements Peer {
   private TrainOrder lastOrder = new TrainOrder(1, 0, 0, 0, 1);
   private @Nullable RoundPace pace;
 
+  /** What a whole batch took in the latest round; infinite before the first. */
+  private double batchSeconds = Double.POSITIVE_INFINITY;
+
+  /** The seconds for which it may still announce the present round. After that it is stuck. */
+  private double patience;
+
+  /** The timeout of the present wait for neighbours; 0 while it does not wait. */
+  private double timeout;
+
+  private boolean timedOut;
+
   private enum Trainer {
     FREE,
     AWAITS_STEPS,
@@ -118,8 +137,11 @@ public final class CoordinatedPeer implements Peer {
    *
    * @param longestStep the most that a sound step moves a parameter, as a root mean square; 0 if
    *     that is not known
+   * @param noticeSeconds between its notices that it is still training; infinite for none
    */
-  public CoordinatedPeer(Peer peer, Steps steps, double longestStep, Reports reports) {
+  public CoordinatedPeer(
+      Peer peer, Steps steps, double longestStep, double noticeSeconds, Reports reports) {
+    this.noticeSeconds = noticeSeconds;
     this.longestStep = longestStep;
     this.sketcher = new Sketcher(peer.parameters().length());
     this.peer = peer;
@@ -135,6 +157,12 @@ public final class CoordinatedPeer implements Peer {
     }
     switch (event) {
       case Event.TimerFired e when e.timer().equals(EMPTY_ROUND) -> endEmptyRound(e.at(), effects);
+      case Event.TimerFired e when e.timer().equals(NOTICE) -> notice(effects);
+      case Event.TimerFired e when e.timer().equals(PeerRounds.TIMEOUT) -> {
+        timedOut |= timeout > 0;
+        timeout = 0;
+        peer.on(e, new Observed(effects));
+      }
       case Event.RoundTrained e -> {
         trainer = e.overlaps() ? Trainer.BUSY : Trainer.FREE;
         if (e.result().steps() > 0) {
@@ -146,9 +174,11 @@ public final class CoordinatedPeer implements Peer {
           double share = lastOrder.share();
           trained.add(
               Optional.of(
-                  new RoundReceipt(dealtInTraining, sequence, Map.of(), sketch, fault, share)));
+                  new RoundReceipt(
+                      dealtInTraining, sequence, Map.of(), sketch, fault, share, false)));
           lastDealtDone = dealtInTraining;
           seconds = e.seconds();
+          batchSeconds = seconds / (share * e.result().steps());
           rate = e.result().rate();
           complete = leaving() ? sequence : complete;
         }
@@ -164,6 +194,31 @@ public final class CoordinatedPeer implements Peer {
     }
     if (leaving() && !saidIdle && idle()) {
       sayLeaving();
+    }
+  }
+
+  private void beganRound(Effects effects) {
+    patience = OVERDUE_ROUNDS * batchSeconds * lastOrder.steps() * lastOrder.share();
+    if (Double.isFinite(noticeSeconds)) {
+      effects.setTimer(NOTICE, noticeSeconds);
+    }
+  }
+
+  private void notice(Effects effects) {
+    patience -= noticeSeconds;
+    if (patience > 0 && (trainer == Trainer.BUSY || trainer == Trainer.IN_EMPTY_ROUND)) {
+      reports.stillTraining();
+      effects.setTimer(NOTICE, noticeSeconds);
+    }
+  }
+
+  /**
+   * Begins the timeout for the neighbours' messages anew, because some worker is still training. It
+   * need not be a neighbour: the neighbours may be waiting for it themselves.
+   */
+  public void keepWaiting(Effects effects) {
+    if (timeout > 0 && !leftOut) {
+      effects.setTimer(PeerRounds.TIMEOUT, timeout);
     }
   }
 
@@ -283,9 +338,11 @@ public final class CoordinatedPeer implements Peer {
               pace == null ? shards : pace.stride(),
               0,
               next.share());
+      beganRound(effects);
       effects.train(asked, lastOrder);
     } else if (open.isEmpty() && trainer == Trainer.AWAITS_STEPS) {
       trainer = Trainer.IN_EMPTY_ROUND;
+      beganRound(effects);
       effects.setTimer(EMPTY_ROUND, Math.max(SHORTEST_EMPTY_SECONDS, seconds));
     }
   }
@@ -375,7 +432,10 @@ public final class CoordinatedPeer implements Peer {
       trainer = order == null ? Trainer.AWAITS_STEPS : Trainer.BUSY;
       if (order == null) {
         beginRound(driver);
-      } else if (overlapped == null) {
+        return;
+      }
+      beganRound(driver);
+      if (overlapped == null) {
         driver.train(round, order);
       } else {
         driver.train(round, order, overlapped);
@@ -385,6 +445,18 @@ public final class CoordinatedPeer implements Peer {
     @Override
     public void endOverlap(long round, @Nullable TrainOrder overlapped) {
       super.endOverlap(round, inRun(overlapped));
+    }
+
+    @Override
+    public void setTimer(String timer, double after) {
+      timeout = timer.equals(PeerRounds.TIMEOUT) ? after : timeout;
+      super.setTimer(timer, after);
+    }
+
+    @Override
+    public void cancelTimer(String timer) {
+      timeout = timer.equals(PeerRounds.TIMEOUT) ? 0 : timeout;
+      super.cancelTimer(timer);
     }
 
     @Override
@@ -406,12 +478,13 @@ public final class CoordinatedPeer implements Peer {
       if (decision instanceof Decision.Mixed round) {
         Optional<RoundReceipt> done =
             trained.isEmpty()
-                ? Optional.of(new RoundReceipt(0, sequence, Map.of(), new byte[0], null, 1))
+                ? Optional.of(new RoundReceipt(0, sequence, Map.of(), new byte[0], null, 1, false))
                 : trained.remove();
         if (done.isEmpty()) {
           return;
         }
-        RoundReceipt receipt = done.get().exchanged(averaged);
+        RoundReceipt receipt = done.get().exchanged(averaged, timedOut);
+        timedOut = false;
         averaged.clear();
         reportedRound = round.round();
         if (receipt.dealt() != 0) {

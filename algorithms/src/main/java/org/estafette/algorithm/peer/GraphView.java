@@ -1,6 +1,7 @@
 package org.estafette.algorithm.peer;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -48,9 +49,15 @@ public interface GraphView {
     return new FixedGraphView(graph, weights);
   }
 
-  /** Builds a graph that does not vary anew for each number of live workers. */
-  static GraphView elastic(IntFunction<GraphView> ofSize) {
-    return new ElasticGraphView(ofSize);
+  /**
+   * Builds the graph anew for each number of live workers, who take its nodes in the order of their
+   * slots.
+   *
+   * @param ofSize is empty if there is no graph of that size
+   * @param otherwise serves such numbers; its nodes are slots
+   */
+  static GraphView elastic(IntFunction<Optional<GraphView>> ofSize, GraphView otherwise) {
+    return new ElasticGraphView(ofSize, otherwise);
   }
 
   /** Push-sum over a directed graph whose nodes are slots, with column-stochastic weights. */

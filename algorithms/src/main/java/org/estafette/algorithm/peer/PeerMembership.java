@@ -290,6 +290,15 @@ public final class PeerMembership {
     workers.callBack(peer.id);
   }
 
+  /**
+   * Whether the others wait for this worker's steps, however long they take. They do not wait for a
+   * newcomer, nor for a worker that the run would leave out if it were too slow.
+   */
+  public boolean isAwaited(PeerId worker) {
+    KnownPeer peer = peers.get(worker);
+    return peer != null && peer.place == Place.IN && !peer.mayWait() && !ledger.isNewcomer(worker);
+  }
+
   /** Whether the worker is in the run, but not in the graph. */
   public boolean isLeftOut(PeerId worker) {
     KnownPeer peer = peers.get(worker);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * messages.
  */
 final class PeerRounds {
-  private static final String TIMEOUT = "neighbours";
+  static final String TIMEOUT = "neighbours";
 
   private final PeerPlan plan;
   private final PeerMethod method;

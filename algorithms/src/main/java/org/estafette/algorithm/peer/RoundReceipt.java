@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param sketch the direction of its update, from a {@code Sketcher}
  * @param fault why the worker has discarded its update; null if it has not
  * @param share of a batch that each of its steps had
+ * @param timedOut whether the worker has given up waiting for a message in that round
  */
 @SuppressWarnings("ArrayRecordComponent") // Only the coordinator reads it.
 public record RoundReceipt(
@@ -22,7 +23,8 @@ public record RoundReceipt(
     Map<Integer, Long> averaged,
     byte[] sketch,
     @Nullable Refusal fault,
-    double share) {
+    double share,
+    boolean timedOut) {
 
   /** Nobody vouches for a guest's receipt. */
   public RoundReceipt {
@@ -30,7 +32,7 @@ public record RoundReceipt(
     share = share > 0 && share < 1 ? share : 1;
   }
 
-  RoundReceipt exchanged(Map<Integer, Long> used) {
-    return new RoundReceipt(dealt, sequence, Map.copyOf(used), sketch, fault, share);
+  RoundReceipt exchanged(Map<Integer, Long> used, boolean gaveUp) {
+    return new RoundReceipt(dealt, sequence, Map.copyOf(used), sketch, fault, share, gaveUp);
   }
 }

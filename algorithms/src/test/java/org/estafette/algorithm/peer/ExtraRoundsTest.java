@@ -50,7 +50,8 @@ final class ExtraRoundsTest implements PeerLedger.Workers {
         LongStream.range(round.start(), round.start() + round.steps())
             .forEach(step -> (isOwn ? own : ofRun).add(isOwn ? step : 2 * step + round.shard()));
         RoundReport report = new RoundReport(round.steps(), 10 * round.steps(), 1, 1, 0);
-        RoundReceipt receipt = new RoundReceipt(round.number(), at, Map.of(), new byte[0], null, 1);
+        RoundReceipt receipt =
+            new RoundReceipt(round.number(), at, Map.of(), new byte[0], null, 1, false);
         assertThat(
                 ledger.finished(new Decision.Mixed(worker, report, at, 0, 0, 1, 0, 1), receipt, at))
             .isTrue();

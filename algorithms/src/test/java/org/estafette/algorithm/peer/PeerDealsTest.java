@@ -106,7 +106,7 @@ final class PeerDealsTest implements PeerLedger.Workers {
     reported.put(worker, (long) at);
     ledger.finished(
         new Decision.Mixed(worker, new RoundReport(steps, 10, 1, 1, 0), at, 0, 0, 1, 0, 1),
-        new RoundReceipt(dealt.number(), at, Map.of(), new byte[0], null, dealt.share()),
+        new RoundReceipt(dealt.number(), at, Map.of(), new byte[0], null, dealt.share(), false),
         at);
     lines.add(worker + " reports " + steps + ", done " + ledger.samplesDone());
   }

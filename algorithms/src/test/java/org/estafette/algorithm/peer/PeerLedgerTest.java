@@ -64,7 +64,7 @@ final class PeerLedgerTest implements PeerLedger.Workers {
   private boolean report(PeerId worker, long round, DealtRound dealt) {
     return ledger.finished(
         new Decision.Mixed(worker, new RoundReport(2, 20, 1, 1, 0), round, 0, 0, 1, 0, 1),
-        new RoundReceipt(dealt.number(), round, Map.of(), new byte[0], null, 1),
+        new RoundReceipt(dealt.number(), round, Map.of(), new byte[0], null, 1, false),
         round);
   }
 
@@ -143,7 +143,8 @@ final class PeerLedgerTest implements PeerLedger.Workers {
         }
         mixed.finished(
             new Decision.Mixed(worker, new RoundReport(1, 10, 1, 1, 0), round, 0, 0, 1, 0, 1),
-            new RoundReceipt(dealt.number(), round, Map.of(), new byte[0], null, dealt.share()),
+            new RoundReceipt(
+                dealt.number(), round, Map.of(), new byte[0], null, dealt.share(), false),
             round);
       }
     }

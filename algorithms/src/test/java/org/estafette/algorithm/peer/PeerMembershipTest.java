@@ -54,7 +54,7 @@ final class PeerMembershipTest implements PeerLedger.Workers, PeerMembership.Wor
     RoundReport report = new RoundReport(1, 100, seconds, 1, 0);
     membership.finished(
         new Decision.Mixed(worker, report, rounds, neighboursHeard, 0, 1, 0, 1),
-        new RoundReceipt(0, 0, Map.of(), new byte[0], null, 1),
+        new RoundReceipt(0, 0, Map.of(), new byte[0], null, 1, false),
         2 * rounds);
   }
 

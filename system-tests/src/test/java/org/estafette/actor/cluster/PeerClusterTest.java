@@ -18,6 +18,7 @@ import org.estafette.algorithm.server.ServerState;
 import org.estafette.training.checkpoint.CheckpointStore;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.monitor.RunMonitor;
+import org.estafette.training.monitor.TopologyStatus;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.summary.Exchanges;
 import org.estafette.training.run.FailingModel;
@@ -218,6 +219,69 @@ final class PeerClusterTest {
       coordinator.stop(new RunEnd.Other("enough"));
       assertThat(end(coordinator).reason()).isEqualTo("enough");
     }
+  }
+
+  @Test
+  @Timeout(120)
+  void joinedNodesShouldFormTheNamedGraphInTheirPlaces() throws Exception {
+    try (RunParts parts =
+            parts(
+                "strategy",
+                "gossip",
+                "tokens",
+                "100000000",
+                "workers.count",
+                "1",
+                "topology.kind",
+                "star",
+                "topology.places",
+                "[hub]");
+        Coordinator coordinator = Coordinator.start(plan(parts, null, 1, 0));
+        Node _ = join(coordinator, "pair", 2)) {
+      awaitStar(coordinator, "worker-1", "worker-2", "worker-3");
+      try (Node _ = join(coordinator, "hub", 1)) {
+        awaitStar(coordinator, "worker-0", "worker-1", "worker-2", "worker-3");
+      }
+      awaitStar(coordinator, "worker-1", "worker-2", "worker-3");
+      coordinator.stop(new RunEnd.Other("enough"));
+      assertThat(end(coordinator).reason()).isEqualTo("enough");
+    }
+    assertThat(metrics)
+        .anyMatch(m ->
+            m instanceof Metric.RunEvent e && e.text().contains("kept for a node with --key hub"));
+  }
+
+  private static Node join(Coordinator coordinator, String key, int workers) throws Exception {
+    return WorkerRole.start(
+        new WorkerRole.Plan(
+            coordinator.address(),
+            "127.0.0.1",
+            0,
+            key,
+            workers,
+            0,
+            ConfigReader.set(Map.of("akka.loglevel", "WARNING")),
+            _ -> {}),
+        false);
+  }
+
+  /** Waits until the run reports that star, and its hub averages with all the leaves. */
+  private void awaitStar(Coordinator coordinator, String hub, String... leaves) {
+    await()
+        .atMost(Duration.ofSeconds(40))
+        .untilAsserted(() ->
+            assertThat(coordinator.view().topology().links())
+                .containsExactlyInAnyOrderElementsOf(
+                    Stream.of(leaves).map(leaf -> new TopologyStatus.Link(hub, leaf)).toList()));
+    assertThat(coordinator.view().topology().kind()).isEqualTo("star");
+    long before = rounds(hub);
+    await()
+        .atMost(Duration.ofSeconds(20))
+        .until(() ->
+            rounds()
+                .filter(p -> p.worker().equals(hub))
+                .skip(before)
+                .anyMatch(p -> p.mix() != null && p.mix().fresh() == leaves.length));
   }
 
   @Test

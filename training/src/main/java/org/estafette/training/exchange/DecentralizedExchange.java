@@ -48,8 +48,8 @@ public final class DecentralizedExchange extends Exchange {
   /** A graph that was chosen for a few workers would mix more than these too slowly. */
   private static final int PLACES_OF_SMALL_GRAPH = 8;
 
-  /** An elastic graph may grow to any size, and a port makes only the vectors that it needs. */
-  private static final int LARGE_GRAPH = 1024;
+  /** A graph grows with the workers that join, and a port has room for one of this size. */
+  private static final int LARGE_GRAPH = 128;
 
   private final RunConfig config;
 
@@ -82,7 +82,15 @@ public final class DecentralizedExchange extends Exchange {
             ? new CoordinatedPeer.Steps.Dealt(setup().feed().shards())
             : new CoordinatedPeer.Steps.Own(order -> inRun(order, stepsBefore)),
         longestStep,
+        noticeSeconds(),
         reports);
+  }
+
+  /** With three notices in each timeout, one may be lost. */
+  private double noticeSeconds() {
+    return config.peers().awaitsSteps() && !ConfiguredPeers.asynchronous(config)
+        ? config.peers().timeout().toNanos() / 3e9
+        : Double.POSITIVE_INFINITY;
   }
 
   private TrainOrder inRun(TrainOrder order, long stepsBefore) {
@@ -303,7 +311,13 @@ public final class DecentralizedExchange extends Exchange {
     // A worker keeps the newest message of each neighbour and part while those of the next
     // exchanges arrive. With fewer vectors, it could block the message that it is waiting for.
 
-    long most = Math.max(neighbours(), isElastic() ? elasticNeighbours(LARGE_GRAPH) : 0);
+    // It makes only the vectors that it needs.
+    int workers = Math.max(LARGE_GRAPH, config.workers().count());
+    return port(
+        local, served, Math.max(neighbours(), 2 + ConfiguredPeers.maxNeighbours(config, workers)));
+  }
+
+  private PortPlan port(int local, int served, long most) {
     long all = PER_NEIGHBOUR * most * local + served + 2L;
     return PortPlan.holding((int) Math.min(Integer.MAX_VALUE, all))
         .withSpares(setup().plan(), local, 1);
@@ -332,12 +346,12 @@ public final class DecentralizedExchange extends Exchange {
   protected Footprint ofCoordinator(NodeFootprint node) {
     return node.vectors("run", "mean model, and the next one with its sum", 3)
         .plus(node.inBackground("run"))
-        .plus(ofPort(node, port(node.local(), node.local() + node.remote())));
+        .plus(ofPort(node, port(node.local(), node.local() + node.remote(), neighbours())));
   }
 
   @Override
   Footprint ofNode(NodeFootprint node) {
-    return ofPort(node, port(node.local(), 0));
+    return ofPort(node, port(node.local(), 0, neighbours()));
   }
 
   private Footprint ofPort(NodeFootprint node, PortPlan port) {

@@ -1,7 +1,10 @@
 package org.estafette.training.method;
 
+import java.util.Collection;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Consumer;
+import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.graph.GraphProvider;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.notice.Notice;
@@ -37,20 +40,73 @@ public final class ConfiguredGraph {
     return graph(config, config.workers().count());
   }
 
-  static Graph graph(RunConfig config, int n) {
+  private static Graph graph(RunConfig config, int n) {
+    Graph graph = named(config, n);
+    return isCut(config, graph) ? SpanningTree.of(graph, 0) : graph;
+  }
+
+  /** Whether a relay uses only a spanning tree of the graph. */
+  private static boolean isCut(RunConfig config, Graph named) {
+    return config.strategyKind() == StrategyKind.RELAY && !named.isTree() && named.connected();
+  }
+
+  private static Graph named(RunConfig config, int n) {
     MethodChoice choice = config.topology().graph();
     GraphProvider provider = MethodKind.GRAPH.provider(choice);
 
     GraphProvider.Request request =
         new GraphProvider.Request(n, config.seed(), MethodKind.GRAPH.values(choice, provider));
     try {
-      Graph graph = request.graphOf(provider);
-      boolean relay = config.strategyKind() == StrategyKind.RELAY;
-      return relay && !graph.isTree() && graph.connected() ? SpanningTree.of(graph, 0) : graph;
+      return request.graphOf(provider);
     } catch (IllegalArgumentException e) {
       throw new ConfigException(
           "estafette.topology, for workers.count = " + n + ": " + e.getMessage());
     }
+  }
+
+  /**
+   * The graph of so many workers, who take its nodes in the order of their slots. It is empty if
+   * the kind has no graph of that size that suits the method, and for given edges, whose ends are
+   * slots.
+   */
+  static Optional<Graph> ofSize(RunConfig config, int n) {
+    if (hasGivenEdges(config)) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(graph(config, n)).filter(graph -> suits(config, graph));
+    } catch (ConfigException noSuchSize) {
+      return Optional.empty();
+    }
+  }
+
+  private static boolean hasGivenEdges(RunConfig config) {
+    return config.topology().graph().name().equals("edges");
+  }
+
+  /** Eigenvalues take n³ operations, so only a method with a limit on them gets the full check. */
+  private static boolean suits(RunConfig config, Graph graph) {
+    GraphRequirements needs = ConfiguredPeers.provider(config).graphNeeds();
+    return needs instanceof GraphRequirements.Averaging(double above) && above > -1
+        ? !(Advisor.judge(new Plan(needs, graph, mixingAfterRepair(config, graph)))
+            instanceof Advice.Refused)
+        : graph.connected();
+  }
+
+  /** Whether these workers form the named graph, and not a repaired one. */
+  static boolean isAsNamed(RunConfig config, Collection<PeerId> live) {
+    int count = config.workers().count();
+    return config.ownGraph().isPresent()
+        || (live.size() == count && live.stream().allMatch(worker -> worker.slot() < count))
+        || ofSize(config, live.size()).isPresent();
+  }
+
+  /** The name of the graph of so many workers, who form it {@linkplain #isAsNamed as named}. */
+  static String name(RunConfig config, int workers) {
+    String kind = config.topology().kind();
+    return config
+        .ownGraph()
+        .orElseGet(() -> isCut(config, named(config, workers)) ? "spanning tree of " + kind : kind);
   }
 
   /**
@@ -121,8 +177,11 @@ public final class ConfiguredGraph {
           + " defines itself";
     }
     Graph graph = graph(config);
+    if (graph.size() == 1 && !hasGivenEdges(config)) {
+      return config.topology().kind() + " of the workers that are present";
+    }
     String size =
-        config.topology().kind() + " of " + graph.size() + ", " + graph.edges().size() + " edges";
+        name(config, graph.size()) + " of " + graph.size() + ", " + graph.edges().size() + " edges";
     if (config.strategyKind() == StrategyKind.RELAY) {
       RelayTree tree = RelayTree.of(graph, 0);
       if (ConfiguredPeers.averagesExactly(config)) {

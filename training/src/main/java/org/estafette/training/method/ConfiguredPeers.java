@@ -17,6 +17,7 @@ import org.estafette.algorithm.train.InnerOptimizer;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.topology.DoubleTrees;
+import org.estafette.topology.Graph;
 import org.estafette.topology.RelayTree;
 import org.estafette.topology.advice.GraphRequirements;
 import org.estafette.training.config.RunConfig;
@@ -87,6 +88,13 @@ public final class ConfiguredPeers {
     return ConfiguredGraph.graph(config).maxDegree();
   }
 
+  /** The same among so many workers, or among those configured if no graph has that size. */
+  public static int maxNeighbours(RunConfig config, int workers) {
+    return ConfiguredGraph.ofSize(config, workers)
+        .map(Graph::maxDegree)
+        .orElseGet(() -> maxNeighbours(config));
+  }
+
   /** The vectors that the method holds at the worker with the most neighbours. */
   public static int vectors(RunConfig config) {
     return provider(config).vectors(request(config, 0), maxNeighbours(config));
@@ -104,25 +112,27 @@ public final class ConfiguredPeers {
     return config.peers().overlap() ? Pace.OVERLAPPED : Pace.SYNCHRONOUS;
   }
 
-  /** The graph as the workers see it, also after some of them are lost. */
+  /**
+   * The graph as the workers see it: the named one over those that are live. If there is none of
+   * that size, it is the graph of {@code workers.count}, repaired.
+   */
   public static GraphView graphView(RunConfig config) {
-    if (config.peers().doubleTrees()) {
-      DoubleTrees trees = DoubleTrees.binary(config.workers().count());
-      return GraphView.relay(RelayTree.of(trees.a(), 0), RelayTree.of(trees.b(), 0));
-    }
-    boolean elastic =
-        config.topology().graph().name().equals("elastic") && config.ownGraph().isEmpty();
-    return elastic
-        ? GraphView.elastic(workers -> graphView(config, workers))
-        : graphView(config, config.workers().count());
+    GraphView configured = graphView(config, ConfiguredGraph.graph(config));
+    return config.ownGraph().isPresent()
+        ? configured
+        : GraphView.elastic(
+            n -> ConfiguredGraph.ofSize(config, n).map(graph -> graphView(config, graph)),
+            configured);
   }
 
-  private static GraphView graphView(RunConfig config, int workers) {
+  private static GraphView graphView(RunConfig config, Graph graph) {
+    if (config.peers().doubleTrees()) {
+      DoubleTrees trees = DoubleTrees.binary(graph.size());
+      return GraphView.relay(RelayTree.of(trees.a(), 0), RelayTree.of(trees.b(), 0));
+    }
     return provider(config)
         .graphView(
-            request(config, 0),
-            ConfiguredGraph.graph(config, workers),
-            rest -> ConfiguredGraph.mixingAfterRepair(config, rest));
+            request(config, 0), graph, rest -> ConfiguredGraph.mixingAfterRepair(config, rest));
   }
 
   /** A worker of run {@code run}. It owns {@code first} from now on. */

@@ -86,6 +86,7 @@ public final class LiveRun implements RunView, Consumer<Metric> {
   private String config;
   private String server = "";
   private long generation;
+  private @Nullable String graph;
   private List<String> waits = List.of();
   private double waitsAt = Double.NaN;
   private long stalledAt = -1;
@@ -256,6 +257,13 @@ public final class LiveRun implements RunView, Consumer<Metric> {
   public synchronized void exchanges(String worker, List<String> with, long graphGeneration) {
     neighbours.put(worker, List.copyOf(with));
     generation = Math.max(generation, graphGeneration);
+  }
+
+  /** A run without a server has a new graph of that name, whose links the workers will report. */
+  public synchronized void graph(String name, long graphGeneration) {
+    graph = name;
+    generation = graphGeneration;
+    neighbours.clear();
   }
 
   /** Sets the server's address and its fencing generation. */
@@ -504,7 +512,13 @@ public final class LiveRun implements RunView, Consumer<Metric> {
 
   @Override
   public synchronized TopologyStatus topology() {
-    return TopologyStatus.of(identity, generation, server, statistics, neighbours);
+    return TopologyStatus.of(
+        identity,
+        Objects.requireNonNullElse(graph, identity.topology()),
+        generation,
+        server,
+        statistics,
+        neighbours);
   }
 
   @Override

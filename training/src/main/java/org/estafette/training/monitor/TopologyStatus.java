@@ -37,6 +37,7 @@ public record TopologyStatus(
   /** Derives the current topology from the workers' reports. */
   static TopologyStatus of(
       LiveRun.Identity identity,
+      String kind,
       long generation,
       String server,
       Map<String, WorkerStatistics> workers,
@@ -63,8 +64,7 @@ public record TopologyStatus(
               .map(other -> link(worker, other, identity.directed()))
               .forEach(links::add));
     }
-    return new TopologyStatus(
-        identity.topology(), generation, nodes, List.copyOf(links), identity.directed());
+    return new TopologyStatus(kind, generation, nodes, List.copyOf(links), identity.directed());
   }
 
   private static boolean live(Map<String, WorkerStatistics> workers, String worker) {

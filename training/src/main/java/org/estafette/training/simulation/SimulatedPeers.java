@@ -28,7 +28,10 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.simulation.Consensus;
 import org.estafette.simulation.PeerSimulator;
 import org.estafette.simulation.SimulationListener;
+import org.estafette.training.method.PeerNotes;
 import org.estafette.training.monitor.RunMonitor;
+import org.estafette.training.record.EventTopic;
+import org.estafette.training.record.Metric;
 import org.estafette.training.run.RunParts;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +47,7 @@ final class SimulatedPeers
   private final PeerLedger ledger;
 
   private final PeerMembership membership;
+  private final PeerNotes notes;
   private final Consensus consensus;
   private final Float32Vector mean;
   private final Map<PeerId, CoordinatedPeer> peers = new TreeMap<>();
@@ -75,6 +79,10 @@ final class SimulatedPeers
     this.ledger = parts.peers().newLedger(resume, this);
     this.membership = parts.peers().newMembership(ledger, this);
 
+    this.notes =
+        new PeerNotes(
+            parts.config(),
+            text -> monitor.event(now(), Metric.RunKind.NOTE, EventTopic.ADVICE.text(text)));
     this.mean = parts.model().initialParameters();
     this.consensus = new Consensus(mean);
     this.sendsModel = resume != null || !parts.model().seeded();
@@ -112,6 +120,7 @@ final class SimulatedPeers
         id, new PeerMembership.Abilities(false, parts.engine().divides()), secondsPerStep);
     if (started) {
       membership.enter(List.of(id), _ -> !fetches, now());
+      noteGraph();
       keepTicking();
     }
     return peer;
@@ -183,6 +192,11 @@ final class SimulatedPeers
 
     tell(worker, CoordinatedPeer::leaveOut);
     simulator.get().leaveOut(worker);
+    noteGraph();
+  }
+
+  private void noteGraph() {
+    notes.graphOf(peers.keySet().stream().filter(id -> !membership.isLeftOut(id)).toList());
   }
 
   @Override
@@ -226,6 +240,7 @@ final class SimulatedPeers
     peers.remove(who);
     leaving.remove(who);
     membership.left(who, false, at);
+    noteGraph();
     settle();
   }
 
@@ -332,7 +347,16 @@ final class SimulatedPeers
 
     @Override
     public void finished(Decision.Mixed round, RoundReceipt receipt) {
-      membership.finished(round.withShare(receipt.share()), receipt, now());
+      if (membership.finished(round.withShare(receipt.share()), receipt, now())) {
+        notes.round(worker, receipt);
+      }
+    }
+
+    @Override
+    public void stillTraining() {
+      if (membership.isAwaited(worker)) {
+        peers.keySet().forEach(each -> tell(each, CoordinatedPeer::keepWaiting));
+      }
     }
 
     @Override

@@ -153,7 +153,7 @@ final class NeighbourPlansTest {
   @Test
   void shouldRelayOverASpanningTreeOfAGraphWithCycles() throws Exception {
     assertThat(open("workers.count", "6", "strategy", "relay", "topology.kind", "ring"))
-        .anyMatch(line -> line.startsWith("ring of 6, 5 edges"));
+        .anyMatch(line -> line.startsWith("spanning tree of ring of 6, 5 edges"));
   }
 
   @Test

@@ -2,6 +2,7 @@ package org.estafette.training.config.section;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.method.Scope;
@@ -15,14 +16,16 @@ import org.estafette.training.config.key.SectionReader;
  * {@code estafette.relay} or {@code estafette.gossip}.
  *
  * @param doubleTrees whether half of the parameters are relayed over a second tree
- * @param timeout after which a round continues without a neighbour's message
+ * @param chosenTimeout see {@link #timeout}; empty for "auto"
  */
 public record PeersSection(
     MethodChoice method,
     boolean asynchronous,
     boolean overlap,
     boolean doubleTrees,
-    Duration timeout) {
+    Optional<Duration> chosenTimeout) {
+  private static final Duration USUAL_TIMEOUT = Duration.ofSeconds(30);
+
   private static final Option<Boolean> RELAY_OVERLAP =
       Option.flag(
           "relay.overlap",
@@ -42,10 +45,7 @@ public record PeersSection(
               "\"double\": a second tree for half of the coordinates, which evens out what workers"
                   + " send.")
           .map("double"::equals);
-  private static final Option<Duration> RELAY_TIMEOUT =
-      Option.duration(
-              "relay.timeout", "30s", Range.above(0), "How long a round waits for a neighbour.")
-          .in(Scope.ADJUSTABLE);
+  private static final Option<Optional<Duration>> RELAY_TIMEOUT = timeoutOption("relay.timeout");
 
   private static final Option<Boolean> GOSSIP_ASYNCHRONOUS =
       Option.flag(
@@ -55,10 +55,7 @@ public record PeersSection(
           "gossip.overlap",
           false,
           "Average the models from the start of the round during its steps; dp-sgd only.");
-  private static final Option<Duration> GOSSIP_TIMEOUT =
-      Option.duration(
-              "gossip.timeout", "30s", Range.above(0), "How long a round waits for a neighbour.")
-          .in(Scope.ADJUSTABLE);
+  private static final Option<Optional<Duration>> GOSSIP_TIMEOUT = timeoutOption("gossip.timeout");
 
   public static final Keys KEYS =
       new Keys()
@@ -68,6 +65,27 @@ public record PeersSection(
           .section("gossip", "docs/appendix/gossip-methods.md says what each method does.")
           .methodNames(MethodKind.GOSSIP, "dp-sgd", "")
           .add(GOSSIP_ASYNCHRONOUS, GOSSIP_OVERLAP, GOSSIP_TIMEOUT);
+
+  private static Option<Optional<Duration>> timeoutOption(String key) {
+    return Option.duration(
+            key,
+            "30s",
+            Range.above(0),
+            "How long a round waits for a neighbour. \"auto\": 30s, and longer while a slow worker"
+                + " trains (docs/gossip.md).")
+        .or("auto")
+        .in(Scope.ADJUSTABLE);
+  }
+
+  /** The time after which a round continues without a neighbour's message. */
+  public Duration timeout() {
+    return chosenTimeout.orElse(USUAL_TIMEOUT);
+  }
+
+  /** Whether the {@link #timeout} begins anew as long as a slow worker is training. */
+  public boolean awaitsSteps() {
+    return chosenTimeout.isEmpty();
+  }
 
   /** The strategy's own section; the other one is only checked. */
   public static PeersSection read(SectionReader v, StrategyKind strategy) {

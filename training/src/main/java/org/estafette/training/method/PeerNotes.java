@@ -1,0 +1,77 @@
+package org.estafette.training.method;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.peer.RoundReceipt;
+import org.estafette.training.config.RunConfig;
+
+/** Tells the user when a run without a server departs from its named graph or its common rounds. */
+public final class PeerNotes {
+  private final RunConfig config;
+  private final Consumer<String> say;
+  private boolean repaired;
+  private boolean timedOut;
+
+  public PeerNotes(RunConfig config, Consumer<String> say) {
+    this.config = config;
+    this.say = say;
+  }
+
+  /** The first workers begin. A name in {@code topology.places} that is missing may be misspelt. */
+  public void started(IntPredicate isTaken) {
+    List<String> places = config.topology().places();
+    for (int place = 0; place < places.size(); place++) {
+      if (!isTaken.test(place)) {
+        say.accept(
+            "place "
+                + place
+                + " of topology.places is kept for a node with --key "
+                + places.get(place)
+                + ", which has not joined");
+      }
+    }
+  }
+
+  /** Takes in the workers of a new graph, and returns the name of that graph. */
+  public String graphOf(Collection<PeerId> live) {
+    String kind = config.topology().kind();
+    if (live.isEmpty()) {
+      return kind;
+    }
+    boolean wasRepaired = repaired;
+    repaired = !ConfiguredGraph.isAsNamed(config, live);
+    if (repaired && !wasRepaired) {
+      say.accept(
+          String.format(
+              Locale.ROOT,
+              "the %d workers that are present cannot form topology.kind = %s for this method, so"
+                  + " they use the graph of workers.count = %d, repaired: it closes around missing"
+                  + " workers, and attaches further ones",
+              live.size(),
+              kind,
+              config.workers().count()));
+    } else if (wasRepaired && !repaired) {
+      say.accept("the " + live.size() + " workers form topology.kind = " + kind + " again");
+    }
+    return repaired ? "repaired " + kind : ConfiguredGraph.name(config, live.size());
+  }
+
+  /** Takes in a worker's round. Only the first that has timed out is named. */
+  public void round(PeerId worker, RoundReceipt receipt) {
+    if (receipt.timedOut() && !timedOut) {
+      timedOut = true;
+      say.accept(
+          String.format(
+              Locale.ROOT,
+              "%s has ended a round without a neighbour's message after %s s, so not all rounds are"
+                  + " synchronous; raise %s.timeout if that neighbour or its line is only slow",
+              worker,
+              config.peers().timeout().toMillis() / 1e3,
+              config.strategyKind()));
+    }
+  }
+}
