@@ -176,29 +176,16 @@ public final class Blocks {
     return length;
   }
 
-  /** into ← a + factor·b. {@code into} may be one of the others. */
-  public record Sum(Float32Vector into, Float32Vector a, double factor, Float32Vector b) {}
-
-  /** Computes a {@link Sum} in these blocks. */
+  /** into ← a + factor·b in these blocks. {@code into} may be one of the others. */
   public void sum(Float32Vector into, Float32Vector a, double factor, Float32Vector b) {
-    sums(List.of(new Sum(into, a, factor, b)));
-  }
-
-  /** Computes them in order, in one pass over these blocks. */
-  public void sums(List<Sum> sums) {
-    long[][] addresses =
-        sums.stream()
-            .map(s -> new long[] {address(s.into()), address(s.a()), address(s.b())})
-            .toArray(long[][]::new);
+    long[] of = {address(into), address(a), address(b)};
     each((_, _, at, n, _) -> {
-      for (int j = 0; j < addresses.length; j++) {
-        long[] of = addresses[j];
-        OuterKernels.best()
-            .addScaled(of[0] + at, of[1] + at, of[2] + at, n, (float) sums.get(j).factor());
-      }
+      OuterKernels.best().addScaled(of[0] + at, of[1] + at, of[2] + at, n, (float) factor);
       return 0;
     });
-    Reference.reachabilityFence(sums);
+    Reference.reachabilityFence(into);
+    Reference.reachabilityFence(a);
+    Reference.reachabilityFence(b);
   }
 
   /** The sum of the squares of a − b in these blocks. */

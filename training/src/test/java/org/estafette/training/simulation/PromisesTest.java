@@ -7,10 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -167,6 +169,12 @@ final class PromisesTest {
     private final boolean kills;
     private final List<MarkingTrainer.Round> trained = new ArrayList<>();
     private final List<MarkingTrainer.Round> counted = new ArrayList<>();
+    private final Map<MarkingTrainer.Round, String> trainedBy = new HashMap<>();
+
+    /** The rounds of workers that were killed, or have left them to a neighbour that may be. */
+    private final Set<MarkingTrainer.Round> mayBeLost = new HashSet<>();
+
+    private final Set<String> going = new HashSet<>();
     private @Nullable ServerState saved;
     private @Nullable SavedCounters counters;
 
@@ -234,12 +242,17 @@ final class PromisesTest {
                     "{at="
                         + 5 * random.nextInt(1, 6)
                         + ", slot="
-                        + random.nextInt(workers)
+                        + goes(random.nextInt(workers))
                         + ", downtime="
                         + random.nextDouble(10)
                         + "}"));
       }
       return ConfigReader.read(null, keys);
+    }
+
+    private int goes(int slot) {
+      going.add("worker-" + slot);
+      return slot;
     }
 
     private static void set(Map<String, String> keys, String settings) {
@@ -275,6 +288,7 @@ final class PromisesTest {
             && push.outcome() != Metric.PushStatus.REFUSED) {
           forgetAllBut(monitor.now().localSteps());
           counted.add(trained.get(MarkingTrainer.numberOf(push.loss())));
+          trainedBy.put(counted.getLast(), push.worker());
         }
       });
       if (counters != null) {
@@ -296,7 +310,7 @@ final class PromisesTest {
           boolean all = random.nextBoolean();
           IntStream.range(0, parts.config().workers().count())
               .filter(_ -> all || random.nextBoolean())
-              .forEach(run::leave);
+              .forEach(slot -> run.leave(goes(slot)));
         }
         runFor(run, disturbed && random.nextBoolean() ? random.nextDouble(20) : 5000);
         assertThat(run.now()).as("seconds; the run is stuck").isLessThan(5000);
@@ -340,6 +354,14 @@ final class PromisesTest {
       }
       if (!kills && peers) {
         assertThat(monitor.now().updates().wasted()).as("work that was not handed in").isNull();
+      }
+      if (peers && !fragile) {
+        trainedBy.values().retainAll(going);
+        mayBeLost.addAll(trainedBy.keySet());
+        going.clear();
+        assertThat(counted.stream().filter(r -> !r.isIn(model) && !mayBeLost.contains(r)))
+            .as("rounds that the model lacks although their worker has stayed")
+            .isEmpty();
       }
       if (!kinds.contains("steps-missing")) {
         assertThat(counted.stream().filter(r -> !r.isIn(model)).map(MarkingTrainer.Round::number))

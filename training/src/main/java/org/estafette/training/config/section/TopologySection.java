@@ -62,13 +62,14 @@ public record TopologySection(
     String kind = written.equals("auto") ? fitting : written;
     // A run with a server builds no graph, and accepts any name.
     boolean used = strategy == StrategyKind.RELAY || strategy == StrategyKind.GOSSIP;
+    List<String> places = v.get(PLACES);
     return new TopologySection(
         kind,
         MethodKind.GRAPH.choose(v, strategy, used ? kind : fitting),
         v.get(WEIGHTS),
         v.get(EDGE_WEIGHT),
         v.get(LAZY),
-        used ? distinct(v.get(PLACES)) : List.of());
+        used ? distinct(places) : List.of());
   }
 
   private static List<String> distinct(List<String> places) {
