@@ -24,7 +24,7 @@ import org.estafette.algorithm.PeerId;
  *
  * <p>With gossip and relay, a newcomer waits for the others' model. The workers' models also travel
  * to the coordinator for each validation and checkpoint, unless the previous ones are still on
- * their way . The run ends when the final ones have arrived. Other models that the coordinator gets
+ * their way. The run ends when the final ones have arrived. Other models that the coordinator gets
  * or sends load the lines, but nobody waits for them.
  */
 final class SharedLines {

@@ -188,7 +188,6 @@ final class MeanModel implements ModelSource {
 
   @Override
   public List<PeerId> busy() {
-
     TreeMap<Long, List<PeerId>> byRound =
         workers.all().stream()
             .map(RegisteredWorker::id)
@@ -206,7 +205,6 @@ final class MeanModel implements ModelSource {
               + monitor.machines().names(gatherer.missing())
               + ", because the final model is the mean of all workers";
     }
-
     return peers.started()
         ? ""
         : "more workers to join: a run without a server begins with all of its --workers "
@@ -227,7 +225,6 @@ final class MeanModel implements ModelSource {
       case ServerMessage.NeighbourRefused m when ending == null -> coordinator.onRefused(m);
       case ServerMessage.Rewired m when ending == null -> coordinator.onRewired(m);
       case ServerMessage.Deliver m -> gatherer.onParameters(m.update());
-
       case ServerMessage.NoParameters m -> gatherer.onNoParameters(m);
       case ServerMessage.TimerDue m -> onTimer(m.timer());
       case ServerMessage.Member m -> peers.onMember(m);
@@ -331,7 +328,6 @@ final class MeanModel implements ModelSource {
   /** A stopped run waits for no round, and counts every round that the answers hold. */
   private void gatherAfterStop() {
     lastRound = Long.MAX_VALUE;
-
     gatherer.request(coordinator.beginMean(), When.AT_ONCE, STOP_TIMEOUT);
   }
 

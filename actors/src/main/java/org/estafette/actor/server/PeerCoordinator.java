@@ -113,7 +113,6 @@ final class PeerCoordinator {
   /** Call this every few seconds while the run trains. */
   void tick() {
     ledger.tick(now());
-
     // A worker that is left out is told so again, because the message may have been lost.
     workers.all().stream()
         .filter(w -> membership.isLeftOut(w.id()))

@@ -532,7 +532,6 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   private void validateAndSave() {
     boolean save = checkpoints.due() && model.atRest();
     boolean validate = validations.due();
-
     if (PortPlan.large(setup.model().layout().length() * Float.BYTES)) {
       // Each holds on to a version, so they begin together or take turns.
       save &=

@@ -141,7 +141,6 @@ final class PeerExchange implements WorkerExchange {
       server.confirmed(); // Otherwise keep registering until the initial parameters arrive.
     }
     if (a.equals(registered)) {
-
       return; // The answer to a repeated registration.
     }
     leave();
@@ -302,7 +301,6 @@ final class PeerExchange implements WorkerExchange {
       } else {
         resumed = model.parameters();
         server.confirmed();
-
         begin();
       }
       return;
@@ -383,7 +381,6 @@ final class PeerExchange implements WorkerExchange {
       resumed.close();
       resumed = null;
     }
-
     wanted = null;
     deal = null;
   }

@@ -180,7 +180,6 @@ public final class PeerMembership {
       paces.change(heard, workers::pace);
     }
     leaveOutIfSlow(peer, at);
-
     // It may have been the first to get a slow neighbour's last round.
     those(p -> receipt.averaged().containsKey(p.id.slot())).forEach(p -> leaveOutIfSlow(p, at));
     return true;

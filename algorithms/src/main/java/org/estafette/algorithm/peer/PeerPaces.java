@@ -147,7 +147,6 @@ public final class PeerPaces {
     for (int i = 0; i < weights.length; i++) {
       Work work = round.get(i).work();
       KnownPeer worker = known.get(i);
-
       RoundPace pace =
           new RoundPace(
               work.steps(),

@@ -128,7 +128,6 @@ record PeerScenario(
       String strategy, Methods<PeerProvider> methods, List<PeerScenario> all) {
     for (PeerProvider method : methods.all()) {
       for (Pace pace : Pace.values()) {
-
         if (method.paces().contains(pace)
             && all.stream().noneMatch(k -> k.provider == method && k.pace == pace)) {
           String name = strategy + "-" + method.methodInfo().name() + "-" + pace;

@@ -35,7 +35,6 @@ final class LinkSpeedup implements LongExperiment {
   private enum Way {
     DEFAULT("the default"),
     RENTED("a rented coordinator"),
-
     RIVAL(PublishedMethod.STREAMING_DILOCO.title);
 
     final String title;
@@ -53,7 +52,6 @@ final class LinkSpeedup implements LongExperiment {
                 "simulation.lines.first-beside", "false",
                 "simulation.lines.coordinator-upload", "125000000",
                 "simulation.lines.coordinator-download", "125000000");
-
         case RIVAL -> PublishedMethod.STREAMING_DILOCO.tune(links, runs, alone);
       };
     }

@@ -76,7 +76,6 @@ final class EarlierSettings {
     Config all = written;
     for (String strategy : List.of("gossip", "relay")) {
       String key = ROOT + (strategy.equals("relay") ? "relay.form" : "gossip.method");
-
       if (all.hasPath(key) && all.getAnyRef(key).equals("all-reduce")) {
         all = withText(all, key, strategy.equals("relay") ? "model" : "dp-sgd", all.getValue(key));
         if (all.getString(ROOT + "strategy").equalsIgnoreCase(strategy)) {

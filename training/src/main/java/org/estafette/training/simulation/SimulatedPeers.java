@@ -94,7 +94,6 @@ final class SimulatedPeers
   /** A worker that is about to start, and whose speed is unknown if it is NaN. */
   Peer newPeer(int slot, double secondsPerStep) {
     PeerId id = PeerId.worker(slot);
-
     boolean fetches = ledger.hasHolder();
     if (!fetches) {
       stepsBefore = parts.peers().stepsBefore(ledger.inMean());

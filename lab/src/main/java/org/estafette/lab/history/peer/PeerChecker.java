@@ -56,7 +56,6 @@ public final class PeerChecker {
       case Invariant.PushSum l -> checks.add(new PushSumMassCheck(findings, deliveries, l));
       case Invariant.Mixing l -> checks.add(new MixingCheck(findings, deliveries, l));
       case Invariant.Pairs l -> checks.add(new PairwiseAverageCheck(findings, deliveries));
-
       case Invariant.None l -> {}
     }
     if (run.methods() != null) {
