@@ -8,11 +8,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.DoubleSupplier;
 import org.estafette.actor.control.PausableTimers;
 import org.estafette.actor.control.RegisteredWorker;
@@ -29,7 +27,8 @@ import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.Lease;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.exchange.DecentralizedExchange;
-import org.estafette.training.method.ConfiguredPeers;
+import org.estafette.training.method.PeerNotes;
+import org.estafette.training.monitor.LiveRun;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
@@ -52,18 +51,14 @@ final class PeerGroup {
   private final DoubleSupplier clock;
   private final RunConfig config;
   private final RunMonitor monitor;
+  private final LiveRun live;
+  private final PeerNotes notes;
   private final WorkerRegistry workers;
   private final PeerLedger ledger;
   private final PeerMembership membership;
   private final DecentralizedExchange exchange;
   private final Map<Integer, WorkerMessage.PeerRegistered> welcomes = new HashMap<>();
   private final Map<Address, List<ActorRef<WorkerMessage>>> unreachable = new HashMap<>();
-
-  /**
-   * The workers whose first parameters are on their way, if the others must wait for that: in an
-   * all-reduce, each relays the updates of all.
-   */
-  private final Set<RegisteredWorker> downloading = new HashSet<>();
 
   private long generation;
   private long sequence;
@@ -83,6 +78,8 @@ final class PeerGroup {
       DoubleSupplier clock,
       RunConfig config,
       RunMonitor monitor,
+      LiveRun live,
+      PeerNotes notes,
       @Nullable ServerState resume,
       WorkerRegistry workers,
       PeerLedger ledger,
@@ -96,10 +93,13 @@ final class PeerGroup {
     this.clock = clock;
     this.config = config;
     this.monitor = monitor;
+    this.live = live;
+    this.notes = notes;
     this.workers = workers;
     this.ledger = ledger;
     this.membership = membership;
     this.exchange = exchange;
+    workers.reserve(config.topology().places());
     if (resume != null) {
       generation = resume.generation();
     }
@@ -126,31 +126,9 @@ final class PeerGroup {
         timedOut
             ? !workers.all().isEmpty()
             : !held && workers.all().size() >= config.workers().count();
-    if (!started && enough && downloading.isEmpty()) {
+    if (!started && enough) {
       start();
     }
-  }
-
-  void onParameters(ServerMessage.HasParameters m) {
-    if (downloading.removeIf(
-        w -> w.id().slot() == m.slot() && w.incarnation() == m.incarnation())) {
-      startIfComplete();
-    }
-  }
-
-  /** Whether the start waits for first parameters to arrive. */
-  boolean awaitsDownloads() {
-    return !downloading.isEmpty();
-  }
-
-  /** The workers that they have yet to reach. */
-  List<PeerId> downloading() {
-    return downloading.stream().map(RegisteredWorker::id).toList();
-  }
-
-  /** Has those workers answer again who may have their parameters by now. */
-  void remind() {
-    downloading.forEach(w -> w.actor().tell(Objects.requireNonNull(welcomes.get(w.id().slot()))));
   }
 
   void onTimer(String timer) {
@@ -171,6 +149,7 @@ final class PeerGroup {
   private void start() {
     started = true;
     pausable.cancel(START);
+    notes.started(slot -> workers.find(PeerId.worker(slot)) != null);
     publish(false);
     enter(workers.all());
   }
@@ -196,12 +175,6 @@ final class PeerGroup {
     if (answer == null || !again) {
       answer = firstWelcome(worker, mean != null);
       welcomes.put(worker.id().slot(), answer);
-      downloading.removeIf(w -> w.id().equals(worker.id()));
-      if (!started
-          && answer.first() == WorkerMessage.First.SENT
-          && ConfiguredPeers.compresses(config)) {
-        downloading.add(worker);
-      }
     }
     worker.actor().tell(answer);
     if (answer.first() == WorkerMessage.First.SENT && mean != null) {
@@ -264,9 +237,6 @@ final class PeerGroup {
     if (started && !membership.isLeftOut(worker.id())) {
       publish(true);
     }
-    if (downloading.remove(worker)) {
-      startIfComplete();
-    }
   }
 
   private void record(Decision decision) {
@@ -278,7 +248,11 @@ final class PeerGroup {
   void publish(boolean lost) {
     generation++;
     monitor.graph(clock.getAsDouble(), generation, lost);
-    workers.tellAll(liveWorkers());
+    WorkerMessage.LiveWorkers present = liveWorkers();
+    live.graph(
+        notes.graphOf(present.live().stream().map(a -> PeerId.worker(a.slot())).toList()),
+        generation);
+    workers.tellAll(present);
     context
         .getLog()
         .info(

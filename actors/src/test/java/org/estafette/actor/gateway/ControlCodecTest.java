@@ -42,7 +42,7 @@ final class ControlCodecTest {
             "ToNeighbour",
             "WantsToLeave",
             "Tried",
-            "HasParameters",
+            "StillTraining",
             "Wasted",
             "WorkerEnded",
             "WorkerPaused");
@@ -62,6 +62,7 @@ final class ControlCodecTest {
             "Kill",
             "MayLeave",
             "LeftOut",
+            "KeepWaiting",
             "LoopNoted",
             "ScriptPlaced",
             "MeasureHeldOut",

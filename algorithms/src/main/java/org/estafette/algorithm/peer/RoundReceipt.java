@@ -3,7 +3,6 @@ package org.estafette.algorithm.peer;
 import java.util.Map;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.scheduler.Sketcher;
-import org.estafette.algorithm.scheduler.Transfer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param sketch the direction of its update, from a {@code Sketcher}
  * @param fault why the worker has discarded its update; null if it has not
  * @param share of a batch that each of its steps had
- * @param transfer the round's exchange; null if the method does not compress
+ * @param timedOut whether the worker has given up waiting for a message in that round
  */
 @SuppressWarnings("ArrayRecordComponent") // Only the coordinator reads it.
 public record RoundReceipt(
@@ -25,7 +24,7 @@ public record RoundReceipt(
     byte[] sketch,
     @Nullable Refusal fault,
     double share,
-    @Nullable Transfer transfer) {
+    boolean timedOut) {
 
   /** Nobody vouches for a guest's receipt. */
   public RoundReceipt {
@@ -33,7 +32,7 @@ public record RoundReceipt(
     share = share > 0 && share < 1 ? share : 1;
   }
 
-  RoundReceipt exchanged(Map<Integer, Long> used, @Nullable Transfer how) {
-    return new RoundReceipt(dealt, sequence, Map.copyOf(used), sketch, fault, share, how);
+  RoundReceipt exchanged(Map<Integer, Long> used, boolean gaveUp) {
+    return new RoundReceipt(dealt, sequence, Map.copyOf(used), sketch, fault, share, gaveUp);
   }
 }

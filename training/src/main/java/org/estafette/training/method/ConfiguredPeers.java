@@ -2,7 +2,6 @@ package org.estafette.training.method;
 
 import java.util.Locale;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.stream.Collectors;
 import org.estafette.algorithm.mailbox.Delivery;
 import org.estafette.algorithm.mailbox.UpdateQueue;
@@ -18,6 +17,7 @@ import org.estafette.algorithm.train.InnerOptimizer;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.topology.DoubleTrees;
+import org.estafette.topology.Graph;
 import org.estafette.topology.RelayTree;
 import org.estafette.topology.advice.GraphRequirements;
 import org.estafette.training.config.RunConfig;
@@ -88,6 +88,13 @@ public final class ConfiguredPeers {
     return ConfiguredGraph.graph(config).maxDegree();
   }
 
+  /** The same among so many workers, or among those configured if no graph has that size. */
+  public static int maxNeighbours(RunConfig config, int workers) {
+    return ConfiguredGraph.ofSize(config, workers)
+        .map(Graph::maxDegree)
+        .orElseGet(() -> maxNeighbours(config));
+  }
+
   /** The vectors that the method holds at the worker with the most neighbours. */
   public static int vectors(RunConfig config) {
     return provider(config).vectors(request(config, 0), maxNeighbours(config));
@@ -95,40 +102,7 @@ public final class ConfiguredPeers {
 
   /** Whether every round ends with the exact mean, so that no worker's update stays near it. */
   public static boolean averagesExactly(RunConfig config) {
-    return config.peers().method().name().equals("sweep") || compresses(config);
-  }
-
-  /** See {@link PeerProvider#compresses}. */
-  public static boolean compresses(RunConfig config) {
-    return provider(config).compresses();
-  }
-
-  /**
-   * The bits of {@code exchange.codec}; empty if they follow the link.
-   *
-   * @throws ConfigException if the method compresses, but cannot use that codec
-   */
-  public static OptionalInt bits(RunConfig config) {
-    String codec = config.exchange().codec().name();
-    return switch (codec) {
-      // Only the scheduler of weights by agreement measures the links.
-      case "auto" ->
-          config.server().outer().byAgreement() ? OptionalInt.empty() : OptionalInt.of(Float.SIZE);
-      case "none" -> OptionalInt.of(Float.SIZE);
-      case "8-bit" -> OptionalInt.of(8);
-      case "4-bit" -> OptionalInt.of(4);
-      case "2-bit" -> OptionalInt.of(2);
-      case "1-bit" -> OptionalInt.of(1);
-      default -> {
-        if (compresses(config)) {
-          throw new ConfigException(
-              "estafette.exchange.codec = "
-                  + codec
-                  + " with an all-reduce (expected auto, none, 8-bit, 4-bit, 2-bit or 1-bit)");
-        }
-        yield OptionalInt.of(Float.SIZE); // Other methods have always ignored a user's codec.
-      }
-    };
+    return config.peers().method().name().equals("sweep");
   }
 
   private static Pace pace(RunConfig config) {
@@ -138,34 +112,33 @@ public final class ConfiguredPeers {
     return config.peers().overlap() ? Pace.OVERLAPPED : Pace.SYNCHRONOUS;
   }
 
-  /** The graph as the workers see it, also after some of them are lost. */
+  /**
+   * The graph as the workers see it: the named one over those that are live. If there is none of
+   * that size, it is the graph of {@code workers.count}, repaired.
+   */
   public static GraphView graphView(RunConfig config) {
-    if (config.peers().doubleTrees()) {
-      DoubleTrees trees = DoubleTrees.binary(config.workers().count());
-      return GraphView.relay(RelayTree.of(trees.a(), 0), RelayTree.of(trees.b(), 0));
-    }
-    boolean elastic =
-        config.topology().graph().name().equals("elastic") && config.ownGraph().isEmpty();
-    return elastic
-        ? GraphView.elastic(workers -> graphView(config, workers))
-        : graphView(config, config.workers().count());
+    GraphView configured = graphView(config, ConfiguredGraph.graph(config));
+    return config.ownGraph().isPresent()
+        ? configured
+        : GraphView.elastic(
+            n -> ConfiguredGraph.ofSize(config, n).map(graph -> graphView(config, graph)),
+            configured);
   }
 
-  private static GraphView graphView(RunConfig config, int workers) {
+  private static GraphView graphView(RunConfig config, Graph graph) {
+    if (config.peers().doubleTrees()) {
+      DoubleTrees trees = DoubleTrees.binary(graph.size());
+      return GraphView.relay(RelayTree.of(trees.a(), 0), RelayTree.of(trees.b(), 0));
+    }
     return provider(config)
         .graphView(
-            request(config, 0),
-            ConfiguredGraph.graph(config, workers),
-            rest -> ConfiguredGraph.mixingAfterRepair(config, rest));
+            request(config, 0), graph, rest -> ConfiguredGraph.mixingAfterRepair(config, rest));
   }
 
   /** A worker of run {@code run}. It owns {@code first} from now on. */
   public static Peer worker(
       RunConfig config, long run, Layout layout, Float32Vector first, boolean joins) {
-    Peer peer =
-        provider(config).create(request(config, run), graphView(config), layout, first, joins);
-    bits(config).ifPresent(peer::keepBits);
-    return peer;
+    return provider(config).create(request(config, run), graphView(config), layout, first, joins);
   }
 
   /** The method's own inner optimizer; empty if the configured one is used. */
@@ -215,16 +188,16 @@ public final class ConfiguredPeers {
               section,
               methodsSupporting(config, Pace.ASYNCHRONOUS)));
     }
-    if (bits(config).orElse(Float.SIZE) < Float.SIZE && !provider.compresses()) {
+    // Any other codec is only named as unused.
+    if (config.exchange().codec().name().matches("[1248]-bit")) {
       throw new ConfigException(
           String.format(
               Locale.ROOT,
-              "estafette.exchange.codec = %s with %s = %s, which does not compress (expected %s ="
-                  + " all-reduce, or no codec)",
+              "estafette.exchange.codec = %s with strategy = %s, whose workers send whole models"
+                  + " (expected no codec); to compress, leave out the strategy: the default one"
+                  + " also lets members exchange directly",
               config.exchange().codec().name(),
-              method,
-              provider.methodInfo().name(),
-              method));
+              section));
     }
     if (config.peers().doubleTrees()) {
       checkDoubleTrees(config);

@@ -14,7 +14,6 @@ import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.peer.CoordinatedPeer;
 import org.estafette.algorithm.peer.DealtRound;
-import org.estafette.algorithm.peer.ModelTraffic;
 import org.estafette.algorithm.peer.Peer;
 import org.estafette.algorithm.peer.PeerLedger;
 import org.estafette.algorithm.peer.PeerMembership;
@@ -29,9 +28,10 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.simulation.Consensus;
 import org.estafette.simulation.PeerSimulator;
 import org.estafette.simulation.SimulationListener;
-import org.estafette.training.method.ConfiguredPeers;
-import org.estafette.training.monitor.Line;
+import org.estafette.training.method.PeerNotes;
 import org.estafette.training.monitor.RunMonitor;
+import org.estafette.training.record.EventTopic;
+import org.estafette.training.record.Metric;
 import org.estafette.training.run.RunParts;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +47,7 @@ final class SimulatedPeers
   private final PeerLedger ledger;
 
   private final PeerMembership membership;
+  private final PeerNotes notes;
   private final Consensus consensus;
   private final Float32Vector mean;
   private final Map<PeerId, CoordinatedPeer> peers = new TreeMap<>();
@@ -58,8 +59,6 @@ final class SimulatedPeers
 
   /** Whether a worker that finds no neighbour with the model gets it from the coordinator. */
   private boolean sendsModel;
-
-  private final ModelTraffic traffic = new ModelTraffic();
 
   /** The version of the run when the workers last sent their models. */
   private long carriedVersion;
@@ -80,6 +79,10 @@ final class SimulatedPeers
     this.ledger = parts.peers().newLedger(resume, this);
     this.membership = parts.peers().newMembership(ledger, this);
 
+    this.notes =
+        new PeerNotes(
+            parts.config(),
+            text -> monitor.event(now(), Metric.RunKind.NOTE, EventTopic.ADVICE.text(text)));
     this.mean = parts.model().initialParameters();
     this.consensus = new Consensus(mean);
     this.sendsModel = resume != null || !parts.model().seeded();
@@ -89,9 +92,8 @@ final class SimulatedPeers
   }
 
   /** A worker that is about to start, and whose speed is unknown if it is NaN. */
-  Peer newPeer(int slot, double secondsPerStep, Line line) {
+  Peer newPeer(int slot, double secondsPerStep) {
     PeerId id = PeerId.worker(slot);
-    membership.probed(id, line.bytesPerSecond());
     boolean fetches = ledger.hasHolder();
     if (!fetches) {
       stepsBefore = parts.peers().stepsBefore(ledger.inMean());
@@ -117,6 +119,7 @@ final class SimulatedPeers
         id, new PeerMembership.Abilities(false, parts.engine().divides()), secondsPerStep);
     if (started) {
       membership.enter(List.of(id), _ -> !fetches, now());
+      noteGraph();
       keepTicking();
     }
     return peer;
@@ -188,6 +191,11 @@ final class SimulatedPeers
 
     tell(worker, CoordinatedPeer::leaveOut);
     simulator.get().leaveOut(worker);
+    noteGraph();
+  }
+
+  private void noteGraph() {
+    notes.graphOf(peers.keySet().stream().filter(id -> !membership.isLeftOut(id)).toList());
   }
 
   @Override
@@ -211,10 +219,6 @@ final class SimulatedPeers
     return parts.peers().stepsDone(ledger, monitor.now().localSteps(), monitor.now().tokens());
   }
 
-  void computes(PeerId worker, double seconds) {
-    membership.computes(worker, seconds);
-  }
-
   ExchangeTimes exchangeTimes() {
     return membership.exchangeTimes();
   }
@@ -235,12 +239,13 @@ final class SimulatedPeers
     peers.remove(who);
     leaving.remove(who);
     membership.left(who, false, at);
+    noteGraph();
     settle();
   }
 
   private void settle() {
     while (ledger.settle(false, now())) {
-      carryModels(peers.size());
+      carryModels();
       takeMean();
     }
   }
@@ -252,20 +257,13 @@ final class SimulatedPeers
    * @param last whether the run is over once the models have arrived
    */
   void carryForValidation(boolean last) {
-    if (last || !(simulator.get().carriesToCoordinator() || sparesLines())) {
-      traffic.asked(now());
-      carryModels(ConfiguredPeers.compresses(parts.config()) ? 1 : peers.size());
+    if (last || !simulator.get().carriesToCoordinator()) {
+
+      carryModels();
     }
     if (last) {
       simulator.get().finishCarrying();
     }
-  }
-
-  private boolean sparesLines() {
-    var lines = parts.config().simulation().lines();
-    return lines != null
-        && !lines.firstBeside()
-        && traffic.rests(now(), membership.exchangeTimes());
   }
 
   /** Loads the lines if a real run would save a checkpoint now. */
@@ -277,10 +275,7 @@ final class SimulatedPeers
     }
   }
 
-  /**
-   * @param most workers that send theirs; one is enough if all have the same model
-   */
-  private void carryModels(int most) {
+  private void carryModels() {
     if (carriedVersion == monitor.now().version()) {
       return;
     }
@@ -289,7 +284,6 @@ final class SimulatedPeers
         peers.entrySet().stream()
             .filter(e -> ledger.has(e.getKey()) && e.getValue().hasModel())
             .map(Map.Entry::getKey)
-            .limit(most)
             .toList();
     senders.forEach(id -> simulator.get().carry(id, PeerId.SERVER, modelBytes()));
     sendsModel |= !senders.isEmpty();
@@ -324,14 +318,10 @@ final class SimulatedPeers
   ServerState takeMean() {
     Map<PeerId, Long> rounds = new TreeMap<>();
     List<FlatVector> models = new ArrayList<>();
-    // A common model is whole only at those who have finished its latest exchange.
-    long least = ConfiguredPeers.compresses(parts.config()) ? latestRound() : 0;
     peers.forEach((id, peer) -> {
       if (ledger.has(id) && peer.hasModel()) {
         rounds.put(id, peer.reportedRound());
-        if (peer.round() >= least) {
-          models.add(peer.parameters());
-        }
+        models.add(peer.parameters());
       }
     });
     if (!models.isEmpty()) {
@@ -341,14 +331,6 @@ final class SimulatedPeers
       monitor.gaps().inMean(ledger.endMean(rounds));
     }
     return parts.peers().state(mean, ledger.inMean(), parts.budget().steps(), graph, Map.of());
-  }
-
-  private long latestRound() {
-    return peers.entrySet().stream()
-        .filter(e -> ledger.has(e.getKey()) && e.getValue().hasModel())
-        .mapToLong(e -> e.getValue().round())
-        .max()
-        .orElse(0);
   }
 
   private double now() {
@@ -364,7 +346,16 @@ final class SimulatedPeers
 
     @Override
     public void finished(Decision.Mixed round, RoundReceipt receipt) {
-      membership.finished(round.withShare(receipt.share()), receipt, now());
+      if (membership.finished(round.withShare(receipt.share()), receipt, now())) {
+        notes.round(worker, receipt);
+      }
+    }
+
+    @Override
+    public void stillTraining() {
+      if (membership.isAwaited(worker)) {
+        peers.keySet().forEach(each -> tell(each, CoordinatedPeer::keepWaiting));
+      }
     }
 
     @Override
