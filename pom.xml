@@ -23,6 +23,9 @@
     <module>training</module>
     <module>actors</module>
     <module>cli</module>
+    <!-- The modules above are the core, and depend on none below: mvn -pl cli -am verify. -->
+    <module>extensions/cuda</module>
+    <module>library</module>
     <module>lab</module>
     <module>bench</module>
     <module>system-tests</module>
@@ -184,12 +187,12 @@
       </dependency>
       <dependency>
         <groupId>org.estafette</groupId>
-        <artifactId>estafette-actors</artifactId>
+        <artifactId>estafette-core</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>org.estafette</groupId>
-        <artifactId>estafette-actors</artifactId>
+        <artifactId>estafette-core</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
       </dependency>
@@ -203,6 +206,16 @@
         <artifactId>estafette-cli</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>org.estafette</groupId>
+        <artifactId>estafette-cuda</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.estafette</groupId>
+        <artifactId>estafette-actors</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>org.estafette</groupId>

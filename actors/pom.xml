@@ -6,7 +6,8 @@
     <artifactId>estafette</artifactId>
     <version>${revision}</version>
   </parent>
-  <artifactId>estafette-actors</artifactId>
+  <!-- It brings the modules below it, and no extension. Users depend on library/. -->
+  <artifactId>estafette-core</artifactId>
   <name>Estafette: actors</name>
   <dependencies>
     <dependency>
@@ -157,14 +158,6 @@
       <resource>
         <directory>src/main/filtered</directory>
         <filtering>true</filtering>
-      </resource>
-      <resource>
-        <!-- For programs that use this as a library and start their JVM themselves. -->
-        <directory>${project.basedir}/../conf</directory>
-        <includes>
-          <include>jvm.options</include>
-        </includes>
-        <targetPath>org/estafette</targetPath>
       </resource>
     </resources>
     <plugins>

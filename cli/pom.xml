@@ -11,7 +11,7 @@
   <dependencies>
     <dependency>
       <groupId>org.estafette</groupId>
-      <artifactId>estafette-actors</artifactId>
+      <artifactId>estafette-core</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -31,7 +31,7 @@
     </dependency>
     <dependency>
       <groupId>org.estafette</groupId>
-      <artifactId>estafette-actors</artifactId>
+      <artifactId>estafette-core</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

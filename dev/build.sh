@@ -47,8 +47,10 @@ build_if_needed() {
 sources_of() {
   local module
   sources=(pom.xml conf/jvm.options conf/recipes)
-  for module in topology native algorithms formats methods training actors cli lab bench system-tests; do
-    sources+=("$module/pom.xml" "$module/src/main")
+  for module in topology native algorithms formats methods training actors cli \
+    extensions/cuda library lab bench system-tests; do
+    sources+=("$module/pom.xml")
+    [ ! -d "$here/$module/src/main" ] || sources+=("$module/src/main")
     [ "$module" != "$1" ] || break
   done
 }

@@ -28,7 +28,7 @@ junit() {
     -Dtest.groups.excluded="$excluded" -Dsurefire.reportNameSuffix="$tag" -Dsurefire.failIfNoSpecifiedTests=false "$@" ||
     return
   # Surefire can only demand a test of every module, not of one among them.
-  if [ -z "$(find . -maxdepth 4 -path '*/surefire-reports/TEST-*.xml' -newer "$began" -exec grep -l '<testcase' {} +)" ]; then
+  if [ -z "$(find . -maxdepth 5 -path '*/surefire-reports/TEST-*.xml' -newer "$began" -exec grep -l '<testcase' {} +)" ]; then
     echo "no test has run (expected one with the tag $tag${*:+ that matches $*}); see its name and its @Tag" >&2
     return 1
   fi

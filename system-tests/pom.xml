@@ -33,7 +33,7 @@
     </dependency>
     <dependency>
       <groupId>org.estafette</groupId>
-      <artifactId>estafette-actors</artifactId>
+      <artifactId>estafette-core</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

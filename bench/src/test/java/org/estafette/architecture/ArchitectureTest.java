@@ -62,11 +62,30 @@ final class ArchitectureTest {
   @Test
   void buildLauncherAndPageShouldListTheModulesInOrder() throws IOException {
     List<String> modules = Stream.of(MavenModule.values()).map(MavenModule::folder).toList();
-    assertThat(found("<module>([\\w-]+)</module>", "pom.xml")).isEqualTo(modules);
-    assertThat(found("(?m)^\\| `([\\w-]+)/` \\|", "docs/architecture.md")).isEqualTo(modules);
+    assertThat(found("<module>([\\w/-]+)</module>", "pom.xml")).isEqualTo(modules);
+    assertThat(found("(?m)^\\| `([\\w/-]+)/` \\|", "docs/architecture.md")).isEqualTo(modules);
     // The launcher would not notice changes in a module that is missing there.
-    assertThat(found("for module in ([\\w -]+);", "dev/build.sh"))
-        .containsExactly(String.join(" ", modules));
+    assertThat(found("for module in ([^;]+);", "dev/build.sh").getFirst().split("[\\s\\\\]+"))
+        .containsExactlyElementsOf(modules);
+  }
+
+  /** Not even its tests have an extension on their class path, so they pass without any. */
+  @Test
+  void coreShouldDependOnlyOnItselfAndTheLibraryOnEveryExtension() throws IOException {
+    List<MavenModule> core = Stream.of(MavenModule.values()).filter(MavenModule::isCore).toList();
+    for (MavenModule module : core) {
+      assertThat(artifactsIn(module)).isSubsetOf(core.stream().map(MavenModule::artifact).toList());
+    }
+    assertThat(artifactsIn(MavenModule.LIBRARY))
+        .containsAll(
+            Stream.of(MavenModule.values())
+                .filter(MavenModule::isExtension)
+                .map(MavenModule::artifact)
+                .toList());
+  }
+
+  private static List<String> artifactsIn(MavenModule module) throws IOException {
+    return found("<artifactId>(estafette-[\\w-]+)<", module.folder() + "/pom.xml");
   }
 
   private static List<String> found(String pattern, String file) throws IOException {

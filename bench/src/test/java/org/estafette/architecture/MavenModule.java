@@ -17,7 +17,9 @@ enum MavenModule {
   TRAINING(List.of("training"), FORMATS),
   ACTORS(List.of("actor", ""), TRAINING),
   CLI(List.of("cli"), ACTORS),
-  LAB(List.of("lab"), CLI, METHODS),
+  CUDA(List.of("device.cuda"), NATIVE),
+  LIBRARY(List.of(), ACTORS, CUDA),
+  LAB(List.of("lab"), CLI, METHODS, LIBRARY),
   BENCH(List.of("bench"), LAB),
   SYSTEM_TESTS(List.of(), LAB);
 
@@ -38,11 +40,16 @@ enum MavenModule {
   /** The module that a class belongs in, by its package; empty for other people's classes. */
   static Optional<MavenModule> of(JavaClass type) {
     String name = type.getBaseComponentType().getPackageName();
+    Optional<MavenModule> listed =
+        Stream.of(values()).filter(m -> m.holds(name)).reduce((_, later) -> later);
+    if (listed.filter(MavenModule::isExtension).isPresent()) {
+      return listed;
+    }
     int rank = Rules.rank(name);
     if (rank >= 0 && rank < Rules.ACTORS.indexOf(Rules.FIRST_WITH_AKKA)) {
       return Optional.of(TRAINING);
     }
-    return Stream.of(values()).filter(m -> m.holds(name)).reduce((_, later) -> later);
+    return listed;
   }
 
   private boolean holds(String name) {
@@ -53,7 +60,30 @@ enum MavenModule {
                 : (name + ".").startsWith("org.estafette." + p + "."));
   }
 
+  /** Whether it is one of the modules that build and pass without any extension. */
+  boolean isCore() {
+    return compareTo(CLI) <= 0;
+  }
+
+  boolean isExtension() {
+    return !isCore() && compareTo(LIBRARY) < 0;
+  }
+
   String folder() {
+    return (isExtension() ? "extensions/" : "") + shortName();
+  }
+
+  /** The library has the name that users know from the time when it was one module. */
+  String artifact() {
+    return "estafette-"
+        + switch (this) {
+          case ACTORS -> "core";
+          case LIBRARY -> "actors";
+          default -> shortName();
+        };
+  }
+
+  private String shortName() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
@@ -65,6 +95,6 @@ enum MavenModule {
   boolean built(JavaClass type) {
     String source = type.getSource().orElseThrow().getUri().toString();
     return source.contains("/" + folder() + "/target/")
-        || source.contains("/org/estafette/estafette-" + folder() + "/");
+        || source.contains("/org/estafette/" + artifact() + "/");
   }
 }

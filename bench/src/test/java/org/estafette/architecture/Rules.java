@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.estafette.training.config.section.FeatureSections;
 import org.estafette.training.config.section.ModelSection;
@@ -203,6 +204,12 @@ final class Rules {
             .should()
             .dependOnClassesThat(in(MavenModule.METHODS)));
     rules.put(
+        "the core names no extension",
+        noClasses()
+            .that(in(MavenModule::isCore, "the core"))
+            .should()
+            .dependOnClassesThat(in(MavenModule::isExtension, "an extension")));
+    rules.put(
         "packages have no cycles",
         slices().matching("org.estafette.(**)").should().beFreeOfCycles());
     rules.put(
@@ -311,7 +318,7 @@ final class Rules {
                 resideInAPackage("org.estafette..")
                     .and(not(resideInAPackage("org.estafette.platform..")))));
     rules.put(
-        "only native packages know CUDA",
+        "only its extension knows CUDA",
         onlyIn(
             resideInAnyPackage("org.estafette.device.cuda.."),
             "org.estafette.device.cuda..",
@@ -387,7 +394,11 @@ final class Rules {
 
   private static DescribedPredicate<JavaClass> in(MavenModule... modules) {
     List<MavenModule> all = List.of(modules);
-    return describe("in " + all, c -> MavenModule.of(c).filter(all::contains).isPresent());
+    return in(all::contains, all.toString());
+  }
+
+  private static DescribedPredicate<JavaClass> in(Predicate<MavenModule> modules, String name) {
+    return describe("in " + name, c -> MavenModule.of(c).filter(modules).isPresent());
   }
 
   /** Apart from these packages, only the configuration and the planner call it. */

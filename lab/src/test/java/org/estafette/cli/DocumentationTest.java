@@ -68,6 +68,8 @@ final class DocumentationTest {
             "training",
             "actors",
             "cli",
+            "extensions",
+            "library",
             "lab",
             "bench",
             "system-tests",

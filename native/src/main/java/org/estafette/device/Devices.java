@@ -66,7 +66,12 @@ public final class Devices {
         }
       }
     }
-    throw new IllegalArgumentException("device=" + name + " (expected auto, cpu or cuda:N)");
+    throw new IllegalArgumentException(
+        "device="
+            + name
+            + (providers().isEmpty()
+                ? ": this build has no extension for GPUs (expected auto or cpu)"
+                : " (expected auto, cpu or cuda:N)"));
   }
 
   /**

@@ -13,31 +13,6 @@ import org.junit.jupiter.api.Test;
 class DevicesTest {
   private final Device device = Devices.open("cpu");
 
-  private static DeviceProvider cuda() {
-    return Devices.providers().stream()
-        .filter(p -> p.kind().equals("cuda"))
-        .findFirst()
-        .orElseThrow();
-  }
-
-  @Test
-  void openShouldExplainWhyAGpuIsMissing() {
-    assertThatThrownBy(() -> Devices.open("cuda:99"))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("device=cuda:99: " + cuda().reason())
-        .hasMessageContaining("(expected ");
-  }
-
-  @Test
-  void autoShouldSelectAGpuOrTheCpuAndExplainTheChoice() {
-    try (Device taken = Devices.open("auto")) {
-      assertThat(taken.name()).isEqualTo(cuda().count() > 0 ? "cuda:0" : "cpu");
-      assertThat(Devices.autoReason())
-          .startsWith("auto selects " + (cuda().count() > 0 ? "cuda:0" : "the CPU") + ": ")
-          .endsWith(cuda().reason());
-    }
-  }
-
   @Test
   void inBfloat16TheCpuShouldRoundOperandsUnlessFloat32IsAskedFor() {
     int n = 32;
@@ -56,26 +31,6 @@ class DevicesTest {
   }
 
   @Test
-  void aDeviceListShouldKeepItsOrder() {
-    assertThat(Devices.named("cuda:1, cuda:0,cpu")).containsExactly("cuda:1", "cuda:0", "cpu");
-    if (cuda().count() == 0) {
-      assertThatThrownBy(() -> Devices.named("cuda:*"))
-          .isInstanceOf(IllegalArgumentException.class)
-          .hasMessage("device=cuda:*: " + cuda().reason());
-    } else {
-      assertThat(Devices.named("cuda:*")).hasSize(cuda().count()).startsWith("cuda:0");
-    }
-  }
-
-  @Test
-  void findingsShouldCoverAllCudaLibraries() {
-    assertThat(cuda().findings())
-        .extracting(DeviceProvider.Finding::what)
-        .contains("NVIDIA driver", "NVRTC", "cuBLAS");
-    assertThat(cuda().findings()).allSatisfy(f -> assertThat(f.found()).isNotBlank());
-  }
-
-  @Test
   void anAwaitedCopyShouldBeComplete() {
     Float32Vector back = Float32Vector.allocate(100);
     try (DeviceArena arena = device.allocate("test", 100)) {
@@ -85,13 +40,6 @@ class DevicesTest {
       }
       assertThat(back.get(99)).isEqualTo(3);
     }
-  }
-
-  @Test
-  void openShouldRejectUnknownDevices() {
-    assertThatThrownBy(() -> Devices.open("tpu"))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("device=tpu (expected auto, cpu or cuda:N)");
   }
 
   @Test
@@ -276,5 +224,14 @@ class DevicesTest {
         }
       }
     }
+  }
+
+  @Test
+  void withoutAnExtensionAutoShouldBeTheCpuAndAGpuShouldBeRefused() {
+    try (Device taken = Devices.open("auto")) {
+      assertThat(taken.name()).isEqualTo("cpu");
+    }
+    assertThatThrownBy(() -> Devices.open("cuda:0"))
+        .hasMessage("device=cuda:0: this build has no extension for GPUs (expected auto or cpu)");
   }
 }

@@ -211,9 +211,9 @@ class GemmTest {
     Path file = Files.createFile(dir.resolve("no-folder"));
     Path own;
     try (NativeLibraries.Folder folder =
-        NativeLibraries.extract(file.resolve("any"), "org/estafette/device/cuda/fake.cpp")) {
+        NativeLibraries.extract(file.resolve("any"), "org/estafette/kernel/GemmTest.class")) {
       own = folder.path();
-      assertThat(own.resolve("fake.cpp")).isNotEmptyFile();
+      assertThat(own.resolve("GemmTest.class")).isNotEmptyFile();
       if (Platform.current().os() != Platform.Os.WINDOWS) {
         assertThat(Files.getPosixFilePermissions(own))
             .as("nobody else may put one there")

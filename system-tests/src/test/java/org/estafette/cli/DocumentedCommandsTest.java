@@ -160,7 +160,7 @@ final class DocumentedCommandsTest {
       // Another program: only check that the files it names exist.
       for (String word : command.split("\\s+")) {
         if (word.matches(
-            "(dev|conf|docs|actors|algorithms|formats|methods|training|lab|system-tests)/[\\w./-]+")) {
+            "(dev|conf|docs|actors|algorithms|formats|methods|training|extensions|lab|system-tests)/[\\w./-]+")) {
           assertThat(InProcessCli.ROOT.resolve(word)).exists();
         }
       }
