@@ -25,6 +25,7 @@
     <module>cli</module>
     <!-- The modules above are the core, and depend on none below: mvn -pl cli -am verify. -->
     <module>extensions/cuda</module>
+    <module>extensions/stages</module>
     <module>library</module>
     <module>lab</module>
     <module>bench</module>
@@ -210,6 +211,11 @@
       <dependency>
         <groupId>org.estafette</groupId>
         <artifactId>estafette-cuda</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.estafette</groupId>
+        <artifactId>estafette-stages</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

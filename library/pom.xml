@@ -18,6 +18,10 @@
       <groupId>org.estafette</groupId>
       <artifactId>estafette-cuda</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.estafette</groupId>
+      <artifactId>estafette-stages</artifactId>
+    </dependency>
   </dependencies>
   <build>
     <resources>

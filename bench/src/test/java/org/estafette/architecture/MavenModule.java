@@ -18,7 +18,15 @@ enum MavenModule {
   ACTORS(List.of("actor", ""), TRAINING),
   CLI(List.of("cli"), ACTORS),
   CUDA(List.of("device.cuda"), NATIVE),
-  LIBRARY(List.of(), ACTORS, CUDA),
+  STAGES(
+      List.of(
+          "algorithm.stage.chain",
+          "simulation.chain",
+          "training.feature.stages.parts",
+          "actor.stage",
+          "extension.stages"),
+      ACTORS),
+  LIBRARY(List.of(), ACTORS, CUDA, STAGES),
   LAB(List.of("lab"), CLI, METHODS, LIBRARY),
   BENCH(List.of("bench"), LAB),
   SYSTEM_TESTS(List.of(), LAB);

@@ -179,7 +179,7 @@ final class Rules {
   private static final Map<String, List<String>> FEATURES =
       new TreeMap<>(
           Map.of(
-              "stages", List.of("feature.stages", "stage"),
+              "stages", List.of("feature.stages.parts", "stage"),
               "paths", List.of("feature.paths"),
               "core", List.of("feature.core"),
               "regions", List.of("feature.regions"),
@@ -280,7 +280,12 @@ final class Rules {
     rules.put(
         "only actors know Akka",
         noClasses()
-            .that(not(in(MavenModule.ACTORS, MavenModule.BENCH)))
+            .that(
+                not(
+                    in(MavenModule.ACTORS, MavenModule.BENCH)
+                        .or(
+                            resideInAnyPackage(
+                                "org.estafette.actor..", "org.estafette.extension.."))))
             .should()
             .dependOnClassesThat(resideInAnyPackage("akka..", "scala..")));
     rules.put(

@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -17,7 +18,6 @@ import org.estafette.actor.host.Hosts;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.server.FaultHooks;
 import org.estafette.actor.server.ResumePosition;
-import org.estafette.actor.stage.Chains;
 import org.estafette.algorithm.PeerId;
 import org.estafette.fault.Fault;
 import org.estafette.fault.FaultKind;
@@ -56,7 +56,7 @@ public final class FaultInjection implements FaultHooks {
   private @Nullable Consumer<ServerMessage> serving;
   private volatile boolean over;
   private @Nullable Hosts hosts;
-  private @Nullable Chains chains;
+  private Map<PeerId, List<HostInfo>> stages = Map.of();
 
   private FaultInjection(RunConfig config) {
     this.workers = config.workers().count();
@@ -91,9 +91,9 @@ public final class FaultInjection implements FaultHooks {
   }
 
   /** Lets faults reach the hosts of a divided model. Must come before {@link #begin}. */
-  public void reach(Hosts all, Chains ofStages) {
+  public void reach(Hosts all, Map<PeerId, List<HostInfo>> ofWorkers) {
     hosts = all;
-    chains = ofStages;
+    stages = ofWorkers;
   }
 
   List<HostInfo> hosts() {
@@ -101,7 +101,7 @@ public final class FaultInjection implements FaultHooks {
   }
 
   List<HostInfo> stagesOf(PeerId worker) {
-    return chains == null ? List.of() : chains.stagesOf(worker);
+    return stages.getOrDefault(worker, List.of());
   }
 
   void inject(HostInfo host, long id, Fault fault, double left, long seed) {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.estafette.actor.chaos.ProcessKiller;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.discovery.PortInUseException;
@@ -29,6 +30,7 @@ import org.estafette.actor.worker.WorkerListener;
 import org.estafette.actor.worker.WorkerSetup;
 import org.estafette.actor.worker.WorkerSpawner;
 import org.estafette.algorithm.server.ServerState;
+import org.estafette.training.config.Extensions;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.exchange.PortPlan;
@@ -53,7 +55,7 @@ public final class Coordinator extends Role implements AutoCloseable {
   private final ServerRole server;
   private final ServerRole.Hosted hosted;
   private final TrainingThreads threads = new TrainingThreads();
-  private final OwnStages stages = new OwnStages();
+  private final List<Runnable> onRelease = new CopyOnWriteArrayList<>();
   private final CompletableFuture<Void> begun = new CompletableFuture<>();
   private final CompletableFuture<Void> managed = new CompletableFuture<>();
   private final boolean hasSeeds;
@@ -195,12 +197,7 @@ public final class Coordinator extends Role implements AutoCloseable {
         Duration.ZERO);
     server.startServices(guardian, hosted, new ResumePosition(startSeconds, 0));
     NodeFacts facts = LocalFacts.of(plan.parts(), "same process", false);
-    try {
-      plan.stages().ifPresent(local -> stages.start(guardian, plan.parts(), local, server.port));
-    } catch (RuntimeException e) {
-      server.result.completeExceptionally(e);
-      return;
-    }
+
     for (int i = 0; i < plan.wholeWorkers(); i++) {
       WorkerSpawner.spawn(
           guardian,
@@ -226,6 +223,20 @@ public final class Coordinator extends Role implements AutoCloseable {
     }
     if (plan.localWorkers() > 0) {
       startModuleServers(guardian.getSystem(), facts);
+      NodeExtension.Local local =
+          new NodeExtension.Local(
+              guardian,
+              plan.parts(),
+              server.port,
+              facts,
+              why -> stop(new RunEnd.Other(why)),
+              onRelease::add);
+      try {
+        Extensions.all(NodeExtension.class).forEach(extension -> extension.startHosts(local));
+      } catch (RuntimeException e) {
+        server.result.completeExceptionally(e);
+        return;
+      }
     }
     begun.complete(null);
   }
@@ -286,7 +297,7 @@ public final class Coordinator extends Role implements AutoCloseable {
 
   @Override
   void release() {
-    stages.close();
+    onRelease.forEach(Runnable::run);
     NodeWorkers.end(threads);
   }
 

@@ -175,11 +175,8 @@ public final class JoinCheck {
       return;
     }
     try (NodeWork work = JoinedParts.work(run, plan, files, ownDriver)) {
-      String how =
-          work instanceof NodeStage
-              ? "this machine can be a stage: "
-              : "the model loads on this machine: ";
-      report(true, how + work.facts("").hardware());
+
+      report(true, work.ability() + ": " + work.facts("").hardware());
     }
   }
 

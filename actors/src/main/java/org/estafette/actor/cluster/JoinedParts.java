@@ -11,12 +11,12 @@ import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.https.NotAdmittedException;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.algorithm.data.ReadProgress;
-import org.estafette.format.chat.VisibleText;
 import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
 import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.Extensions;
 import org.estafette.training.config.NodeSettings;
 import org.estafette.training.config.PlainCause;
 import org.estafette.training.config.RunConfig;
@@ -70,15 +70,20 @@ final class JoinedParts {
       Planner.plan(config, Facts.of(Circumstance.PROGRAM));
       return new NodeWorkers(open(run, plan, source, ownDriver), false);
     }
-    JoinedStage stage = new JoinedStage(run, plan, config, source, ownDriver);
-    Optional<NodeWork> needed = stage.ifNeeded();
+    NodeExtension.Joining node = new NodeExtension.Joining(run, plan, config, source, ownDriver);
+    Optional<NodeWork> needed =
+        Extensions.first(NodeExtension.class, e -> e.insteadOfWorkers(node));
     if (needed.isPresent()) {
       return needed.get();
+    }
+    if (EngineKind.of(config) == EngineKind.CHAIN) {
+      throw Extensions.missing("--stages");
     }
     try {
       return new NodeWorkers(open(run, plan, source, ownDriver), run.nodesValidate());
     } catch (ConfigException e) {
-      return stage.insteadOf(e);
+      return Extensions.first(NodeExtension.class, other -> other.afterRefusal(node, e))
+          .orElseThrow(() -> e);
     }
   }
 
@@ -127,7 +132,7 @@ final class JoinedParts {
       config(run, rest, plan.notices()); // Names the settings that have lost their effect.
       return rest;
     } catch (IOException e) {
-      throw cannotFetch(e);
+      throw JoinException.cannotFetch(e);
     }
   }
 
@@ -239,18 +244,8 @@ final class JoinedParts {
         throw e;
       }
     } catch (IOException e) {
-      throw cannotFetch(e);
+      throw JoinException.cannotFetch(e);
     }
-  }
-
-  static JoinException cannotFetch(IOException cause) {
-    String why = VisibleText.of(String.valueOf(cause.getMessage()));
-    return cause instanceof NotAdmittedException
-        ? JoinException.permanent(why)
-        : JoinException.temporary(
-            "cannot get the run's files: "
-                + why
-                + "; the next join goes on where this one stopped");
   }
 
   private static RunParts read(
@@ -294,7 +289,7 @@ final class JoinedParts {
       if (!StreamSection.of(config).enabled()) {
         throw e;
       }
-      throw cannotFetch(Objects.requireNonNull(e.getCause()));
+      throw JoinException.cannotFetch(Objects.requireNonNull(e.getCause()));
     } catch (UnreadableDataException e) {
       throw new ConfigException(
           e.getMessage()

@@ -112,7 +112,7 @@ public final class JoinedRun implements AutoCloseable {
    *
    * @throws JoinException if it is not this node's run
    */
-  synchronized <T> T host(RunDescription found, Supplier<T> open) {
+  public synchronized <T> T host(RunDescription found, Supplier<T> open) {
     boolean _ = isSame(found);
     close();
     run = found;
@@ -122,7 +122,7 @@ public final class JoinedRun implements AutoCloseable {
   }
 
   /** Whether it has the parts of workers for this run, which then are known to fit. */
-  synchronized boolean keepsParts(RunDescription found) {
+  public synchronized boolean keepsParts(RunDescription found) {
     RunDescription before = run;
     return kept != null && before != null && before.firstRun() == found.firstRun();
   }

@@ -6,7 +6,6 @@ import java.util.Locale;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.channel.Endpoint;
 import org.estafette.platform.Platform;
-import org.estafette.training.feature.stages.StageParts;
 import org.estafette.training.record.summary.MachineInfo;
 import org.estafette.training.run.RunParts;
 
@@ -27,15 +26,9 @@ public final class LocalFacts {
     return parts.engine().divides() ? facts.dividingSteps() : facts;
   }
 
-  /** The same for a stage host. */
-  static NodeFacts of(StageParts parts, String route) {
-    List<String> gpus = parts.device().equals("cpu") ? List.of() : List.of(parts.device());
+  /** The same for a host of a part of the model, which computes on these GPUs. */
+  public static NodeFacts ofHost(List<String> gpus, String route) {
     return new NodeFacts(hostName(), hardware(gpus), route, false);
-  }
-
-  /** The same for a module server. */
-  static NodeFacts withoutDevice(String route) {
-    return new NodeFacts(hostName(), hardware(List.of()), route, false);
   }
 
   /** How tensors travel from a member to the server. */

@@ -48,7 +48,7 @@ final class NodeModules implements NodeWork {
 
   @Override
   public NodeFacts facts(String route) {
-    return LocalFacts.withoutDevice(route);
+    return LocalFacts.ofHost(List.of(), route);
   }
 
   @Override

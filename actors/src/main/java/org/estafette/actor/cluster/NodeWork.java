@@ -12,7 +12,7 @@ import org.estafette.training.wire.Payloads;
  * What a node does for a run, as a member or as a guest: it has workers, or it hosts a part of the
  * model. {@link JoinedParts#work} chooses. It serves one attempt to join.
  */
-interface NodeWork extends AutoCloseable {
+public interface NodeWork extends AutoCloseable {
   /** The run's, with this node's own settings. */
   RunConfig config();
 
@@ -42,6 +42,11 @@ interface NodeWork extends AutoCloseable {
 
   /** What it computes on, for the node's health. */
   String device();
+
+  /** What has been shown by opening it, for {@code doctor}. */
+  default String ability() {
+    return "the model loads on this machine";
+  }
 
   /** Whether the model, or its part, is loaded. */
   Check model();

@@ -12,10 +12,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.estafette.actor.chaos.FaultInjection;
 import org.estafette.actor.control.EventLog;
 import org.estafette.actor.control.Origin;
+import org.estafette.actor.host.HostInfo;
 import org.estafette.actor.host.Hosts;
 import org.estafette.actor.mailbox.MailboxRegistry;
 import org.estafette.actor.manage.ManagedNode;
@@ -27,8 +30,8 @@ import org.estafette.actor.server.FaultHooks;
 import org.estafette.actor.server.ResumePosition;
 import org.estafette.actor.server.RunActor;
 import org.estafette.actor.server.RunResult;
-import org.estafette.actor.stage.Chains;
 import org.estafette.actor.worker.TrainingThreads;
+import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.channel.ChannelConfig;
 import org.estafette.channel.ChannelException;
@@ -36,10 +39,10 @@ import org.estafette.platform.Platform;
 import org.estafette.platform.SleepInhibitor;
 import org.estafette.training.checkpoint.ServerGenerations;
 import org.estafette.training.config.ChannelTerm;
+import org.estafette.training.config.Extensions;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.exchange.CentralExchange;
 import org.estafette.training.exchange.PortPlan;
-import org.estafette.training.feature.stages.ChainSettings;
 import org.estafette.training.files.ServedFiles;
 import org.estafette.training.method.ConfiguredMailbox;
 import org.estafette.training.monitor.FaultStatus;
@@ -72,7 +75,7 @@ final class ServerRole extends Role {
 
   private final long run;
   private final SleepInhibitor awake;
-  private final Chains chains = new Chains();
+  private final Map<PeerId, List<HostInfo>> hostsOfWorkers = new ConcurrentHashMap<>();
   private final TrainingThreads drivers = new TrainingThreads();
   private final Object salvaging = new Object();
   private final RunParts parts;
@@ -218,23 +221,26 @@ final class ServerRole extends Role {
     actor.complete(ClusterSingleton.get(system).init(singleton));
   }
 
-  /** Spawns the actors that form chains, inject faults, describe the run and announce its end. */
+  /**
+   * Spawns the actors of extensions, and those that inject faults, describe the run and announce
+   * its end.
+   */
   void startServices(ActorContext<?> guardian, Hosted hosted, ResumePosition position) {
     EventLog log = new EventLog(hosted.monitor(), hosted.live(), hosted.clock());
-    if (ChainSettings.wanted(parts.config())) {
-      chains.begin(
-          guardian,
-          new Chains.Setup(
-              run,
-              parts,
-              port,
-              hosts,
-              drivers,
-              log,
-              why -> tell(new ServerMessage.StopRun(new RunEnd.Other(why)))));
-    }
+    NodeExtension.Serving serving =
+        new NodeExtension.Serving(
+            guardian,
+            run,
+            parts,
+            port,
+            hosts,
+            hostsOfWorkers,
+            drivers,
+            log,
+            why -> tell(new ServerMessage.StopRun(new RunEnd.Other(why))));
+    Extensions.all(NodeExtension.class).forEach(extension -> extension.serve(serving));
     if (faults != null) {
-      faults.reach(hosts, chains);
+      faults.reach(hosts, hostsOfWorkers);
       long lastFault = hosted.live().faults().stream().mapToLong(FaultStatus::id).max().orElse(0);
       faults.begin(guardian, hosted.clock(), position, port, lastFault + 1);
     }

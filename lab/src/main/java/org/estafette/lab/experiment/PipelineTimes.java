@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.model.LayerRange;
 import org.estafette.algorithm.random.CounterRandom;
-import org.estafette.algorithm.stage.ChainPlan;
-import org.estafette.algorithm.stage.ChainTrainer;
 import org.estafette.algorithm.stage.Dsp;
 import org.estafette.algorithm.stage.Flush;
 import org.estafette.algorithm.stage.Ouroboros;
 import org.estafette.algorithm.stage.Schedule;
-import org.estafette.algorithm.stage.Stage;
 import org.estafette.algorithm.stage.Stash;
+import org.estafette.algorithm.stage.chain.ChainPlan;
+import org.estafette.algorithm.stage.chain.ChainTrainer;
+import org.estafette.algorithm.stage.chain.Stage;
 import org.estafette.algorithm.train.LearningRate;
 import org.estafette.algorithm.train.Sgd;
 import org.estafette.algorithm.train.TrainOrder;
@@ -22,11 +22,11 @@ import org.estafette.device.Device;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.lab.experiment.ExperimentResult.Table;
 import org.estafette.memory.Layout;
-import org.estafette.simulation.DryStageWork;
 import org.estafette.simulation.Link;
 import org.estafette.simulation.Links;
-import org.estafette.simulation.OperationTime;
-import org.estafette.simulation.VirtualChain;
+import org.estafette.simulation.chain.DryStageWork;
+import org.estafette.simulation.chain.OperationTime;
+import org.estafette.simulation.chain.VirtualChain;
 
 /**
  * The published timings of schedules, in a chain of four real stages that skip the arithmetic. As

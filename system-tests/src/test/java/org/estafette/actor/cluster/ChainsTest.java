@@ -30,7 +30,7 @@ import org.estafette.actor.control.Origin;
 import org.estafette.actor.https.HttpsDialer;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.algorithm.data.ReadProgress;
-import org.estafette.algorithm.stage.StageWork;
+import org.estafette.algorithm.stage.chain.StageWork;
 import org.estafette.notice.Notices;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;

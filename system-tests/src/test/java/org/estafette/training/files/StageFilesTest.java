@@ -3,7 +3,7 @@ package org.estafette.training.files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
-import static org.estafette.training.run.StagedRuns.members;
+import static org.estafette.training.run.StageMembers.members;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.estafette.algorithm.data.ReadProgress;
-import org.estafette.algorithm.stage.ChainPlan;
+import org.estafette.algorithm.stage.chain.ChainPlan;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
@@ -26,12 +26,12 @@ import org.estafette.format.download.Retries;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.StoredWeights;
 import org.estafette.notice.Notices;
-import org.estafette.simulation.VirtualChain;
+import org.estafette.simulation.chain.VirtualChain;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
-import org.estafette.training.feature.stages.ConfiguredStages;
 import org.estafette.training.feature.stages.StageFacts;
-import org.estafette.training.feature.stages.StageParts;
+import org.estafette.training.feature.stages.parts.ConfiguredStages;
+import org.estafette.training.feature.stages.parts.StageParts;
 import org.estafette.training.memory.WorkerNeed;
 import org.estafette.training.model.BaseSettings;
 import org.estafette.training.run.RunBuilder;
@@ -84,7 +84,7 @@ class StageFilesTest {
       parts = RunBuilder.open(recorded, ReadProgress.NONE, _ -> {});
     }
     open.add(parts);
-    stages = parts.stages().orElse(null);
+    stages = (ConfiguredStages) parts.stages().orElse(null);
     run = disks.new Run(parts.config(), ServedFiles.of(parts, disks.a.resolve("out")));
     open.add(run.served);
   }

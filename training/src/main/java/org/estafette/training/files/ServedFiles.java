@@ -35,7 +35,7 @@ import org.estafette.format.model.KnownDigests;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Secrets;
-import org.estafette.training.feature.stages.ConfiguredStages;
+import org.estafette.training.feature.stages.Pipeline;
 import org.estafette.training.feed.RunData;
 import org.estafette.training.files.ListedPart.Offer;
 import org.estafette.training.record.RunFolder;
@@ -98,8 +98,8 @@ public final class ServedFiles implements FileSource, AutoCloseable {
   public static ServedFiles of(RunParts parts, Path folder) {
     ServedStages stages =
         new ServedStages(
-            () -> parts.stages().map(ConfiguredStages::facts),
-            () -> parts.stages().flatMap(ConfiguredStages::base));
+            () -> parts.stages().map(Pipeline::facts),
+            () -> parts.stages().flatMap(Pipeline::base));
     ServedFiles files =
         new ServedFiles(
             parts.config(),

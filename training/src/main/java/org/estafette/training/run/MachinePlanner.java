@@ -2,10 +2,12 @@ package org.estafette.training.run;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.estafette.algorithm.reward.RewardTask;
 import org.estafette.memory.Footprint;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.training.config.Extensions;
 import org.estafette.training.config.PlainCause;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.ModelSection;
@@ -14,9 +16,7 @@ import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.engine.Engine;
 import org.estafette.training.engine.JavaEngine;
 import org.estafette.training.exchange.Exchange;
-import org.estafette.training.feature.stages.ChainSettings;
-import org.estafette.training.feature.stages.ConfiguredStages;
-import org.estafette.training.feature.stages.StageMemoryPlan;
+import org.estafette.training.feature.stages.Pipeline;
 import org.estafette.training.machine.DeviceCosts;
 import org.estafette.training.machine.WorkerChoice;
 import org.estafette.training.memory.MachinePlan;
@@ -203,7 +203,7 @@ public final class MachinePlanner {
     RunSize wanted = RunSize.of(plan.config().model(), 1);
     String refusal = "";
     for (RunSize size : basesOfStages()) {
-      StageMemoryPlan stages = stages(plan, size);
+      Pipeline.Fit stages = stages(plan, size);
       if (stages.fits()) {
         reportSavings(wanted, size);
         return withStages(size, stages);
@@ -215,7 +215,9 @@ public final class MachinePlanner {
 
   /** For a run whose model does not fit whole, after all savings. */
   private MachinePlan asStage(MemoryPlan whole) {
-    if (plan.refusalOf(EngineKind.CHAIN).isPresent() || placement.workers().count() == 0) {
+    if (plan.refusalOf(EngineKind.CHAIN).isPresent()
+        || placement.workers().count() == 0
+        || pipeline(plan, inputs.model()).isEmpty()) {
       throw whole.refusal("");
     }
     RunSize wanted = whole.wanted();
@@ -225,7 +227,7 @@ public final class MachinePlanner {
     }
     RunSize size = whole.smallest().base().map(wanted::withBase).orElse(wanted);
     String missing =
-        ((ChainSettings.automatic(plan.config()) ? "" : "--stages auto ")
+        ((chains(plan, inputs.model()).automatic() ? "" : "--stages auto ")
                 + (plan.othersCanJoin() ? "" : "--invite"))
             .strip();
     if (!missing.isEmpty()) {
@@ -235,7 +237,7 @@ public final class MachinePlanner {
           inviting.refusalOf(EngineKind.CHAIN).isEmpty() && stages(inviting, size).fits();
       throw whole.refusal(helps ? missing : "");
     }
-    StageMemoryPlan stages = stages(plan, size);
+    Pipeline.Fit stages = stages(plan, size);
     if (!stages.fits()) {
       throw whole.refusal("");
     }
@@ -250,20 +252,25 @@ public final class MachinePlanner {
     return withStages(size, stages);
   }
 
-  private StageMemoryPlan stages(RunPlan tried, RunSize size) {
+  private Pipeline.Fit stages(RunPlan tried, RunSize size) {
     try (RunParts probe = RunBuilder.probe(inputs, tried, size)) {
       MemoryPlan.Holders parts = MemoryPlan.Holders.of(probe.engine(), probe.exchange(), false);
-      return new StageMemoryPlan(chains(tried, probe.model()), parts, placement, machine);
+      return chains(tried, probe.model()).fit(parts, placement, machine);
     }
   }
 
-  /** Also for a run that has not asked for any. They are only counted, so no host asks them. */
-  private ConfiguredStages chains(RunPlan tried, ConfiguredModel model) {
-    return new ConfiguredStages(
-        tried, inputs.feed(), model, inputs.devices(), () -> new WorkerNeed(0, 0, 0));
+  private Pipeline chains(RunPlan tried, ConfiguredModel model) {
+    return pipeline(tried, model).orElseThrow(() -> Extensions.missing("--stages"));
   }
 
-  private MachinePlan withStages(RunSize size, StageMemoryPlan stages) {
+  /** Also for a run that has not asked for any. They are only counted, so no host asks them. */
+  private Optional<Pipeline> pipeline(RunPlan tried, ConfiguredModel model) {
+    Supplier<WorkerNeed> none = () -> new WorkerNeed(0, 0, 0);
+    return Extensions.first(
+        RunExtension.class, e -> e.pipeline(tried, inputs.feed(), model, inputs.devices(), none));
+  }
+
+  private MachinePlan withStages(RunSize size, Pipeline.Fit stages) {
     return new MachinePlan(
         size, placement.workers(), true, Optional.of(stages.local()), stages.estimate(), false);
   }

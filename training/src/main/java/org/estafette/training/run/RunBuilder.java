@@ -14,6 +14,7 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Pages;
 import org.estafette.notice.Notice;
 import org.estafette.training.checkpoint.VectorDigests;
+import org.estafette.training.config.Extensions;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
@@ -32,7 +33,6 @@ import org.estafette.training.feature.paths.PathEngine;
 import org.estafette.training.feature.paths.PathExchange;
 import org.estafette.training.feature.privacy.ConfiguredPrivacy;
 import org.estafette.training.feature.regions.HierarchicalExchange;
-import org.estafette.training.feature.stages.ConfiguredStages;
 import org.estafette.training.feed.DataUse;
 import org.estafette.training.feed.Feed;
 import org.estafette.training.machine.ConfiguredThreads;
@@ -165,7 +165,8 @@ public final class RunBuilder {
           privacy.budget(),
           new Lazy<>(() ->
               plan.allowsChains()
-                  ? Optional.of(new ConfiguredStages(plan, feed, model, devices, least))
+                  ? Extensions.first(
+                      RunExtension.class, e -> e.pipeline(plan, feed, model, devices, least))
                   : Optional.empty()),
           Optional.ofNullable(machine),
           new ConfiguredThreads(config.device()),

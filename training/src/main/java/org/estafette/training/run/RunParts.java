@@ -15,7 +15,7 @@ import org.estafette.training.exchange.Exchange;
 import org.estafette.training.feature.paths.ConfiguredPaths;
 import org.estafette.training.feature.paths.PathExchange;
 import org.estafette.training.feature.privacy.PrivacyBudget;
-import org.estafette.training.feature.stages.ConfiguredStages;
+import org.estafette.training.feature.stages.Pipeline;
 import org.estafette.training.feed.Feed;
 import org.estafette.training.feed.StepBudget;
 import org.estafette.training.machine.ConfiguredThreads;
@@ -51,7 +51,7 @@ public record RunParts(
     Engine engine,
     Exchange exchange,
     PrivacyBudget privacy,
-    Supplier<Optional<ConfiguredStages>> chains,
+    Supplier<Optional<Pipeline>> chains,
     Optional<MachinePlan> machine,
     ConfiguredThreads threads,
     ProcessUsage usage,
@@ -129,7 +129,7 @@ public record RunParts(
   }
 
   /** Makes chains; empty if the plan allows none. Only a coordinator asks, so it is built then. */
-  public Optional<ConfiguredStages> stages() {
+  public Optional<Pipeline> stages() {
     return chains.get();
   }
 

@@ -47,6 +47,7 @@ import org.estafette.simulation.SimulationPlan;
 import org.estafette.simulation.SimulationState;
 import org.estafette.simulation.Simulator;
 import org.estafette.simulation.StepTime;
+import org.estafette.training.config.Extensions;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.ExchangeSection;
 import org.estafette.training.config.section.SimulationSection;
@@ -54,8 +55,6 @@ import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.exchange.DecentralizedExchange;
 import org.estafette.training.feature.regions.ConfiguredRegions;
 import org.estafette.training.feature.regions.SimulatedRegions;
-import org.estafette.training.feature.stages.ChainMachines;
-import org.estafette.training.feature.stages.ConfiguredStages;
 import org.estafette.training.method.ConfiguredFaults;
 import org.estafette.training.method.ConfiguredMailbox;
 import org.estafette.training.monitor.Line;
@@ -422,16 +421,18 @@ public final class SimulatedRun implements AutoCloseable {
   }
 
   private SimulatedChain chain(int slot, int incarnation, @Nullable PushEncoder encoder) {
-    ConfiguredStages stages = parts.stages().orElseThrow();
+
     SimulatedChain former = chains[slot];
-    ChainMachines machines =
-        former == null ? ChainMachines.of(config, stages.costs(), slot) : former.survivors();
+
     if (former != null) {
       chains[slot] = null;
       former.close();
     }
     SimulatedChain chain =
-        new SimulatedChain(stages, machines, slot, incarnation, encoder, pool::lease);
+        Extensions.all(SimulatedChain.Provider.class).stream()
+            .findFirst()
+            .orElseThrow(() -> Extensions.missing("--stages"))
+            .of(parts, former, slot, incarnation, encoder, pool::lease);
     chains[slot] = chain;
     if (former != null && !former.division().equals(chain.division())) {
       chain.division().forEach(this::noteOnStages);

@@ -292,28 +292,6 @@ final class RunBuilderTest {
   }
 
   @Test
-  void aModelCanBeMeasuredWithoutTheScheduleOfItsStages() throws Exception {
-    RunConfig config =
-        ConfigReader.read(
-            null,
-            TinyRuns.settings(
-                TinyRuns.text(dir),
-                "model.gpt.layers",
-                "2",
-                "stages.count",
-                "2",
-                "stages.schedule",
-                "com.example.NotHere"));
-    try (RunParts parts =
-            RunBuilder.open(config, new DataUse.Measured(false), ReadProgress.NONE, _ -> {});
-        var scorer = parts.engine().newScorer()) {
-      scorer.load(parts.model().initialParameters());
-      assertThat(scorer.score(1).loss()).isPositive();
-      assertThatThrownBy(parts::stages).hasMessageContaining("com.example.NotHere");
-    }
-  }
-
-  @Test
   void shouldKeepTheBudgetInSteps() throws Exception {
     try (RunParts parts = with("tokens", "33")) {
       assertThat(parts.budget().tokensPerStep()).isEqualTo(32);

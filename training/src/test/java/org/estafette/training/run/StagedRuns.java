@@ -4,13 +4,9 @@ import com.typesafe.config.ConfigUtil;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.estafette.algorithm.data.ReadProgress;
-import org.estafette.algorithm.model.LayerRange;
-import org.estafette.algorithm.stage.ChainPlan;
 import org.estafette.format.model.PretrainedModelsTest;
 import org.estafette.notice.Notices;
 import org.estafette.training.config.ConfigReader;
@@ -65,15 +61,5 @@ public final class StagedRuns {
         DataUse.NEW,
         ReadProgress.NONE,
         Notices.asLines(notices));
-  }
-
-  /** Stages on the hosts 1, 2, …, whose layers end at these. */
-  public static List<ChainPlan.Member> members(int... ends) {
-    List<ChainPlan.Member> members = new ArrayList<>();
-    for (int s = 0; s < ends.length; s++) {
-      members.add(
-          new ChainPlan.Member(s + 1, new LayerRange(s == 0 ? 0 : ends[s - 1], ends[s]), false));
-    }
-    return members;
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Chains of stages: how a model's layers are divided over machines, and what each of them opens.
- * Their actors are in {@code actor.stage}.
+ * What the core knows of a model that is divided into stages. The extension {@code stages} divides
+ * it.
  */
 @NullMarked
 package org.estafette.training.feature.stages;

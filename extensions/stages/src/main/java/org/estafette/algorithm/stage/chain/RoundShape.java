@@ -1,0 +1,28 @@
+package org.estafette.algorithm.stage.chain;
+
+import org.estafette.algorithm.stage.Schedule;
+
+/**
+ * How the batches of a round are divided into steps, as evenly as possible.
+ *
+ * @param steps of the optimizer, from 1 to {@code batches}
+ */
+record RoundShape(int batches, int steps) {
+  RoundShape {
+    if (steps < 1 || steps > batches) {
+      throw new IllegalArgumentException(
+          steps + " steps in a round of " + batches + " batches (expected at least one for each)");
+    }
+  }
+
+  /** The number of batches before a step. */
+  int before(int step) {
+    return (int) Math.ceilDiv((long) step * batches, steps);
+  }
+
+  /** The micro-batches of a step, if each batch has that many. */
+  Schedule.Step step(int step, long microBatches) {
+    return new Schedule.Step(
+        before(step) * microBatches, before(step + 1) * microBatches, batches * microBatches);
+  }
+}

@@ -1,0 +1,107 @@
+package org.estafette.simulation.chain;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+import org.estafette.algorithm.stage.chain.ChainLink;
+import org.estafette.algorithm.stage.chain.ChainPlan;
+import org.estafette.algorithm.train.LocalTrainer;
+import org.estafette.algorithm.train.TrainOrder;
+import org.estafette.memory.Lease;
+import org.estafette.simulation.ChainTime;
+import org.estafette.simulation.Links;
+
+/**
+ * How long the rounds of a worker take that is a chain of stages, from sending out the parameters
+ * to gathering Δ. The simulator must know that when a round begins, but computes it when it ends.
+ * So each round is first rehearsed in a {@link VirtualChain} whose stages have {@link
+ * DryStageWork}.
+ */
+public final class RehearsedTime implements ChainTime, AutoCloseable {
+
+  private final VirtualChain chain;
+  private final LocalTrainer driver;
+  private final Supplier<Lease> leases;
+
+  /** For each stage, in the rounds before the one that is on the chain's clock. */
+  private final double[] earlierBusy;
+
+  private double earlierSeconds;
+  private long round = -1;
+  private OptionalInt lost = OptionalInt.empty();
+
+  /**
+   * @param stages creates stages with dry work
+   * @param driver creates a trainer on a link; it reads the chain's data, and has no side effects
+   * @param times the time of the operations in each round
+   * @param leases supplies vectors of the model's length
+   */
+  public RehearsedTime(
+      ChainPlan plan,
+      VirtualChain.Stages stages,
+      Function<ChainLink, LocalTrainer> driver,
+      LongFunction<OperationTime> times,
+      Links links,
+      Supplier<Lease> leases) {
+    this.chain =
+        new VirtualChain(
+            plan, stages, (s, operation) -> times.apply(round).seconds(s, operation), links);
+    this.driver = driver.apply(chain);
+    this.leases = leases;
+    this.earlierBusy = new double[plan.size()];
+  }
+
+  @Override
+  public int stages() {
+    return earlierBusy.length;
+  }
+
+  /** On the first batches of the first shard. */
+  @Override
+  public double seconds(long round, int steps) {
+    return seconds(round, new TrainOrder(steps, 0, 0, 0, 1), 0, List.of());
+  }
+
+  @Override
+  public double seconds(long number, TrainOrder order, double begins, List<Slowdown> slowdowns) {
+    if (number != round) {
+      earlierSeconds += chain.now();
+      Arrays.setAll(earlierBusy, s -> earlierBusy[s] + chain.busySeconds(s));
+      round = number;
+    }
+    // Counting from 0 gives a resumed run the same rounding.
+    chain.resetClock();
+    for (Slowdown s : slowdowns) {
+      chain.slow(s.stage(), s.from() - begins, s.until() - begins, s.factor());
+    }
+    try (Lease parameters = leases.get()) {
+      driver.loadShared(parameters);
+    }
+    driver.train(order, () -> false);
+    driver.finishRound(leases).close();
+    return chain.now();
+  }
+
+  /** The share of all rounds so far in which a stage computes; NaN before the first. */
+  public double busyShare(int stage) {
+    return (earlierBusy[stage] + chain.busySeconds(stage)) / (earlierSeconds + chain.now());
+  }
+
+  @Override
+  public void lose(int stage) {
+    lost = OptionalInt.of(stage);
+  }
+
+  /** The stage that a fault has killed for good; the worker's next chain must do without it. */
+  public OptionalInt lost() {
+    return lost;
+  }
+
+  @Override
+  public void close() {
+    driver.close();
+  }
+}

@@ -1,0 +1,5 @@
+/** Chains of stages in virtual time. */
+@NullMarked
+package org.estafette.simulation.chain;
+
+import org.jspecify.annotations.NullMarked;

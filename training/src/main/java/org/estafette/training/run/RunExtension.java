@@ -1,0 +1,30 @@
+package org.estafette.training.run;
+
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.estafette.training.feature.stages.Pipeline;
+import org.estafette.training.feed.Feed;
+import org.estafette.training.machine.WorkerDevices;
+import org.estafette.training.memory.WorkerNeed;
+import org.estafette.training.model.ConfiguredModel;
+import org.estafette.training.plan.RunPlan;
+
+/**
+ * Builds the parts of a run that the core has planned, but does not have. An extension offers it as
+ * a service, and answers with nothing for a plan that does not concern it.
+ */
+public interface RunExtension {
+  /**
+   * Divides the model into stages.
+   *
+   * @param worker finds the least that a worker with the whole model needs
+   */
+  default Optional<Pipeline> pipeline(
+      RunPlan plan,
+      Feed feed,
+      ConfiguredModel model,
+      WorkerDevices devices,
+      Supplier<WorkerNeed> worker) {
+    return Optional.empty();
+  }
+}
