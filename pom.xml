@@ -26,6 +26,9 @@
     <!-- The modules above are the core, and depend on none below: mvn -pl cli -am verify. -->
     <module>extensions/cuda</module>
     <module>extensions/stages</module>
+    <module>extensions/paths</module>
+    <module>extensions/core-models</module>
+    <module>extensions/privacy</module>
     <module>library</module>
     <module>lab</module>
     <module>bench</module>
@@ -216,6 +219,27 @@
       <dependency>
         <groupId>org.estafette</groupId>
         <artifactId>estafette-stages</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.estafette</groupId>
+        <artifactId>estafette-paths</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.estafette</groupId>
+        <artifactId>estafette-paths</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>org.estafette</groupId>
+        <artifactId>estafette-core-models</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.estafette</groupId>
+        <artifactId>estafette-privacy</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -60,6 +60,17 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.estafette</groupId>
+      <artifactId>estafette-paths</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.jgrapht</groupId>
       <artifactId>jgrapht-core</artifactId>
       <scope>test</scope>

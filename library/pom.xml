@@ -22,6 +22,18 @@
       <groupId>org.estafette</groupId>
       <artifactId>estafette-stages</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.estafette</groupId>
+      <artifactId>estafette-paths</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.estafette</groupId>
+      <artifactId>estafette-core-models</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.estafette</groupId>
+      <artifactId>estafette-privacy</artifactId>
+    </dependency>
   </dependencies>
   <build>
     <resources>

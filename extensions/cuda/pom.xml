@@ -9,6 +9,10 @@
   </parent>
   <artifactId>estafette-cuda</artifactId>
   <name>Estafette: cuda</name>
+  <properties>
+    <!-- A few short classes do not pay for a second JVM. -->
+    <test.forks>1</test.forks>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>org.estafette</groupId>

@@ -9,6 +9,10 @@
   </parent>
   <artifactId>estafette-stages</artifactId>
   <name>Estafette: stages</name>
+  <properties>
+    <!-- These tests compute for long enough: without type profiles some take four times as long. -->
+    <test.profiles/>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>org.estafette</groupId>
@@ -17,12 +21,6 @@
     <dependency>
       <groupId>com.google.auto.service</groupId>
       <artifactId>auto-service-annotations</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.estafette</groupId>
-      <artifactId>estafette-algorithms</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.estafette</groupId>
@@ -37,12 +35,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.estafette</groupId>
-      <artifactId>estafette-core</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-actor-testkit-typed_2.13</artifactId>
       <scope>test</scope>
@@ -53,4 +45,17 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <logback.configurationFile>logback-warnings.xml</logback.configurationFile>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

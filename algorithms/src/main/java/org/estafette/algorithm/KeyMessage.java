@@ -6,7 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A small message of secure aggregation, see {@link org.estafette.algorithm.privacy.MaskingServer}.
+ * A small message of secure aggregation.
  *
  * @param header {@code version} is the round's
  * @param topic what it is about

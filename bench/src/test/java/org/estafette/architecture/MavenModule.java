@@ -26,7 +26,16 @@ enum MavenModule {
           "actor.stage",
           "extension.stages"),
       ACTORS),
-  LIBRARY(List.of(), ACTORS, CUDA, STAGES),
+  PATHS(
+      List.of(
+          "algorithm.path.modules", "training.feature.paths", "actor.module", "extension.paths"),
+      ACTORS),
+  CORE_MODELS(
+      List.of("algorithm.train.core", "training.feature.core", "extension.cores"), TRAINING),
+  PRIVACY(
+      List.of("algorithm.privacy.masks", "algorithm.server.partial", "extension.privacy"),
+      TRAINING),
+  LIBRARY(List.of(), ACTORS, CUDA, STAGES, PATHS, CORE_MODELS, PRIVACY),
   LAB(List.of("lab"), CLI, METHODS, LIBRARY),
   BENCH(List.of("bench"), LAB),
   SYSTEM_TESTS(List.of(), LAB);

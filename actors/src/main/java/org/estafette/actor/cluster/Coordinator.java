@@ -16,7 +16,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.estafette.actor.chaos.ProcessKiller;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.discovery.PortInUseException;
-import org.estafette.actor.module.ModuleHost;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
@@ -34,7 +33,6 @@ import org.estafette.training.config.Extensions;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.exchange.PortPlan;
-import org.estafette.training.feature.paths.ConfiguredModules;
 import org.estafette.training.feature.regions.RegionPlacement;
 import org.estafette.training.memory.LocalStages;
 import org.estafette.training.monitor.RunControl;
@@ -222,7 +220,7 @@ public final class Coordinator extends Role implements AutoCloseable {
       }
     }
     if (plan.localWorkers() > 0) {
-      startModuleServers(guardian.getSystem(), facts);
+
       NodeExtension.Local local =
           new NodeExtension.Local(
               guardian,
@@ -239,27 +237,6 @@ public final class Coordinator extends Role implements AutoCloseable {
       }
     }
     begun.complete(null);
-  }
-
-  /** The run's estimate of this machine's memory includes their shares. */
-  private void startModuleServers(ActorSystem<?> system, NodeFacts facts) {
-    RunConfig config = plan.parts().config();
-    int servers = ConfiguredModules.local(config);
-    for (int i = 0; i < servers; i++) {
-      long share =
-          ConfiguredModules.largestShare(plan.parts().paths().orElseThrow().placement(), servers);
-      long room = Math.max(share, ConfiguredModules.room(config) / servers);
-      var _ =
-          ModuleHost.start(
-                  system,
-                  server.port,
-                  new ModuleHost.Setup(ConfiguredModules.localKey(i), config, facts, room, _ -> {}))
-              .ended()
-              .exceptionally(failure -> {
-                stop(new RunEnd.Other("a module server has failed: " + failure.getMessage()));
-                return "";
-              });
-    }
   }
 
   /** Stops the run when its last worker has terminated, unless remote workers are expected. */

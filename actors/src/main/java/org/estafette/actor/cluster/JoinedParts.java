@@ -62,10 +62,8 @@ final class JoinedParts {
       RunDescription run, WorkerRole.Plan plan, FileSource source, boolean ownDriver) {
     RunConfig config = config(run, plan, plan.notices());
     RegionPlacement.checkNode(config);
-    if (plan.offer().modules()) {
-      return plan.joined().host(run, () -> new NodeModules(config));
-    }
-    if (hasProgram(run, plan)) {
+
+    if (!plan.offer().modules() && hasProgram(run, plan)) {
       // Before anything is fetched. As a stage, the node would never start its program.
       Planner.plan(config, Facts.of(Circumstance.PROGRAM));
       return new NodeWorkers(open(run, plan, source, ownDriver), false);
@@ -76,8 +74,8 @@ final class JoinedParts {
     if (needed.isPresent()) {
       return needed.get();
     }
-    if (EngineKind.of(config) == EngineKind.CHAIN) {
-      throw Extensions.missing("--stages");
+    if (plan.offer().modules() || EngineKind.of(config) == EngineKind.CHAIN) {
+      throw Extensions.missing(plan.offer().modules() ? "--modules" : "--stages");
     }
     try {
       return new NodeWorkers(open(run, plan, source, ownDriver), run.nodesValidate());

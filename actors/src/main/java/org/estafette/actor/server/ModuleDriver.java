@@ -14,8 +14,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.estafette.actor.control.PausableTimers;
 import org.estafette.actor.control.RegisteredWorker;
-import org.estafette.actor.module.ModuleMap;
-import org.estafette.actor.module.ModuleServers;
+import org.estafette.actor.host.ModuleHosts;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
@@ -27,7 +26,8 @@ import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.estafette.training.checkpoint.StoredCheckpoint;
-import org.estafette.training.feature.paths.PathExchange;
+import org.estafette.training.config.Extensions;
+import org.estafette.training.exchange.ModuleExchange;
 import org.estafette.training.monitor.RunControl.Reply;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.record.EventTopic;
@@ -87,10 +87,10 @@ final class ModuleDriver implements ModelSource {
   private final TimerScheduler<ServerMessage> timers;
   private final PausableTimers<ServerMessage> pausable;
   private final RunActor.Setup setup;
-  private final PathExchange exchange;
+  private final ModuleExchange exchange;
   private final WorkerRegistry workers;
   private final Run run;
-  private final ModuleServers servers;
+  private final ModuleHosts servers;
   private final Map<String, ServerMessage.Register> registrations = new LinkedHashMap<>();
   private Phase phase;
   private long generation;
@@ -107,7 +107,7 @@ final class ModuleDriver implements ModelSource {
       TimerScheduler<ServerMessage> timers,
       PausableTimers<ServerMessage> pausable,
       RunActor.Setup setup,
-      PathExchange exchange,
+      ModuleExchange exchange,
       WorkerRegistry workers,
       Run run) {
     this.context = context;
@@ -121,12 +121,9 @@ final class ModuleDriver implements ModelSource {
     this.generation = setup.start().generation();
     this.phase = new Waiting(setup.start().resume());
     this.servers =
-        new ModuleServers(
-            setup.hosts(),
-            exchange.paths().placement(),
-            exchange.servers(),
-            this::wake,
-            setup.log().live()::awaiting);
+        Extensions.all(ModuleHosts.Provider.class)
+            .getFirst()
+            .of(setup.hosts(), exchange, this::wake, setup.log().live()::awaiting);
   }
 
   private void wake() {
@@ -170,7 +167,7 @@ final class ModuleDriver implements ModelSource {
   }
 
   private Phase fill(Waiting waiting) {
-    ModuleMap map = servers.complete() || impatient ? servers.place().orElse(null) : null;
+    ModuleHosts.Places map = servers.complete() || impatient ? servers.place().orElse(null) : null;
     if (map == null) {
       await(servers.missing());
       return waiting;
@@ -178,7 +175,7 @@ final class ModuleDriver implements ModelSource {
     map.lines().forEach(this::say);
     awaited = "";
     setup.log().live().awaiting("sending the modules to their servers");
-    ModuleStore store = servers.open(map);
+    ModuleStore store = map.open().get();
     ServerState from = waiting.from();
     return new Filling(
         from, inBackground(() -> ServerDriver.onModules(setup, exchange, from, store)));

@@ -38,9 +38,9 @@ import org.estafette.algorithm.server.direct.DirectWire;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.exchange.CentralExchange;
 import org.estafette.training.exchange.DecentralizedExchange;
+import org.estafette.training.exchange.ModuleExchange;
 import org.estafette.training.exchange.PortPlan;
 import org.estafette.training.fault.CrashInjection;
-import org.estafette.training.feature.paths.PathExchange;
 import org.estafette.training.feature.regions.HierarchicalExchange;
 import org.estafette.training.feed.StepBudget;
 import org.estafette.training.machine.ProcessUsage;
@@ -250,7 +250,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         switch (setup.parts().exchange()) {
           case DecentralizedExchange _ ->
               new MeanModel(context, timers, pausable, setup, workers, new ForSources());
-          case PathExchange paths when paths.servers() > 0 ->
+          case ModuleExchange paths when paths.servers() > 0 ->
               new ModuleDriver(context, timers, pausable, setup, paths, workers, new ForSources());
           case HierarchicalExchange regions ->
               new RegionDriver(

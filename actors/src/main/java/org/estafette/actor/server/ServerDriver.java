@@ -48,9 +48,9 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Pages;
 import org.estafette.training.checkpoint.CheckpointException;
+import org.estafette.training.exchange.ModuleExchange;
 import org.estafette.training.exchange.PortPlan;
 import org.estafette.training.fault.CrashInjection;
-import org.estafette.training.feature.paths.PathExchange;
 import org.estafette.training.monitor.ComputingTime;
 import org.estafette.training.monitor.RunControl.Reply;
 import org.estafette.training.record.EventTopic;
@@ -147,7 +147,7 @@ final class ServerDriver implements ModelSource {
    * @param resume null for a new one
    */
   static Server onModules(
-      RunActor.Setup setup, PathExchange paths, @Nullable ServerState resume, ModuleStore store) {
+      RunActor.Setup setup, ModuleExchange paths, @Nullable ServerState resume, ModuleStore store) {
     return resume == null
         ? paths.filledServer(setup.start().run(), setup.model().initialParameters(), store)
         : restored(setup, resume, paths.newServer(setup.start().run(), empty(setup), store));

@@ -2,8 +2,10 @@ package org.estafette.algorithm.path;
 
 import java.util.List;
 import org.estafette.algorithm.ModelState;
+import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All modules of a model at one moment, to be read one by one: those of a running server, of a
@@ -46,4 +48,9 @@ public interface Modules extends ModelState {
 
   @Override
   default void close() {}
+
+  /** The modules of a server's state; null if its model has no paths. */
+  static @Nullable Modules of(ServerState state) {
+    return state.model() instanceof Modules modules ? modules : null;
+  }
 }

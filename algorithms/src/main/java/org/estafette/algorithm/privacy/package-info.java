@@ -1,5 +1,5 @@
 /**
- * Privacy of the workers' data: worker-level differential privacy and secure aggregation.
+ * Privacy of the workers' data: worker-level differential privacy , and its account.
  *
  * <p>Allowed here: vectors, numbers, keys that are passed in. Not allowed: generating secrets.
  */

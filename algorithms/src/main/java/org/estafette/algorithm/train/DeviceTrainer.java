@@ -245,7 +245,7 @@ public final class DeviceTrainer implements LocalTrainer {
   }
 
   /** Returns the round if the optimizer has taken it on its own; otherwise steps must follow. */
-  @Nullable TrainedRound beginRound(TrainOrder order, BooleanSupplier interrupted) {
+  public @Nullable TrainedRound beginRound(TrainOrder order, BooleanSupplier interrupted) {
     if (options.resetEachRound() && order.phase() == 0) {
       resetOptimizer();
     }
@@ -286,7 +286,7 @@ public final class DeviceTrainer implements LocalTrainer {
   }
 
   /** Trains on the round's batches {@code from} … {@code to} − 1, which are whole steps. */
-  TrainedRound takeSteps(TrainOrder order, int from, int to, BooleanSupplier interrupted) {
+  public TrainedRound takeSteps(TrainOrder order, int from, int to, BooleanSupplier interrupted) {
     double sum = 0;
     double last = Double.NaN;
     long tokens = 0;
@@ -352,7 +352,7 @@ public final class DeviceTrainer implements LocalTrainer {
   }
 
   /** Follows the last step of a round with that mean loss. */
-  void endRound(double loss) {
+  public void endRound(double loss) {
     step.endRound();
     if (adaptive != null) {
       adaptive.endRound(device, parameters);
@@ -362,7 +362,7 @@ public final class DeviceTrainer implements LocalTrainer {
   }
 
   /** The batches of the round after the optimizer step that follows so many. */
-  int endOfStep(TrainOrder order, int batches) {
+  public int endOfStep(TrainOrder order, int batches) {
     int end = batches + 1;
     while (!endsStep(order, end)) {
       end++;

@@ -46,8 +46,8 @@ import org.estafette.training.config.section.LossSection;
 import org.estafette.training.config.section.ModelSection;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
+import org.estafette.training.engine.EngineWithCore;
 import org.estafette.training.engine.MappedModel;
-import org.estafette.training.feature.core.CoreEngine;
 import org.estafette.training.feed.DataUse;
 import org.estafette.training.feed.Feed;
 import org.estafette.training.feed.TableSettings;
@@ -282,7 +282,7 @@ public final class EvaluateCommand implements Callable<Integer> {
               + (gradients ? "--gradients" : "--base-format")
               + ", which is for the full model (expected only one of the two)");
     }
-    CoreEngine engine = (CoreEngine) parts.engine();
+    EngineWithCore engine = (EngineWithCore) parts.engine();
     measure(
         engine::newCoreScorer,
         parts,

@@ -23,7 +23,7 @@ import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
-import org.estafette.training.feature.core.CoreEngine;
+import org.estafette.training.engine.EngineWithCore;
 import org.estafette.training.feed.DataUse;
 import org.estafette.training.plan.EngineKind;
 import org.estafette.training.record.RunFolder;
@@ -63,7 +63,7 @@ final class StoredCore implements AutoCloseable {
     try (RunParts parts =
         RunBuilder.open(
             runOf(checkpoint.folder()), new DataUse.Measured(false), ReadProgress.NONE, _ -> {})) {
-      Core core = ((CoreEngine) parts.engine()).slices();
+      Core core = ((EngineWithCore) parts.engine()).slices();
       Float32Vector values = core.cutFrom(StateCheckpoints.parameters(checkpoint, parts.model()));
       return new ModelExport(
           core.layout(), values::view, Map.of(), UnaryOperator.identity(), Map.of(), Map.of());
@@ -72,7 +72,7 @@ final class StoredCore implements AutoCloseable {
 
   /** The core of a checkpoint, with adapters merged. It can be read until this object is closed. */
   ModelFolder of(ModelFolder full) throws IOException {
-    ModelArchitecture form = full.form().core(CoreEngine.sizeOf(runOf(full.path())));
+    ModelArchitecture form = full.form().core(EngineKind.coreSize(runOf(full.path())));
     temporary = Files.createTempDirectory("estafette-core-");
     Path folder = temporary.resolve("core");
     TransformersFiles beside =

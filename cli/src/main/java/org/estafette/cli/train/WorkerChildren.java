@@ -19,10 +19,10 @@ import org.estafette.device.Devices;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.feature.paths.ConfiguredModules;
 import org.estafette.training.feature.regions.RegionPlacement;
 import org.estafette.training.machine.ConfiguredThreads;
 import org.estafette.training.memory.LocalStages;
+import org.estafette.training.plan.SharedModelKind;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,7 +90,7 @@ final class WorkerChildren implements AutoCloseable {
     RegionPlacement.checkLocal(config);
     stages = local;
     firstServer = local == null ? config.workers().count() : local.hosts();
-    for (int i = 0; i < firstServer + ConfiguredModules.local(config); i++) {
+    for (int i = 0; i < firstServer + SharedModelKind.localServers(config); i++) {
       start(i, 0);
     }
   }
@@ -109,7 +109,7 @@ final class WorkerChildren implements AutoCloseable {
   private String key(int index) {
     return index < firstServer
         ? "process-" + index
-        : ConfiguredModules.localKey(index - firstServer);
+        : SharedModelKind.localServerKey(index - firstServer);
   }
 
   private Path output(int index) {
@@ -158,7 +158,7 @@ final class WorkerChildren implements AutoCloseable {
       unable.remove(index);
     }
     // Module servers alone train nothing, and the workers wait for them.
-    long workers = Math.max(1, supervisor.expected() - ConfiguredModules.local(config));
+    long workers = Math.max(1, supervisor.expected() - SharedModelKind.localServers(config));
     if (unable.size() >= workers || unable.stream().anyMatch(i -> i >= firstServer)) {
       noneAble.run();
     }

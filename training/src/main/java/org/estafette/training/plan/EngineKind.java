@@ -15,6 +15,7 @@ import static org.estafette.training.plan.Question.ENGINE;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.estafette.algorithm.model.CoreSize;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.Processors;
 
@@ -143,5 +144,10 @@ public enum EngineKind implements Choice {
   /** Whether the model has a core. */
   public boolean hasCore() {
     return this == CORE || this == CORE_ONLY;
+  }
+
+  /** The size of the core of a run that has one. */
+  public static CoreSize coreSize(RunConfig config) {
+    return config.features().core().size().orElseThrow();
   }
 }

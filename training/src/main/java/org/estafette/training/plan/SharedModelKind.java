@@ -69,4 +69,22 @@ public enum SharedModelKind implements Choice {
         ? PARTIAL
         : WHOLE;
   }
+
+  /**
+   * How many module servers the run starts itself, if it also starts its workers: none if other
+   * machines can join.
+   */
+  public static int localServers(RunConfig config) {
+
+    boolean alone =
+        config.network().cluster().host().equals("127.0.0.1")
+            && config.network().cluster().join().isEmpty()
+            && !config.network().gateway().open();
+    return alone ? config.features().paths().servers() : 0;
+  }
+
+  /** The key of a module server that the run has started. */
+  public static String localServerKey(int index) {
+    return "modules-" + index;
+  }
 }

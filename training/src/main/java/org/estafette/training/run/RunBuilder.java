@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.reward.RewardTask;
@@ -28,9 +29,6 @@ import org.estafette.training.exchange.CentralExchange;
 import org.estafette.training.exchange.DecentralizedExchange;
 import org.estafette.training.exchange.Exchange;
 import org.estafette.training.exchange.OptimizerSnapshot;
-import org.estafette.training.feature.core.CoreEngine;
-import org.estafette.training.feature.paths.PathEngine;
-import org.estafette.training.feature.paths.PathExchange;
 import org.estafette.training.feature.privacy.ConfiguredPrivacy;
 import org.estafette.training.feature.regions.HierarchicalExchange;
 import org.estafette.training.feed.DataUse;
@@ -51,7 +49,7 @@ import org.estafette.training.plan.RunPlan;
 import org.estafette.training.plan.SharedModelKind;
 import org.jspecify.annotations.Nullable;
 
-/** Builds what a plan has chosen. It is the only place that knows all engines and exchanges. */
+/** Builds what a plan has chosen. It knows all engines and exchanges but those of extensions. */
 public final class RunBuilder {
   private RunBuilder() {}
 
@@ -241,11 +239,11 @@ public final class RunBuilder {
     return switch (plan.engine()) {
       case JAVA ->
           plan.sharedModel() == SharedModelKind.MODULES
-              ? new PathEngine(setup)
+              ? extended(e -> e.engine(setup), "--paths")
               : new JavaEngine(setup);
       // It validates, and the stages make the trainers.
       case CHAIN -> new JavaEngine(setup);
-      case CORE, CORE_ONLY -> new CoreEngine(setup);
+      case CORE, CORE_ONLY -> extended(e -> e.engine(setup), "a core model");
       case SCRIPT ->
           new ScriptEngine(
               setup,
@@ -267,11 +265,16 @@ public final class RunBuilder {
     return switch (setup.plan().exchange()) {
       case ASYNC, SYNC ->
           setup.plan().sharedModel() == SharedModelKind.MODULES
-              ? new PathExchange(setup)
+              ? extended(e -> e.exchange(setup), "--paths")
               : new CentralExchange(setup);
       case REGIONS -> new HierarchicalExchange(setup);
       case PEERS -> new DecentralizedExchange(setup);
       case OWN -> new CustomExchange(setup);
     };
+  }
+
+  private static <T> T extended(Function<RunExtension, Optional<T>> part, String setting) {
+    return Extensions.first(RunExtension.class, part)
+        .orElseThrow(() -> Extensions.missing(setting));
   }
 }

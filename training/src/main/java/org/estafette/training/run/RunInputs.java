@@ -10,10 +10,10 @@ import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.format.data.stream.StreamedCorpus;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
+import org.estafette.training.config.Extensions;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
-import org.estafette.training.feature.paths.RoutedData;
 import org.estafette.training.feature.regions.RegionPlacement;
 import org.estafette.training.feed.DataUse;
 import org.estafette.training.feed.Datasets;
@@ -116,7 +116,8 @@ public final class RunInputs implements AutoCloseable {
       VocabularyCheck.check(read.config(), dataset, once);
       facts = facts.with(new Facts.Data(Feed.isPreferences(dataset), Routing.supports(dataset)));
       Planner.plan(read.config(), facts);
-      SettledData data = RoutedData.routed(use instanceof DataUse.New ? begun(read, once) : read);
+      SettledData data =
+          use instanceof DataUse.New ? extended(begun(read, once), true) : extended(read, false);
       UnusedKeys.report(config, data.dataset(), once);
       Optional<RunRewards> rewards =
           config.rewards().enabled() && !(use instanceof DataUse.Measured)
@@ -151,10 +152,18 @@ public final class RunInputs implements AutoCloseable {
     }
   }
 
-  /** A new run chooses its own router and rows, even if its file is a copy of another run's. */
+  private static SettledData extended(SettledData read, boolean begins) {
+    SettledData data = read;
+    for (RunExtension extension : Extensions.all(RunExtension.class)) {
+      data = extension.settle(data, begins);
+    }
+    return data;
+  }
+
+  /** A new run chooses its own rows, even if its file is a copy of another run's. */
   private static SettledData begun(SettledData read, Consumer<Notice> notices) {
     Settings settings = AdapterSettings.of(read.config(), read.dataset(), notices);
-    return RoutedData.withoutRouter(new SettledData(read.config().with(settings), read.dataset()));
+    return new SettledData(read.config().with(settings), read.dataset());
   }
 
   /**

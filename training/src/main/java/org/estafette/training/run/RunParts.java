@@ -12,8 +12,7 @@ import org.estafette.training.engine.JavaEngine;
 import org.estafette.training.exchange.CentralExchange;
 import org.estafette.training.exchange.DecentralizedExchange;
 import org.estafette.training.exchange.Exchange;
-import org.estafette.training.feature.paths.ConfiguredPaths;
-import org.estafette.training.feature.paths.PathExchange;
+import org.estafette.training.exchange.ModuleExchange;
 import org.estafette.training.feature.privacy.PrivacyBudget;
 import org.estafette.training.feature.stages.Pipeline;
 import org.estafette.training.feed.Feed;
@@ -122,10 +121,8 @@ public record RunParts(
   }
 
   /** The model's paths, each of which has its layout; empty if it has none. */
-  public Optional<ConfiguredPaths> paths() {
-    return exchange instanceof PathExchange mixture
-        ? Optional.of(mixture.paths())
-        : Optional.empty();
+  public Optional<ModuleExchange> paths() {
+    return exchange instanceof ModuleExchange mixture ? Optional.of(mixture) : Optional.empty();
   }
 
   /** Makes chains; empty if the plan allows none. Only a coordinator asks, so it is built then. */

@@ -37,9 +37,9 @@ import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.checkpoint.VectorDigests;
 import org.estafette.training.checkpoint.Verification;
 import org.estafette.training.checkpoint.WriteGuard;
+import org.estafette.training.exchange.ModuleExchange;
 import org.estafette.training.exchange.OptimizerSnapshot;
 import org.estafette.training.fault.CrashInjection;
-import org.estafette.training.feature.paths.ConfiguredPaths;
 import org.estafette.training.feature.privacy.PrivacyBudget;
 import org.estafette.training.feature.privacy.SavedPrivacy;
 import org.estafette.training.method.ConfiguredMethods;
@@ -74,7 +74,7 @@ public final class StateCheckpoints {
   private final CheckpointStore store;
   private final Layout layout;
   private final SavedModel model;
-  private final @Nullable ConfiguredPaths paths;
+  private final @Nullable ModuleExchange paths;
   private final String run;
   private final PrivacyBudget privacy;
   private final CheckpointPlace place;
@@ -570,7 +570,7 @@ public final class StateCheckpoints {
   }
 
   private static @Nullable Modules modules(
-      StoredCheckpoint checkpoint, @Nullable ConfiguredPaths paths, SavedModel model)
+      StoredCheckpoint checkpoint, @Nullable ModuleExchange paths, SavedModel model)
       throws IOException {
     if (ModuleFiles.areIn(checkpoint) != (paths != null)) {
       throw new CheckpointException(

@@ -14,7 +14,6 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.codec.PersistentMemory;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.path.Modules;
-import org.estafette.algorithm.path.SharedModules;
 import org.estafette.algorithm.peer.Peer;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.random.KeyedNoise;
@@ -665,7 +664,7 @@ public final class SimulatedRun implements AutoCloseable {
     }
     long version = monitor.now().version();
     long tokens = monitor.now().tokens();
-    Modules live = parts.paths().isPresent() ? SharedModules.of(server().state()) : null;
+    Modules live = parts.paths().isPresent() ? Modules.of(server().state()) : null;
     try (Modules modules = live == null ? null : live.hold(false)) {
       ModelAt model =
           modules == null

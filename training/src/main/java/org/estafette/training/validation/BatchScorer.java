@@ -21,7 +21,7 @@ import org.estafette.device.Cancellation;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.training.engine.Engine;
-import org.estafette.training.feature.core.CoreEngine;
+import org.estafette.training.engine.EngineWithCore;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,7 +87,7 @@ final class BatchScorer implements AutoCloseable {
 
   /** The score of the model's core on the first {@code count} batches; null if it has no core. */
   @Nullable Score scoreOfCore(ModelAt model, int count) {
-    if (!(engine instanceof CoreEngine withCore)) {
+    if (!(engine instanceof EngineWithCore withCore)) {
       return null;
     }
     Core core = withCore.slices();

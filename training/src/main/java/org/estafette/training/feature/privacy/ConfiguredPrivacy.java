@@ -5,17 +5,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.LongSupplier;
-import org.estafette.algorithm.privacy.MaskingServer;
-import org.estafette.algorithm.privacy.MaskingWorker;
 import org.estafette.algorithm.privacy.PrivateMean;
 import org.estafette.algorithm.random.KeyedNoise;
 import org.estafette.algorithm.robust.Aggregation;
 import org.estafette.algorithm.server.RoundCoordinator;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerWorker;
-import org.estafette.algorithm.server.partial.PersonalWorker;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
+import org.estafette.training.config.Extensions;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.PrivacySection;
 import org.estafette.training.config.setting.ConfigException;
@@ -64,7 +62,7 @@ public final class ConfiguredPrivacy {
       return rounds;
     }
     rounds.requireSeveralWorkers();
-    return new MaskingServer(rounds, keys.range());
+    return concealment().unmasking(rounds, keys.range());
   }
 
   /**
@@ -75,8 +73,15 @@ public final class ConfiguredPrivacy {
   public ServerWorker protect(ServerWorker plain, byte[] secret) {
     double clip = plan.has(Privacy.NOISE) ? keys.clip() : Double.POSITIVE_INFINITY;
     ServerWorker worker =
-        plan.has(Privacy.MASKS) ? new MaskingWorker(plain, secret, keys.range(), clip) : plain;
-    return personal.isEmpty() ? worker : new PersonalWorker(worker, personal);
+        plan.has(Privacy.MASKS) ? concealment().masking(plain, secret, keys.range(), clip) : plain;
+    return personal.isEmpty() ? worker : concealment().keeping(worker, personal);
+  }
+
+  private Concealment concealment() {
+    String setting = plan.has(Privacy.MASKS) ? "privacy.secure-aggregation" : "privacy.personal";
+    return Extensions.all(Concealment.class).stream()
+        .findFirst()
+        .orElseThrow(() -> Extensions.missing(setting));
   }
 
   /** The elements of the personal tensors. */

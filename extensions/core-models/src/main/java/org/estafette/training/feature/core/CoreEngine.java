@@ -1,0 +1,232 @@
+package org.estafette.training.feature.core;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.estafette.algorithm.codec.PushEncoder;
+import org.estafette.algorithm.model.Core;
+import org.estafette.algorithm.model.CoreSize;
+import org.estafette.algorithm.model.HasCore;
+import org.estafette.algorithm.model.LanguageModel;
+import org.estafette.algorithm.model.Model;
+import org.estafette.algorithm.model.TextLimits;
+import org.estafette.algorithm.model.lora.FrozenModels;
+import org.estafette.algorithm.model.lora.LoraLayout;
+import org.estafette.algorithm.train.DeviceTrainer;
+import org.estafette.algorithm.train.DeviceValidator;
+import org.estafette.algorithm.train.LocalTrainer;
+import org.estafette.algorithm.train.core.AlternatingTrainer;
+import org.estafette.algorithm.train.core.CoreTrainer;
+import org.estafette.device.Device;
+import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Footprint;
+import org.estafette.memory.Footprint.Place;
+import org.estafette.memory.Pages;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.section.CoreSection.Training;
+import org.estafette.training.config.setting.ConfigException;
+import org.estafette.training.engine.EngineWithCore;
+import org.estafette.training.engine.JavaEngine;
+import org.estafette.training.engine.JavaModels;
+import org.estafette.training.model.ConfiguredModel;
+import org.estafette.training.plan.EngineKind;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The built-in engine for a model with a core, which workers train beside the full model or in its
+ * place. With adapters, the core has those of its own layers.
+ */
+public final class CoreEngine extends JavaEngine implements EngineWithCore {
+  private final Setup setup;
+  private final RunConfig config;
+  private final CoreSize size;
+
+  /** Of the model without adapters. */
+  private final Core base;
+
+  private final Core trained;
+  private final @Nullable LoraLayout adapters;
+  private final JavaModels submodels;
+
+  /**
+   * @throws ConfigException if the model has no such core
+   */
+  public CoreEngine(Setup setup) {
+    super(setup);
+    this.setup = setup;
+    this.config = setup.plan().config();
+    this.size = EngineKind.coreSize(config);
+    this.base = slicesOfPlain();
+    if (base.layout().equals(base.full())) {
+      throw new ConfigException(
+          "the core model is the whole model (expected a smaller core.width, or fewer"
+              + " core.layers)");
+    }
+    this.adapters = setup.model().spec().adapters().map(this::ownAdapters).orElse(null);
+    this.trained = adapters == null ? base : Core.of(setup.model().layout(), adapters.adapters());
+    if (config.features().core().hasWeakWorkers()) {
+      checkCoverage(trained.coverage());
+    }
+    // A loss that compares with the initial model compares the core with that one's core.
+    this.submodels =
+        models().ofPart(this::create, () -> cutAndFree(setup.model().initialParameters()));
+  }
+
+  private Core slicesOfPlain() {
+    TextLimits limits = ConfiguredModel.limits(config.model(), setup.size().context(), false);
+    try (Model model = setup.model().plain(setup.devices().of(0), limits)) {
+      if (!(model instanceof HasCore whole)) {
+        throw new ConfigException(
+            "a core model with model.kind = "
+                + config.model().kind().name()
+                + ", which has none (expected mlp, gpt, llama, a model of --model, or a class that"
+                + " implements HasCore)");
+      }
+      return whole.slices(size);
+    }
+  }
+
+  private Model create(Device on, TextLimits limits, ConfiguredModel.Weights weights) {
+    try (Model full = setup.model().plain(on, limits)) {
+      Model core = ((HasCore) full).core(size);
+      return adapters == null
+          ? core
+          : FrozenModels.adapted(
+              on, (LanguageModel) core, adapters, setup.model().base(on, weights));
+    }
+  }
+
+  @Override
+  public Core slices() {
+    return trained;
+  }
+
+  @Override
+  public DeviceValidator newCoreScorer() {
+    return newScorer(submodels);
+  }
+
+  @Override
+  public LocalTrainer newTrainer(int index, @Nullable PushEncoder encoder) {
+    return newTrainer(index, config.features().core().trainingOf(index), encoder);
+  }
+
+  @Override
+  public LocalTrainer newSimulatedTrainer(int slot, @Nullable PushEncoder encoder) {
+    return newTrainer(0, config.features().core().trainingOf(slot), encoder);
+  }
+
+  private LocalTrainer newTrainer(int index, Training training, @Nullable PushEncoder encoder) {
+    return switch (training) {
+      case FULL -> newDeviceTrainer(index, encoder);
+      case CORE ->
+          new CoreTrainer(trained, newTrainer(submodels, index, null, copiesDuringSteps(index)));
+      case ALTERNATE -> {
+        DeviceTrainer ofCore = newTrainer(submodels, index, null, false);
+        try {
+          yield new AlternatingTrainer(
+              setup.devices().of(index), trained, newDeviceTrainer(index, encoder), ofCore);
+        } catch (RuntimeException e) {
+          ofCore.close();
+          throw e;
+        }
+      }
+    };
+  }
+
+  /** It goes by the parameters. */
+  @Override
+  public double workOf(int slot) {
+    return switch (config.features().core().trainingOf(slot)) {
+      case FULL -> 1;
+      case CORE -> share();
+      case ALTERNATE -> (1 + share()) / 2;
+    };
+  }
+
+  @Override
+  protected Footprint lossFootprint() {
+    return super.lossFootprint().plus(submodels.lossFootprint());
+  }
+
+  /** Weak workers among others count like these, which need more. */
+  @Override
+  protected Footprint workerFootprint() {
+    return switch (config.features().core().training()) {
+      case FULL -> super.workerFootprint();
+      case ALTERNATE -> super.workerFootprint().plus(trainerFootprint(submodels, false));
+      case CORE -> trainerFootprint(submodels, copiesDuringSteps(0)).plus(ofCoreAlone());
+    };
+  }
+
+  /** The core's start, and that part of a push for which its smaller gradient makes no room. */
+  private Footprint ofCoreAlone() {
+    long bytes = Float.BYTES * trained.layout().length();
+    long vector = Float.BYTES * setup.model().layout().length();
+    long push = site() == Site.CPU && Pages.releases(vector) ? vector : 0;
+    return Footprint.of(WORKER, "start of the core model's round", Place.HOST, bytes)
+        .plus(Footprint.of(WORKER, "push", Place.HOST, Math.max(bytes, push - bytes)));
+  }
+
+  @Override
+  protected Footprint scorerFootprint() {
+    try (Model probe = submodels.inspectValidated()) {
+      long bytes = Float.BYTES * probe.layout().length();
+      return super.scorerFootprint()
+          .plus(DeviceValidator.footprint(VALIDATION, setup.devices().of(0), probe))
+          .plus(Footprint.of(VALIDATION, "parameters of the core model", Place.HOST, bytes));
+    }
+  }
+
+  @Override
+  public Map<String, String> facts() {
+    Map<String, String> facts = new LinkedHashMap<>(Map.of("core", describe()));
+    facts.putAll(super.facts());
+    return facts;
+  }
+
+  private LoraLayout ownAdapters(LoraLayout all) {
+    LoraLayout own = all.within(base.layout());
+    if (own.adapters().length() == 0) {
+      throw new ConfigException(
+          "core.layers = " + size.layers() + ", which have no adapter (expected more layers)");
+    }
+    return own;
+  }
+
+  private Float32Vector cutAndFree(Float32Vector all) {
+    Float32Vector part = trained.cutFrom(all);
+    Pages.release(all);
+    return part;
+  }
+
+  private double share() {
+    return (double) base.layout().parameters() / base.full().parameters();
+  }
+
+  /** Its size and who trains it here, for users. */
+  private String describe() {
+    Training training = config.features().core().training();
+    List<Integer> weak = training == Training.CORE ? List.of() : config.features().core().weak();
+    String workers =
+        switch (training) {
+          case ALTERNATE -> "workers train it and the full model in turn";
+          case FULL -> "workers train the full model";
+          case CORE -> "workers train only the core model";
+        };
+    return String.format(
+        Locale.ROOT,
+        "%,d parameters (%.0f %%); %s%s",
+        base.layout().parameters(),
+        100 * share(),
+        workers,
+        weak.isEmpty() ? "" : ", but " + weak + " only the core model");
+  }
+
+  @Override
+  public void close() {
+    submodels.close();
+    super.close();
+  }
+}
