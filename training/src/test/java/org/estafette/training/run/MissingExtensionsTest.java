@@ -1,0 +1,39 @@
+package org.estafette.training.run;
+
+
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Path;
+import org.estafette.training.config.setting.ConfigException;
+import org.estafette.training.monitor.RunMonitor;
+import org.estafette.training.simulation.SimulatedRun;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The tests of the core have no extension, like a program that depends on the core alone. */
+final class MissingExtensionsTest {
+  @TempDir Path dir;
+
+  @ParameterizedTest
+  @CsvSource({
+    "stages.count, 2, --stages",
+    "paths.modules, 2, --paths",
+    "core.layers, 1, a core model",
+    "privacy.secure-aggregation, true, privacy.secure-aggregation",
+    "privacy.personal, [ln_f], privacy.personal"
+  })
+  void aRunShouldBeRefusedInsteadOfTrainingWithoutWhatItNames(String key, String value, String name) {
+    assertThatThrownBy(() -> start("model.gpt.layers", "2", "strategy", "sync", key, value))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageStartingWith(name + " needs an extension that is not on the class path");
+  }
+
+  private void start(String... settings) throws Exception {
+    try (RunParts parts = TinyRuns.parts(TinyRuns.text(dir), settings);
+        SimulatedRun run = new SimulatedRun(parts, new RunMonitor(12_800, _ -> {}))) {
+      run.start();
+    }
+  }
+}
