@@ -130,7 +130,7 @@ final class JoinedParts {
       config(run, rest, plan.notices()); // Names the settings that have lost their effect.
       return rest;
     } catch (IOException e) {
-      throw JoinException.cannotFetch(e);
+      throw NodeWork.cannotFetch(e);
     }
   }
 
@@ -242,7 +242,7 @@ final class JoinedParts {
         throw e;
       }
     } catch (IOException e) {
-      throw JoinException.cannotFetch(e);
+      throw NodeWork.cannotFetch(e);
     }
   }
 
@@ -287,7 +287,7 @@ final class JoinedParts {
       if (!StreamSection.of(config).enabled()) {
         throw e;
       }
-      throw JoinException.cannotFetch(Objects.requireNonNull(e.getCause()));
+      throw NodeWork.cannotFetch(Objects.requireNonNull(e.getCause()));
     } catch (UnreadableDataException e) {
       throw new ConfigException(
           e.getMessage()

@@ -1,7 +1,11 @@
 package org.estafette.actor.cluster;
 
 import akka.actor.typed.javadsl.ActorContext;
+import java.io.IOException;
+import org.estafette.actor.discovery.JoinException;
+import org.estafette.actor.https.NotAdmittedException;
 import org.estafette.actor.protocol.NodeFacts;
+import org.estafette.format.chat.VisibleText;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.exchange.PortPlan;
 import org.estafette.training.monitor.NodeHealth.Check;
@@ -56,4 +60,15 @@ public interface NodeWork extends AutoCloseable {
 
   @Override
   void close();
+
+  /** The refusal of a node that could not fetch what its work needs. */
+  static JoinException cannotFetch(IOException cause) {
+    String why = VisibleText.of(String.valueOf(cause.getMessage()));
+    return cause instanceof NotAdmittedException
+        ? JoinException.permanent(why)
+        : JoinException.temporary(
+            "cannot get the run's files: "
+                + why
+                + "; the next join goes on where this one stopped");
+  }
 }

@@ -1,7 +1,5 @@
 package org.estafette.training.run;
 
-
-
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
@@ -24,7 +22,8 @@ final class MissingExtensionsTest {
     "privacy.secure-aggregation, true, privacy.secure-aggregation",
     "privacy.personal, [ln_f], privacy.personal"
   })
-  void aRunShouldBeRefusedInsteadOfTrainingWithoutWhatItNames(String key, String value, String name) {
+  void aRunShouldBeRefusedInsteadOfTrainingWithoutWhatItNames(
+      String key, String value, String name) {
     assertThatThrownBy(() -> start("model.gpt.layers", "2", "strategy", "sync", key, value))
         .isInstanceOf(ConfigException.class)
         .hasMessageStartingWith(name + " needs an extension that is not on the class path");

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.Optional;
 import org.estafette.actor.cluster.NodeWork;
 import org.estafette.actor.cluster.WorkerRole;
-import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.https.NotAdmittedException;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.notice.Label;
@@ -83,7 +82,7 @@ record JoinedStage(
     try {
       return StageFiles.of(config, source, NotAdmittedException.class, plan.notices());
     } catch (IOException e) {
-      throw JoinException.cannotFetch(e);
+      throw NodeWork.cannotFetch(e);
     }
   }
 
