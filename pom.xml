@@ -23,6 +23,13 @@
     <module>training</module>
     <module>actors</module>
     <module>cli</module>
+    <!-- The modules above are the core, and depend on none below: mvn -pl cli -am verify. -->
+    <module>extensions/cuda</module>
+    <module>extensions/stages</module>
+    <module>extensions/paths</module>
+    <module>extensions/core-models</module>
+    <module>extensions/privacy</module>
+    <module>library</module>
     <module>lab</module>
     <module>bench</module>
     <module>system-tests</module>
@@ -184,12 +191,12 @@
       </dependency>
       <dependency>
         <groupId>org.estafette</groupId>
-        <artifactId>estafette-actors</artifactId>
+        <artifactId>estafette-core</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>org.estafette</groupId>
-        <artifactId>estafette-actors</artifactId>
+        <artifactId>estafette-core</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
       </dependency>
@@ -203,6 +210,42 @@
         <artifactId>estafette-cli</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>org.estafette</groupId>
+        <artifactId>estafette-cuda</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.estafette</groupId>
+        <artifactId>estafette-stages</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.estafette</groupId>
+        <artifactId>estafette-paths</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.estafette</groupId>
+        <artifactId>estafette-paths</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>org.estafette</groupId>
+        <artifactId>estafette-core-models</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.estafette</groupId>
+        <artifactId>estafette-privacy</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.estafette</groupId>
+        <artifactId>estafette-actors</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>org.estafette</groupId>

@@ -49,7 +49,7 @@
     </dependency>
     <dependency>
       <groupId>org.estafette</groupId>
-      <artifactId>estafette-actors</artifactId>
+      <artifactId>estafette-core</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
@@ -57,6 +57,17 @@
       <groupId>org.estafette</groupId>
       <artifactId>estafette-cli</artifactId>
       <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.estafette</groupId>
+      <artifactId>estafette-paths</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.estafette.actor.chaos.ProcessKiller;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.discovery.PortInUseException;
-import org.estafette.actor.module.ModuleHost;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
@@ -28,10 +28,10 @@ import org.estafette.actor.worker.WorkerListener;
 import org.estafette.actor.worker.WorkerSetup;
 import org.estafette.actor.worker.WorkerSpawner;
 import org.estafette.algorithm.server.ServerState;
+import org.estafette.training.config.Extensions;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.exchange.PortPlan;
-import org.estafette.training.feature.paths.ConfiguredModules;
 import org.estafette.training.feature.regions.RegionPlacement;
 import org.estafette.training.memory.LocalStages;
 import org.estafette.training.monitor.RunControl;
@@ -52,7 +52,7 @@ public final class Coordinator extends Role implements AutoCloseable {
   private final ServerRole server;
   private final ServerRole.Hosted hosted;
   private final TrainingThreads threads = new TrainingThreads();
-  private final OwnStages stages = new OwnStages();
+  private final List<Runnable> onRelease = new CopyOnWriteArrayList<>();
   private final CompletableFuture<Void> begun = new CompletableFuture<>();
   private final CompletableFuture<Void> managed = new CompletableFuture<>();
   private final boolean hasSeeds;
@@ -194,12 +194,7 @@ public final class Coordinator extends Role implements AutoCloseable {
         Duration.ZERO);
     server.startServices(guardian, hosted, new ResumePosition(startSeconds, 0));
     NodeFacts facts = LocalFacts.of(plan.parts(), "same process", false);
-    try {
-      plan.stages().ifPresent(local -> stages.start(guardian, plan.parts(), local, server.port));
-    } catch (RuntimeException e) {
-      server.result.completeExceptionally(e);
-      return;
-    }
+
     for (int i = 0; i < plan.wholeWorkers(); i++) {
       WorkerSpawner.spawn(
           guardian,
@@ -224,30 +219,23 @@ public final class Coordinator extends Role implements AutoCloseable {
       }
     }
     if (plan.localWorkers() > 0) {
-      startModuleServers(guardian.getSystem(), facts);
+
+      NodeExtension.Local local =
+          new NodeExtension.Local(
+              guardian,
+              plan.parts(),
+              server.port,
+              facts,
+              why -> stop(new RunEnd.Other(why)),
+              onRelease::add);
+      try {
+        Extensions.all(NodeExtension.class).forEach(extension -> extension.startHosts(local));
+      } catch (RuntimeException e) {
+        server.result.completeExceptionally(e);
+        return;
+      }
     }
     begun.complete(null);
-  }
-
-  /** The run's estimate of this machine's memory includes their shares. */
-  private void startModuleServers(ActorSystem<?> system, NodeFacts facts) {
-    RunConfig config = plan.parts().config();
-    int servers = ConfiguredModules.local(config);
-    for (int i = 0; i < servers; i++) {
-      long share =
-          ConfiguredModules.largestShare(plan.parts().paths().orElseThrow().placement(), servers);
-      long room = Math.max(share, ConfiguredModules.room(config) / servers);
-      var _ =
-          ModuleHost.start(
-                  system,
-                  server.port,
-                  new ModuleHost.Setup(ConfiguredModules.localKey(i), config, facts, room, _ -> {}))
-              .ended()
-              .exceptionally(failure -> {
-                stop(new RunEnd.Other("a module server has failed: " + failure.getMessage()));
-                return "";
-              });
-    }
   }
 
   /** Stops the run when its last worker has terminated, unless remote workers are expected. */
@@ -285,7 +273,7 @@ public final class Coordinator extends Role implements AutoCloseable {
 
   @Override
   void release() {
-    stages.close();
+    onRelease.forEach(Runnable::run);
     NodeWorkers.end(threads);
   }
 

@@ -1,7 +1,11 @@
 package org.estafette.actor.cluster;
 
 import akka.actor.typed.javadsl.ActorContext;
+import java.io.IOException;
+import org.estafette.actor.discovery.JoinException;
+import org.estafette.actor.https.NotAdmittedException;
 import org.estafette.actor.protocol.NodeFacts;
+import org.estafette.format.chat.VisibleText;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.exchange.PortPlan;
 import org.estafette.training.monitor.NodeHealth.Check;
@@ -12,7 +16,7 @@ import org.estafette.training.wire.Payloads;
  * What a node does for a run, as a member or as a guest: it has workers, or it hosts a part of the
  * model. {@link JoinedParts#work} chooses. It serves one attempt to join.
  */
-interface NodeWork extends AutoCloseable {
+public interface NodeWork extends AutoCloseable {
   /** The run's, with this node's own settings. */
   RunConfig config();
 
@@ -43,6 +47,11 @@ interface NodeWork extends AutoCloseable {
   /** What it computes on, for the node's health. */
   String device();
 
+  /** What has been shown by opening it, for {@code doctor}. */
+  default String ability() {
+    return "the model loads on this machine";
+  }
+
   /** Whether the model, or its part, is loaded. */
   Check model();
 
@@ -51,4 +60,15 @@ interface NodeWork extends AutoCloseable {
 
   @Override
   void close();
+
+  /** The refusal of a node that could not fetch what its work needs. */
+  static JoinException cannotFetch(IOException cause) {
+    String why = VisibleText.of(String.valueOf(cause.getMessage()));
+    return cause instanceof NotAdmittedException
+        ? JoinException.permanent(why)
+        : JoinException.temporary(
+            "cannot get the run's files: "
+                + why
+                + "; the next join goes on where this one stopped");
+  }
 }

@@ -12,10 +12,9 @@ import org.estafette.training.engine.JavaEngine;
 import org.estafette.training.exchange.CentralExchange;
 import org.estafette.training.exchange.DecentralizedExchange;
 import org.estafette.training.exchange.Exchange;
-import org.estafette.training.feature.paths.ConfiguredPaths;
-import org.estafette.training.feature.paths.PathExchange;
+import org.estafette.training.exchange.ModuleExchange;
 import org.estafette.training.feature.privacy.PrivacyBudget;
-import org.estafette.training.feature.stages.ConfiguredStages;
+import org.estafette.training.feature.stages.Pipeline;
 import org.estafette.training.feed.Feed;
 import org.estafette.training.feed.StepBudget;
 import org.estafette.training.machine.ConfiguredThreads;
@@ -51,7 +50,7 @@ public record RunParts(
     Engine engine,
     Exchange exchange,
     PrivacyBudget privacy,
-    Supplier<Optional<ConfiguredStages>> chains,
+    Supplier<Optional<Pipeline>> chains,
     Optional<MachinePlan> machine,
     ConfiguredThreads threads,
     ProcessUsage usage,
@@ -122,14 +121,12 @@ public record RunParts(
   }
 
   /** The model's paths, each of which has its layout; empty if it has none. */
-  public Optional<ConfiguredPaths> paths() {
-    return exchange instanceof PathExchange mixture
-        ? Optional.of(mixture.paths())
-        : Optional.empty();
+  public Optional<ModuleExchange> paths() {
+    return exchange instanceof ModuleExchange mixture ? Optional.of(mixture) : Optional.empty();
   }
 
   /** Makes chains; empty if the plan allows none. Only a coordinator asks, so it is built then. */
-  public Optional<ConfiguredStages> stages() {
+  public Optional<Pipeline> stages() {
     return chains.get();
   }
 

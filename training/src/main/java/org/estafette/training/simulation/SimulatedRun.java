@@ -13,7 +13,6 @@ import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.path.Modules;
-import org.estafette.algorithm.path.SharedModules;
 import org.estafette.algorithm.peer.Peer;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.random.KeyedNoise;
@@ -46,6 +45,7 @@ import org.estafette.simulation.SimulationPlan;
 import org.estafette.simulation.SimulationState;
 import org.estafette.simulation.Simulator;
 import org.estafette.simulation.StepTime;
+import org.estafette.training.config.Extensions;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.ExchangeSection;
 import org.estafette.training.config.section.SimulationSection;
@@ -53,8 +53,6 @@ import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.exchange.DecentralizedExchange;
 import org.estafette.training.feature.regions.ConfiguredRegions;
 import org.estafette.training.feature.regions.SimulatedRegions;
-import org.estafette.training.feature.stages.ChainMachines;
-import org.estafette.training.feature.stages.ConfiguredStages;
 import org.estafette.training.method.ConfiguredFaults;
 import org.estafette.training.method.ConfiguredMailbox;
 import org.estafette.training.monitor.Line;
@@ -421,16 +419,18 @@ public final class SimulatedRun implements AutoCloseable {
   }
 
   private SimulatedChain chain(int slot, int incarnation, @Nullable PushEncoder encoder) {
-    ConfiguredStages stages = parts.stages().orElseThrow();
+
     SimulatedChain former = chains[slot];
-    ChainMachines machines =
-        former == null ? ChainMachines.of(config, stages.costs(), slot) : former.survivors();
+
     if (former != null) {
       chains[slot] = null;
       former.close();
     }
     SimulatedChain chain =
-        new SimulatedChain(stages, machines, slot, incarnation, encoder, pool::lease);
+        Extensions.all(SimulatedChain.Provider.class).stream()
+            .findFirst()
+            .orElseThrow(() -> Extensions.missing("--stages"))
+            .of(parts, former, slot, incarnation, encoder, pool::lease);
     chains[slot] = chain;
     if (former != null && !former.division().equals(chain.division())) {
       chain.division().forEach(this::noteOnStages);
@@ -657,7 +657,7 @@ public final class SimulatedRun implements AutoCloseable {
     }
     long version = monitor.now().version();
     long tokens = monitor.now().tokens();
-    Modules live = parts.paths().isPresent() ? SharedModules.of(server().state()) : null;
+    Modules live = parts.paths().isPresent() ? Modules.of(server().state()) : null;
     try (Modules modules = live == null ? null : live.hold(false)) {
       ModelAt model =
           modules == null
