@@ -42,19 +42,6 @@ public record ExchangeTag(int exchange, int part, double mass) {
     return part == PARAMETERS_PART;
   }
 
-  /** Part number of a message whose vector holds bytes in a format of the method. */
-  private static final int PACKED_PART = 254;
-
-  /** Tag of such a message. Only its {@link PrefixLease prefix} has a meaning. */
-  public static ExchangeTag packed(int exchange) {
-    return new ExchangeTag(exchange, PACKED_PART, 1);
-  }
-
-  /** Whether the vector holds {@link #packed} bytes and not numbers. */
-  public boolean isPacked() {
-    return part == PACKED_PART;
-  }
-
   /** Tag of a whole model in a round with a single exchange. */
   public static final ExchangeTag MODEL = new ExchangeTag(0, 0, 1);
 }

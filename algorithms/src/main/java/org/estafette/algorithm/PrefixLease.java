@@ -5,8 +5,8 @@ import org.estafette.memory.Lease;
 import org.estafette.memory.ReadableVector;
 
 /**
- * A leased vector of which only a prefix is sent; the receiver fills the rest with zeros, unless
- * the prefix is {@linkplain ExchangeTag#packed packed}.
+ * A leased vector of which only a prefix is sent; the receiver fills the rest with zeros, unless it
+ * belongs to a {@link DirectShare}.
  *
  * @param lease holds the whole vector
  * @param elements length of the prefix

@@ -18,5 +18,6 @@ public sealed interface Update extends Message permits Update.Conflatable, Updat
   sealed interface Conflatable extends Update permits GlobalModel, NeighbourModel {}
 
   /** A term of a sum: each counts exactly once. */
-  sealed interface Contribution extends Update permits PseudoGradient, MergedPush, NeighbourShare {}
+  sealed interface Contribution extends Update
+      permits PseudoGradient, MergedPush, NeighbourShare, DirectShare {}
 }

@@ -1,5 +1,6 @@
 package org.estafette.simulation;
 
+import org.estafette.algorithm.DirectShare;
 import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Message;
 import org.estafette.algorithm.NeighbourModel;
@@ -40,7 +41,7 @@ public record ProcessorTime(long parameters) {
     DirectWire.Size direct = DirectWire.size(message);
     if (direct != null) {
       // A head stands for the worker's encoding, and an answer for its adding, as without slices.
-      double each = DirectWire.isShare(message) ? OF_SLICE : who.isServer() ? 0 : OF_WORKER;
+      double each = message instanceof DirectShare ? OF_SLICE : who.isServer() ? 0 : OF_WORKER;
       return copies(direct.share() * each);
     }
     return switch (message) {

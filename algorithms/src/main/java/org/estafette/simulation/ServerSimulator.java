@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.SequencedMap;
 import java.util.SortedSet;
 import java.util.function.Supplier;
+import org.estafette.algorithm.DirectShare;
 import org.estafette.algorithm.Event;
 import org.estafette.algorithm.MergedPush;
 import org.estafette.algorithm.Participant;
@@ -18,7 +19,6 @@ import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.server.ServerWorker;
 import org.estafette.algorithm.server.WorkerRecord;
-import org.estafette.algorithm.server.direct.DirectWire;
 import org.estafette.algorithm.server.region.RegionServer;
 import org.estafette.fault.FaultEvent;
 import org.estafette.history.HistoryListener;
@@ -140,7 +140,7 @@ public final class ServerSimulator extends Simulator<ServerWorker> {
     injector.versionReached(server.version());
     if (setup.secondsPerUpdate() > 0
         && event instanceof Event.Received(Update update, double at)
-        && !DirectWire.isShare(update)) {
+        && !(update instanceof DirectShare)) {
       int updates = update instanceof MergedPush m ? m.members().size() : 1;
       serverNode.busyUntil = at + updates * setup.secondsPerUpdate();
       schedule(

@@ -1,12 +1,12 @@
 package org.estafette.simulation;
 
+import org.estafette.algorithm.DirectShare;
 import org.estafette.algorithm.Message;
 import org.estafette.algorithm.NeighbourModel;
 import org.estafette.algorithm.NeighbourShare;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Update;
-import org.estafette.algorithm.server.direct.DirectWire;
 import org.estafette.fault.ActiveFaults;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +43,7 @@ final class SimulatedNetwork {
     boolean repeated = false;
     if (message instanceof Update update) {
       simulator.history.sent(simulator.now, to, update);
-      if (to.isServer() && (update instanceof PseudoGradient || DirectWire.isShare(update))) {
+      if (to.isServer() && (update instanceof PseudoGradient || update instanceof DirectShare)) {
         pushBytes += Link.tensorBytes(update);
       } else if (from.id.isServer()) {
         answerBytes += Link.tensorBytes(update);
@@ -128,6 +128,7 @@ final class SimulatedNetwork {
           case PseudoGradient p -> new PseudoGradient(p.header(), p.delta().retain(), p.report());
           case NeighbourModel m -> new NeighbourModel(m.header(), m.tag(), m.parameters().retain());
           case NeighbourShare s -> new NeighbourShare(s.header(), s.tag(), s.values().retain());
+          case DirectShare s -> s.retain();
           default -> null; // Workers ignore a repeated answer of the server.
         };
     if (copy != null) {

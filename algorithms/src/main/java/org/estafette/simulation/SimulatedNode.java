@@ -17,7 +17,6 @@ import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.mailbox.UpdateQueue;
 import org.estafette.algorithm.peer.Peer;
-import org.estafette.algorithm.server.direct.DirectWire;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
@@ -146,10 +145,7 @@ final class SimulatedNode<P extends Participant> implements Effects {
     }
     worksUntil = Math.max(worksUntil, simulator.now) + seconds;
     ofLatest =
-        message instanceof PseudoGradient
-                || (message instanceof NeighbourShare && !DirectWire.isShare(message))
-            ? seconds
-            : ofLatest;
+        message instanceof PseudoGradient || message instanceof NeighbourShare ? seconds : ofLatest;
     simulator.schedule(worksUntil, id, incarnation, new ScheduledEvent.Handled(message, then));
   }
 

@@ -9,6 +9,7 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.estafette.algorithm.Decision;
+import org.estafette.algorithm.DirectShare;
 import org.estafette.algorithm.Ending;
 import org.estafette.algorithm.Event;
 import org.estafette.algorithm.Message;
@@ -18,7 +19,6 @@ import org.estafette.algorithm.Update;
 import org.estafette.algorithm.View;
 import org.estafette.algorithm.mailbox.Admission;
 import org.estafette.algorithm.mailbox.UpdateQueue;
-import org.estafette.algorithm.server.direct.DirectWire;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.fault.ActiveFaults;
@@ -209,7 +209,7 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
     SimulatedNode<P> sender = node(message.header().sender());
     sender.knownIncarnation = Math.max(sender.knownIncarnation, message.header().incarnation());
     UpdateQueue mailbox = node.mailbox;
-    if (mailbox == null || !(message instanceof Update update) || DirectWire.isShare(message)) {
+    if (mailbox == null || !(message instanceof Update update) || message instanceof DirectShare) {
       tell(node, new Event.Received(message, now));
       return;
     }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.estafette.actor.mailbox.UpdateEnvelope;
+import org.estafette.algorithm.DirectShare;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Pull;
@@ -41,7 +42,7 @@ public sealed interface ServerMessage {
   record DescribeRun(ActorRef<RunDescription> replyTo) implements ServerMessage, ControlMessage {}
 
   /** A message of a direct exchange has arrived, which no mailbox policy sees. */
-  record DirectArrived(Update update) implements ServerMessage {}
+  record DirectArrived(DirectShare update) implements ServerMessage {}
 
   /**
    * A worker registers.

@@ -31,10 +31,10 @@ import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.algorithm.DirectShare;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.algorithm.server.ServerState;
-import org.estafette.algorithm.server.direct.DirectWire;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.exchange.CentralExchange;
 import org.estafette.training.exchange.DecentralizedExchange;
@@ -318,8 +318,8 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             context
                 .getSelf()
                 .tell(
-                    DirectWire.isShare(u)
-                        ? new ServerMessage.DirectArrived(u)
+                    u instanceof DirectShare share
+                        ? new ServerMessage.DirectArrived(share)
                         : new ServerMessage.Deliver(u)));
     port.register(PeerId.SERVER, sink);
     if (model instanceof ServerDriver) {

@@ -20,6 +20,7 @@ import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.Decision;
+import org.estafette.algorithm.DirectShare;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Event;
 import org.estafette.algorithm.Header;
@@ -40,7 +41,6 @@ import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerSchedule;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.server.WorkerRecord;
-import org.estafette.algorithm.server.direct.DirectWire;
 import org.estafette.algorithm.server.encoding.EncodingServer;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.history.AssignedSteps;
@@ -583,7 +583,7 @@ final class ServerDriver implements ModelSource {
         update.discard();
         return;
       }
-      if (DirectWire.isShare(update)) {
+      if (update instanceof DirectShare) {
         setup
             .port()
             .send(

@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.Decision;
+import org.estafette.algorithm.DirectShare;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Event;
 import org.estafette.algorithm.ForwardingEffects;
@@ -26,7 +27,6 @@ import org.estafette.algorithm.server.ForwardingWorker;
 import org.estafette.algorithm.server.InitialParameters;
 import org.estafette.algorithm.server.LocalSgdWorker;
 import org.estafette.algorithm.server.ServerWorker;
-import org.estafette.algorithm.server.direct.DirectWire;
 import org.estafette.algorithm.server.direct.DirectWorker;
 import org.estafette.algorithm.server.encoding.EncodingWorker;
 import org.estafette.algorithm.server.region.RegionWorker;
@@ -330,7 +330,7 @@ final class ServerExchange implements WorkerExchange {
 
     @Override
     public void send(PeerId to, Message message) {
-      if (message instanceof Update share && DirectWire.isShare(share)) {
+      if (message instanceof DirectShare share) {
         sendShare(to, share);
         return;
       }

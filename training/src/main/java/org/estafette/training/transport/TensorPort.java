@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import org.estafette.algorithm.DirectShare;
 import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.MergedPush;
@@ -376,7 +377,7 @@ public final class TensorPort implements AutoCloseable {
     if (h.sender().isServer()) {
       // Like the pushes that are counted, those of the main server only.
       answerBytes.addAndGet(!servesRegion || destination.isRegion() ? bytes : 0);
-    } else if ((!servesRegion || h.sender().isRegion()) && !DirectWire.isShare(update)) {
+    } else if ((!servesRegion || h.sender().isRegion()) && !(update instanceof DirectShare)) {
       lastSent = bytes;
     }
     boolean local = to.equals(endpoint());
@@ -728,7 +729,7 @@ public final class TensorPort implements AutoCloseable {
 
     private void deliverDirect(
         FrameHeader frame, Update update, long bytes, Consumer<Update> sink) {
-      if (!(update instanceof NeighbourShare share && DirectWire.isShare(share))) {
+      if (!(update instanceof DirectShare share)) {
         throw new IllegalStateException(
             update.getClass().getSimpleName() + " (expected a message of a direct exchange)");
       }
@@ -736,8 +737,7 @@ public final class TensorPort implements AutoCloseable {
       pushBytes.addAndGet(slot == PeerId.SERVER.slot() ? bytes : 0);
       traffic.received(slot, bytes);
       sink.accept(
-          new NeighbourShare(
-              share.header(), share.tag(), new PrefixLease(share.values(), bytes / Float.BYTES)));
+          new DirectShare(share.header(), new PrefixLease(share.bytes(), bytes / Float.BYTES)));
     }
 
     /** Takes over a lease, and returns one whose vector has room for the decoded tensor. */
@@ -766,7 +766,7 @@ public final class TensorPort implements AutoCloseable {
             // Workers send their models to the run actor, too, on request.
             case NeighbourModel m -> !fromServer;
             case NeighbourShare s -> !toServer && !fromServer;
-            case MergedPush m -> false;
+            case MergedPush _, DirectShare _ -> false;
           };
       if (!fits) {
         throw new IllegalStateException(

@@ -3,11 +3,11 @@ package org.estafette.training.transport;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import org.estafette.algorithm.DirectShare;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.Encoding;
-import org.estafette.algorithm.server.direct.DirectWire;
 import org.estafette.training.wire.Payloads;
 import org.estafette.training.wire.UpdateCodec;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +44,7 @@ public final class Traffic {
       long bytes = Payloads.packedBytes(update);
       Encoding encoding = EncodedVector.encoding(UpdateCodec.payload(update));
       String codec =
-          DirectWire.isShare(update) ? null : encoding == null ? "none" : encoding.codec();
+          update instanceof DirectShare ? null : encoding == null ? "none" : encoding.codec();
       counter.updateAndGet(
           c -> new Count(c.sent() + bytes, c.received(), codec == null ? c.codec() : codec));
     }

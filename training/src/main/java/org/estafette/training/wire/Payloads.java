@@ -189,11 +189,6 @@ public final class Payloads {
    *     then, and the caller still owns it
    */
   public Update unpack(UpdateCodec.Read read, long bytes) throws UnreadableUpdateException {
-    if (read.update() instanceof NeighbourShare share && share.tag().isPacked()) {
-      // Filling the rest would cost far more than these few bytes.
-      Lease prefix = new PrefixLease(share.values(), Math.min(bytes, plainBytes()) / Float.BYTES);
-      return new NeighbourShare(share.header(), share.tag(), prefix);
-    }
     Encoding encoding = read.encoding();
     decode(read.update(), encoding, bytes);
     return encoding != null && read.update() instanceof PseudoGradient push

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.function.BiConsumer;
 import org.estafette.algorithm.Assignment;
+import org.estafette.algorithm.DirectShare;
 import org.estafette.algorithm.ExchangeTag;
 import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Header;
@@ -44,6 +45,7 @@ public final class UpdateCodec {
   private static final byte MODEL = 2;
   private static final byte NEIGHBOUR_MODEL = 3;
   private static final byte NEIGHBOUR_SHARE = 4;
+  private static final byte DIRECT_SHARE = 5;
   private static final byte WELCOME = 0;
   private static final byte APPLIED = 1;
   private static final byte REFUSED = 2;
@@ -90,6 +92,10 @@ public final class UpdateCodec {
         header(b, share.header());
         tag(b, share.tag());
       }
+      case DirectShare share -> {
+        b.put(DIRECT_SHARE);
+        header(b, share.header());
+      }
       case MergedPush merged ->
           throw new IllegalArgumentException(
               "a merged push of " + merged.members().size() + " cannot be sent");
@@ -104,6 +110,7 @@ public final class UpdateCodec {
       case GlobalModel model -> model.parameters();
       case NeighbourModel model -> model.parameters();
       case NeighbourShare share -> share.values();
+      case DirectShare share -> share.bytes();
       case MergedPush merged ->
           throw new IllegalArgumentException(
               "a merged push of " + merged.members().size() + " cannot be sent");
@@ -149,7 +156,8 @@ public final class UpdateCodec {
         }
         case NEIGHBOUR_MODEL -> new Read(new NeighbourModel(header, tag(b), payload), null);
         case NEIGHBOUR_SHARE -> new Read(new NeighbourShare(header, tag(b), payload), null);
-        default -> throw new UnreadableUpdateException("update kind=" + kind + " (expected 1 … 4)");
+        case DIRECT_SHARE -> new Read(new DirectShare(header, payload), null);
+        default -> throw new UnreadableUpdateException("update kind=" + kind + " (expected 1 … 5)");
       };
     } catch (BufferUnderflowException e) {
       throw new UnreadableUpdateException("update head of " + b.limit() + " bytes is truncated");

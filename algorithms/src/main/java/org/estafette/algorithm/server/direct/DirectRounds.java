@@ -17,10 +17,10 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.estafette.algorithm.DirectShare;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Event;
 import org.estafette.algorithm.Header;
-import org.estafette.algorithm.NeighbourShare;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Pull;
@@ -381,7 +381,7 @@ public final class DirectRounds {
   private void call(Exchange exchange, int slice, double now, Effects effects) {
     PeerId to = exchange.partition.owners().get(slice);
     Call call = exchange.call(slice, plan.patience(exchange.format.bits(), slack));
-    NeighbourShare own =
+    DirectShare own =
         wire.share(
             self,
             new Slice(exchange.number),
@@ -404,8 +404,7 @@ public final class DirectRounds {
     switch (event) {
       case Event.TimerFired e when e.timer().equals(TIMER) -> overdue = true;
       case Event.TimerFired e when e.timer().equals(SliceOwner.TIMER) -> owner.timedOut();
-      case Event.Received(NeighbourShare share, double now) when DirectWire.isShare(share) ->
-          received(share, now, effects);
+      case Event.Received(DirectShare share, double now) -> received(share, now, effects);
       default -> {
         return false;
       }
@@ -413,7 +412,7 @@ public final class DirectRounds {
     return true;
   }
 
-  private void received(NeighbourShare share, double now, Effects effects) {
+  private void received(DirectShare share, double now, Effects effects) {
     PeerId sender = share.header().sender();
     DirectWire.Read read =
         share.header().generation() == self.generation() && group.isLive(sender)
@@ -424,7 +423,7 @@ public final class DirectRounds {
     } else if (read != null && read.message() instanceof Slice slice) {
       owner.received(
           new Source(sender, share.header().incarnation(), slice.of()),
-          share.values().retain(),
+          share.bytes().retain(),
           read.tensor(),
           now);
     } else if (read != null && read.message() instanceof Want want) {
@@ -493,9 +492,9 @@ public final class DirectRounds {
         effects,
         (call, sum, values) -> {
           if (call.place().exchange() == exchange.number) {
-            NeighbourShare share =
+            DirectShare share =
                 wire.share(self, sum, values.segment(), exchange.format, exchange.slices());
-            call.receivers().forEach(receiver -> effects.send(receiver, DirectWire.copy(share)));
+            call.receivers().forEach(receiver -> effects.send(receiver, share.retain()));
             received(share, now, effects);
           }
         });

@@ -14,11 +14,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.estafette.algorithm.ExchangeTag;
+import org.estafette.algorithm.DirectShare;
 import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.Message;
-import org.estafette.algorithm.NeighbourShare;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PrefixLease;
 import org.estafette.algorithm.PseudoGradient;
@@ -47,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The bytes of a {@link DirectMessage}. A head is the payload of a push, the changes are that of an
- * answer, and all others travel as a {@link NeighbourShare}.
+ * answer, and all others travel as a {@link DirectShare}.
  *
  * <pre>
  *  0  long    the bytes of the tensor
@@ -61,9 +60,6 @@ public final class DirectWire {
 
   /** Of heads and changes. */
   public static final Encoding ENCODING = new Encoding("direct", 1);
-
-  /** No method of peers has so many exchanges in a round. */
-  private static final ExchangeTag TAG = ExchangeTag.packed(1 << 30);
 
   private static final int PREFIX = 32;
 
@@ -86,11 +82,6 @@ public final class DirectWire {
   private long sent;
 
   DirectWire() {}
-
-  /** Whether this is one of the messages that are neither a push nor an answer. */
-  public static boolean isShare(Message message) {
-    return message instanceof NeighbourShare share && share.tag().equals(TAG);
-  }
 
   /** Null if the message is none of a direct exchange. */
   public static @Nullable Size size(Message message) {
@@ -117,8 +108,8 @@ public final class DirectWire {
     if (payload != null && payload.encoding().equals(ENCODING)) {
       return segment(payload.memory()).asSlice(0, payload.bytes());
     }
-    return message instanceof NeighbourShare share && isShare(share)
-        ? segment(share.values()).asSlice(0, PrefixLease.bytes(share.values()))
+    return message instanceof DirectShare share
+        ? segment(share.bytes()).asSlice(0, PrefixLease.bytes(share.bytes()))
         : null;
   }
 
@@ -138,12 +129,12 @@ public final class DirectWire {
   }
 
   /** A message without a tensor. */
-  NeighbourShare share(Header from, DirectMessage message) {
+  DirectShare share(Header from, DirectMessage message) {
     return share(from, message, MemorySegment.NULL, new Size(0, 0));
   }
 
   /** A message with one of so many slices. */
-  NeighbourShare share(
+  DirectShare share(
       Header from,
       DirectMessage message,
       MemorySegment slice,
@@ -155,16 +146,10 @@ public final class DirectWire {
   /**
    * @param from names the run, the sender and the server's generation
    */
-  private NeighbourShare share(
-      Header from, DirectMessage message, MemorySegment tensor, Size size) {
+  private DirectShare share(Header from, DirectMessage message, MemorySegment tensor, Size size) {
     Header header =
         new Header(from.run(), from.sender(), from.incarnation(), ++sent, from.generation(), 0, 0);
-    return new NeighbourShare(header, TAG, write(message, tensor, size));
-  }
-
-  /** The same bytes for another receiver. */
-  static NeighbourShare copy(NeighbourShare share) {
-    return new NeighbourShare(share.header(), share.tag(), share.values().retain());
+    return new DirectShare(header, write(message, tensor, size));
   }
 
   private PrefixLease write(DirectMessage message, MemorySegment tensor, Size size) {

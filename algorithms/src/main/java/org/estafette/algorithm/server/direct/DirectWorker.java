@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.estafette.algorithm.DirectShare;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Event;
 import org.estafette.algorithm.ForwardingEffects;
 import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.Message;
-import org.estafette.algorithm.NeighbourShare;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Pull;
@@ -99,8 +99,7 @@ public final class DirectWorker extends ForwardingWorker {
   public void on(Event event, Effects effects) {
     now = event.at();
     switch (event) {
-      case Event.Received(NeighbourShare share, double _) when DirectWire.isShare(share) ->
-          received(share, effects);
+      case Event.Received(DirectShare share, double _) -> received(share, effects);
       case Event.Received(GlobalModel answer, double _) when DirectWire.carries(answer) ->
           answered(answer, effects);
       case Event.TimerFired e when e.timer().equals(SliceOwner.TIMER) -> owner.timedOut();
@@ -115,7 +114,7 @@ public final class DirectWorker extends ForwardingWorker {
     passOnAnswer(effects);
   }
 
-  private void received(NeighbourShare share, Effects effects) {
+  private void received(DirectShare share, Effects effects) {
     Header from = share.header();
     DirectWire.Read read =
         self == null || from.generation() != self.generation() ? null : DirectWire.read(share);
@@ -123,11 +122,11 @@ public final class DirectWorker extends ForwardingWorker {
       case Slice m ->
           owner.received(
               new Source(from.sender(), from.incarnation(), m.of()),
-              share.values().retain(),
+              share.bytes().retain(),
               Objects.requireNonNull(read).tensor(),
               now);
       case Sum m ->
-          sums.add(m.place(), share.values().retain(), Objects.requireNonNull(read).tensor());
+          sums.add(m.place(), share.bytes().retain(), Objects.requireNonNull(read).tensor());
       case Call m when from.sender().isServer() -> owner.called(m, now, effects);
       case Orders m when from.sender().isServer() -> follow(m);
       case Want m when from.sender().isServer() -> giveUp(m, effects);
@@ -158,13 +157,13 @@ public final class DirectWorker extends ForwardingWorker {
   }
 
   private void summed(Call call, Sum sum, PackedVector values, Effects effects) {
-    NeighbourShare share =
+    DirectShare share =
         wire.share(self(), sum, values.segment(), formats.numbered(call.format()), call.slices());
-    call.receivers().forEach(receiver -> send(receiver, DirectWire.copy(share), effects));
+    call.receivers().forEach(receiver -> send(receiver, share.retain(), effects));
     effects.send(PeerId.SERVER, share);
   }
 
-  private void send(PeerId to, NeighbourShare share, Effects effects) {
+  private void send(PeerId to, DirectShare share, Effects effects) {
     if (to.equals(self().sender())) {
       received(share, effects);
     } else {

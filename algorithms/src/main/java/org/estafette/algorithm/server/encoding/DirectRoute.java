@@ -5,32 +5,43 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Event;
 import org.estafette.algorithm.GlobalModel;
+import org.estafette.algorithm.MergedPush;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.PseudoGradient;
+import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.PushFormat;
 import org.estafette.algorithm.codec.EncodedVector;
+import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.scheduler.Transfer;
 import org.estafette.algorithm.server.HeldBack;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerSchedule;
 import org.estafette.algorithm.server.direct.DirectRounds;
+import org.estafette.algorithm.server.direct.DirectWire;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.PackedVector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answers to the workers that exchange directly. These share one {@link SentModel}, which only
- * their exchanges change. The answers at the end of a round wait for the exchange that carries its
- * pushes.
+ * The route of the {@linkplain org.estafette.algorithm.server.direct direct exchange}. Its members
+ * share one {@link SentModel}, which only their exchanges change. The answers at the end of a round
+ * wait for the exchange that carries its pushes.
+ *
+ * <p>A worker that has other parameters gets the difference in 4 bits, and then counts as having
+ * the same. The tenth that this leaves out is that of a few rounds, and only moves the point at
+ * which that worker takes its gradients.
  */
-final class GroupAnswers {
+final class DirectRoute implements Route {
 
   private static final String BEGIN = "exchange";
 
@@ -39,7 +50,8 @@ final class GroupAnswers {
    */
   private static final Lease NOTHING = Lease.unpooled(Float32Vector.allocate(1));
 
-  final DirectRounds rounds;
+  private final DirectRounds rounds;
+  private final AnswerEncoder encoder;
 
   private final Server server;
   private final Receivers receivers;
@@ -54,17 +66,21 @@ final class GroupAnswers {
 
   private int wanted;
 
+  /** The time of the latest event. */
+  private double latest;
+
   /**
    * @param server whose answers these are
    */
-  GroupAnswers(DirectRounds rounds, Server server, Receivers receivers) {
+  DirectRoute(DirectRounds rounds, Server server, Receivers receivers, AnswerEncoder encoder) {
+    this.encoder = encoder;
     this.rounds = rounds;
     this.server = server;
     this.receivers = receivers;
   }
 
   /** Decides anew who the members are. */
-  void regroup(double now, Effects effects) {
+  private void regroup(double now, Effects effects) {
     Map<SentModel, List<PeerId>> able = new LinkedHashMap<>();
     receivers.byWorker.forEach((worker, receiver) -> {
       if (receiver.known != null && isWanted(worker, receiver, now)) {
@@ -90,24 +106,25 @@ final class GroupAnswers {
   }
 
   /** A member whose steps are done still sums its slice of the others' last pushes. */
-  boolean staysToTheEnd(PeerId worker) {
+  @Override
+  public boolean staysToTheEnd(PeerId worker) {
     return rounds.isMember(worker) && new HeldBack(server).inLastRounds();
   }
 
   /** Lets the rules compare the two ways, once in a round. */
-  void review(double now) {
+  private void review(double now) {
     rounds.review(() -> server.exchangeTimes().ofWorkers(), now);
   }
 
   /** Whether only exchanges may change these parameters. */
-  boolean owns(SentModel known) {
+  private boolean owns(SentModel known) {
     return rounds.isActive() && known.equals(model);
   }
 
   /**
    * The parameters that the worker should be brought to, so that it can be a member; null for none.
    */
-  @Nullable SentModel toJoin(Answer answer, double now) {
+  private @Nullable SentModel toJoin(Answer answer, double now) {
     boolean joins =
         wanted > 1
             && rounds.isChosen()
@@ -123,7 +140,7 @@ final class GroupAnswers {
    *
    * @param endsRound whether the server has just ended a round
    */
-  boolean holds(Answer answer, boolean endsRound) {
+  private boolean holds(Answer answer, boolean endsRound) {
     GlobalModel message = answer.model();
     if (replacesHeld(queued, answer) || replacesHeld(awaiting, answer)) {
       return true;
@@ -158,18 +175,153 @@ final class GroupAnswers {
     return false;
   }
 
-  /** Takes over an event that the server within must not see, and says whether it was one. */
-  boolean takes(Event event, Effects effects) {
-    return (event instanceof Event.TimerFired e && e.timer().equals(BEGIN))
-        || rounds.takes(event, effects);
+  @Override
+  public @Nullable Event forServer(Event event, Effects effects) {
+    latest = event.at();
+    if (event instanceof Event.Started e) {
+      rounds.started(e.view().generation());
+    }
+    boolean own =
+        (event instanceof Event.TimerFired e && e.timer().equals(BEGIN))
+            || rounds.takes(event, effects);
+    return own ? null : outlined(event);
   }
 
-  /**
-   * Ends the exchange that is complete, or begins one that is due.
-   *
-   * @param send encodes and sends an answer that need not wait any longer
-   */
-  void advance(double now, Effects effects, Consumer<Answer> send) {
+  /** The event with outlines in place of heads; null if nothing is left of it. */
+  private @Nullable Event outlined(Event event) {
+    List<PseudoGradient> pushes =
+        switch (event) {
+          case Event.Received(PseudoGradient push, double _) -> List.of(push);
+          case Event.Received(MergedPush merged, double _) -> merged.members();
+          default -> List.of();
+        };
+    if (pushes.isEmpty()) {
+      return event;
+    }
+
+    List<PseudoGradient> sound =
+        pushes.stream().map(rounds::pushed).filter(Objects::nonNull).toList();
+    return sound.isEmpty()
+        ? null
+        : new Event.Received(
+            sound.size() == 1 ? sound.getFirst() : new MergedPush(sound), event.at());
+  }
+
+  @Override
+  public boolean pulled(Pull pull) {
+    return rounds.pulled(pull);
+  }
+
+  @Override
+  public boolean hasOffered(PeerId worker) {
+    return rounds.hasOffered(worker);
+  }
+
+  @Override
+  public void retain(Set<PeerId> live) {
+    rounds.retain(live);
+  }
+
+  @Override
+  public void beforeAnswer(PeerId to, Effects effects) {
+    rounds.beforeAnswer(to, effects);
+  }
+
+  @Override
+  public boolean takeSettled() {
+    return rounds.takeSettled();
+  }
+
+  @Override
+  public boolean isExchanging() {
+    return rounds.isRunning();
+  }
+
+  @Override
+  public double load(PeerId worker) {
+    return rounds.load(worker);
+  }
+
+  @Override
+  public List<String> takeNotes() {
+    return rounds.takeNotes();
+  }
+
+  @Override
+  public void close() {
+    rounds.close();
+  }
+
+  @Override
+  public List<Answer> due(List<Answer> answers, boolean endsRound, double now, Effects effects) {
+    if (endsRound) {
+      review(now);
+    }
+    regroup(now, effects);
+    List<Answer> due = new ArrayList<>(answers);
+    due.removeIf(answer -> holds(answer, endsRound));
+    due.replaceAll(this::between);
+    return due;
+  }
+
+  @Override
+  public void sends(Answer answer, GlobalModel encoded, double now, Effects effects) {
+    if (answer.receiver().direct) {
+      if (!DirectWire.carries(encoded)) {
+        rounds.fetches(answer.to());
+      }
+      regroup(now, effects); // The worker's next push depends on the parameters that it has now.
+    }
+  }
+
+  /** Answers a worker that has the members' parameters, or is to get them. */
+  @Override
+  public @Nullable GlobalModel encode(Answer answer, SentModel known, long base, boolean woken) {
+    Receiver receiver = answer.receiver();
+    long missed = known.position() - receiver.position;
+    boolean member = rounds.isMember(answer.to());
+    if (owns(known) && (member || missed > 0)) {
+      Lease names = rounds.naming(answer.to(), missed, base);
+      List<PackedVector> lacking =
+          names == null ? rounds.leaveBehind(answer.to(), missed, latest) : List.of();
+      if (!lacking.isEmpty()) {
+        // All that it has missed would take as long to send as it took to miss, so it goes on
+        // from where it is.
+        receivers.setKnown(receiver, known.before(lacking, encoder::lease));
+        return null;
+      }
+      GlobalModel sent =
+          names == null
+              ? encoder.since(receiver.position, base, answer, known)
+              : answer.with(names);
+      if (names != null) {
+        receivers.setKnown(receiver, known);
+      }
+      receiver.misfits = member ? 0 : AnswerEncoder.MOST_MISFITS;
+      return sent;
+    }
+    SentModel common = woken || missed > 0 ? null : toJoin(answer, latest);
+    PushEncoder ofGap = common == null ? null : encoder.forLongGaps();
+    if (common == null || ofGap == null) {
+      if (owns(known)) {
+        receivers.fork(receiver);
+      }
+      return null;
+    }
+    SentModel own = receivers.isShared(receiver) ? receivers.fork(receiver) : known;
+    Answer joining = new Answer(answer.to(), receiver, answer.with(common.parameters().retain()));
+    GlobalModel sent =
+        encoder.advance(joining, own, ofGap)
+            ? encoder.since(receiver.position, base, joining, own)
+            : encoder.whole(joining);
+    receivers.setKnown(receiver, common);
+    receiver.misfits = 0;
+    return sent;
+  }
+
+  /** Ends the exchange that is complete, or begins one that is due. */
+  @Override
+  public void advance(double now, Effects effects, Consumer<Answer> send) {
     if (rounds.advance(new Changed(effects), now, effects)) {
       awaiting.replaceAll(inOneFormat(awaiting));
       // Those that leave the group now still get the sums by their names.
@@ -230,7 +382,7 @@ final class GroupAnswers {
    * Has a member that is answered between two exchanges keep to the others' bits, and to its own
    * turns.
    */
-  Answer between(Answer answer) {
+  private Answer between(Answer answer) {
     PushFormat format = rounds.next(answer.to());
     return format == null ? unlessMember(answer) : answer.asking(format);
   }
@@ -264,8 +416,8 @@ final class GroupAnswers {
     answers.clear();
   }
 
-  /** Whether accepted pushes have yet to reach the model. */
-  boolean isBusy() {
+  @Override
+  public boolean isBusy() {
     return rounds.isRunning() || !queued.isEmpty();
   }
 
