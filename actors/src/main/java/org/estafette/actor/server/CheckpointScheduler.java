@@ -38,7 +38,7 @@ final class CheckpointScheduler {
   private final ActorContext<ServerMessage> context;
   private final TimerScheduler<ServerMessage> timers;
   private final StateCheckpoints checkpoints;
-  private final ModelSource model;
+  private final ModelStates model;
   private final RunMonitor monitor;
   private final EventLog log;
   private final LiveConfig config;
@@ -64,7 +64,7 @@ final class CheckpointScheduler {
       ActorContext<ServerMessage> context,
       TimerScheduler<ServerMessage> timers,
       StateCheckpoints checkpoints,
-      ModelSource model,
+      ModelStates model,
       RunMonitor monitor,
       EventLog log,
       LiveConfig config,

@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
  * processors take, and the user what holds the run back. Used by the actor's thread.
  */
 final class LineReview {
-  private final ModelSource model;
+  private final ModelLinks model;
   private final LinkMonitor links;
   private final WorkerRegistry workers;
   private final LineAdvice advice;
   private final int window = ReceiveWindow.limited();
 
-  LineReview(ModelSource model, LinkMonitor links, WorkerRegistry workers, LineAdvice advice) {
+  LineReview(ModelLinks model, LinkMonitor links, WorkerRegistry workers, LineAdvice advice) {
     this.model = model;
     this.links = links;
     this.workers = workers;

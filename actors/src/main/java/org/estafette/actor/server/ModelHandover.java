@@ -33,7 +33,7 @@ final class ModelHandover {
   private final long run;
   private final long generation;
   private final TensorPort port;
-  private final ModelSource model;
+  private final ModelStates model;
   private final Duration workerTimeout;
   private final Set<RegisteredWorker> unconfirmed = new HashSet<>();
   private long sequence;
@@ -44,7 +44,7 @@ final class ModelHandover {
       long run,
       long generation,
       TensorPort port,
-      ModelSource model,
+      ModelStates model,
       Duration workerTimeout) {
     this.context = context;
     this.run = run;

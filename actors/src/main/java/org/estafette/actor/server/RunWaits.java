@@ -21,7 +21,7 @@ final class RunWaits {
   /** The parts of the run's actor that can wait. */
   record Parts(
       WorkerRegistry workers,
-      ModelSource model,
+      ModelSteps model,
       PauseController pauses,
       StartGate gate,
       ScriptEndings scripts,

@@ -25,7 +25,7 @@ final class ScriptLength {
   private final StepBudget budget;
   private final LiveConfig config;
   private final RunMonitor monitor;
-  private final ModelSource model;
+  private final ModelSteps model;
   private final ValidationScheduler validations;
   private final ScriptLoops loops;
   private final Consumer<String> note;
@@ -37,7 +37,7 @@ final class ScriptLength {
       StepBudget budget,
       LiveConfig config,
       RunMonitor monitor,
-      ModelSource model,
+      ModelSteps model,
       ValidationScheduler validations,
       ScriptLoops loops,
       Consumer<String> note) {

@@ -34,7 +34,7 @@ final class ScriptLoops {
   private static final int STRAY_STEPS = 256;
 
   private final RunMonitor monitor;
-  private final ModelSource model;
+  private final ModelSteps model;
   private final Consumer<String> warn;
   private final BiConsumer<PeerId, String> dismiss;
 
@@ -69,7 +69,7 @@ final class ScriptLoops {
    */
   ScriptLoops(
       RunMonitor monitor,
-      ModelSource model,
+      ModelSteps model,
       boolean tokensGiven,
       Consumer<String> warn,
       BiConsumer<PeerId, String> dismiss) {

@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
 /** Keeps the whole models of validations off slow lines. Used by the actor's thread. */
 final class SlowLines {
   private final RunConfig config;
-  private final ModelSource model;
+  private final ModelLinks model;
   private final LinkMonitor links;
   private final boolean large;
   private final Set<PeerId> slowAtLast = new HashSet<>();
   private @Nullable FlatVector latest;
 
-  SlowLines(RunConfig config, long parameters, ModelSource model, LinkMonitor links) {
+  SlowLines(RunConfig config, long parameters, ModelLinks model, LinkMonitor links) {
     this.config = config;
     this.model = model;
     this.links = links;

@@ -22,7 +22,7 @@ import org.estafette.training.monitor.WorkGaps;
 final class StartGate {
   private final PauseController pauses;
   private final WorkerRegistry workers;
-  private final ModelSource model;
+  private final ModelSteps model;
   private final WorkGaps gaps;
   private final int nodes;
   private final String name;
@@ -33,7 +33,7 @@ final class StartGate {
   StartGate(
       PauseController pauses,
       WorkerRegistry workers,
-      ModelSource model,
+      ModelSteps model,
       WorkGaps gaps,
       int nodes,
       boolean machines) {

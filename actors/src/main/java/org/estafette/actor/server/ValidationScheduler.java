@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ValidationScheduler implements AutoCloseable {
   private final ActorContext<ServerMessage> context;
-  private final ModelSource model;
+  private final ModelStates model;
   private final RunMonitor monitor;
   private final DoubleSupplier clock;
   private final LiveConfig config;
@@ -49,7 +49,7 @@ final class ValidationScheduler implements AutoCloseable {
 
   ValidationScheduler(
       ActorContext<ServerMessage> context,
-      ModelSource model,
+      ModelStates model,
       RunMonitor monitor,
       DoubleSupplier clock,
       LiveConfig config,

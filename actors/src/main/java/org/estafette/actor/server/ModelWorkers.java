@@ -1,0 +1,53 @@
+package org.estafette.actor.server;
+
+import org.estafette.actor.control.RegisteredWorker;
+import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.algorithm.PeerId;
+import org.estafette.training.monitor.RunControl;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Who trains the model of a run: what a {@link ModelSource} is told of workers that come and go.
+ */
+interface ModelWorkers {
+  /** Whether a worker can register now; otherwise this keeps the message for later. */
+  default boolean admits(ServerMessage.Register registration) {
+    return true;
+  }
+
+  /** The slot of a registration that was just admitted; null for the usual one of a worker. */
+  default @Nullable PeerId slot(ServerMessage.Register registration) {
+    return null;
+  }
+
+  /** Tells a worker that it is registered. Repeated until the worker has received it. */
+  void welcome(RegisteredWorker worker);
+
+  /** Says whether a worker that is about to be welcomed trains on data of its own. */
+  default void ownData(PeerId worker, boolean own) {}
+
+  /** Says whether steps on such data are extra, or count towards the run's length. */
+  default void extraSteps(boolean extra) {}
+
+  /** Says whether a worker that is about to be welcomed can take parts of steps. */
+  default void dividesSteps(PeerId worker, boolean divides) {}
+
+  /** A worker has joined; it was welcomed before. */
+  default void joined(RegisteredWorker worker) {}
+
+  /** A worker has left, or was lost. It is no longer in the registry. */
+  void left(RegisteredWorker worker);
+
+  /** The same for a source to which it matters whether the worker left on purpose. */
+  default void left(RegisteredWorker worker, boolean orderly) {
+    left(worker);
+  }
+
+  /** Quarantines a worker for its answers; false if there is no quarantine for it. */
+  default boolean quarantine(PeerId worker, String why) {
+    return false;
+  }
+
+  /** Releases a worker from quarantine. */
+  RunControl.Reply release(ServerMessage.ReleaseWorker request);
+}

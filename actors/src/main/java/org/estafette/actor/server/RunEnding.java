@@ -1,0 +1,228 @@
+package org.estafette.actor.server;
+
+import akka.actor.typed.javadsl.ActorContext;
+import java.util.List;
+import java.util.stream.Stream;
+import org.estafette.actor.control.EventLog;
+import org.estafette.actor.control.PauseController;
+import org.estafette.actor.control.RegisteredWorker;
+import org.estafette.actor.protocol.RunEnd;
+import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.server.ServerState;
+import org.estafette.training.monitor.RunMonitor;
+import org.estafette.training.monitor.UnpushedSteps;
+import org.estafette.training.record.EventTopic;
+import org.estafette.training.record.Metric;
+import org.estafette.training.record.summary.Verdict;
+import org.estafette.training.validation.RunJudge;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ends a run: takes no more pushes, saves and validates the final model, hands it to the scripts,
+ * and completes the result. Used by the actor's thread.
+ */
+final class RunEnding {
+  private final ActorContext<ServerMessage> context;
+  private final RunActor.Setup setup;
+  private final ModelSource model;
+  private final WorkerRegistry workers;
+  private final PauseController pauses;
+  private final LinkMonitor links;
+  private final SlowLines slowLines;
+  private final @Nullable ScoringNodes scoring;
+  private final ValidationScheduler validations;
+  private final CheckpointScheduler checkpoints;
+  private final ScriptLength length;
+  private final ScriptEndings scripts;
+  private final RunMonitor monitor;
+  private final EventLog log;
+
+  private @Nullable RunEnd ending;
+
+  /** What the verdict says about the length of the scripts' loops. */
+  private List<Verdict.Finding> ofLength = List.of();
+
+  private @Nullable LastRounds lastRounds;
+  private boolean interrupted;
+  private boolean validatedLast;
+  private boolean savedLast;
+  private boolean dismissed;
+  private boolean over;
+
+  RunEnding(
+      ActorContext<ServerMessage> context,
+      RunActor.Setup setup,
+      ModelSource model,
+      WorkerRegistry workers,
+      PauseController pauses,
+      LinkMonitor links,
+      SlowLines slowLines,
+      @Nullable ScoringNodes scoring,
+      ValidationScheduler validations,
+      CheckpointScheduler checkpoints,
+      ScriptLength length,
+      ScriptEndings scripts) {
+    this.context = context;
+    this.setup = setup;
+    this.model = model;
+    this.workers = workers;
+    this.pauses = pauses;
+    this.links = links;
+    this.slowLines = slowLines;
+    this.scoring = scoring;
+    this.validations = validations;
+    this.checkpoints = checkpoints;
+    this.length = length;
+    this.scripts = scripts;
+    this.monitor = setup.log().monitor();
+    this.log = setup.log();
+  }
+
+  /** Why the run ends; null until then. */
+  @Nullable RunEnd reason() {
+    return ending;
+  }
+
+  boolean hasBegun() {
+    return ending != null;
+  }
+
+  /** Whether the workers have been told that the run is over. */
+  boolean hasDismissed() {
+    return dismissed;
+  }
+
+  /** Whether the result is complete, so that the actor can stop. */
+  boolean isOver() {
+    return over;
+  }
+
+  void pushed(PeerId worker) {
+    if (lastRounds != null) {
+      lastRounds.pushed(worker);
+    }
+  }
+
+  /** Interrupts the run once the rounds are in for which {@link #awaitLastRounds} waits. */
+  void reviewLastRounds() {
+    if (lastRounds != null && lastRounds.areIn(workers) && !model.isExchanging()) {
+      stop(RunEnd.INTERRUPTED);
+    }
+  }
+
+  /** Without a server, the model names only those that hold up the others. */
+  private List<PeerId> busy() {
+    return setup.config().withoutServer() && !model.busy().isEmpty()
+        ? workers.all().stream()
+            .map(RegisteredWorker::id)
+            .filter(id -> model.whyUnused(id).isEmpty())
+            .toList()
+        : model.busy();
+  }
+
+  void awaitLastRounds() {
+    lastRounds = new LastRounds(ending != null || pauses.paused() ? List.of() : busy());
+    context.scheduleOnce(
+        setup.config().network().cluster().leaveWithin(),
+        context.getSelf(),
+        new ServerMessage.StopRun(RunEnd.INTERRUPTED));
+  }
+
+  /** Someone who interrupts a run does not want to wait for its last validation either. */
+  void stop(RunEnd end) {
+    if (end instanceof RunEnd.Interrupted && !interrupted) {
+      interrupted = true;
+      log.event(Metric.RunKind.NOTE, EventTopic.INTERRUPTED.text(whatAnInterruptDoes()));
+    }
+    end(end);
+  }
+
+  private String whatAnInterruptDoes() {
+    if (!model.absence().isEmpty()) {
+      return "there is nothing new to save";
+    }
+    if (ending instanceof RunEnd.Finished && (!validatedLast || validations.inProgress())) {
+      return "saving the final model without its last validation";
+    }
+    UnpushedSteps lost = monitor.now().unpushed();
+    if (lost == null) {
+      return "saving a checkpoint";
+    }
+    return "saving a checkpoint, without the "
+        + (lost.steps() == 1 ? "step" : lost.steps() + " steps")
+        + " of unfinished rounds";
+  }
+
+  void end(RunEnd end) {
+    if (ending != null) {
+      return;
+    }
+    ending = end;
+    if (end instanceof RunEnd.Finished) {
+      ofLength = length.finish(scripts.stoppedBy());
+    }
+    pauses.over();
+    setup.faults().ending();
+    log.stopping(end);
+    links.pingAll(); // For the summary; the answers come while the last checkpoint is written.
+    if (scoring != null && end instanceof RunEnd.Finished) {
+      scoring.finished();
+    }
+    workers.all().forEach(slowLines::roundsEnd);
+    model.end(end);
+  }
+
+  boolean validatesLast() {
+    return ending instanceof RunEnd.Finished && !interrupted;
+  }
+
+  /** Saves the final model, validates it if the budget is used up, and completes the result. */
+  void conclude() {
+    RunEnd end = ending;
+    if (end == null || over || !model.ended()) {
+      return;
+    }
+    ServerState last = model.last();
+    monitor.endSteps(setup.log().clock().getAsDouble());
+    // First, because a validation may take long, or hang with the machine that computes it.
+    if (!checkpoints.inProgress() && !savedLast && last != null) {
+      savedLast = true;
+      monitor.gaps().saved(last.localSteps());
+      checkpoints.write(last);
+    }
+    if (validatesLast()) {
+      if (!validations.inProgress() && !validatedLast && last != null) {
+        validatedLast = true;
+        if (scoring != null) {
+          scoring.beginLast(workers);
+        }
+        validations.start(last, true);
+      }
+      if (validations.inProgress()) {
+        return;
+      }
+    }
+
+    if (!dismissed && !checkpoints.inProgress() && scripts.conclude(last)) {
+      dismissed = true;
+      scripts.awaitExits();
+      workers.dismissAll(end.reason());
+      setup.hosts().end(end.reason());
+    }
+    if (dismissed && (scripts.haveExited() || !validatesLast())) {
+      over = true;
+      monitor.end();
+      monitor
+          .scripts()
+          .judged(Stream.concat(ofLength.stream(), scripts.findings().stream()).toList());
+      RunResult result = checkpoints.result(end);
+      log.live()
+          .judged(
+              RunJudge.judge(
+                  setup.parts(), monitor, end.whyStopped(), result.checkpoint() != null));
+      setup.log().live().ended(end.reason());
+      setup.ending().result().complete(result);
+    }
+  }
+}
