@@ -75,6 +75,9 @@ public sealed interface Decision {
   record Wasted(PeerId worker, int incarnation, long round, int steps, long tokens, String reason)
       implements Decision {}
 
+  /** The mailbox reports a figure of its method. */
+  record Figure(String name, double value) implements Decision {}
+
   /** A synchronous round ended with {@code participants} pushes. */
   record RoundClosed(long round, int participants, long version) implements Decision {}
 

@@ -15,8 +15,8 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.mailbox.MergingQueue;
 import org.estafette.algorithm.mailbox.QueueOptions;
+import org.estafette.algorithm.outer.DelayedNesterov;
 import org.estafette.algorithm.outer.LinearOuter;
-import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.outer.StalenessPolicy;
 import org.estafette.algorithm.pace.GraceWindow;
 import org.estafette.algorithm.pace.LocalSteps;
@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class SimulatorTest {
   private static final int WORKERS = 5;
-  private static final Rules.DelayedNesterov RULE = new Rules.DelayedNesterov(0.7, 0.9, 4, 0.1);
+  private static final DelayedNesterov RULE = new DelayedNesterov(0.7, 0.9, 4, 0.1);
 
   /** A run and its components; closing it checks the leases. */
   private static final class Run implements AutoCloseable {

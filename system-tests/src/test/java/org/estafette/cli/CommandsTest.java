@@ -84,7 +84,7 @@ final class CommandsTest {
         List.of(
             List.of("strategy=relay", "relay.asynchronous=true", "relay.fill=half"),
             List.of("strategy=gossip", "gossip.method=powergossip", "gossip.asynchronous=true"),
-            List.of("strategy=gossip", "gossip.method=gradient-tracking", "mailbox=gossip"),
+            List.of("strategy=relay", "mailbox=gossip"),
             List.of("strategy=async", "mailbox=relay"))) {
       for (String command : List.of("train", "simulate")) {
         List<String> all = new ArrayList<>(List.of(command, "--set", "run.folder=" + runs));

@@ -92,13 +92,40 @@ final class ExamplesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"lion, 64000, 0.9", "newest, 128000, 0.9", "elastic, 128000, 0.9"})
+  @CsvSource({
+    "lion, 64000, 0.9",
+    "deadline, 32000, 0.9",
+    "newest, 128000, 0.9",
+    "elastic, 128000, 0.9"
+  })
   void shouldLearnInVirtualTime(String name, String tokens, double share) throws Exception {
     JsonNode summary = run("simulate", name, "--tokens", tokens);
     double[] losses = validations(name + "-simulate");
     assertThat(losses).hasSizeGreaterThan(2);
     assertThat(losses[losses.length - 1]).isLessThan(share * losses[0]);
     assertThat(summary.get("tokens").asLong()).isGreaterThanOrEqualTo(Long.parseLong(tokens));
+  }
+
+  @Test
+  void theDeadlineShouldOutliveAWorkerInVirtualTime() throws Exception {
+    Path out = dir.resolve("deadline-death");
+    JsonNode summary =
+        run(
+            "simulate",
+            "deadline",
+            "--tokens",
+            "32000",
+            "--faults",
+            EXAMPLES.resolve("deadline/death.conf").toString(),
+            "--out",
+            out.toString());
+    assertThat(summary.get("tokens").asLong()).isEqualTo(32000);
+    assertThat(summary.at("/worker_steps/worker-2").asInt()).isEqualTo(40);
+    // Two workers need 48 rounds of 1.11 s. If each lasted until its deadline, they would need 60
+    // s.
+    assertThat(summary.get("seconds").asDouble()).isLessThan(58);
+    assertThat(summary.get("validation_accuracy").asDouble()).isGreaterThan(0.9);
+    assertThat(out.resolve("metrics.jsonl")).content().contains("\"round_size\":2.0");
   }
 
   @Test

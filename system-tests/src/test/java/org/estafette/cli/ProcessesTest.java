@@ -134,6 +134,55 @@ final class ProcessesTest {
   }
 
   @Test
+  @Timeout(300)
+  void theMailboxOfTheGuideShouldOutliveAWorkerAndBeResumed() throws Exception {
+    String classes = dir.resolve("my").toString();
+    Path example = InProcessCli.ROOT.resolve("docs/examples/deadline");
+    assertThat(InProcessCli.call("compile", example.toString(), "--to", classes).status()).isZero();
+    List<String> command = new ArrayList<>(List.of(train(TinyRuns.text(dir), "100000000")));
+    command.add("--processes");
+    for (String setting :
+        List.of(
+            "mailbox=deadline",
+            "mailboxes.deadline.policy=org.example.Deadline",
+            "outer.rule=sgd",
+            "outer.weight=1",
+            "workers.count=3",
+            "workers.speeds=[0.3,0.3,0.2]",
+            "local-steps.count=5",
+            "model.batch=1",
+            "model.context=4",
+            "evaluation.sample=4",
+            "history.record=true",
+            "management.writes=true",
+            "management.port=0")) {
+      command.addAll(List.of("--set", setting));
+    }
+    ProcessBuilder training = programs.prepare("all", List.of(), command);
+    training.environment().put("ESTAFETTE_CLASSPATH", classes);
+    Process p = programs.start(training);
+    Duration timeout = Duration.ofSeconds(100);
+    await()
+        .atMost(timeout)
+        .until(() -> pushes("worker-0") > 0 && pushes("worker-1") > 0 && pushes("worker-2") > 0);
+    assertThat(process(p, 0).destroyForcibly()).isTrue();
+    await().atMost(timeout).until(this::bothPushedAfterARestart);
+    await().atMost(timeout).until(this::finishSoon);
+    assertThat(status(p)).as(output()).isZero();
+    assertThat(InProcessCli.call("history", "check", run().toString()).out())
+        .contains("violations none");
+
+    String more = Long.toString(loweredBudget + 400);
+    ProcessBuilder resumed =
+        programs.prepare(
+            "all",
+            List.of(),
+            List.of("train", "--resume", "--plain", "--out", run().toString(), "--tokens", more));
+    resumed.environment().put("ESTAFETTE_CLASSPATH", classes);
+    assertThat(status(programs.start(resumed))).as(output()).isZero();
+  }
+
+  @Test
   void shouldReplaceAStageThatIsKilledAndEndWell() throws Exception {
     List<String> command = new ArrayList<>(List.of(train(TinyRuns.text(dir), "100000000")));
     command.addAll(List.of("--processes", "--stages", "2"));

@@ -49,7 +49,7 @@ public final class FifoQueue implements UpdateQueue {
   public static final class Provider implements MailboxProvider {
     @Override
     public MethodInfo methodInfo() {
-      return MethodInfo.of("fifo", "In order of arrival.");
+      return MethodInfo.of("fifo", "The method of the other keys, in order of arrival.");
     }
 
     @Override

@@ -112,7 +112,7 @@ public final class GossipQueue implements UpdateQueue {
   public static final class Provider implements MailboxProvider {
     @Override
     public MethodInfo methodInfo() {
-      return MethodInfo.of("gossip", "The newest model of each neighbour.")
+      return MethodInfo.of("gossip", "Gossip; sets strategy.")
           .only(StrategyKind.RELAY, StrategyKind.GOSSIP);
     }
 

@@ -124,7 +124,7 @@ public final class MergingQueue implements UpdateQueue {
   public static final class Provider implements MailboxProvider {
     @Override
     public MethodInfo methodInfo() {
-      return MethodInfo.of("delayed-nesterov", "In order of arrival, with waiting pushes merged.")
+      return MethodInfo.of("delayed-nesterov", "Delayed Nesterov; sets outer.rule.")
           .only(StrategyKind.ASYNC, StrategyKind.SYNC);
     }
 

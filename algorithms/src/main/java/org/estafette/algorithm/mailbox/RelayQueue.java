@@ -130,7 +130,7 @@ public final class RelayQueue implements UpdateQueue {
   public static final class Provider implements MailboxProvider {
     @Override
     public MethodInfo methodInfo() {
-      return MethodInfo.of("relay", "Neighbours' messages in order of rounds.")
+      return MethodInfo.of("relay", "RelaySum; sets strategy.")
           .only(StrategyKind.RELAY, StrategyKind.GOSSIP);
     }
 

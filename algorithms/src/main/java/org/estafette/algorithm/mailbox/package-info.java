@@ -1,8 +1,10 @@
 /**
- * Mailbox policies: which update is delivered next, and which are merged, replaced or refused. Pure
- * data structures: {@code actors} wraps them as Akka mailboxes, the simulator uses them directly.
+ * A {@link org.estafette.algorithm.mailbox.Mailbox} is a method: it decides what becomes of
+ * updates. Before it stands an {@link org.estafette.algorithm.mailbox.UpdateQueue}, which orders
+ * the updates that arrive while their receiver is busy. {@code actors} wraps queues as Akka
+ * mailboxes, and the simulator uses them directly.
  *
- * <p>Allowed here: updates. Not allowed: Akka, locks, how an update changes a model.
+ * <p>Allowed here: updates. Not allowed: Akka, locks.
  */
 @NullMarked
 package org.estafette.algorithm.mailbox;

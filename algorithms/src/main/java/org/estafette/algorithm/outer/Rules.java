@@ -8,16 +8,17 @@ import com.google.auto.service.AutoService;
 import java.util.Optional;
 import org.apiguardian.api.API;
 import org.estafette.algorithm.method.MethodInfo;
-import org.estafette.algorithm.method.Option;
-import org.estafette.algorithm.method.Range;
 import org.estafette.kernel.LinearStep;
 
-/** The built-in outer rules. ε is the outer learning rate, β the momentum decay, g = w·Δ. */
+/**
+ * The built-in outer rules besides {@link DelayedNesterov}. ε is the outer learning rate, β the
+ * momentum decay, g = w·Δ.
+ */
 @API(status = API.Status.STABLE)
 public final class Rules {
   private Rules() {}
 
-  private static void check(double rate, double decay, int period) {
+  static void check(double rate, double decay, int period) {
     if (!(rate > 0) || !Double.isFinite(rate)) {
       throw new IllegalArgumentException("outer rate=" + rate + " (expected > 0)");
     }
@@ -153,97 +154,6 @@ public final class Rules {
       @Override
       OuterRule rule(Request request) {
         return new Nesterov(request.get(RATE), request.get(MOMENTUM));
-      }
-    }
-  }
-
-  /**
-   * Delayed Nesterov (Liu et al., arXiv 2401.09135, Algorithm 3): the gradient is applied at each
-   * push, the momentum is updated only at each N-th.
-   *
-   * <pre>
-   * b ← b + g
-   * (t+1) mod N = 0:  m ← βm + b/N;  x ← x − ε((1 − cN + c)·β·m + g/N);  b ← 0
-   * otherwise:        x ← x − ε( c·β·m + g/N)
-   * </pre>
-   *
-   * @param period N ≥ 1
-   * @param spread c in [0, 1/N]: how much of the momentum is applied between updates
-   */
-  public record DelayedNesterov(double rate, double decay, int period, double spread)
-      implements OuterRule {
-    /** Checks all values. */
-    public DelayedNesterov {
-      check(rate, decay, period);
-      if (!(spread >= 0 && spread <= 1.0 / period + 1e-12)) {
-        throw new IllegalArgumentException(
-            "delayed-Nesterov spread c="
-                + spread
-                + " (expected 0 <= c <= 1/N = "
-                + 1.0 / period
-                + ")");
-      }
-    }
-
-    @Override
-    public LinearStep step(long counter, double weight) {
-      double fromGradient = rate * weight / period;
-      if ((counter + 1) % period == 0) {
-        double share = 1 - spread * period + spread;
-        return LinearStep.refresh(
-            decay, 1.0 / period, weight, rate * share * decay, fromGradient, 0);
-      }
-      return LinearStep.accumulate(weight, rate * spread * decay, fromGradient);
-    }
-
-    @Override
-    public boolean keepsMomentum() {
-      return true;
-    }
-
-    @Override
-    public boolean keepsBuffer() {
-      return true;
-    }
-
-    @Override
-    public double displacement(double weight) {
-      return weight * rate / (period * (1 - decay));
-    }
-
-    /** {@code outer.rule = "delayed-nesterov"}. */
-    @AutoService(OuterProvider.class)
-    public static final class Provider extends LinearProvider {
-      private static final Option<Double> SPREAD =
-          Option.number(
-              "spread",
-              0.0,
-              Range.within(0, 1),
-              "c: momentum applied between two refreshes, at most 1/N.");
-
-      @Override
-      public MethodInfo methodInfo() {
-        return MethodInfo.of(
-            "delayed-nesterov",
-            "Each push moves the parameters, every N-th the momentum.",
-            RATE,
-            MOMENTUM,
-            PERIOD,
-            SPREAD);
-      }
-
-      @Override
-      OuterRule rule(Request request) {
-        return new DelayedNesterov(
-            request.get(RATE),
-            request.get(MOMENTUM),
-            OuterOptions.period(request),
-            request.get(SPREAD));
-      }
-
-      @Override
-      public boolean averages() {
-        return true;
       }
     }
   }

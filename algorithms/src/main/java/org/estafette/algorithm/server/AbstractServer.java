@@ -107,7 +107,11 @@ abstract class AbstractServer implements Server {
       case Event.RoundTrained e -> e.delta().close();
       case Event.RoundDropped e -> {}
     }
+    afterEvent(event.at(), effects);
   }
+
+  /** Called when an event has been handled. */
+  void afterEvent(double at, Effects effects) {}
 
   private void received(Message message, double at, Effects effects) {
     switch (message) {
@@ -208,7 +212,7 @@ abstract class AbstractServer implements Server {
     int lost = budget.reclaim(worker);
     guard.left(worker);
     model.forget(worker.id());
-    forget(worker);
+    forget(worker, effects);
     if (worker.live()) {
       effects.decided(new Decision.Left(worker.id(), worker.receipts.incarnation(), lost));
     }
@@ -216,7 +220,7 @@ abstract class AbstractServer implements Server {
   }
 
   /** Called after a worker has left: no push is expected from it and no answer is due. */
-  abstract void forget(KnownWorker worker);
+  abstract void forget(KnownWorker worker, Effects effects);
 
   /** Discards a push, and records why. */
   final void refuse(
@@ -477,7 +481,10 @@ abstract class AbstractServer implements Server {
               + "): it was written by another version of Estafette");
     }
     Set<String> names = new LinkedHashSet<>(saved.vectors().keySet());
-    names.removeIf(name -> ParameterSnapshots.isKept(name) || LongRoundMomentum.owns(name));
+    names.removeIf(name ->
+        ParameterSnapshots.isKept(name)
+            || LongRoundMomentum.owns(name)
+            || MailboxVectors.owns(name));
     if (!names.equals(present.keySet())) {
       throw new IllegalArgumentException(
           "saved state contains "

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.Effects;
@@ -25,9 +26,14 @@ final class IdleWorkers {
 
   private final AbstractServer server;
   private final AsyncSharing sharing;
+
+  /** Whether a worker's round is not late, because its push waits in the mailbox. */
+  private final Predicate<KnownWorker> hasPushed;
+
   private boolean timerSet;
 
-  IdleWorkers(AbstractServer server, AsyncSharing sharing) {
+  IdleWorkers(AbstractServer server, AsyncSharing sharing, Predicate<KnownWorker> hasPushed) {
+    this.hasPushed = hasPushed;
     this.server = server;
     this.sharing = sharing;
   }
@@ -92,7 +98,7 @@ final class IdleWorkers {
       if (idle.isEmpty()) {
         break;
       }
-      if (holder.training() && holder.rival() == null) {
+      if (holder.training() && holder.rival() == null && !hasPushed.test(holder)) {
         Round late = holder.round();
         KnownWorker backup =
             byWork.computeIfAbsent(late.work(), work -> sharing.backupAmong(idle, work));

@@ -11,6 +11,7 @@ import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.RoundReport;
+import org.estafette.algorithm.mailbox.Mailbox;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.outer.PhasedOuter;
 import org.estafette.algorithm.scheduler.Weighting;
@@ -26,7 +27,10 @@ import org.jspecify.annotations.Nullable;
  * when a worker pushes Δ, computed from version v:
  *     refuse Δ if it is unusable                     AdmissionGuard
  *     w ← weight · staleness(version − v) · clip     Weighting
+ *     hand Δ and w to the method                     Mailbox
+ * when the mailbox applies Δ, by default at once:
  *     x ← outer(x, w·Δ);  version ← version + 1      SharedModel
+ * when the mailbox answers, by default at once:
  *     hold the answer                                HeldAnswers
  * when the common round or the grace window ends, or at once without them:
  *     send each held worker x and its next round     RoundScheduler
@@ -39,9 +43,12 @@ public final class ParameterServer extends AbstractServer {
   private final AsyncSharing sharing;
   private final HeldAnswers held;
   private final IdleWorkers idle;
+  private final ServerMailbox mailbox;
 
-  /** The weights of the pushes that are being applied. */
-  private double[] weights = new double[1];
+  /** A server that applies each push as it arrives. */
+  public ParameterServer(ServerPlan plan, FlatVector parameters, OuterOptimizer outer) {
+    this(plan, parameters, outer, Mailbox.ON_ARRIVAL);
+  }
 
   /**
    * A server for these parameters.
@@ -49,9 +56,11 @@ public final class ParameterServer extends AbstractServer {
    * @param parameters x; the server owns them from now on
    * @param outer for vectors of the same length and precision
    */
-  public ParameterServer(ServerPlan plan, FlatVector parameters, OuterOptimizer outer) {
+  public ParameterServer(
+      ServerPlan plan, FlatVector parameters, OuterOptimizer outer, Mailbox mailbox) {
     this(
         plan,
+        mailbox,
         Policies.asynchronous(plan),
         scheduled -> WholeModel.asynchronous(plan, scheduled, parameters, outer));
     if (outer instanceof PhasedOuter) {
@@ -66,7 +75,7 @@ public final class ParameterServer extends AbstractServer {
    * @param model the server owns it from now on
    */
   public ParameterServer(ServerPlan plan, SharedModel model) {
-    this(plan, Policies.asynchronous(plan), scheduled -> model);
+    this(plan, Mailbox.ON_ARRIVAL, Policies.asynchronous(plan), scheduled -> model);
     if (plan.compensation() != 0) {
       throw new IllegalArgumentException(
           "delay compensation (expected none: it needs one vector of all parameters)");
@@ -75,13 +84,15 @@ public final class ParameterServer extends AbstractServer {
 
   private ParameterServer(
       ServerPlan plan,
+      Mailbox mailbox,
       Policies<AsyncSharing> policies,
       Function<WeighedWorkers, SharedModel> model) {
     super(plan, policies, model, null);
     this.weighting = policies.weighting();
     this.sharing = policies.sharing();
     this.held = new HeldAnswers(plan.grace(), workers, sharing);
-    this.idle = new IdleWorkers(this, sharing);
+    this.mailbox = new ServerMailbox(mailbox, this, held);
+    this.idle = new IdleWorkers(this, sharing, this.mailbox::keeps);
   }
 
   public ServerPlan plan() {
@@ -114,7 +125,7 @@ public final class ParameterServer extends AbstractServer {
   @Override
   void onPushes(List<PseudoGradient> pushes, double at, Effects effects) {
     reviewWorkers(at);
-    boolean overtook = applyOrRefuse(pushes, at, effects);
+    boolean overtook = receiveOrRefuse(pushes, at, effects);
     reviewWorkers(at);
     answerIfDue(at, effects);
     if (overtook) {
@@ -124,19 +135,15 @@ public final class ParameterServer extends AbstractServer {
   }
 
   /**
-   * Applies all acceptable pushes, in order, in one pass.
+   * Hands all acceptable pushes to the mailbox, in order.
    *
    * @return whether one of them has overtaken a rival
    */
-  private boolean applyOrRefuse(List<PseudoGradient> pushes, double at, Effects effects) {
-    if (weights.length < pushes.size()) {
-      weights = new double[pushes.size()];
-    }
-    List<PseudoGradient> admitted = new ArrayList<>(pushes.size());
+  private boolean receiveOrRefuse(List<PseudoGradient> pushes, double at, Effects effects) {
     List<RefusedPush> refused = new ArrayList<>();
     boolean overtook = false;
     for (PseudoGradient push : pushes) {
-      long staleness = version + admitted.size() - push.header().version();
+      long staleness = mailbox.version() - push.header().version();
       AdmissionGuard.Checked checked = guard.push(push, generation, version);
       Outcome.Refused why = checked.refusal() != null ? checked.refusal() : tooLate(push, at);
       double discount = why == null ? plan.staleness().factor(staleness) : 0;
@@ -153,19 +160,11 @@ public final class ParameterServer extends AbstractServer {
       overtook |= overtakeRival(sender);
       weighting.accepted(push, sender, scheduled);
       double weight = model.commonWeight(weighting.weigh(push, sender, scheduled, at));
-      weights[admitted.size()] =
-          weight
-              * discount
-              * guard.trust(push)
-              * guard.recordAndWeigh(push, checked, sender, effects);
-      admitted.add(push);
-      if (plan.compensation() != 0) {
-        // Compensation depends on the parameters at the moment this push is applied.
-        outerStep(admitted, at, effects);
-        admitted.clear();
-      }
+      double trusted = weight * discount * guard.trust(push);
+      mailbox.receive(
+          push, trusted * guard.recordAndWeigh(push, checked, sender, effects), at, effects);
     }
-    outerStep(admitted, at, effects);
+    mailbox.commit(at, effects);
     // Answer refusals last: a duplicate's original may be among the pushes just applied.
     for (RefusedPush push : refused) {
       onRefused(push.header(), push.why(), at, effects);
@@ -194,26 +193,15 @@ public final class ParameterServer extends AbstractServer {
     return rival != null;
   }
 
-  private void outerStep(List<PseudoGradient> admitted, double at, Effects effects) {
-    if (!admitted.isEmpty()) {
-      model.apply(
-          admitted,
-          weights,
-          scheduled,
-          effects,
-          j -> publish(admitted.get(j), weights[j], admitted.size() > 1, at, effects));
-    }
-  }
-
-  /** Publishes the version that a push has made, and holds the answer to it. */
-  private void publish(
-      PseudoGradient push, double weight, boolean merged, double at, Effects effects) {
+  /**
+   * Counts the steps of a push that is in the model, and publishes the version that it has made.
+   */
+  Outcome publish(PseudoGradient push, double weight, boolean merged, Effects effects) {
     KnownWorker sender = scheduled.sender(push);
     Header h = push.header();
     RoundReport report = push.report();
     long staleness = version - h.version();
     version++;
-    measure(sender, push, at);
     if (sender.training()) {
       held.roundTook(sender.timings.cycle());
     }
@@ -221,8 +209,8 @@ public final class ParameterServer extends AbstractServer {
     workers.covers(sender, report.coverage());
     tokens += budget.complete(sender, report);
     effects.decided(new Decision.Applied(h, report, staleness, weight, version, merged));
-    held.add(sender, h.sequence(), new Outcome.Applied(version, staleness, weight));
     push.discard();
+    return new Outcome.Applied(version, staleness, weight);
   }
 
   private void answerIfDue(double at, Effects effects) {
@@ -263,6 +251,12 @@ public final class ParameterServer extends AbstractServer {
   @Override
   void onPull(Pull pull, KnownWorker worker, double at, Effects effects) {
     Header h = pull.header();
+    if (mailbox.keeps(worker)) {
+      if (!worker.receipts.isNew(h)) {
+        return; // The worker has pushed since, and waits for the answer to that.
+      }
+      forgetInMailbox(worker, effects);
+    }
     Outcome outcome = worker.receipts.welcome();
     if (pull.diverged() && worker.receipts.isNew(h)) {
       outcome = guard.diverged(h, effects);
@@ -284,8 +278,8 @@ public final class ParameterServer extends AbstractServer {
       return;
     }
     KnownWorker worker = join(h, effects);
-    if (held.has(worker)) {
-      return; // One of its pushes was applied; the answer follows when the window closes.
+    if (held.has(worker) || mailbox.keeps(worker)) {
+      return; // One of its pushes was accepted, and the answer to that will follow.
     }
     if (h.generation() == generation
         && worker.receipts.isNew(h)
@@ -297,6 +291,12 @@ public final class ParameterServer extends AbstractServer {
       replan(at); // Its link is known now, and longer rounds may make it useful.
     }
     worker.receipts.recordSeen(h);
+    reply(worker, h.sequence(), worker.receipts.outcomeOfRefusal(h, why, generation), at, effects);
+  }
+
+  /** Ends the round of a push that the mailbox has refused, and answers its sender. */
+  void turnAway(KnownWorker worker, Header h, Outcome.Refused why, double at, Effects effects) {
+    passOn(worker, at, effects);
     reply(worker, h.sequence(), worker.receipts.outcomeOfRefusal(h, why, generation), at, effects);
   }
 
@@ -326,6 +326,17 @@ public final class ParameterServer extends AbstractServer {
     } else if (timer.equals(IdleWorkers.TIMER)) {
       replan(at);
       idle.onTimer(at, effects);
+    } else if (timer.equals(ServerMailbox.TIMER)) {
+      mailbox.onTimer();
+    }
+  }
+
+  @Override
+  void afterEvent(double at, Effects effects) {
+    while (mailbox.wake(at, effects)) {
+      reviewWorkers(at);
+      answerIfDue(at, effects);
+      sharing.afterEvent(idle, at, effects);
     }
   }
 
@@ -357,8 +368,15 @@ public final class ParameterServer extends AbstractServer {
   }
 
   @Override
-  void forget(KnownWorker worker) {
+  void forget(KnownWorker worker, Effects effects) {
     held.forget(worker);
+    forgetInMailbox(worker, effects);
+  }
+
+  private void forgetInMailbox(KnownWorker worker, Effects effects) {
+    if (mailbox.forget(worker, effects)) {
+      finish(effects); // The answer to the run's last push would have ended the run.
+    }
   }
 
   @Override
@@ -380,12 +398,21 @@ public final class ParameterServer extends AbstractServer {
 
   @Override
   public ServerState state() {
-    return state(held.state(), held.windowEnds());
+    ServerState state = state(held.state(), held.windowEnds());
+    mailbox.vectors.addTo(state.vectors());
+    return state;
+  }
+
+  @Override
+  public void close() {
+    mailbox.close();
+    super.close();
   }
 
   @Override
   public void restore(ServerState state) {
     super.restore(state);
+    mailbox.vectors.restore(state.vectors());
     held.restore(state);
     // A simulation restores its timers; any other run begins a new generation.
     idle.restoreTimer(!finished && workers.any(KnownWorker::waiting));

@@ -324,7 +324,7 @@ public final class RoundCoordinator extends AbstractServer {
   }
 
   @Override
-  void forget(KnownWorker worker) {
+  void forget(KnownWorker worker, Effects effects) {
     outcomes.remove(worker.id());
     expected.remove(worker.id());
   }

@@ -14,6 +14,7 @@ import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.View;
+import org.estafette.algorithm.outer.DelayedNesterov;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterRule;
 import org.estafette.algorithm.outer.Rules;
@@ -43,7 +44,7 @@ class MergingTest {
     for (Precision p : Precision.values()) {
       for (int n : new int[] {1, 2, 3, 8}) {
         for (double c : new double[] {0, 0.5 / n, 1.0 / n}) {
-          all.add(Arguments.of(new Rules.DelayedNesterov(0.7, 0.9, n, c), n, p));
+          all.add(Arguments.of(new DelayedNesterov(0.7, 0.9, n, c), n, p));
         }
         all.add(Arguments.of(new Rules.FedBuff(0.8, n), n, p));
         all.add(Arguments.of(new Rules.BufferedNesterov(0.7, 0.9, n), n, p));

@@ -19,10 +19,10 @@ class RulesTest {
         new Rules.Sgd(0.7),
         new Rules.HeavyBall(0.07, 0.9),
         new Rules.Nesterov(0.07, 0.9),
-        new Rules.DelayedNesterov(0.7, 0.9, 4, 0),
-        new Rules.DelayedNesterov(0.7, 0.9, 4, 0.1),
-        new Rules.DelayedNesterov(0.7, 0.9, 4, 0.25),
-        new Rules.DelayedNesterov(0.7, 0.9, 1, 0),
+        new DelayedNesterov(0.7, 0.9, 4, 0),
+        new DelayedNesterov(0.7, 0.9, 4, 0.1),
+        new DelayedNesterov(0.7, 0.9, 4, 0.25),
+        new DelayedNesterov(0.7, 0.9, 1, 0),
         new Rules.BufferedNesterov(0.7, 0.9, 3),
         new Rules.FedBuff(0.9, 5));
   }
@@ -98,8 +98,7 @@ class RulesTest {
         .hasMessageContaining("outer rate=0.0 (expected > 0)");
     assertThatThrownBy(() -> new Rules.Nesterov(1, 1)).hasMessageContaining("outer momentum=1.0");
     assertThatThrownBy(() -> new Rules.FedBuff(1, 0)).hasMessageContaining("outer period=0");
-    assertThatThrownBy(() -> new Rules.DelayedNesterov(1, 0.9, 4, 0.3))
-        .hasMessageContaining("c=0.3");
+    assertThatThrownBy(() -> new DelayedNesterov(1, 0.9, 4, 0.3)).hasMessageContaining("c=0.3");
     assertThatThrownBy(() -> new Rules.HeavyBall(Double.NaN, 0)).hasMessageContaining("rate=NaN");
   }
 

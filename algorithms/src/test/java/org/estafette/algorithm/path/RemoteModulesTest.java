@@ -13,9 +13,9 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.estafette.algorithm.Packet;
 import org.estafette.algorithm.PacketSender;
+import org.estafette.algorithm.outer.DelayedNesterov;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterOptimizer;
-import org.estafette.algorithm.outer.Rules;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Lease;
@@ -44,7 +44,7 @@ class RemoteModulesTest {
   private RemoteModules store = connect(List.of(1, 2, 3, 1, 2), 1);
 
   private static OuterOptimizer outer(long length) {
-    return new LinearOuter(new Rules.DelayedNesterov(0.7, 0.9, 3, 0.1), length, Precision.FLOAT32);
+    return new LinearOuter(new DelayedNesterov(0.7, 0.9, 3, 0.1), length, Precision.FLOAT32);
   }
 
   private PacketSender sender(int from) {

@@ -10,6 +10,7 @@ import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.outer.AdamOuter;
 import org.estafette.algorithm.outer.AveragingOuter;
+import org.estafette.algorithm.outer.DelayedNesterov;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.outer.OuterRule;
@@ -106,8 +107,7 @@ class CoveredPushesTest {
 
   @Test
   void delayedNesterovShouldEndEachPeriodWhereARoundWould() {
-    try (ServerRig each =
-            asynchronous(ServerRig.plan(1000), new Rules.DelayedNesterov(1, 0.5, 2, 0));
+    try (ServerRig each = asynchronous(ServerRig.plan(1000), new DelayedNesterov(1, 0.5, 2, 0));
         ServerRig together = rounds(outer(new Rules.Nesterov(1, 0.5)), new Mean(), 0)) {
       // Pushes of 0 tell the server who covers what.
       each.give(push(each, 0, 2, 0, LEFT));
@@ -146,7 +146,7 @@ class CoveredPushesTest {
 
   @Test
   void mergedPushesShouldGiveWhatSingleOnesGive() {
-    OuterRule rule = new Rules.DelayedNesterov(0.7, 0.9, 2, 0.1);
+    OuterRule rule = new DelayedNesterov(0.7, 0.9, 2, 0.1);
     try (ServerRig single = asynchronous(ServerRig.plan(1000), rule);
         ServerRig merged = asynchronous(ServerRig.plan(1000), rule)) {
       for (int sequence = 2; sequence < 5; sequence++) {

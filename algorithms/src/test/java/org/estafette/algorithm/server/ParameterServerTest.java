@@ -19,6 +19,7 @@ import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.View;
+import org.estafette.algorithm.outer.DelayedNesterov;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.outer.StalenessPolicy;
@@ -40,8 +41,7 @@ class ParameterServerTest {
     return new ParameterServer(
         plan,
         Float64Vector.zeros(ServerRig.DIMENSION),
-        new LinearOuter(
-            new Rules.DelayedNesterov(1, 0.5, 2, 0), ServerRig.DIMENSION, Precision.FLOAT64));
+        new LinearOuter(new DelayedNesterov(1, 0.5, 2, 0), ServerRig.DIMENSION, Precision.FLOAT64));
   }
 
   private static ServerRig rig(ServerPlan plan, int workers) {

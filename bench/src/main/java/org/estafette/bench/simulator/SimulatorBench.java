@@ -9,8 +9,8 @@ import java.util.Locale;
 import java.util.Map;
 import org.estafette.algorithm.mailbox.FifoQueue;
 import org.estafette.algorithm.mailbox.QueueOptions;
+import org.estafette.algorithm.outer.DelayedNesterov;
 import org.estafette.algorithm.outer.LinearOuter;
-import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.outer.StalenessPolicy;
 import org.estafette.algorithm.pace.GraceWindow;
 import org.estafette.algorithm.pace.LocalSteps;
@@ -140,8 +140,7 @@ public final class SimulatorBench {
             ServerPlan.ScheduleScope.SHARD,
             0);
     FlatVector x = Precision.FLOAT64.zeros(1);
-    LinearOuter outer =
-        new LinearOuter(new Rules.DelayedNesterov(0.7, 0.9, 4, 0), 1, Precision.FLOAT64);
+    LinearOuter outer = new LinearOuter(new DelayedNesterov(0.7, 0.9, 4, 0), 1, Precision.FLOAT64);
     Server server =
         sync
             ? new RoundCoordinator(plan, x, outer, RoundCoordinator.Averaging.UNIFORM, workers, 1e9)

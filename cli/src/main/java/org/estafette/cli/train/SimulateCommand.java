@@ -154,8 +154,9 @@ public final class SimulateCommand implements Callable<Integer> {
         if (run.cannotResume()) {
           throw new ConfigException(
               "--resume: a simulated run with faults, nodes, lines or overlap cannot be resumed"
-                  + " (expected a run without estafette.faults.plan, simulation.nodes and"
-                  + " simulation.lines, with exchange.overlap = false; or continue from its model"
+                  + " (expected a run without estafette.faults.plan, simulation.nodes,"
+                  + " simulation.lines and a Mailbox of your own, with exchange.overlap = false;"
+                  + " or continue from its model"
                   + " with `estafette train --resume`)");
         }
         if (beginsAnew(config, checkpoints)) {

@@ -11,9 +11,9 @@ import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.method.Methods;
 import org.estafette.algorithm.method.OptionValues;
+import org.estafette.algorithm.outer.DelayedNesterov;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterOptimizer;
-import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.outer.StalenessPolicy;
 import org.estafette.algorithm.pace.GraceWindow;
 import org.estafette.algorithm.pace.LocalSteps;
@@ -182,9 +182,7 @@ record ChaosCase(
 
   OuterOptimizer outer() {
     return new LinearOuter(
-        new Rules.DelayedNesterov(0.4, 0.6, synchronous ? 1 : PERIOD, 0.1),
-        dimension(),
-        precision());
+        new DelayedNesterov(0.4, 0.6, synchronous ? 1 : PERIOD, 0.1), dimension(), precision());
   }
 
   private ServerPlan plan() {

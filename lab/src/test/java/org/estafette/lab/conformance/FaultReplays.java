@@ -14,6 +14,7 @@ import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.View;
 import org.estafette.algorithm.guard.GuardState;
+import org.estafette.algorithm.outer.DelayedNesterov;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterRule;
 import org.estafette.algorithm.outer.Rules;
@@ -109,8 +110,7 @@ final class FaultReplays {
     int n = (int) RunReplays.number(name, "_N([0-9]+)", 1);
     double c = RunReplays.number(name, "_c([0-9.]+)", 0);
     String same = name.replaceFirst(".*(_N[0-9]+_c[0-9.]+).*", "dn$1");
-    return new Rules.DelayedNesterov(
-        t.elsewhere(same, "lr", 0.7), t.elsewhere(same, "beta", 0.9), n, c);
+    return new DelayedNesterov(t.elsewhere(same, "lr", 0.7), t.elsewhere(same, "beta", 0.9), n, c);
   }
 
   private static void restart(Compare c, OuterRule rule, JsonNode v) {

@@ -3,6 +3,7 @@ package org.estafette.lab.conformance;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
+import org.estafette.algorithm.outer.DelayedNesterov;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterRule;
 import org.estafette.algorithm.outer.Rules;
@@ -63,7 +64,7 @@ final class InvariantReplays {
   }
 
   private static OuterRule dn(Trace t, int n, double c) {
-    return new Rules.DelayedNesterov(lr(t), beta(t), n, c);
+    return new DelayedNesterov(lr(t), beta(t), n, c);
   }
 
   private static Check identity(Trace t, String name, double difference) {
@@ -118,13 +119,9 @@ final class InvariantReplays {
     c.number(
         "sequential m0", v.get("sequential_coeff_of_m0"), moved(new Rules.Nesterov(1, beta), 0, 1));
     c.number(
-        "block g",
-        v.get("sync_or_DN_coeff_of_g"),
-        moved(new Rules.DelayedNesterov(1, beta, 4, 0), 1, 0));
+        "block g", v.get("sync_or_DN_coeff_of_g"), moved(new DelayedNesterov(1, beta, 4, 0), 1, 0));
     c.number(
-        "block m0",
-        v.get("sync_coeff_of_m0"),
-        moved(new Rules.DelayedNesterov(1, beta, 4, 0), 0, 1));
+        "block m0", v.get("sync_coeff_of_m0"), moved(new DelayedNesterov(1, beta, 4, 0), 0, 1));
     return c.done();
   }
 

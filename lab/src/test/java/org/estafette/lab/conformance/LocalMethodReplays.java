@@ -3,6 +3,7 @@ package org.estafette.lab.conformance;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Locale;
+import org.estafette.algorithm.outer.DelayedNesterov;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.outer.PhasedOuter;
@@ -336,7 +337,7 @@ final class LocalMethodReplays {
       Float64Vector x = Float64Vector.zeros(in.get("g").get(0).size());
       LinearOuter server =
           new LinearOuter(
-              new Rules.DelayedNesterov(
+              new DelayedNesterov(
                   in.get("lr").asDouble(),
                   in.get("beta").asDouble(),
                   in.get("N").asInt(),

@@ -18,6 +18,7 @@ import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.View;
+import org.estafette.algorithm.outer.DelayedNesterov;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterRule;
 import org.estafette.algorithm.outer.Rules;
@@ -116,7 +117,7 @@ final class RegionReplays {
   }
 
   private static OuterRule delayedNesterov(JsonNode e) {
-    return new Rules.DelayedNesterov(
+    return new DelayedNesterov(
         e.get("lr").asDouble(), e.get("beta").asDouble(), e.get("N").asInt(), 0);
   }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.function.IntToDoubleFunction;
 import org.estafette.algorithm.outer.AdamOuter;
+import org.estafette.algorithm.outer.DelayedNesterov;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.outer.OuterRule;
@@ -169,7 +170,7 @@ final class RuleReplays {
     return pushes(
         t,
         linear(
-            new Rules.DelayedNesterov(
+            new DelayedNesterov(
                 t.entry().get("lr").asDouble(), t.number("beta", 0.9),
                 t.entry().get("N").asInt(), t.number("c", 0)),
             t.start()),

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.estafette.algorithm.outer.DelayedNesterov;
 import org.estafette.algorithm.outer.OuterRule;
 import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.pace.GraceWindow;
@@ -109,7 +110,7 @@ final class RunReplays {
     boolean vanilla = name.contains("vanilla");
     OuterRule rule;
     if (name.contains("_DN_")) {
-      rule = new Rules.DelayedNesterov(lr, beta, n, number(name, "_c([0-9.]+)", 0));
+      rule = new DelayedNesterov(lr, beta, n, number(name, "_c([0-9.]+)", 0));
     } else if (name.contains("delayed_sgd")) {
       rule = new Rules.BufferedNesterov(lr, beta, n);
     } else if (name.contains("heavyball")) {

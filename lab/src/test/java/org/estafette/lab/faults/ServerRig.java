@@ -12,9 +12,9 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.mailbox.MergingQueue;
 import org.estafette.algorithm.mailbox.QueueOptions;
+import org.estafette.algorithm.outer.DelayedNesterov;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterOptimizer;
-import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.outer.StalenessPolicy;
 import org.estafette.algorithm.pace.GraceWindow;
 import org.estafette.algorithm.pace.LocalSteps;
@@ -203,9 +203,7 @@ final class ServerRig {
 
   private OuterOptimizer outer() {
     return new LinearOuter(
-        new Rules.DelayedNesterov(0.4, 0.6, synchronous ? 1 : 3, 0.1),
-        DIMENSION,
-        Precision.FLOAT64);
+        new DelayedNesterov(0.4, 0.6, synchronous ? 1 : 3, 0.1), DIMENSION, Precision.FLOAT64);
   }
 
   private Server server() {

@@ -10,9 +10,9 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.RoundReport;
+import org.estafette.algorithm.outer.DelayedNesterov;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterOptimizer;
-import org.estafette.algorithm.outer.Rules;
 import org.estafette.history.AssignedSteps;
 import org.estafette.history.History;
 import org.estafette.history.HistoryChecker;
@@ -204,6 +204,6 @@ class HistoryCheckerTest {
   }
 
   private static OuterOptimizer outer() {
-    return new LinearOuter(new Rules.DelayedNesterov(0.7, 0.9, 2, 0.1), 2, Precision.FLOAT64);
+    return new LinearOuter(new DelayedNesterov(0.7, 0.9, 2, 0.1), 2, Precision.FLOAT64);
   }
 }

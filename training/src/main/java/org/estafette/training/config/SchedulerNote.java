@@ -17,6 +17,7 @@ final class SchedulerNote {
   /** The sections with keys that the scheduler would decide, or that it cannot serve. */
   private static final Set<String> SECTIONS =
       Set.of(
+          "mailbox",
           "outer",
           "staleness",
           "grace",

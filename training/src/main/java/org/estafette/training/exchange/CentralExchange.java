@@ -58,7 +58,8 @@ public non-sealed class CentralExchange extends Exchange {
   public Server newServer(long run, Float32Vector parameters, byte[] key) {
     ServerPlan plan = serverPlan(run);
     if (setup().plan().exchange() != ExchangeKind.SYNC) {
-      Server server = new ParameterServer(plan, parameters, newOuter());
+      Server server =
+          new ParameterServer(plan, parameters, newOuter(), ConfiguredMailbox.method(config));
       return mayBeDirect() ? setup().codecs().direct(server, run) : encoding(server);
     }
     ConfiguredPrivacy privacy = setup().privacy();
@@ -177,8 +178,11 @@ public non-sealed class CentralExchange extends Exchange {
   @Override
   public final Map<String, String> facts() {
     Optional<String> gain = ConfiguredMethods.gainText(config, ConfiguredMethods.gain(config));
+    String mailbox =
+        ConfiguredMailbox.hasOwnMethod(config) ? ", mailbox " + config.mailbox().name() : "";
     return Map.of(
-        "strategy", StrategyWords.of(config.strategy()) + gain.map(text -> ", " + text).orElse(""));
+        "strategy",
+        StrategyWords.of(config.strategy()) + mailbox + gain.map(text -> ", " + text).orElse(""));
   }
 
   @Override

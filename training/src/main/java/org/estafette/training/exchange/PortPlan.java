@@ -91,10 +91,10 @@ public record PortPlan(int capacity, boolean takesTurns, boolean handsOver, int 
             && vectorBytes >= HANDED_OVER_BYTES
             && !plan.has(Refinement.FAULTS)
             && !changesPushes(plan);
-    // A synchronous round keeps all pushes until the last one has arrived, so any limit could block
-    // it for ever.
+    // A synchronous round or a user's mailbox may keep all pushes until the last one has arrived,
+    // so any limit could block it for ever.
     PortPlan port =
-        config.synchronous()
+        config.synchronous() || ConfiguredMailbox.hasOwnMethod(config)
             ? new PortPlan(Integer.MAX_VALUE, false, handsOver, 0)
             : new PortPlan(2 * served + 2, takesTurns, handsOver, 0);
     return port.withSpares(plan, local, 1);

@@ -1,6 +1,9 @@
 package org.estafette.training.method;
 
-import java.util.Map;
+import java.util.Objects;
+import org.estafette.algorithm.mailbox.FifoQueue;
+import org.estafette.algorithm.mailbox.Mailbox;
+import org.estafette.algorithm.mailbox.MailboxProvider;
 import org.estafette.algorithm.mailbox.QueueOptions;
 import org.estafette.algorithm.mailbox.UpdateQueue;
 import org.estafette.algorithm.method.StrategyKind;
@@ -19,30 +22,54 @@ public final class ConfiguredMailbox {
 
   private ConfiguredMailbox() {}
 
+  /** The method of an asynchronous server. */
+  public static Mailbox method(RunConfig config) {
+    return hasOwnMethod(config)
+        ? (Mailbox) instance(config)
+        : ConfiguredMethods.mailboxOfRule(config);
+  }
+
+  /** Whether a user's {@link Mailbox} is named, which may keep any number of updates. */
+  public static boolean hasOwnMethod(RunConfig config) {
+    String policy = config.mailbox().section(config.mailbox().name()).get(POLICY);
+    return policy != null && UserClasses.isA(policy, Mailbox.class);
+  }
+
   /**
-   * A mailbox with the configured policy; by default the one that fits the strategy.
+   * The queue in which updates wait while their receiver is busy.
    *
    * @throws ConfigException if its class cannot be used, or an option is wrong
    */
   public static UpdateQueue create(RunConfig config) {
-    String name = name(config);
-    Map<String, String> section = config.mailbox().section(name);
-    int period = period(config);
-    QueueOptions options =
-        UserClasses.call("mailbox", name, () -> QueueOptions.of(section, period));
-    String policy = section.get(POLICY);
-    if (policy == null) {
-      return UserClasses.call(
-          "mailbox", name, () -> MethodKind.MAILBOXES.get(name).create(options));
+    QueueOptions options = options(config);
+    if (namesClass(config)) {
+      return instance(config) instanceof UpdateQueue own ? own : new FifoQueue(options);
     }
-    return (UpdateQueue)
-        UserClasses.instantiate(
-            policy,
-            "mailboxes." + name + "." + POLICY,
-            "",
-            new Class<?>[] {UpdateQueue.class},
-            new Class<?>[] {QueueOptions.class},
-            options);
+    String name = name(config);
+    // Gossip and relay each need one queue if the workers wait for each other, and another if not.
+    MailboxProvider provider =
+        config.withoutServer() && name.equals(config.strategyKind().toString())
+            ? ConfiguredPeers.delivery(config).defaultProvider()
+            : MethodKind.MAILBOXES.get(name);
+    return UserClasses.call("mailbox", name, () -> provider.create(options));
+  }
+
+  private static QueueOptions options(RunConfig config) {
+    String name = name(config);
+    int period = period(config);
+    return UserClasses.call(
+        "mailbox", name, () -> QueueOptions.of(config.mailbox().section(name), period));
+  }
+
+  private static Object instance(RunConfig config) {
+    QueueOptions options = options(config);
+    return UserClasses.instantiate(
+        Objects.requireNonNull(options.values().get(POLICY)),
+        "mailboxes." + name(config) + "." + POLICY,
+        "",
+        new Class<?>[] {UpdateQueue.class, Mailbox.class},
+        new Class<?>[] {QueueOptions.class},
+        options);
   }
 
   /**

@@ -4,8 +4,10 @@ import java.util.Locale;
 import java.util.Optional;
 import org.estafette.algorithm.data.DataOrder;
 import org.estafette.algorithm.data.Partition;
+import org.estafette.algorithm.mailbox.Mailbox;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.outer.AveragingOuter;
+import org.estafette.algorithm.outer.DelayedNesterov;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.outer.OuterProvider;
 import org.estafette.algorithm.outer.PhasedOuter;
@@ -68,16 +70,7 @@ public final class ConfiguredMethods {
       RunConfig config, long length, Precision precision, int workers) {
     OuterSection o = config.server().outer();
     OuterProvider rule = MethodKind.OUTER.provider(o.rule());
-    OuterProvider.Request request =
-        new OuterProvider.Request(
-            length,
-            precision,
-            o.rate(),
-            o.momentum(),
-            o.weightDecay(),
-            o.rule().options(),
-            workers,
-            MethodKind.OUTER.values(o.rule(), rule));
+    OuterProvider.Request request = request(o, rule, length, precision, workers);
     return UserClasses.call(
         MethodKind.OUTER.key(),
         o.rule().name(),
@@ -96,6 +89,27 @@ public final class ConfiguredMethods {
               ? aggregated
               : new AveragingOuter(aggregated, o.average(), length, precision);
         });
+  }
+
+  private static OuterProvider.Request request(
+      OuterSection o, OuterProvider rule, long length, Precision precision, int workers) {
+    return new OuterProvider.Request(
+        length,
+        precision,
+        o.rate(),
+        o.momentum(),
+        o.weightDecay(),
+        o.rule().options(),
+        workers,
+        MethodKind.OUTER.values(o.rule(), rule));
+  }
+
+  /** The mailbox that goes with the outer rule. */
+  static Mailbox mailboxOfRule(RunConfig config) {
+    OuterSection o = config.server().outer();
+    return MethodKind.OUTER.provider(o.rule()) instanceof DelayedNesterov.Provider nesterov
+        ? nesterov.rule(request(o, nesterov, 1, Precision.FLOAT32, o.workers()))
+        : Mailbox.ON_ARRIVAL;
   }
 
   /** One momentum period for asynchronous rules that average over a period, otherwise one. */
@@ -288,11 +302,15 @@ public final class ConfiguredMethods {
   /**
    * The gain G = K·w·lr/(1−β), adapted for rules that average N pushes: how far the model moves if
    * each worker pushes once. 1 without a server, where the mean model moves by the mean of the
-   * workers' steps. With weights by agreement, it holds only if all pushes point the same way.
+   * workers' steps. With weights by agreement, it holds only if all pushes point the same way. NaN
+   * if a user's mailbox weighs them.
    */
   public static double gain(RunConfig config) {
     if (config.withoutServer()) {
       return 1;
+    }
+    if (ConfiguredMailbox.hasOwnMethod(config)) {
+      return Double.NaN;
     }
     OuterOptimizer outer = outer(config, 1, Precision.FLOAT32);
     return config.synchronous() && config.server().outer().weight() != ServerPlan.BY_STEPS

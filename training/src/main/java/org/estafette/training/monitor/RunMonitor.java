@@ -525,6 +525,7 @@ public final class RunMonitor {
         metrics.write(DecisionMetrics.of(at, w));
       }
       case Decision.Outlier o -> workers.write(o.worker(), DecisionMetrics.of(at, o));
+      case Decision.Figure f -> figures(at, PeerId.SERVER, Map.of(f.name(), f.value()));
       case Decision.RoundClosed r -> {}
     }
     countThroughput(at, 0);

@@ -27,6 +27,7 @@ public enum Capability {
   SINGLE_SERVER(Question.EXCHANGE, "one server for all workers"),
   BUILT_IN_SERVER(Question.EXCHANGE, "one built-in server for all workers"),
   SYNCHRONOUS_ROUNDS(Question.EXCHANGE, "synchronous rounds"),
+  SINGLE_PUSHES(Question.EXCHANGE, "the built-in asynchronous server"),
   EACH_STEP_ONCE(Question.EXCHANGE, "rounds that take each step once"),
   NO_REGIONS(Question.EXCHANGE, "workers that exchange without a server in between"),
 

@@ -4,6 +4,7 @@ import static org.estafette.training.plan.Capability.BUILT_IN_SERVER;
 import static org.estafette.training.plan.Capability.EACH_STEP_ONCE;
 import static org.estafette.training.plan.Capability.NO_REGIONS;
 import static org.estafette.training.plan.Capability.SERVER;
+import static org.estafette.training.plan.Capability.SINGLE_PUSHES;
 import static org.estafette.training.plan.Capability.SINGLE_SERVER;
 import static org.estafette.training.plan.Capability.SYNCHRONOUS_ROUNDS;
 import static org.estafette.training.plan.Question.EXCHANGE;
@@ -16,7 +17,7 @@ public enum ExchangeKind implements Choice {
   /** At a server, which applies each push as it arrives. */
   ASYNC(
       strategy("async", "strategy = sync")
-          .offers(SERVER, SINGLE_SERVER, BUILT_IN_SERVER, EACH_STEP_ONCE, NO_REGIONS)
+          .offers(SERVER, SINGLE_SERVER, BUILT_IN_SERVER, SINGLE_PUSHES, EACH_STEP_ONCE, NO_REGIONS)
           .lacks("this server applies each push as it arrives", SYNCHRONOUS_ROUNDS)),
 
   /** At a server, which waits for the pushes of a whole round. */

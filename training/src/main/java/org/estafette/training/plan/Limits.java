@@ -190,6 +190,14 @@ final class Limits {
         config.features().regions().setting());
   }
 
+  static Optional<String> ofOwnMailbox(RunPlan plan) {
+    return when(
+        plan.has(Refinement.SIMULATED_REGIONS),
+        "mailbox = %s with simulation.regions.servers = true (expected false: a Mailbox of your own"
+            + " runs in the only server)",
+        plan.config().mailbox().name());
+  }
+
   static Optional<String> epsilon(RunPlan plan) {
     PrivacySection keys = plan.config().features().privacy();
     double least = PrivacyAccountant.minEpsilon(keys.delta());

@@ -13,6 +13,7 @@ import static org.estafette.training.plan.Capability.RUNS_BATCHES;
 import static org.estafette.training.plan.Capability.SERVER;
 import static org.estafette.training.plan.Capability.SHARED_SAMPLES;
 import static org.estafette.training.plan.Capability.SINGLE_MODEL;
+import static org.estafette.training.plan.Capability.SINGLE_PUSHES;
 import static org.estafette.training.plan.Capability.VISIBLE_PUSHES;
 import static org.estafette.training.plan.Capability.WHOLE_PASSES;
 import static org.estafette.training.plan.Capability.WHOLE_PUSHES;
@@ -27,6 +28,7 @@ import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.StreamSection;
 import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.config.section.ExchangeSection;
+import org.estafette.training.method.ConfiguredMailbox;
 import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.method.ConfiguredPeers;
 
@@ -177,6 +179,13 @@ public enum Refinement implements Choice {
       (config, _) -> config.server().staleness().compensation() != 0,
       key("delay compensation", "staleness.compensation", "0")
           .needs(SINGLE_MODEL, "the server keeps a copy of the model for each worker")),
+
+  OWN_MAILBOX(
+      (config, _) -> ConfiguredMailbox.hasOwnMethod(config),
+      key("your own mailbox", "mailbox", "auto")
+          .needs(SINGLE_PUSHES, "a Mailbox of your own decides when pushes form a result")
+          .needs(SINGLE_MODEL, "a Mailbox of your own works on one model")
+          .limited(Limits::ofOwnMailbox)),
 
   SIMULATED_REGIONS(
       (config, _) ->

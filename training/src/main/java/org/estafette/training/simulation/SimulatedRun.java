@@ -124,6 +124,8 @@ public final class SimulatedRun implements AutoCloseable {
   private long nextValidation;
 
   /** Whether a worker has kept training while its push was in flight. */
+  private final boolean ownMailbox;
+
   private boolean overlapped;
 
   /**
@@ -168,6 +170,7 @@ public final class SimulatedRun implements AutoCloseable {
     this.resume = resume;
     this.standIns = standIns;
     this.config = parts.config();
+    this.ownMailbox = ConfiguredMailbox.hasOwnMethod(config);
     this.history = history;
     this.chains = new SimulatedChain[config.simulation().stages().chains()];
     this.parts = parts;
@@ -696,8 +699,9 @@ public final class SimulatedRun implements AutoCloseable {
 
   /**
    * Whether the simulation cannot be saved and resumed. This is the case with faults, nodes, shared
-   * lines or processor time, without a server, with overlapped exchange or servers of regions (the
-   * workers are never at rest), and with secure aggregation (which keeps secrets).
+   * lines or processor time, without a server, with overlapped exchange, servers of regions or a
+   * user's mailbox (the workers may never be at rest), and with secure aggregation (which keeps
+   * secrets).
    */
   public boolean cannotResume() {
     return !faults.isEmpty()
@@ -708,6 +712,7 @@ public final class SimulatedRun implements AutoCloseable {
         || config.exchange().overlap() == ExchangeSection.Overlap.ON
         || parts.plan().has(Privacy.MASKS)
         || regions != null
+        || ownMailbox
         || simulator instanceof PeerSimulator;
   }
 

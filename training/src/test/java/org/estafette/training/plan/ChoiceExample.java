@@ -1,6 +1,7 @@
 package org.estafette.training.plan;
 
 import java.util.List;
+import org.estafette.training.simulation.FickleMailbox;
 
 /**
  * Settings that ask for one choice.
@@ -80,6 +81,10 @@ record ChoiceExample(Choice choice, String page, String settings, String base, F
           of(Refinement.WEIGHTED_PUSHES, "configuration", "outer.averaging=tokens"),
           of(Refinement.AVERAGED_MODEL, "configuration", "outer.average=0.9"),
           of(Refinement.COMPENSATION, "configuration", "staleness.compensation=0.1"),
+          of(
+              Refinement.OWN_MAILBOX,
+              "bring-your-own#mailboxes",
+              "mailbox=own mailboxes.own.policy=" + FickleMailbox.class.getName()),
           of(
               Refinement.SIMULATED_REGIONS,
               "appendix/regions",

@@ -63,14 +63,18 @@ public final class UserClasses {
     }
   }
 
-  /** Whether a class of that name exists. */
-  static boolean exists(String className) {
+  /** Whether a class of that name exists and has that type. */
+  public static boolean isA(String className, Class<?> type) {
     try {
-      load(className);
-      return true;
+      return type.isAssignableFrom(load(className));
     } catch (ClassNotFoundException | LinkageError e) {
       return false;
     }
+  }
+
+  /** Whether a class of that name exists. */
+  static boolean exists(String className) {
+    return isA(className, Object.class);
   }
 
   /**

@@ -30,7 +30,7 @@ public final class AllRules {
 
   /** The given settings with what the rules choose, and without the defaults. */
   public static Settings apply(Situation situation, Settings given) {
-    return Draft.apply(RULES, situation, given);
+    return Draft.apply(RULES, situation, MailboxRules.apply(situation, given));
   }
 
   /** Replaces {@code local-steps.count = auto} by what it means, and chooses nothing else. */

@@ -26,7 +26,8 @@ public record MailboxSection(String name, Map<String, String> sections) {
       Option.text(
               "mailbox",
               "auto",
-              "Order in which updates are handled. \"auto\": to suit the strategy.\n"
+              "What becomes of updates (docs/concepts.md). \"auto\": as strategy and outer.rule"
+                  + " say.\n"
                   + Keys.summaries(MethodKind.MAILBOXES))
           .in(Scope.ADJUSTABLE);
   private static final String SECTIONS = "mailboxes";

@@ -7,8 +7,8 @@ import java.util.stream.IntStream;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.guard.GuardPlan;
+import org.estafette.algorithm.outer.DelayedNesterov;
 import org.estafette.algorithm.outer.LinearOuter;
-import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.outer.StalenessPolicy;
 import org.estafette.algorithm.pace.GraceWindow;
 import org.estafette.algorithm.pace.ShardChoice;
@@ -86,8 +86,8 @@ public final class ConfiguredRegions {
                 ServerPlan.ScheduleScope.RUN,
                 config.seed())
             .with(ServerPlans.forObjective(guard, config));
-    Rules.DelayedNesterov rule =
-        new Rules.DelayedNesterov(regions.rate(), regions.momentum(), regions.count(), 0);
+    DelayedNesterov rule =
+        new DelayedNesterov(regions.rate(), regions.momentum(), regions.count(), 0);
     return codecs.encoding(
         new ParameterServer(
             plan, parameters, new LinearOuter(rule, parameters.length(), Precision.FLOAT32)));

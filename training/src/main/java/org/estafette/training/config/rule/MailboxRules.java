@@ -1,0 +1,60 @@
+package org.estafette.training.config.rule;
+
+import java.util.List;
+import java.util.Locale;
+import org.estafette.training.config.setting.ConfigException;
+import org.estafette.training.config.setting.Settings;
+
+/**
+ * Makes a built-in mailbox select the method of its name. The other rules then see that method as
+ * if the user had named it. A run that has begun has a value for every key, and keeps its method.
+ */
+final class MailboxRules {
+  private static final String MAILBOX = "mailbox";
+  private static final String RULE = "outer.rule";
+  private static final String NESTEROV = "delayed-nesterov";
+
+  private static final List<Rule> ALL =
+      Rule.when(
+          Draft::isNew,
+          List.of(
+              selects(NESTEROV, RULE),
+              selects("gossip", "strategy"),
+              selects("relay", "strategy")));
+
+  private MailboxRules() {}
+
+  /**
+   * The given settings with the method that their mailbox stands for.
+   *
+   * @throws ConfigException if the user names delayed Nesterov for a run with another outer rule
+   */
+  static Settings apply(Situation situation, Settings given) {
+    Settings all = Draft.apply(ALL, situation, given);
+    Draft run = new Draft(situation, all);
+    Settings begun = situation.begun();
+    boolean stored = begun != null && names(new Draft(situation, begun), NESTEROV);
+    if (names(run, NESTEROV) && run.isSet(MAILBOX) && !stored && !run.is(RULE, NESTEROV)) {
+      throw new ConfigException(
+          String.format(
+              Locale.ROOT,
+              "mailbox = %s with %s = %s (expected %s, the method of that mailbox); leave out"
+                  + " mailbox to train with %3$s",
+              NESTEROV,
+              RULE,
+              run.text(RULE),
+              NESTEROV));
+    }
+    return all;
+  }
+
+  private static Rule selects(String mailbox, String key) {
+    return Rule.choose(
+        key, mailbox, run -> names(run, mailbox), "the mailbox " + mailbox + " is this method");
+  }
+
+  /** A user's class may have taken the name. */
+  private static boolean names(Draft run, String mailbox) {
+    return run.is(MAILBOX, mailbox) && run.isOpen("mailboxes." + mailbox + ".policy");
+  }
+}
