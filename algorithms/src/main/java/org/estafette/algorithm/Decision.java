@@ -86,6 +86,9 @@ public sealed interface Decision {
       PeerId worker, int incarnation, long sequence, int steps, long tokens, double batches)
       implements Decision {}
 
+  /** The mailbox reports a figure of its method. */
+  record Figure(String name, double value) implements Decision {}
+
   /** A synchronous round ended with {@code participants} pushes. */
   record RoundClosed(long round, int participants, long version) implements Decision {}
 

@@ -2,6 +2,7 @@ package org.estafette.algorithm.codec;
 
 import com.google.auto.service.AutoService;
 import org.estafette.algorithm.method.MethodInfo;
+import org.estafette.algorithm.method.StrategyKind;
 
 /** 8 bits per element. */
 @AutoService(CodecProvider.class)
@@ -13,6 +14,7 @@ public final class EightBitProvider extends QuantizedProvider {
 
   @Override
   public MethodInfo methodInfo() {
-    return MethodInfo.of("8-bit", "Rounded to 8 bits per element.");
+    return MethodInfo.of("8-bit", "Rounded to 8 bits per element.")
+        .only(StrategyKind.ASYNC, StrategyKind.SYNC);
   }
 }

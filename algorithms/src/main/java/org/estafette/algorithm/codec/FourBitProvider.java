@@ -2,6 +2,7 @@ package org.estafette.algorithm.codec;
 
 import com.google.auto.service.AutoService;
 import org.estafette.algorithm.method.MethodInfo;
+import org.estafette.algorithm.method.StrategyKind;
 
 /** 4 bits per element. */
 @AutoService(CodecProvider.class)
@@ -13,6 +14,7 @@ public final class FourBitProvider extends QuantizedProvider {
 
   @Override
   public MethodInfo methodInfo() {
-    return MethodInfo.of("4-bit", "Rounded to 4 bits per element.");
+    return MethodInfo.of("4-bit", "Rounded to 4 bits per element.")
+        .only(StrategyKind.ASYNC, StrategyKind.SYNC);
   }
 }

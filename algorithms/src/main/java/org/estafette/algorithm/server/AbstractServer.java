@@ -107,6 +107,7 @@ abstract class AbstractServer implements Server {
       case Event.RoundTrained e -> e.delta().close();
       case Event.RoundDropped e -> {}
     }
+    afterEvent(event.at(), effects);
     reviewHeldBack(event.at(), effects);
   }
 
@@ -117,6 +118,8 @@ abstract class AbstractServer implements Server {
     stranded.forEach(worker -> withdraw(worker, effects));
     if (!stranded.isEmpty()) {
       onWorkersChanged(at, effects);
+      afterEvent(at, effects);
+      reviewHeldBack(at, effects);
     }
   }
 
@@ -132,6 +135,9 @@ abstract class AbstractServer implements Server {
       effects.decided(steps);
     }
   }
+
+  /** Called when an event has been handled. */
+  void afterEvent(double at, Effects effects) {}
 
   private void received(Message message, double at, Effects effects) {
     switch (message) {
@@ -237,7 +243,7 @@ abstract class AbstractServer implements Server {
     worker.heldBack.restart();
     guard.left(worker);
     model.forget(worker.id());
-    forget(worker);
+    forget(worker, effects);
     if (worker.live()) {
       effects.decided(new Decision.Left(worker.id(), worker.receipts.incarnation(), lost));
     }
@@ -245,7 +251,7 @@ abstract class AbstractServer implements Server {
   }
 
   /** Called after a worker has left: no push is expected from it and no answer is due. */
-  abstract void forget(KnownWorker worker);
+  abstract void forget(KnownWorker worker, Effects effects);
 
   /** Discards a push, and records why. */
   final void refuse(
@@ -254,10 +260,6 @@ abstract class AbstractServer implements Server {
     push.discard();
     effects.decided(new Decision.Refused(h, why.reason(), why.detail()));
     guard.refused(h, why, checked, effects);
-    KnownWorker sender = workers.find(h.sender());
-    if (sender != null && why.reason().dropsError()) {
-      sender.heldBack.lose();
-    }
   }
 
   /**
@@ -278,6 +280,9 @@ abstract class AbstractServer implements Server {
       Outcome outcome,
       @Nullable Assignment round,
       Effects effects) {
+    if (outcome instanceof Outcome.Refused why && why.reason().dropsError()) {
+      worker.heldBack.lose();
+    }
     Assignment assignment = round;
     Header header =
         new Header(plan.run(), PeerId.SERVER, 0, ++sent, generation, version, worker.roundNumber());
@@ -510,7 +515,10 @@ abstract class AbstractServer implements Server {
               + "): it was written by another version of Estafette");
     }
     Set<String> names = new LinkedHashSet<>(saved.vectors().keySet());
-    names.removeIf(name -> ParameterSnapshots.isKept(name) || LongRoundMomentum.owns(name));
+    names.removeIf(name ->
+        ParameterSnapshots.isKept(name)
+            || LongRoundMomentum.owns(name)
+            || MailboxVectors.owns(name));
     if (!names.equals(present.keySet())) {
       throw new IllegalArgumentException(
           "saved state contains "

@@ -188,17 +188,6 @@ public final class ConfiguredPeers {
               section,
               methodsSupporting(config, Pace.ASYNCHRONOUS)));
     }
-    // Any other codec is only named as unused.
-    if (config.exchange().codec().name().matches("[1248]-bit")) {
-      throw new ConfigException(
-          String.format(
-              Locale.ROOT,
-              "estafette.exchange.codec = %s with strategy = %s, whose workers send whole models"
-                  + " (expected no codec); to compress, leave out the strategy: the default one"
-                  + " also lets members exchange directly",
-              config.exchange().codec().name(),
-              section));
-    }
     if (config.peers().doubleTrees()) {
       checkDoubleTrees(config);
     }

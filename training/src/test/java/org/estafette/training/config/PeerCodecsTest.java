@@ -69,7 +69,7 @@ final class PeerCodecsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "strategy=gossip exchange.codec=2-bit | leave out the strategy",
+        "strategy=gossip exchange.codec=2-bit | one that works with strategy = gossip: auto, none",
         "strategy=relay exchange.codec=top-k | one that works with strategy = relay"
       })
   void whatCannotWorkShouldBeRefusedWithTheRemedy(String settings, String message) {
