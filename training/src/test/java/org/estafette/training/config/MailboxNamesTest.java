@@ -11,7 +11,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.estafette.algorithm.mailbox.Mailbox;
 import org.estafette.algorithm.outer.DelayedNesterov;
-import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.config.setting.Source;
 import org.estafette.training.method.ConfiguredMailbox;
@@ -56,9 +55,9 @@ final class MailboxNamesTest {
     assertThat(ConfiguredMailbox.method(read("tuning=on"))).isSameAs(Mailbox.ON_ARRIVAL);
     assertThat(ConfiguredMailbox.method(read("tuning=on mailbox=delayed-nesterov")))
         .isEqualTo(new DelayedNesterov(1, 0.5, 4, 0));
-    assertThatThrownBy(() -> read("mailbox=delayed-nesterov outer.rule=sgd"))
-        .isInstanceOf(ConfigException.class)
-        .hasMessageContaining("leave out mailbox to train with sgd");
+    RunConfig both = read("mailbox=delayed-nesterov outer.rule=sgd");
+    assertThat(both.server().outer().rule().name()).isEqualTo("sgd");
+    assertThat(ConfiguredMailbox.method(both)).isSameAs(Mailbox.ON_ARRIVAL);
   }
 
   @Test

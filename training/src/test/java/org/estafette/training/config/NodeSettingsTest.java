@@ -188,6 +188,7 @@ final class NodeSettingsTest {
             "paths.modules",
             "paths.router",
             "privacy.personal",
+            "topology.places",
             "strategy");
   }
 

@@ -27,14 +27,17 @@ final class MailboxRules {
   /**
    * The given settings with the method that their mailbox stands for.
    *
-   * @throws ConfigException if the user names delayed Nesterov for a run with another outer rule
+   * @throws ConfigException if the user names delayed Nesterov for a run that has begun with
+   *     another outer rule
    */
   static Settings apply(Situation situation, Settings given) {
     Settings all = Draft.apply(ALL, situation, given);
     Draft run = new Draft(situation, all);
     Settings begun = situation.begun();
-    boolean stored = begun != null && names(new Draft(situation, begun), NESTEROV);
-    if (names(run, NESTEROV) && run.isSet(MAILBOX) && !stored && !run.is(RULE, NESTEROV)) {
+    // A new run that names another outer rule too gets only the queue, as files have always meant
+    // it.
+    boolean added = begun != null && !names(new Draft(situation, begun), NESTEROV);
+    if (names(run, NESTEROV) && run.isSet(MAILBOX) && added && !run.is(RULE, NESTEROV)) {
       throw new ConfigException(
           String.format(
               Locale.ROOT,
