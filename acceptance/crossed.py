@@ -89,9 +89,6 @@ def possible(row: Row) -> bool:
     # PyTorch cannot know the random weights that would be the reference.
     if (row["model"], row["objective"]) == ("own", "preferences"):
         return False
-    # Peers send whole models.
-    if choice_of(row["exchange"]) == "gossip or relay" and row["codec"] != "none":
-        return False
     return not refused(row.values())
 
 

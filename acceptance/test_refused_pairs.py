@@ -44,7 +44,8 @@ def test_train_refuses(
     )
     reason = REFUSED[pair]
     if reason == BY_THE_METHOD:
-        reason = f"one that works with strategy = {pair[0]}: none"
+        working = "auto, none" if pair[1] in FACTORS["codec"] else "none"
+        reason = f"one that works with strategy = {pair[0]}: {working}"
     assert reason in refusal.screen
     assert not run.exists()
 

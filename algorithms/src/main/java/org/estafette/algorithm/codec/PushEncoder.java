@@ -123,7 +123,8 @@ public final class PushEncoder implements PushPreparation {
         // A small buffer stays in its pool after a repeated push has made a second one necessary.
         Pages.releases(push) ? push : 2 * push,
         feedback || own > 0,
-        provider.createForAnswers(request).isPresent());
+        // Any codec with feedback may send its last pushes in one bit, and is answered likewise.
+        feedback || provider.createForAnswers(request).isPresent());
   }
 
   /** Like {@link #of}, for the server's answers to one worker. */

@@ -90,14 +90,11 @@ class WorkerFootprintTest {
     try (RunParts parts = parts(settings)) {
       Footprint footprint = TinyRuns.workerFootprint(parts, settings.contains("bandwidth"));
       long vector = vector(parts);
-      // A simulated worker sends its push at once, and keeps no journal beside its error.
-      long journal = Math.max(0, bytes(footprint, "error feedback") - vector);
-      long expected =
-          footprint.bytes() - bytes(footprint, "push") - journal + vector; // The answer.
+      // A simulated worker sends its push at once.
+      long expected = footprint.bytes() - bytes(footprint, "push") + vector; // The answer.
       long passing = bytes(footprint, "start of the round") + bytes(footprint, "encoded push");
 
-      assertThat(peak(parts, VectorPool.class::isInstance))
-          .isBetween(expected - passing, expected + (settings.contains("power") ? journal : 0));
+      assertThat(peak(parts, VectorPool.class::isInstance)).isBetween(expected - passing, expected);
     }
   }
 
