@@ -77,7 +77,7 @@ def test_members_spare_the_coordinator_while_one_dies_and_another_joins(network:
     assert saved["validation_loss"] < 2.5, "an untrained model has 5.5"
 
 
-@pytest.mark.parametrize("route", ["direct", "relay"])
+@pytest.mark.parametrize("route", ["direct", "tls"])
 def test_the_model_has_every_batch_after_a_leave_a_kill_and_an_interrupt(
     network: Network, route: str
 ) -> None:
@@ -93,14 +93,15 @@ def test_the_model_has_every_batch_after_a_leave_a_kill_and_an_interrupt(
     stays, leaves, dies = (machine.start(*line) for machine in others)
 
     until_pushed(leaves, run, 5)
-    leaves.signal(signal.SIGTERM)
+    leaves.process.terminate()
     until_pushed(dies, run, 2, len(run.metrics()))
     others[2].signal(signal.SIGKILL)
     until_pushed(stays, run, 3, len(run.metrics()))
     assert (DIRECT in train.screen) == (route == "direct")
     train.signal(signal.SIGINT)
     train.wait(INTERRUPTED)
-    desktop.start("train", "--resume", run.path, *script).wait(timeout=600)
+    two = settings({"workers.await-nodes": 2})
+    desktop.start("train", "--resume", run.path, *two, *script).wait(timeout=400)
 
     assert any("are assigned again" in str(metric) for metric in run.metrics())
     assert marking.lacking(load_file(run.model() / "model.safetensors")["marks"]) == []
