@@ -77,13 +77,14 @@ public sealed interface Decision {
 
   /**
    * Steps that were counted no longer count and are assigned again, because a part of them has not
-   * reached the model and never will. They are those of the worker's latest applied pushes.
+   * reached the model and never will. They are those of the worker's latest accepted pushes.
    *
-   * @param sequence of the first of these pushes
+   * @param first the sequence number of the first of these pushes
+   * @param last that of the last, which a synchronous round may apply only afterwards
    * @param batches the samples of the steps, counted in whole batches
    */
   record Withdrawn(
-      PeerId worker, int incarnation, long sequence, int steps, long tokens, double batches)
+      PeerId worker, int incarnation, long first, long last, int steps, long tokens, double batches)
       implements Decision {}
 
   /** The mailbox reports a figure of its method. */

@@ -19,7 +19,7 @@ public final class HistoryChecker {
   private final Map<PushId, Copies> copies = new LinkedHashMap<>();
   private final List<HistoryEvent.Applied> lineage = new ArrayList<>();
   private final Set<PushId> applied = new HashSet<>();
-  private final Set<PushId> withdrawn = new HashSet<>();
+  private final List<HistoryEvent.Withdrawn> withdrawn = new ArrayList<>();
   private boolean serving;
   private long generation;
   private long version;
@@ -83,7 +83,8 @@ public final class HistoryChecker {
     int batch = lineage.stream().mapToInt(f -> f.steps().batchSize()).max().orElse(1);
     List<HistoryEvent.Applied> pushes =
         lineage.stream()
-            .filter(f -> f.steps().count() > 0 && !withdrawn.contains(f.name()))
+            .filter(f ->
+                f.steps().count() > 0 && withdrawn.stream().noneMatch(w -> w.includes(f.name())))
             .sorted(
                 Comparator.comparingLong(f -> StepNumbers.firstSample(f.steps().first(), batch)))
             .toList();
@@ -140,11 +141,7 @@ public final class HistoryChecker {
           copies(f.name()).ended++;
         }
       }
-      case HistoryEvent.Withdrawn f ->
-          lineage.stream()
-              .map(HistoryEvent.Applied::name)
-              .filter(f::includes)
-              .forEach(withdrawn::add);
+      case HistoryEvent.Withdrawn f -> withdrawn.add(f);
       case HistoryEvent.Serving f -> serving(f);
       case HistoryEvent.ServerGone f -> serving = false;
     }

@@ -53,19 +53,22 @@ public sealed interface HistoryEvent {
   }
 
   /**
-   * The steps of a worker's applied pushes from that sequence number on no longer count, because a
-   * part of them has not reached the model. They are assigned again.
+   * The steps of a worker's pushes with these sequence numbers no longer count, because a part of
+   * them has not reached the model. They are assigned again.
    */
-  record Withdrawn(double at, int slot, int incarnation, long sequence) implements HistoryEvent {
+  record Withdrawn(double at, int slot, int incarnation, long first, long last)
+      implements HistoryEvent {
     /** The event for a server's decision. */
     public static Withdrawn of(double at, Decision.Withdrawn steps) {
-      return new Withdrawn(at, steps.worker().slot(), steps.incarnation(), steps.sequence());
+      return new Withdrawn(
+          at, steps.worker().slot(), steps.incarnation(), steps.first(), steps.last());
     }
 
     boolean includes(PushId push) {
       return push.slot() == slot
           && push.incarnation() == incarnation
-          && push.sequence() >= sequence;
+          && push.sequence() >= first
+          && push.sequence() <= last;
     }
   }
 

@@ -333,6 +333,7 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
         worker.id(),
         worker.receipts.incarnation(),
         rounds.getFirst().sequence(),
+        rounds.getLast().sequence(),
         steps,
         rounds.stream().mapToLong(UnsentSteps.Round::tokens).sum(),
         (double) samples / batch);

@@ -25,7 +25,8 @@ final class EventFormat {
           o.put("fact", "withdrawn")
               .put("slot", f.slot())
               .put("life", f.incarnation())
-              .put("push", f.sequence());
+              .put("first", f.first())
+              .put("last", f.last());
       case HistoryEvent.Duplicated f -> named(o, "doubled", f.name());
       case HistoryEvent.Lost f -> named(o, "lost", f.name()).put("why", f.why());
       case HistoryEvent.Received f -> named(o, "received", f.name()).put("digest", hex(f.digest()));
@@ -71,7 +72,11 @@ final class EventFormat {
       case "sent" -> new HistoryEvent.Sent(at, name(o), number(o, "base").asLong(), digest(o));
       case "withdrawn" ->
           new HistoryEvent.Withdrawn(
-              at, number(o, "slot").asInt(), number(o, "life").asInt(), number(o, "push").asLong());
+              at,
+              number(o, "slot").asInt(),
+              number(o, "life").asInt(),
+              number(o, "first").asLong(),
+              number(o, "last").asLong());
       case "doubled" -> new HistoryEvent.Duplicated(at, name(o));
       case "lost" -> new HistoryEvent.Lost(at, name(o), o.path("why").asText());
       case "received" -> new HistoryEvent.Received(at, name(o), digest(o));
