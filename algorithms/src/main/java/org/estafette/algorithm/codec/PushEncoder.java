@@ -118,8 +118,11 @@ public final class PushEncoder implements PushPreparation {
     long push =
         Float.BYTES * floats(feedback ? ErrorFeedback.maxBytes(codec, request) : codec.maxBytes());
     long own = codec.memory().values().stream().mapToLong(v -> Float.BYTES * v.length()).sum();
+    // A codec that keeps factors of its own computes the next ones in float32, and sends a byte of
+    // each.
+    long factors = feedback && own > 0 ? Float.BYTES * codec.maxBytes() : 0;
     return new Memory(
-        own + (feedback ? Float.BYTES * length : 0),
+        own + factors + (feedback ? Float.BYTES * length : 0),
         // A small buffer stays in its pool after a repeated push has made a second one necessary.
         Pages.releases(push) ? push : 2 * push,
         feedback || own > 0,
