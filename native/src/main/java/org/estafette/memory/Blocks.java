@@ -1,6 +1,5 @@
 package org.estafette.memory;
 
-import java.lang.foreign.MemorySegment;
 import java.lang.ref.Reference;
 import java.util.Arrays;
 import java.util.List;
@@ -219,16 +218,6 @@ public final class Blocks {
     double spoiled = each((_, _, at, n, _) -> OuterKernels.best().isFinite(x + at, n) ? 0 : 1);
     Reference.reachabilityFence(vector);
     return spoiled == 0;
-  }
-
-  /** Copies these blocks. */
-  public void copy(Float32Vector from, Float32Vector into) {
-    address(from);
-    address(into);
-    each((_, _, at, n, _) -> {
-      MemorySegment.copy(from.segment(), at, into.segment(), at, (long) Float.BYTES * n);
-      return 0;
-    });
   }
 
   /** The address of a vector that these blocks may be applied to. */

@@ -17,7 +17,7 @@ public final class HeldBack {
     return server != null && !server.budget.holders().isEmpty();
   }
 
-  /** Whether the steps are about to run out, so that workers who wait have not been set aside. */
+  /** Whether the steps are about to run out, so that a waiting worker may get no further round. */
   public boolean inLastRounds() {
     return server != null && server.budget.inLastRounds();
   }
@@ -36,7 +36,7 @@ public final class HeldBack {
     }
   }
 
-  /** The worker is told which of its slices are not, before it encodes another push. */
+  /** Notes that the worker learns which slices the model lacks before it encodes another push. */
   public void told(PeerId sender) {
     KnownWorker worker = find(sender);
     if (worker != null) {
@@ -56,7 +56,7 @@ public final class HeldBack {
     }
   }
 
-  /** Takes all of them out of the count, because the server takes no more pushes. */
+  /** Takes all held-back steps out of the count, because the server takes no more pushes. */
   public void withdrawAll(Effects effects) {
     if (server != null) {
       server.budget.holders().forEach(worker -> server.withdraw(worker, effects));

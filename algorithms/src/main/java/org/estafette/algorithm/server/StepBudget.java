@@ -164,7 +164,7 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
         .count();
   }
 
-  /** Whether some workers are on what may be their last round, or are past it. */
+  /** Whether no steps are left to assign, or a worker is on what may be its last round. */
   final boolean inLastRounds() {
     return !available() || workers.any(w -> w.heldBack.mayBeLast() && !w.participation.aside());
   }
@@ -359,8 +359,8 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
     release(worker, why != Voided.ON_PROBATION && worker.standing.suspect());
     worker.voidRound(why);
     if (why == Voided.OVERTAKEN) {
-      worker.heldBack
-          .lose(); // Its next push will be refused, and the run's end cannot wait for it.
+      // The worker's next push will be refused, so the run's end cannot wait for it.
+      worker.heldBack.lose();
     }
   }
 

@@ -146,7 +146,7 @@ final class Timings {
     return link.times.latest();
   }
 
-  /** What a whole push adds to that, for a worker that otherwise sends parts of the model. */
+  /** The extra seconds of a push of every parameter, for a worker that otherwise sends parts. */
   double forWholePush() {
     return (Math.min(worker.heldBack.parts(), PARTS_IN_A_BIT) - 1) * exchange() * SHARE_OF_PUSH;
   }
