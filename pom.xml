@@ -29,6 +29,7 @@
     <module>extensions/paths</module>
     <module>extensions/core-models</module>
     <module>extensions/privacy</module>
+    <module>extensions/tables-images</module>
     <module>library</module>
     <module>lab</module>
     <module>bench</module>
@@ -240,6 +241,11 @@
       <dependency>
         <groupId>org.estafette</groupId>
         <artifactId>estafette-privacy</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.estafette</groupId>
+        <artifactId>estafette-tables-images</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -34,6 +34,10 @@
       <groupId>org.estafette</groupId>
       <artifactId>estafette-privacy</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.estafette</groupId>
+      <artifactId>estafette-tables-images</artifactId>
+    </dependency>
   </dependencies>
   <build>
     <resources>

@@ -35,7 +35,8 @@ enum MavenModule {
   PRIVACY(
       List.of("algorithm.privacy.masks", "algorithm.server.partial", "extension.privacy"),
       TRAINING),
-  LIBRARY(List.of(), ACTORS, CUDA, STAGES, PATHS, CORE_MODELS, PRIVACY),
+  TABLES_IMAGES(List.of("extension.tables"), CLI, METHODS),
+  LIBRARY(List.of(), ACTORS, TABLES_IMAGES, CUDA, STAGES, PATHS, CORE_MODELS, PRIVACY),
   LAB(List.of("lab"), CLI, METHODS, LIBRARY),
   BENCH(List.of("bench"), LAB),
   SYSTEM_TESTS(List.of(), LAB);
