@@ -110,6 +110,15 @@ public interface Mailbox {
      */
     void apply(List<Arrival> updates, FlatVector result);
 
+    /**
+     * Applies the mean of these updates. A server gives it to the outer rule as one step, which
+     * makes one version, and follows {@code outer.averaging}, {@code outer.clip} and {@code
+     * outer.aggregation}. It takes each parameter's mean over the updates that cover it.
+     */
+    default void aggregate(List<Arrival> updates) {
+      updates.forEach(update -> apply(update, 1.0 / updates.size()));
+    }
+
     /** Leaves an update out. Its steps are assigned again, and its sender goes on. */
     void refuse(Arrival update, Refusal reason);
 
