@@ -181,7 +181,6 @@ final class Rules {
           Map.of(
               "stages", List.of("feature.stages.parts", "stage"),
               "paths", List.of("feature.paths"),
-              "core", List.of("feature.core"),
               "regions", List.of("feature.regions"),
               "privacy", List.of("feature.privacy", "migration.folder")));
 

@@ -26,7 +26,7 @@ import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.estafette.training.checkpoint.StoredCheckpoint;
-import org.estafette.training.config.Extensions;
+import org.estafette.training.config.key.Extensions;
 import org.estafette.training.exchange.ModuleExchange;
 import org.estafette.training.monitor.RunControl.Reply;
 import org.estafette.training.monitor.RunMonitor;

@@ -192,7 +192,7 @@ public final class EvaluateCommand implements Callable<Integer> {
     StoredCheckpoint checkpoint = CheckpointLocator.open(location);
     Path conf = configOf(checkpoint, "evaluate");
     RunConfig config = ConfigReader.recorded(conf, settingsOfRun(ConfigReader.recorded(conf)));
-    if (core && !EngineKind.of(config).hasCore()) {
+    if (core && EngineKind.innerModel(config).isEmpty()) {
       throw StoredCore.none(location);
     }
     if (EngineKind.of(config) == EngineKind.SCRIPT) {

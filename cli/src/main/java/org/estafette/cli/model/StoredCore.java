@@ -52,7 +52,7 @@ final class StoredCore implements AutoCloseable {
       throw none(checkpoint);
     }
     RunConfig run = ConfigReader.recorded(conf);
-    if (!EngineKind.of(run).hasCore()) {
+    if (EngineKind.innerModel(run).isEmpty()) {
       throw none(checkpoint);
     }
     return run;
@@ -72,7 +72,8 @@ final class StoredCore implements AutoCloseable {
 
   /** The core of a checkpoint, with adapters merged. It can be read until this object is closed. */
   ModelFolder of(ModelFolder full) throws IOException {
-    ModelArchitecture form = full.form().core(EngineKind.coreSize(runOf(full.path())));
+    ModelArchitecture form =
+        full.form().core(EngineKind.innerModel(runOf(full.path())).orElseThrow());
     temporary = Files.createTempDirectory("estafette-core-");
     Path folder = temporary.resolve("core");
     TransformersFiles beside =

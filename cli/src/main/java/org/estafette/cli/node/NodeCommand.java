@@ -36,7 +36,6 @@ import org.estafette.platform.OwnerOnly;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.Request;
-import org.estafette.training.config.section.CoreSection;
 import org.estafette.training.config.section.Processors;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Secrets;
@@ -265,7 +264,7 @@ public final class NodeCommand implements Callable<Integer>, TrainingProgram.Own
                 parent != null
                     ? Settings.NONE
                     : Settings.NONE.withDerived(
-                        CoreSection.WEAK.name(),
+                        "core.weak-workers",
                         List.of(),
                         "the run's weak workers are the coordinator's own"));
     String name = key != null ? key : defaultName();

@@ -10,7 +10,6 @@ import org.estafette.cli.options.TypedValues;
 import org.estafette.format.data.folder.DataSetName;
 import org.estafette.format.data.folder.SplitUse;
 import org.estafette.format.data.hub.HubData;
-import org.estafette.training.config.section.CoreSection;
 import org.estafette.training.config.section.Processors;
 import org.estafette.training.config.setting.Settings;
 import org.jspecify.annotations.Nullable;
@@ -109,7 +108,7 @@ public final class WorkerOptions {
     return Settings.NONE
         .withOption(
             "--stages", "stages.count", stages == null ? null : TypedValues.countOrWord(stages))
-        .withOption("--core", CoreSection.TRAINING.name(), core ? "core" : null)
+        .withOption("--core", "core.training", core ? "core" : null)
         .withOption("--data", "data.path", data == null ? null : locations(data))
         .withOption(
             "--validation",

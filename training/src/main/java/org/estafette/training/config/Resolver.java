@@ -16,6 +16,7 @@ import org.estafette.training.config.rule.Tuning;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Secrets;
 import org.estafette.training.config.setting.Settings;
+import org.estafette.training.migration.AbsentExtensions;
 import org.estafette.training.migration.RemovedKeys;
 
 /**
@@ -76,8 +77,9 @@ final class Resolver {
   }
 
   /** Refuses unknown keys, and resolves references to other keys and to the defaults. */
-  static Settings checked(Settings own) {
-    RemovedKeys.refuse(own.tree());
+  static Settings checked(Settings given) {
+    RemovedKeys.refuse(given.tree());
+    Settings own = AbsentExtensions.withoutTheirKeys(given);
     UnknownKeyCheck.check(own.tree());
     if (own.tree().isResolved()) {
       return own;

@@ -8,7 +8,9 @@ import java.util.stream.Stream;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.topology.advice.GraphRequirements;
+import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.key.MethodKind;
+import org.estafette.training.config.key.SectionProvider;
 import org.estafette.training.config.key.SectionReader;
 import org.estafette.training.config.reference.DeclaredKeys;
 import org.estafette.training.config.reference.Reference;
@@ -16,7 +18,6 @@ import org.estafette.training.config.rule.Membership;
 import org.estafette.training.config.section.ChannelSection;
 import org.estafette.training.config.section.CheckpointSection;
 import org.estafette.training.config.section.ClusterSection;
-import org.estafette.training.config.section.CoreSection;
 import org.estafette.training.config.section.DataSection;
 import org.estafette.training.config.section.Epochs;
 import org.estafette.training.config.section.EvaluationSection;
@@ -60,6 +61,7 @@ import org.estafette.training.config.setting.Settings;
  * A run's configuration, checked. The record of each section declares its keys, with their meaning,
  * default and range; the keys outside of these sections are declared in {@link RunKeys}.
  *
+ * @param ofExtensions what each {@link SectionProvider} has read
  * @param settings the same values by key, with their sources
  * @param notes what a user should know about how the settings were read, a sentence each
  */
@@ -90,6 +92,7 @@ public record RunConfig(
     NetworkSections network,
     FaultsSection faults,
     SimulationSection simulation,
+    List<Record> ofExtensions,
     Settings settings,
     List<String> notes) {
   /**
@@ -135,11 +138,7 @@ public record RunConfig(
         ScheduleSection.read(v, strategy),
         ModelSection.read(v, strategy),
         new FeatureSections(
-            StagesSection.read(v, strategy),
-            paths,
-            CoreSection.read(v, workers.count()),
-            regions,
-            PrivacySection.read(v)),
+            StagesSection.read(v, strategy), paths, regions, PrivacySection.read(v)),
         DataSection.read(v, strategy),
         MailboxSection.read(v),
         new OutputSections(
@@ -157,8 +156,14 @@ public record RunConfig(
             FilesSection.read(v)),
         FaultsSection.read(v),
         SimulationSection.read(v, workers.count()),
+        Extensions.all(SectionProvider.class).stream().map(extension -> extension.read(v)).toList(),
         all,
         notes);
+  }
+
+  /** The section of that class, for the extension that has declared it. */
+  public <S extends Record> S section(Class<S> type) {
+    return type.cast(ofExtensions.stream().filter(type::isInstance).findFirst().orElseThrow());
   }
 
   /** The sections {@code estafette} and {@code akka}. */

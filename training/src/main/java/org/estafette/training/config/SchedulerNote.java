@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.estafette.training.config.reference.DeclaredKeys;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Setting;
 import org.estafette.training.config.setting.Settings;
@@ -14,7 +15,7 @@ import org.estafette.training.config.setting.Source;
 final class SchedulerNote {
   private static final String WEIGHT = "outer.weight";
 
-  /** The sections with keys that the scheduler would decide, or that it cannot serve. */
+  /** The core's sections with keys that the scheduler would decide, or that it cannot serve. */
   private static final Set<String> SECTIONS =
       Set.of(
           "mailbox",
@@ -29,7 +30,6 @@ final class SchedulerNote {
           "privacy",
           "regions",
           "paths",
-          "core",
           "stages");
 
   private SchedulerNote() {}
@@ -59,7 +59,9 @@ final class SchedulerNote {
   }
 
   private static boolean mayDecide(Setting setting) {
-    return setting.source() == Source.USER && SECTIONS.contains(setting.key().split("\\.", 2)[0]);
+    String section = setting.key().split("\\.", 2)[0];
+    return setting.source() == Source.USER
+        && (SECTIONS.contains(section) || DeclaredKeys.isOfExtension(section));
   }
 
   private static boolean isScheduled(Request request, Function<Request, Settings> rules) {

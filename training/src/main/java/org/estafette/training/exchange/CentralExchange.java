@@ -22,6 +22,7 @@ import org.estafette.training.engine.Engine;
 import org.estafette.training.feature.privacy.ConfiguredPrivacy;
 import org.estafette.training.method.ConfiguredMailbox;
 import org.estafette.training.method.ConfiguredMethods;
+import org.estafette.training.plan.EngineKind;
 import org.estafette.training.plan.ExchangeKind;
 import org.estafette.training.plan.Refinement;
 import org.estafette.training.plan.RunPlan;
@@ -84,7 +85,7 @@ public non-sealed class CentralExchange extends Exchange {
     RunPlan plan = setup().plan();
     return plan.exchange() == ExchangeKind.ASYNC
         && plan.sharedModel() == SharedModelKind.WHOLE
-        && !plan.engine().hasCore()
+        && EngineKind.innerModel(plan.config()).isEmpty()
         && !setup().model().modular()
         && config.server().outer().byAgreement()
         && config.exchange().codec().name().equals("auto")
@@ -194,7 +195,7 @@ public non-sealed class CentralExchange extends Exchange {
   protected Footprint ofCoordinator(NodeFootprint node) {
     RunPlan plan = setup().plan();
     // Even a worker that joins later may train only some of the parameters.
-    boolean partial = setup().model().modular() || plan.engine().hasCore();
+    boolean partial = setup().model().modular() || EngineKind.innerModel(plan.config()).isPresent();
     Footprint server = node.ofServer(node.outerVectors(), partial);
     if (config.server().outer().byAgreement() && node.local() + node.remote() > 2) {
       server = server.plus(node.vectors("server", "momentum of long rounds", 2));

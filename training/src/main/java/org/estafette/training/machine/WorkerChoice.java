@@ -4,13 +4,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.estafette.device.Devices;
 import org.estafette.format.model.ModelArchitecture;
 import org.estafette.kernel.GemmProviders;
 import org.estafette.platform.Gpu;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.key.MethodChoice;
 import org.estafette.training.config.key.MethodKind;
+import org.estafette.training.config.key.SectionProvider;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.model.BaseSettings;
 import org.estafette.training.plan.EngineKind;
@@ -40,7 +43,6 @@ public record WorkerChoice(int count, String reason) {
       List.of(
           "strategy",
           "workers.speeds",
-          "core.weak-workers",
           "privacy",
           "faults",
           "shards",
@@ -98,7 +100,13 @@ public record WorkerChoice(int count, String reason) {
   /** Whether the run would be another one with another number of workers. */
   public static boolean isFixed(RunConfig config) {
     return EngineKind.of(config) == EngineKind.SCRIPT
-        || ABOUT_WORKERS.stream().flatMap(config::changedIn).findAny().isPresent();
+        || Stream.concat(
+                ABOUT_WORKERS.stream(),
+                Extensions.all(SectionProvider.class).stream()
+                    .flatMap(extension -> extension.aboutWorkers().stream()))
+            .flatMap(config::changedIn)
+            .findAny()
+            .isPresent();
   }
 
   /** For the machine that starts a run. */

@@ -45,7 +45,8 @@ public record LeastMemory(WorkerNeed worker) {
    */
   public void check(RunConfig config) {
     // With a core, each node decides how much of the model it trains.
-    if (EngineKind.of(config).hasCore() || SAVINGS.stream().anyMatch(key -> typedIn(config, key))) {
+    if (EngineKind.innerModel(config).isPresent()
+        || SAVINGS.stream().anyMatch(key -> typedIn(config, key))) {
       return;
     }
     if (EngineChoice.of(config).isLikelyTorch()) {

@@ -15,8 +15,10 @@ import static org.estafette.training.plan.Question.ENGINE;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.estafette.algorithm.model.CoreSize;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.section.Processors;
 
 /** Who computes a step. */
@@ -35,20 +37,6 @@ public enum EngineKind implements Choice {
               ONE_OPTIMIZER,
               PUSH_ON_DEVICE,
               NEW_MOMENTS)),
-
-  /** The same for a model with a core, which is trained beside it. */
-  CORE(
-      core("core model")
-          .offers(RUNS_BATCHES, WHOLE_PASSES, PAIRS, FURTHER_GRADIENTS, PUSH_ON_DEVICE)),
-
-  /** The same, but some workers of this machine train nothing else. */
-  CORE_ONLY(
-      core("weak workers")
-          .asked(
-              _ -> "a worker that trains only the core model", "workers that train all parameters")
-          .offers(RUNS_BATCHES, WHOLE_PASSES, PAIRS, FURTHER_GRADIENTS)
-          .lacks("a weak worker completes its push in main memory", PUSH_ON_DEVICE)
-          .limited(Limits::hasCore, Limits::coreOfAdapters)),
 
   /** A chain of stages, each of which has some of the layers. */
   CHAIN(
@@ -108,46 +96,29 @@ public enum EngineKind implements Choice {
     return terms;
   }
 
-  private static Terms core(String name) {
-    return Terms.of(ENGINE, name)
-        .asked(_ -> "a core model", "no core.width and core.layers")
-        .lacks("a core model has steps of its own", SAMPLING, FULL_MODEL_ONLY, ONE_OPTIMIZER)
-        .needs(WHOLE_PASSES, "a core model is cut out of the full model's layers")
-        .limited(Limits::coreOfAdapters);
-  }
-
   /** The engine of a run's workers, unless a node brings a program. Nothing is checked. */
-  public static EngineKind of(RunConfig config) {
+  public static Choice of(RunConfig config) {
     return asked(config, Facts.NONE).getFirst();
   }
 
   /** All that the settings ask for. Their needs refuse a run that asks for more than one. */
-  static List<EngineKind> asked(RunConfig config, Facts facts) {
-    List<EngineKind> asked = new ArrayList<>();
+  static List<Choice> asked(RunConfig config, Facts facts) {
+    List<Choice> asked = new ArrayList<>();
     if (config.model().external() || facts.has(Circumstance.PROGRAM)) {
       asked.add(SCRIPT);
     }
     if (config.features().stages().fixed()) {
       asked.add(CHAIN);
     }
-    if (config.features().core().hasWeakWorkers()) {
-      asked.add(CORE_ONLY);
-    } else if (config.features().core().enabled()) {
-      asked.add(CORE);
-    }
+    asked.addAll(Planner.ofExtensions(ENGINE, config, facts));
     if (config.device().engine() == Processors.Engine.TORCH || facts.has(Circumstance.TORCH)) {
       asked.add(TORCH);
     }
     return asked.isEmpty() ? List.of(JAVA) : asked;
   }
 
-  /** Whether the model has a core. */
-  public boolean hasCore() {
-    return this == CORE || this == CORE_ONLY;
-  }
-
-  /** The size of the core of a run that has one. */
-  public static CoreSize coreSize(RunConfig config) {
-    return config.features().core().size().orElseThrow();
+  /** The size of a smaller model that the run's engine trains inside the full one. */
+  public static Optional<CoreSize> innerModel(RunConfig config) {
+    return Extensions.first(PlanExtension.class, extension -> extension.innerModel(config));
   }
 }

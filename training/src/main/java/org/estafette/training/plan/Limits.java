@@ -1,39 +1,20 @@
 package org.estafette.training.plan;
 
+import static org.estafette.training.plan.Terms.Limit.when;
+
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.estafette.algorithm.loss.Dpo;
 import org.estafette.algorithm.privacy.PrivacyAccountant;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.StreamSection;
-import org.estafette.training.config.section.CoreSection;
 import org.estafette.training.config.section.PrivacySection;
 import org.estafette.training.config.section.StagesSection;
 
 /** What single choices ask of their values, of the data and of the model. */
 final class Limits {
   private Limits() {}
-
-  /** Not checked when the keys are read: a node reads its own before it knows the run's. */
-  static Optional<String> hasCore(RunPlan plan) {
-    CoreSection core = plan.config().features().core();
-    return when(
-        !core.enabled(),
-        "%s in a run without a core model (expected one that was started with core.width or"
-            + " core.layers)",
-        core.weak().isEmpty() ? "--core or core.training = core" : CoreSection.WEAK.name());
-  }
-
-  static Optional<String> coreOfAdapters(RunPlan plan) {
-    RunConfig config = plan.config();
-    return when(
-        config.model().lora().isPresent()
-            && config.features().core().size().filter(size -> size.width() < 1).isPresent(),
-        "a core model with core.width and adapters, whose frozen matrices cannot be sliced"
-            + " (expected core.layers alone, or no --lora)");
-  }
 
   static Optional<String> servesTokens(RunPlan plan) {
     RunConfig config = plan.config();
@@ -215,10 +196,6 @@ final class Limits {
         plan.config().workers().count() < 2,
         "estafette.privacy.secure-aggregation with workers.count = 1 (expected at least 2: masks"
             + " are agreed between pairs of workers)");
-  }
-
-  private static Optional<String> when(boolean broken, String format, Object... values) {
-    return broken ? Optional.of(String.format(Locale.ROOT, format, values)) : Optional.empty();
   }
 
   /** PyTorch has the language models of transformers, and DPO as its loss of preferences. */

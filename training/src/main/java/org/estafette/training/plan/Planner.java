@@ -6,8 +6,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.method.ConfiguredMethods;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns settings and facts into a plan, or refuses them. It compares what the choices need with
@@ -50,7 +52,7 @@ public final class Planner {
 
   /** The choices that the settings ask for, whether they go together or not. */
   private static RunPlan draft(RunConfig config, Facts facts) {
-    SharedModelKind shared = SharedModelKind.of(config);
+    Choice shared = SharedModelKind.of(config);
     List<Choice> choices = new ArrayList<>(EngineKind.asked(config, facts));
     int feed = choices.size();
     choices.addAll(List.of(Objective.of(config, facts), shared, ExchangeKind.of(config)));
@@ -59,11 +61,21 @@ public final class Planner {
       choices.addAll(List.of(Round.ONE_EXCHANGE, Privacy.NONE));
     } else {
       choices.add(ConfiguredMethods.hasPhases(config) ? Round.PHASES : Round.ONE_EXCHANGE);
-      choices.addAll(Privacy.of(config));
+      List<Choice> measures = ofExtensions(Question.PRIVACY, config, facts);
+      choices.addAll(measures.isEmpty() ? Privacy.of(config) : measures);
       choices.addAll(Refinement.of(config, facts));
+      choices.addAll(ofExtensions(null, config, facts));
     }
     choices.add(feed, feedAmong(new RunPlan(config, facts, choices)));
     return new RunPlan(config, facts, choices);
+  }
+
+  /** The answers of the extensions to a question, or their refinements if it is null. */
+  static List<Choice> ofExtensions(@Nullable Question question, RunConfig config, Facts facts) {
+    return Extensions.all(PlanExtension.class).stream()
+        .flatMap(extension -> extension.asked(config, facts).stream())
+        .filter(choice -> choice.terms().question() == question)
+        .toList();
   }
 
   /** Epochs that are only a default give way to the other choices. */

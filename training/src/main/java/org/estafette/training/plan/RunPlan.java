@@ -33,8 +33,8 @@ public final class RunPlan {
   }
 
   /** Who computes a step on this machine. */
-  public EngineKind engine() {
-    return chosen(EngineKind.class);
+  public Choice engine() {
+    return answer(Question.ENGINE);
   }
 
   /** Which batches a step gets. */
@@ -53,8 +53,8 @@ public final class RunPlan {
   }
 
   /** What a push changes. */
-  public SharedModelKind sharedModel() {
-    return chosen(SharedModelKind.class);
+  public Choice sharedModel() {
+    return answer(Question.SHARED_MODEL);
   }
 
   /** How updates meet. */
@@ -105,6 +105,10 @@ public final class RunPlan {
   /** All choices, in the order of the questions, and then the refinements. */
   public List<Choice> choices() {
     return choices;
+  }
+
+  private Choice answer(Question question) {
+    return choices.stream().filter(c -> c.terms().question() == question).findFirst().orElseThrow();
   }
 
   private <T extends Choice> T chosen(Class<T> question) {

@@ -21,12 +21,7 @@ public enum SharedModelKind implements Choice {
   /** Those of its parameters that the worker has trained. */
   PARTIAL(
       Terms.of(SHARED_MODEL, "partial pushes")
-          .asked(
-              config ->
-                  config.features().core().hasWeakWorkers()
-                      ? "a worker that trains only the core model"
-                      : "a worker that trains only some of the parameters",
-              "workers that train all parameters")
+          .asked(SharedModelKind::partialPusher, "workers that train all parameters")
           .offers(SINGLE_MODEL)
           .lacks("a partial push leaves parameters out", WHOLE_PUSHES)
           .needs(WHOLE_PASSES, "a worker finds out from its model and data what it trains")
@@ -60,14 +55,20 @@ public enum SharedModelKind implements Choice {
     return terms;
   }
 
+  private static String partialPusher(RunConfig config) {
+    return of(config) == PARTIAL
+        ? EngineKind.of(config).terms().setting().apply(config)
+        : "a worker that trains only some of the parameters";
+  }
+
   /** That of a run's settings. Nothing is checked. */
-  public static SharedModelKind of(RunConfig config) {
+  public static Choice of(RunConfig config) {
     if (config.features().paths().enabled()) {
       return MODULES;
     }
-    return config.features().core().enabled() && config.features().core().hasWeakWorkers()
-        ? PARTIAL
-        : WHOLE;
+    return Planner.ofExtensions(SHARED_MODEL, config, Facts.NONE).stream()
+        .findFirst()
+        .orElse(WHOLE);
   }
 
   /**

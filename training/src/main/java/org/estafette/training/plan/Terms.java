@@ -3,6 +3,7 @@ package org.estafette.training.plan;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -34,40 +35,45 @@ public record Terms(
     List<Limit> limits) {
   /** A condition that concerns no other choice. */
   @FunctionalInterface
-  interface Limit {
+  public interface Limit {
     /** Why the plan breaks it, with what was expected; empty if it does not. */
     Optional<String> broken(RunPlan plan);
+
+    /** That reason, if the limit is broken. */
+    static Optional<String> when(boolean broken, String format, Object... values) {
+      return broken ? Optional.of(String.format(Locale.ROOT, format, values)) : Optional.empty();
+    }
   }
 
-  static Terms of(@Nullable Question question, String name) {
+  public static Terms of(@Nullable Question question, String name) {
     return new Terms(
         name, question, _ -> name, "no " + name, Set.of(), Map.of(), Map.of(), List.of());
   }
 
-  Terms asked(Function<RunConfig, String> by, String without) {
+  public Terms asked(Function<RunConfig, String> by, String without) {
     return new Terms(name, question, by, without, offers, lacks, needs, limits);
   }
 
   /** It is asked for with a key, which is relative to {@code estafette}. */
-  Terms askedByKey(String key, String without) {
+  public Terms askedByKey(String key, String without) {
     return asked(config -> key + " = " + config.source().getAnyRef("estafette." + key), without);
   }
 
-  Terms offers(Capability... all) {
+  public Terms offers(Capability... all) {
     return new Terms(name, question, setting, instead, Set.of(all), lacks, needs, limits);
   }
 
-  Terms lacks(String why, Capability... all) {
+  public Terms lacks(String why, Capability... all) {
     return new Terms(
         name, question, setting, instead, offers, plus(lacks, why, all), needs, limits);
   }
 
-  Terms needs(Capability one, String why) {
+  public Terms needs(Capability one, String why) {
     return new Terms(
         name, question, setting, instead, offers, lacks, plus(needs, why, one), limits);
   }
 
-  Terms limited(Limit... all) {
+  public Terms limited(Limit... all) {
     return new Terms(name, question, setting, instead, offers, lacks, needs, List.of(all));
   }
 

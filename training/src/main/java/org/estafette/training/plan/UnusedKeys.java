@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.method.StrategyKind;
@@ -16,6 +17,7 @@ import org.estafette.notice.Notice;
 import org.estafette.notice.Topic;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.config.reference.DeclaredKeys;
 import org.estafette.training.config.setting.Setting;
@@ -30,7 +32,7 @@ import org.estafette.training.method.ConfiguredPeers;
  */
 public final class UnusedKeys {
   /** This key, or the keys of this section, have an effect only if the condition holds. */
-  private record Rule(String prefix, String needs, Predicate<RunConfig> holds) {
+  public record Rule(String prefix, String needs, Predicate<RunConfig> holds) {
     boolean covers(String key) {
       return key.equals(prefix) || key.startsWith(prefix.endsWith(".") ? prefix : prefix + ".");
     }
@@ -125,8 +127,6 @@ public final class UnusedKeys {
           new Rule("stages.schedule", "stages", c -> c.features().stages().count() != 1),
           new Rule("stages.micro-batch", "stages", c -> c.features().stages().count() != 1),
           new Rule("stages.activations", "stages", c -> c.features().stages().count() != 1),
-          new Rule(
-              "core.training", "core.width or core.layers", c -> c.features().core().enabled()),
           new Rule("regions.", "--regions", c -> c.features().regions().servers()),
           new Rule("paths.", "--paths", c -> c.features().paths().enabled()),
           new Rule("paths.patience", "paths.servers", c -> c.features().paths().servers() > 0),
@@ -232,7 +232,10 @@ public final class UnusedKeys {
     if (key.equals("outer.weight") && config.server().outer().byAgreement()) {
       return Optional.empty();
     }
-    return RULES.stream()
+    return Stream.concat(
+            RULES.stream(),
+            Extensions.all(PlanExtension.class).stream()
+                .flatMap(extension -> extension.conditions().stream()))
         .filter(r -> r.covers(key) && !r.holds().test(config))
         .map(Rule::needs)
         .findFirst()

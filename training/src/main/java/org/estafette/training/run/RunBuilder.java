@@ -15,8 +15,8 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Pages;
 import org.estafette.notice.Notice;
 import org.estafette.training.checkpoint.VectorDigests;
-import org.estafette.training.config.Extensions;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.engine.CoordinatorEngine;
@@ -236,14 +236,17 @@ public final class RunBuilder {
 
   static Engine engine(Engine.Setup setup, RunInputs inputs) {
     RunPlan plan = setup.plan();
-    return switch (plan.engine()) {
+    if (!(plan.engine() instanceof EngineKind kind)) {
+      return extended(e -> e.engine(setup), plan.engine().terms().name());
+    }
+    return switch (kind) {
       case JAVA ->
           plan.sharedModel() == SharedModelKind.MODULES
               ? extended(e -> e.engine(setup), "--paths")
               : new JavaEngine(setup);
       // It validates, and the stages make the trainers.
       case CHAIN -> new JavaEngine(setup);
-      case CORE, CORE_ONLY -> extended(e -> e.engine(setup), "a core model");
+
       case SCRIPT ->
           new ScriptEngine(
               setup,

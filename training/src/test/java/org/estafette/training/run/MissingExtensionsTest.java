@@ -1,11 +1,19 @@
 package org.estafette.training.run;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.ConfigWriter;
+import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.simulation.SimulatedRun;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,7 +26,7 @@ final class MissingExtensionsTest {
   @CsvSource({
     "stages.count, 2, --stages",
     "paths.modules, 2, --paths",
-    "core.layers, 1, a core model",
+    "core.layers, 1, core.layers",
     "privacy.secure-aggregation, true, privacy.secure-aggregation",
     "privacy.personal, [ln_f], privacy.personal"
   })
@@ -27,6 +35,18 @@ final class MissingExtensionsTest {
     assertThatThrownBy(() -> start("model.gpt.layers", "2", "strategy", "sync", key, value))
         .isInstanceOf(ConfigException.class)
         .hasMessageStartingWith(name + " needs an extension that is not on the class path");
+  }
+
+  @Test
+  void aStoredRunShouldOpenUnlessItHasUsedTheExtension() throws IOException {
+    Path file = dir.resolve("config.conf");
+    RunConfig run = ConfigReader.read(null, Map.of("seed", "7"));
+    String recorded = ConfigWriter.render(run) + "estafette.core { width = 1.0, layers = %s }";
+    Files.writeString(file, recorded.replace("layers = %s", "layers = all"));
+    assertThat(ConfigReader.recorded(file).seed()).isEqualTo(7);
+    Files.writeString(file, recorded.replace("layers = %s", "layers = 1"));
+    assertThatThrownBy(() -> ConfigReader.recorded(file))
+        .hasMessageStartingWith("core.layers needs an extension");
   }
 
   private void start(String... settings) throws Exception {

@@ -9,11 +9,6 @@ final class AsksTheFlags {
   List<Object> flags(RunConfig config) {
     FeatureSections all = config.features();
     return List.of(
-        all.stages(),
-        all.paths(),
-        all.core(),
-        all.regions(),
-        all.privacy(),
-        config.model().external());
+        all.stages(), all.paths(), all.regions(), all.privacy(), config.model().external());
   }
 }

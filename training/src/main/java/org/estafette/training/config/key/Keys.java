@@ -89,7 +89,7 @@ public final class Keys {
   }
 
   /** Whether there is such a key or section. */
-  boolean has(String path) {
+  public boolean has(String path) {
     return entries.containsKey(path);
   }
 

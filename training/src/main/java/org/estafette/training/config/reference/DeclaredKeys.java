@@ -6,13 +6,14 @@ import java.util.List;
 import java.util.Optional;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.method.Option;
+import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.key.Keys;
 import org.estafette.training.config.key.MethodKind;
+import org.estafette.training.config.key.SectionProvider;
 import org.estafette.training.config.key.SectionReader;
 import org.estafette.training.config.section.ChannelSection;
 import org.estafette.training.config.section.CheckpointSection;
 import org.estafette.training.config.section.ClusterSection;
-import org.estafette.training.config.section.CoreSection;
 import org.estafette.training.config.section.DataSection;
 import org.estafette.training.config.section.Epochs;
 import org.estafette.training.config.section.EvaluationSection;
@@ -48,8 +49,7 @@ import org.jspecify.annotations.Nullable;
 
 /** All keys that sections and methods declare, and what their declarations allow. */
 public final class DeclaredKeys {
-  /** All keys but the options of methods. */
-  public static final Keys OF_SECTIONS =
+  private static final Keys OF_CORE =
       new Keys()
           .add(RunKeys.NAME, RunKeys.SEED, RunKeys.STRATEGY)
           .section(RunKeys.STRATEGY_OPTIONS, "For a strategy of your own.")
@@ -74,7 +74,6 @@ public final class DeclaredKeys {
           .include(ModelSection.KEYS)
           .include(StagesSection.KEYS)
           .include(PathsSection.KEYS)
-          .include(CoreSection.KEYS)
           .include(RegionsSection.KEYS)
           .include(DataSection.KEYS)
           .include(FilesSection.KEYS)
@@ -91,7 +90,21 @@ public final class DeclaredKeys {
           .include(HistorySection.KEYS)
           .include(SimulationSection.KEYS);
 
+  /** All keys but the options of methods. */
+  public static final Keys OF_SECTIONS = withExtensions();
+
   private DeclaredKeys() {}
+
+  private static Keys withExtensions() {
+    Keys all = new Keys().include(OF_CORE);
+    Extensions.all(SectionProvider.class).forEach(extension -> all.include(extension.keys()));
+    return all;
+  }
+
+  /** Whether only an extension declares that key or section. */
+  public static boolean isOfExtension(String path) {
+    return OF_SECTIONS.has(path) && !OF_CORE.has(path);
+  }
 
   /**
    * Whether a key takes this value. One that is not declared, such as an option of a user's class,

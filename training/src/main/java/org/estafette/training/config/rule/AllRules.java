@@ -2,6 +2,7 @@ package org.estafette.training.config.rule;
 
 import java.util.List;
 import java.util.stream.Stream;
+import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.setting.Settings;
 
 /** Applies the rules of all groups in their order. */
@@ -19,6 +20,9 @@ public final class AllRules {
               CrowdRules.BATCH,
               RateRules.DEFAULTS,
               TableRules.ALL,
+              Extensions.all(RuleProvider.class).stream()
+                  .flatMap(other -> other.rules().stream())
+                  .toList(),
               ScriptRules.ALL,
               TuningRules.AUTOMATIC_ROUNDS,
               Rule.when(run -> run.isNew() && Tuning.isOn(run), TuningRules.ALL),

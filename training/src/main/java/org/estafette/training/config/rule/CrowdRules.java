@@ -5,6 +5,7 @@ import static org.estafette.training.config.rule.Rule.choose;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.key.SectionReader;
 import org.estafette.training.config.section.ModelSection;
 import org.estafette.training.config.section.PathsSection;
@@ -176,8 +177,9 @@ final class CrowdRules {
         && !RegionsSection.read(v, run.workers()).servers()
         && !PathsSection.read(v).enabled()
         && StagesSection.count(v) <= 1
-        && Stream.of("privacy.epsilon", "core.width", "core.layers", "schedule.scope")
-            .allMatch(run::hasDefault);
+        && Extensions.all(RuleProvider.class).stream()
+            .noneMatch(other -> other.excludesScheduler(run))
+        && Stream.of("privacy.epsilon", "schedule.scope").allMatch(run::hasDefault);
   }
 
   private static boolean isScript(Draft run) {

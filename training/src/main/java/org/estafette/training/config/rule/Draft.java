@@ -20,7 +20,7 @@ import org.estafette.training.config.setting.Source;
  * What a {@link Rule} sees: the settings that were given, those chosen so far, the defaults for the
  * rest, and the facts. Keys are without {@code estafette.}.
  */
-final class Draft {
+public final class Draft {
   private final Situation situation;
   private final Settings given;
   private Settings settings;
@@ -54,7 +54,7 @@ final class Draft {
     return situation;
   }
 
-  boolean isNew() {
+  public boolean isNew() {
     return situation.begun() == null;
   }
 
@@ -75,11 +75,11 @@ final class Draft {
     return Objects.requireNonNull(situation.known().model());
   }
 
-  boolean hasData() {
+  public boolean hasData() {
     return situation.known().data() != null;
   }
 
-  Known.Data data() {
+  public Known.Data data() {
     return Objects.requireNonNull(situation.known().data());
   }
 
@@ -97,12 +97,12 @@ final class Draft {
   }
 
   /** Whether neither the user nor an earlier rule has set the key. */
-  boolean isOpen(String key) {
+  public boolean isOpen(String key) {
     return !settings.has(key);
   }
 
   /** Whether the key had a value before any rule, also as {@code outer.options.momentum}. */
-  boolean isGiven(String key) {
+  public boolean isGiven(String key) {
     return given.has(key) || given.has(ChosenMethods.asOption(key));
   }
 
@@ -111,28 +111,28 @@ final class Draft {
     return given.isSet(key);
   }
 
-  boolean is(String key, String value) {
+  public boolean is(String key, String value) {
     return values.hasPath(Settings.ROOT + key) && text(key).equals(value);
   }
 
-  boolean hasDefault(String key) {
+  public boolean hasDefault(String key) {
     return is(key, String.valueOf(Reference.CONFIG.getAnyRef(Settings.ROOT + key)));
   }
 
-  String text(String key) {
+  public String text(String key) {
     return String.valueOf(values.getAnyRef(Settings.ROOT + key));
   }
 
   /** Reads values with their checks and messages. */
-  SectionReader values() {
+  public SectionReader values() {
     return DeclaredKeys.reader(values);
   }
 
-  int workers() {
+  public int workers() {
     return values().get(WorkersSection.COUNT);
   }
 
-  boolean hasStrategy(String name) {
+  public boolean hasStrategy(String name) {
     return values().text("strategy").equalsIgnoreCase(name);
   }
 

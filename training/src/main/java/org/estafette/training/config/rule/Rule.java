@@ -16,7 +16,7 @@ import org.estafette.training.config.setting.Settings;
  * @param key without {@code estafette.}
  * @param reason may name the figures that went into the value
  */
-record Rule(
+public record Rule(
     String key,
     Predicate<Draft> applies,
     Function<Draft, Object> value,
@@ -24,46 +24,46 @@ record Rule(
     Function<Draft, String> reason) {
 
   /** Gives a value to a key that neither the user nor an earlier rule has set. */
-  static Rule compute(
+  public static Rule compute(
       String key, Predicate<Draft> applies, Function<Draft, Object> value, String reason) {
     return replace(key, run -> run.isOpen(key) && applies.test(run), value, reason);
   }
 
   /** The same with a fixed value. */
-  static Rule choose(String key, Object value, Predicate<Draft> applies, String reason) {
+  public static Rule choose(String key, Object value, Predicate<Draft> applies, String reason) {
     return compute(key, applies, _ -> value, reason);
   }
 
   /** Holds a key at its default, where a later rule's choice would not suit what the user set. */
-  static Rule keep(String key, Predicate<Draft> applies, String reason) {
+  public static Rule keep(String key, Predicate<Draft> applies, String reason) {
     return choose(key, Reference.CONFIG.getAnyRef(Settings.ROOT + key), applies, reason);
   }
 
   /** Sets a key whether it has a value or not. */
-  static Rule replace(
+  public static Rule replace(
       String key, Predicate<Draft> applies, Function<Draft, Object> value, String reason) {
     return new Rule(key, applies, value, Reason.Kind.DERIVED, _ -> reason);
   }
 
   /** The rules, for those runs only that meet the condition. */
-  static List<Rule> when(Predicate<Draft> condition, List<Rule> rules) {
+  public static List<Rule> when(Predicate<Draft> condition, List<Rule> rules) {
     return rules.stream()
         .map(r -> new Rule(r.key, condition.and(r.applies), r.value, r.kind, r.reason))
         .toList();
   }
 
   /** As a choice of tuning that the first lines of a run list. */
-  Rule listed() {
+  public Rule listed() {
     return new Rule(key, applies, value, Reason.Kind.TUNING, reason);
   }
 
   /** As a minor choice of tuning. */
-  Rule detail() {
+  public Rule detail() {
     return new Rule(key, applies, value, Reason.Kind.TUNING_DETAIL, reason);
   }
 
   /** Puts a fact of the run in place of the {@code %s} in the reason. */
-  Rule naming(Function<Draft, Object> fact) {
+  public Rule naming(Function<Draft, Object> fact) {
     return new Rule(
         key,
         applies,
@@ -77,7 +77,7 @@ record Rule(
   }
 
   /** Rounds a computed value, so that people can read and repeat it. */
-  static double twoDigits(double exact) {
+  public static double twoDigits(double exact) {
     return BigDecimal.valueOf(exact).round(new MathContext(2)).doubleValue();
   }
 }

@@ -5,8 +5,4 @@ package org.estafette.training.config.section;
  * read one.
  */
 public record FeatureSections(
-    StagesSection stages,
-    PathsSection paths,
-    CoreSection core,
-    RegionsSection regions,
-    PrivacySection privacy) {}
+    StagesSection stages, PathsSection paths, RegionsSection regions, PrivacySection privacy) {}

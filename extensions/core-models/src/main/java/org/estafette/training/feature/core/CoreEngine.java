@@ -24,13 +24,12 @@ import org.estafette.memory.Footprint;
 import org.estafette.memory.Footprint.Place;
 import org.estafette.memory.Pages;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.section.CoreSection.Training;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.engine.EngineWithCore;
 import org.estafette.training.engine.JavaEngine;
 import org.estafette.training.engine.JavaModels;
+import org.estafette.training.feature.core.CoreSection.Training;
 import org.estafette.training.model.ConfiguredModel;
-import org.estafette.training.plan.EngineKind;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,7 +55,7 @@ public final class CoreEngine extends JavaEngine implements EngineWithCore {
     super(setup);
     this.setup = setup;
     this.config = setup.plan().config();
-    this.size = EngineKind.coreSize(config);
+    this.size = CoreSection.of(config).size().orElseThrow();
     this.base = slicesOfPlain();
     if (base.layout().equals(base.full())) {
       throw new ConfigException(
@@ -65,7 +64,7 @@ public final class CoreEngine extends JavaEngine implements EngineWithCore {
     }
     this.adapters = setup.model().spec().adapters().map(this::ownAdapters).orElse(null);
     this.trained = adapters == null ? base : Core.of(setup.model().layout(), adapters.adapters());
-    if (config.features().core().hasWeakWorkers()) {
+    if (CoreSection.of(config).hasWeakWorkers()) {
       checkCoverage(trained.coverage());
     }
     // A loss that compares with the initial model compares the core with that one's core.
@@ -109,12 +108,12 @@ public final class CoreEngine extends JavaEngine implements EngineWithCore {
 
   @Override
   public LocalTrainer newTrainer(int index, @Nullable PushEncoder encoder) {
-    return newTrainer(index, config.features().core().trainingOf(index), encoder);
+    return newTrainer(index, CoreSection.of(config).trainingOf(index), encoder);
   }
 
   @Override
   public LocalTrainer newSimulatedTrainer(int slot, @Nullable PushEncoder encoder) {
-    return newTrainer(0, config.features().core().trainingOf(slot), encoder);
+    return newTrainer(0, CoreSection.of(config).trainingOf(slot), encoder);
   }
 
   private LocalTrainer newTrainer(int index, Training training, @Nullable PushEncoder encoder) {
@@ -138,7 +137,7 @@ public final class CoreEngine extends JavaEngine implements EngineWithCore {
   /** It goes by the parameters. */
   @Override
   public double workOf(int slot) {
-    return switch (config.features().core().trainingOf(slot)) {
+    return switch (CoreSection.of(config).trainingOf(slot)) {
       case FULL -> 1;
       case CORE -> share();
       case ALTERNATE -> (1 + share()) / 2;
@@ -153,7 +152,7 @@ public final class CoreEngine extends JavaEngine implements EngineWithCore {
   /** Weak workers among others count like these, which need more. */
   @Override
   protected Footprint workerFootprint() {
-    return switch (config.features().core().training()) {
+    return switch (CoreSection.of(config).training()) {
       case FULL -> super.workerFootprint();
       case ALTERNATE -> super.workerFootprint().plus(trainerFootprint(submodels, false));
       case CORE -> trainerFootprint(submodels, copiesDuringSteps(0)).plus(ofCoreAlone());
@@ -207,8 +206,8 @@ public final class CoreEngine extends JavaEngine implements EngineWithCore {
 
   /** Its size and who trains it here, for users. */
   private String describe() {
-    Training training = config.features().core().training();
-    List<Integer> weak = training == Training.CORE ? List.of() : config.features().core().weak();
+    Training training = CoreSection.of(config).training();
+    List<Integer> weak = training == Training.CORE ? List.of() : CoreSection.of(config).weak();
     String workers =
         switch (training) {
           case ALTERNATE -> "workers train it and the full model in turn";

@@ -1,4 +1,4 @@
-package org.estafette.training.config.section;
+package org.estafette.training.feature.core;
 
 import java.util.List;
 import java.util.Optional;
@@ -6,8 +6,10 @@ import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.method.Scope;
 import org.estafette.algorithm.model.CoreSize;
+import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.Keys;
 import org.estafette.training.config.key.SectionReader;
+import org.estafette.training.config.section.WorkersSection;
 
 /**
  * {@code estafette.core}.
@@ -40,8 +42,7 @@ public record CoreSection(Optional<CoreSize> size, Training training, List<Integ
               "The core model's transformer blocks, from the first.")
           .or("all");
 
-  /** The key that {@code node --core} sets. */
-  public static final Option<Training> TRAINING =
+  private static final Option<Training> TRAINING =
       Option.choice(
               "core.training",
               Training.ALTERNATE,
@@ -50,7 +51,7 @@ public record CoreSection(Optional<CoreSize> size, Training training, List<Integ
           .in(Scope.ADJUSTABLE);
 
   /** Does not concern nodes that join. */
-  public static final Option<List<Integer>> WEAK =
+  static final Option<List<Integer>> WEAK =
       Option.integers(
               "core.weak-workers",
               List.of(),
@@ -65,7 +66,13 @@ public record CoreSection(Optional<CoreSize> size, Training training, List<Integ
           .section("core", "A smaller model inside the full one (docs/appendix/core.md).")
           .add(WIDTH, LAYERS, TRAINING, WEAK);
 
-  public static CoreSection read(SectionReader v, int workers) {
+  /** That of a run. */
+  public static CoreSection of(RunConfig config) {
+    return config.section(CoreSection.class);
+  }
+
+  public static CoreSection read(SectionReader v) {
+    int workers = v.get(WorkersSection.COUNT);
     CoreSize size = new CoreSize(v.get(WIDTH), v.get(LAYERS).orElse(0));
     boolean none = size.width() == 1 && size.layers() == 0;
     if (v.get(WEAK).stream().anyMatch(worker -> worker >= workers)) {

@@ -1,6 +1,7 @@
 package org.estafette.training.plan;
 
 import java.util.List;
+import org.estafette.training.feature.core.CoreChoice;
 import org.estafette.training.simulation.FickleMailbox;
 
 /**
@@ -30,8 +31,8 @@ record ChoiceExample(Choice choice, String page, String settings, String base, F
           of(EngineKind.TORCH, "gpu", "engine=torch"),
           of(EngineKind.SCRIPT, "pytorch", "model.kind=process"),
           of(EngineKind.CHAIN, "stages", "stages.count=2"),
-          of(EngineKind.CORE, "appendix/core", "core.layers=1"),
-          of(EngineKind.CORE_ONLY, "appendix/core", "core.layers=1 core.weak-workers=[1]"),
+          of(CoreChoice.CORE, "appendix/core", "core.layers=1"),
+          of(CoreChoice.CORE_ONLY, "appendix/core", "core.layers=1 core.weak-workers=[1]"),
           of(FeedKind.EPOCHS, "epochs", "epochs=1"),
           of(Objective.PREFERENCES, "losses", "")
               .given(Facts.NONE.with(new Facts.Data(true, true))),

@@ -1,4 +1,4 @@
-package org.estafette.training.config;
+package org.estafette.training.config.key;
 
 import java.util.Comparator;
 import java.util.List;

@@ -31,7 +31,10 @@ final class PlannerTest {
   }
 
   private static List<Choice> allChoices() {
-    return Stream.of(Choice.class.getPermittedSubclasses())
+    return Stream.concat(
+            ChoiceExample.USUAL.stream(), ChoiceExample.ALL.stream().map(ChoiceExample::choice))
+        .map(choice -> ((Enum<?>) choice).getDeclaringClass())
+        .distinct()
         .flatMap(question -> Stream.of(question.getEnumConstants()))
         .map(Choice.class::cast)
         .toList();
@@ -119,7 +122,10 @@ final class PlannerTest {
     assertThatThrownBy(() -> Planner.plan(config, Facts.NONE))
         .isInstanceOf(ConfigException.class)
         .satisfies(e ->
-            assertThat(e.getMessage().lines().map(line -> line.strip().replaceFirst(":.*", "")))
+            assertThat(
+                    String.valueOf(e.getMessage())
+                        .lines()
+                        .map(line -> line.strip().replaceFirst(":.*", "")))
                 .containsExactly(
                     "--paths 2 with a program of your own", "--paths 2 with strategy = gossip"));
   }

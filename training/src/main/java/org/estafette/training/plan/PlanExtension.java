@@ -1,0 +1,27 @@
+package org.estafette.training.plan;
+
+import java.util.List;
+import java.util.Optional;
+import org.estafette.algorithm.model.CoreSize;
+import org.estafette.training.config.RunConfig;
+
+/** The choices that an extension adds to the planner's. It is found as a service. */
+public interface PlanExtension {
+  /**
+   * Those that the settings ask for, whether they go together or not. An answer to a {@link
+   * Question} takes the place of the core's usual one.
+   */
+  default List<Choice> asked(RunConfig config, Facts facts) {
+    return List.of();
+  }
+
+  /** What a run needs for certain keys to have an effect. */
+  default List<UnusedKeys.Rule> conditions() {
+    return List.of();
+  }
+
+  /** The size of a smaller model that the run trains inside the full one. */
+  default Optional<CoreSize> innerModel(RunConfig config) {
+    return Optional.empty();
+  }
+}
