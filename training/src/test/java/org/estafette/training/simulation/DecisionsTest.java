@@ -63,6 +63,10 @@ final class DecisionsTest {
       " tokens=12800 exchange.codec=auto workers.count=2 workers.speeds=[1,0.8]"
           + " simulation.nodes=[{upload:30,download:1e5}]";
 
+  private static final String MEMBERS =
+      " tokens=19200 exchange.codec=auto workers.count=4 workers.speeds=[1,0.9,0.7,0.5]"
+          + " simulation.parameters=150000000 simulation.latency=20ms @first-beside=true"
+          + " @upload=3e7 @download=3e7 @coordinator-upload=3e7 @coordinator-download=3e7";
   private static final String FORMER = " tuning=off local-steps.count=3 ";
 
   @TempDir Path dir;
@@ -76,6 +80,7 @@ final class DecisionsTest {
       cases.put(strategy + "-poor-links", "strategy=" + strategy + POOR + OVERLAP);
       cases.put(strategy + "-hopeless-line", "strategy=" + strategy + HOPELESS_LINE + OVERLAP);
     }
+    cases.put("direct-come-and-go", MEMBERS + OVERLAP + COME_AND_GO);
     cases.put("gossip-poor-links", "strategy=gossip" + POOR + " exchange.codec=none @upload=2e4");
     cases.put(
         "async-alone", "workers.count=1 workers.speeds=[1] simulation.latency=300ms" + OVERLAP);
