@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  *     an earlier answer, and this is that answer's sequence number, or −1 for the run's initial
  *     parameters. Only {@link org.estafette.algorithm.server.encoding.EncodingWorker} sees such
  *     answers
+ * @param sums null unless that difference has come in slices from their owners, in which case
+ *     {@code parameters} is {@link Update#NO_TENSOR}
  */
 public record GlobalModel(
     Header header,
@@ -23,8 +25,20 @@ public record GlobalModel(
     long answers,
     Outcome outcome,
     @Nullable Assignment assignment,
-    long base)
+    long base,
+    @Nullable NamedSums sums)
     implements Update.Conflatable {
+  /** An answer that carries its tensor. */
+  public GlobalModel(
+      Header header,
+      Lease parameters,
+      long answers,
+      Outcome outcome,
+      @Nullable Assignment assignment,
+      long base) {
+    this(header, parameters, answers, outcome, assignment, base, null);
+  }
+
   /** An answer with whole parameters. */
   public GlobalModel(
       Header header,
@@ -33,6 +47,11 @@ public record GlobalModel(
       Outcome outcome,
       @Nullable Assignment assignment) {
     this(header, parameters, answers, outcome, assignment, 0);
+  }
+
+  /** The same answer with another lease for its tensor; the present one stays open. */
+  public GlobalModel with(Lease other) {
+    return new GlobalModel(header, other, answers, outcome, assignment, base, sums);
   }
 
   @Override

@@ -1,6 +1,8 @@
 package org.estafette.algorithm;
 
 import org.apiguardian.api.API;
+import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Lease;
 
 /**
  * A message with a tensor. The holder of an update owns its leases and must pass it on or
@@ -11,6 +13,9 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.STABLE)
 public sealed interface Update extends Message permits Update.Conflatable, Update.Contribution {
+  /** Takes the place of the tensor in an update whose values travel between the members. */
+  Lease NO_TENSOR = Lease.unpooled(Float32Vector.allocate(1));
+
   /** Releases the memory of an update that will not be used. */
   void discard();
 

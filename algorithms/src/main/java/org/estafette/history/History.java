@@ -41,12 +41,13 @@ public final class History implements HistoryListener {
   public void sent(double at, PeerId to, Update update) {
     if (update instanceof PseudoGradient push) {
       PushId name = PushId.of(push.header());
-      FlatVector delta = push.delta().vector();
-      events.add(new HistoryEvent.Sent(at, name, push.header().version(), VectorDigest.of(delta)));
+
+      events.add(new HistoryEvent.Sent(at, name, push.header().version(), VectorDigest.of(push)));
       if (keepVectors) {
         vectors.computeIfAbsent(
             name,
             n -> {
+              FlatVector delta = push.delta().vector();
               FlatVector copy = delta.precision().zeros(delta.length());
               copy.copyFrom(delta);
               return copy;
@@ -73,7 +74,7 @@ public final class History implements HistoryListener {
   public void received(double at, PeerId by, int incarnation, Update update) {
     if (update instanceof PseudoGradient push) {
       PushId name = PushId.of(push.header());
-      events.add(new HistoryEvent.Received(at, name, VectorDigest.of(push.delta().vector())));
+      events.add(new HistoryEvent.Received(at, name, VectorDigest.of(push)));
       undecided.merge(name, 1, Integer::sum);
     }
   }

@@ -1,13 +1,38 @@
 package org.estafette.history;
 
-import org.estafette.memory.FlatVector;
+import java.util.Arrays;
+import org.estafette.algorithm.Outline;
+import org.estafette.algorithm.PseudoGradient;
+import org.estafette.memory.Float32Vector;
+import org.estafette.memory.PackedVector;
+import org.estafette.memory.Pages;
+import org.estafette.memory.ReadableVector;
 
 /** A vector's hash: FNV-1a over the bits of its elements. */
 public final class VectorDigest {
   private VectorDigest() {}
 
+  /** Hashes what the server gets of a push: its values, or else their outline. */
+  public static long of(PseudoGradient push) {
+    Outline outline = push.outline();
+    if (outline != null) {
+      return of(outline.sample())
+          ^ Double.doubleToLongBits(outline.squaredNorm())
+          ^ Arrays.hashCode(outline.sketch());
+    }
+    if (!(push.delta().values() instanceof PackedVector packed)) {
+      return of(push.delta().vector());
+    }
+    // A push that was decoded in its lease would no longer tell its format to the server's route.
+    Float32Vector decoded = Float32Vector.allocate(packed.length());
+    packed.decode(decoded);
+    long hash = of(decoded);
+    Pages.release(decoded);
+    return hash;
+  }
+
   /** Hashes a vector. */
-  public static long of(FlatVector v) {
+  public static long of(ReadableVector v) {
     long hash = 0xCBF29CE484222325L;
     for (long i = 0; i < v.length(); i++) {
       long bits = Double.doubleToLongBits(v.get(i));

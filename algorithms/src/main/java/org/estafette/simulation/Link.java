@@ -1,5 +1,6 @@
 package org.estafette.simulation;
 
+import org.estafette.algorithm.DirectShare;
 import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Message;
 import org.estafette.algorithm.NeighbourModel;
@@ -35,7 +36,7 @@ public record Link(double latency, double secondsPerElement) {
 
   /** Seconds that a message takes. */
   double delay(Message message) {
-    if (DirectWire.size(message) != null) {
+    if (message instanceof DirectShare || hasNoTensor(message)) {
       return latency; // Only shared lines have a direct exchange.
     }
     return latency
@@ -50,17 +51,21 @@ public record Link(double latency, double secondsPerElement) {
 
   /** Bytes of the tensor that a message carries; the rest is too small to count. */
   static long tensorBytes(Message message) {
-    DirectWire.Size direct = DirectWire.size(message);
-    if (direct != null) {
-      return direct.tensorBytes();
-    }
-    return switch (message) {
-      case GlobalModel m -> bytes(m.parameters());
-      case PseudoGradient p -> bytes(p);
-      case NeighbourModel m -> bytes(m.parameters());
-      case NeighbourShare s -> bytes(s.values());
-      default -> 0;
-    };
+    return hasNoTensor(message)
+        ? 0
+        : switch (message) {
+          case DirectShare s -> DirectWire.size(s).tensorBytes();
+          case GlobalModel m -> bytes(m.parameters());
+          case PseudoGradient p -> bytes(p);
+          case NeighbourModel m -> bytes(m.parameters());
+          case NeighbourShare s -> bytes(s.values());
+          default -> 0;
+        };
+  }
+
+  private static boolean hasNoTensor(Message message) {
+    return (message instanceof PseudoGradient push && push.outline() != null)
+        || (message instanceof GlobalModel answer && answer.sums() != null);
   }
 
   /** Bytes that a tensor takes. */

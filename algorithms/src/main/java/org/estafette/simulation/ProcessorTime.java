@@ -38,13 +38,12 @@ public record ProcessorTime(long parameters) {
 
   /** The seconds for sending or receiving this message. */
   double of(PeerId who, Message message) {
-    DirectWire.Size direct = DirectWire.size(message);
-    if (direct != null) {
-      // A head stands for the worker's encoding, and an answer for its adding, as without slices.
-      double each = message instanceof DirectShare ? OF_SLICE : who.isServer() ? 0 : OF_WORKER;
-      return copies(direct.share() * each);
-    }
     return switch (message) {
+      case DirectShare s -> copies(DirectWire.size(s).share() * OF_SLICE);
+      // A member encodes its push and adds the sums as it would without slices.
+      case PseudoGradient p when p.outline() != null ->
+          ofMember(who, p.report().part() == null ? 1 : 1.0 / p.report().part().count());
+      case GlobalModel m when m.sums() != null -> ofMember(who, m.sums().share());
       case PseudoGradient p -> ofTensor(who, p.delta());
       case GlobalModel m -> ofTensor(who, m.parameters());
       case NeighbourModel m -> copies(OF_SERVER);
@@ -57,6 +56,10 @@ public record ProcessorTime(long parameters) {
                       Float.SIZE * PrefixLease.bytes(s.values()) / (double) bytes(s.values())));
       default -> 0;
     };
+  }
+
+  private double ofMember(PeerId who, double share) {
+    return who.isServer() ? 0 : copies(share * OF_WORKER);
   }
 
   private static long bytes(Lease tensor) {

@@ -34,6 +34,18 @@ final class SimulatedNetwork {
    * server in whichever incarnation is running when it arrives.
    */
   void send(SimulatedNode<?> from, PeerId to, Message message) {
+    if (message instanceof Update update) {
+      simulator.history.sent(simulator.now, to, update);
+    }
+    if (message instanceof PseudoGradient push && push.outline() != null) {
+      push.discard();
+      transmit(from, to, push.with(Update.NO_TENSOR));
+    } else {
+      transmit(from, to, message);
+    }
+  }
+
+  private void transmit(SimulatedNode<?> from, PeerId to, Message message) {
     SimulationPlan plan = simulator.plan;
     int incarnation = to.isServer() ? 0 : simulator.node(to).knownIncarnation;
     int legs = lines != null && lines.isForwarded(from.id, to) ? 2 : 1;
@@ -42,7 +54,6 @@ final class SimulatedNetwork {
         simulator.activeFaults.impairment(simulator.now, from.id, to);
     boolean repeated = false;
     if (message instanceof Update update) {
-      simulator.history.sent(simulator.now, to, update);
       if (to.isServer() && (update instanceof PseudoGradient || update instanceof DirectShare)) {
         pushBytes += Link.tensorBytes(update);
       } else if (from.id.isServer()) {
@@ -125,7 +136,7 @@ final class SimulatedNetwork {
   private void duplicate(double at, PeerId to, int incarnation, Update update) {
     Update copy =
         switch (update) {
-          case PseudoGradient p -> new PseudoGradient(p.header(), p.delta().retain(), p.report());
+          case PseudoGradient p -> p.with(p.delta().retain());
           case NeighbourModel m -> new NeighbourModel(m.header(), m.tag(), m.parameters().retain());
           case NeighbourShare s -> new NeighbourShare(s.header(), s.tag(), s.values().retain());
           case DirectShare s -> s.retain();

@@ -114,10 +114,8 @@ final class SimulatedNode<P extends Participant> implements Effects {
   }
 
   @Override
-  public void send(PeerId to, Message message) {
-    if (message instanceof PseudoGradient push) {
-      poison(push);
-    }
+  public void send(PeerId to, Message sent) {
+    Message message = sent instanceof PseudoGradient push ? poison(push) : sent;
     // The workers of a common round get the same bytes, which a server encodes once.
     Header h = message.header();
     Answered answer =
@@ -150,17 +148,21 @@ final class SimulatedNode<P extends Participant> implements Effects {
   }
 
   /** Silently corrupts the pushes of a poisoned worker; a retransmission is not corrupted again. */
-  private void poison(PseudoGradient push) {
+  private PseudoGradient poison(PseudoGradient push) {
     Header h = push.header();
     if (h.incarnation() == sentIncarnation && h.sequence() <= sentSequence) {
-      return;
+      return push;
     }
     sentIncarnation = h.incarnation();
     sentSequence = h.sequence();
+    PseudoGradient sent = push;
     for (Fault.Corruption corruption : simulator.activeFaults.corruptions(simulator.now, id)) {
       corruption.apply(push.delta().vector());
       EncodedVector.changed(push.delta());
+      sent =
+          new PseudoGradient(h, push.delta(), push.report()); // An outline would hide the poison.
     }
+    return sent;
   }
 
   @Override

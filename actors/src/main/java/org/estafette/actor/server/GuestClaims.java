@@ -130,7 +130,8 @@ final class GuestClaims implements Consumer<Metric> {
             tokens < r.tokens() ? Math.min(r.counted(), tokens) : r.counted(),
             r.coverage(),
             r.headStart() > 0 ? Math.min(r.headStart(), LONGEST_ROUND) : 0,
-            r.part()));
+            r.part()),
+        push.outline());
   }
 
   private long tokens(PeerId id, int steps, long claimed) {

@@ -308,13 +308,16 @@ final class ServerExchange implements WorkerExchange {
    * Poisons a push after the worker has handed it over, so that the worker cannot notice. A push
    * that is sent again is not changed a second time.
    */
-  private void poison(Update update) {
+  private Update poison(Update update) {
     if (update instanceof PseudoGradient push && push.header().sequence() > sent) {
       sent = push.header().sequence();
       if (faults.corrupt(push.delta())) {
         EncodedVector.changed(push.delta());
+        // An outline would hide the poison.
+        return new PseudoGradient(push.header(), push.delta(), push.report());
       }
     }
+    return update;
   }
 
   /** Sends the participant's messages to the server, and tells it of wasted steps. */
@@ -355,10 +358,10 @@ final class ServerExchange implements WorkerExchange {
           if (serverEndpoint == null) {
             super.send(to, u);
           } else {
-            poison(u);
             setup
                 .port()
-                .send(serverEndpoint, to, u, why -> me.tell(new WorkerMessage.NotSent(why)));
+                .send(
+                    serverEndpoint, to, poison(u), why -> me.tell(new WorkerMessage.NotSent(why)));
           }
         }
       }

@@ -109,6 +109,10 @@ public final class AutoFormats {
     return all.get(number);
   }
 
+  public boolean has(int number) {
+    return number >= 0 && number < all.size();
+  }
+
   /** The one with the fewest bytes. */
   public Format smallest() {
     return all.getLast();

@@ -1,7 +1,6 @@
 package org.estafette.algorithm.guard;
 
 import java.util.SplittableRandom;
-import java.util.stream.LongStream;
 import org.estafette.memory.ReadableVector;
 
 /**
@@ -39,20 +38,16 @@ public final class CoordinateSample {
     return DirectionHistory.sample(length, seed);
   }
 
-  /** The coordinates that it reads. */
-  public LongStream coordinates() {
-    return LongStream.of(coordinates);
-  }
-
   /**
-   * Reads the sample.
+   * Reads the sample from a vector, or from one that is such a sample already.
    *
    * @return its L2 norm
    */
   public double read(ReadableVector vector, double[] into) {
+    boolean sampled = vector.length() == coordinates.length;
     double squared = 0;
     for (int i = 0; i < coordinates.length; i++) {
-      double value = vector.get(coordinates[i]);
+      double value = vector.get(sampled ? i : coordinates[i]);
       into[i] = value;
       squared += value * value;
     }

@@ -47,14 +47,18 @@ public final class AveragingOuter implements OuterOptimizer {
     updateAverage(parameters, delegate.counter());
   }
 
+  OuterOptimizer delegate() {
+    return delegate;
+  }
+
   /** The mean begins with the parameters before the first step. */
-  private void beforeStep(FlatVector parameters) {
+  void beforeStep(FlatVector parameters) {
     if (delegate.counter() == 0) {
       updateAverage(parameters, 0);
     }
   }
 
-  private void updateAverage(FlatVector parameters, long t) {
+  void updateAverage(FlatVector parameters, long t) {
     // The decay ramps up, or the first parameters would fade slowly.
     double kept = t == 0 ? 0 : Math.min(decay, (t + 1.0) / (t + 10.0));
     average.scale(kept);

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 /** A linear rule with its momentum and buffer vectors. */
 @API(status = API.Status.STABLE)
 public final class LinearOuter implements OuterOptimizer {
+  static final String MOMENTUM = "momentum";
+  static final String BUFFER = "buffer";
+
   private final OuterRule rule;
   private final @Nullable FlatVector momentum;
   private final @Nullable FlatVector buffer;
@@ -36,6 +39,10 @@ public final class LinearOuter implements OuterOptimizer {
     counter += count;
   }
 
+  OuterRule rule() {
+    return rule;
+  }
+
   /** Whether its steps only subtract a multiple of the push. */
   public boolean isPlain() {
     return momentum == null && buffer == null;
@@ -55,10 +62,10 @@ public final class LinearOuter implements OuterOptimizer {
   public SequencedMap<String, FlatVector> vectors() {
     SequencedMap<String, FlatVector> map = new LinkedHashMap<>();
     if (momentum != null) {
-      map.put("momentum", momentum);
+      map.put(MOMENTUM, momentum);
     }
     if (buffer != null) {
-      map.put("buffer", buffer);
+      map.put(BUFFER, buffer);
     }
     return map;
   }

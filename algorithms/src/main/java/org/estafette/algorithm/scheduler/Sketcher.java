@@ -31,9 +31,4 @@ public final class Sketcher {
     }
     return sketch;
   }
-
-  /** The coordinates that it reads. */
-  public CoordinateSample sample() {
-    return sample;
-  }
 }

@@ -9,6 +9,7 @@ import static org.estafette.algorithm.scheduler.Constants.UNKNOWN_PACE;
 import static org.estafette.algorithm.scheduler.Constants.USUAL_STEP_TOKENS;
 
 import java.util.List;
+import org.estafette.algorithm.Outline;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.RoundReport;
@@ -125,18 +126,27 @@ public final class Weights implements Weighting {
   public void accepted(PseudoGradient push, ScheduledWorker sender, ScheduledWorkers workers) {
     int count = workers.count();
     InFlight flight = sender.inFlight();
-    ReadableVector delta = push.delta().values();
-    if (sketcher == null) {
-      sketcher = new Sketcher(delta.length());
-    }
+
     if (!flight.known()) {
       flight.set(1, Math.max(1, count), Math.max(1, count));
     }
-    agreement.add(push.header().sender().slot(), sketcher.of(delta), flight.own(), count);
+    agreement.add(push.header().sender().slot(), sketch(push), flight.own(), count);
     // Overlapped updates and fragments are late already, and momentum would make them overshoot.
     LinkPlan link = sender.link().plan();
     boolean late = push.report().headStart() > 0 || (link != null && link.bits() < 1);
     momentum.pushed(late ? 0 : push.report().steps(), flight.own() / flight.sum());
+  }
+
+  private byte[] sketch(PseudoGradient push) {
+    Outline outline = push.outline();
+    if (outline != null) {
+      return outline.sketch();
+    }
+    ReadableVector delta = push.delta().values();
+    if (sketcher == null) {
+      sketcher = new Sketcher(delta.length());
+    }
+    return sketcher.of(delta);
   }
 
   @Override

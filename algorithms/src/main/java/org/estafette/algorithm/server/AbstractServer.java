@@ -486,18 +486,16 @@ abstract class AbstractServer implements Server {
     return new ExchangeTimes(workers.roster.plan().fastestStep(), times);
   }
 
-  /** Null unless the push is in a direct exchange. */
-  @Nullable Outline outlineOf(PseudoGradient push) {
-    return null;
-  }
-
   /** Learns the speeds of the sender's steps and link from a push. */
   final void measure(KnownWorker sender, PseudoGradient push, double at) {
     RoundReport report = push.report();
     sender.timings.pushed(report, sender.round().share(), at);
     if (sender.training() || sender.activity() == Voided.OVERTAKEN) {
       sender.timings.measureLink(
-          sender.round(), report, EncodedVector.encoding(push.delta()), outlineOf(push));
+          sender.round(),
+          report,
+          EncodedVector.encoding(push.delta()),
+          push.outline() == null ? null : model.outlined());
     }
   }
 

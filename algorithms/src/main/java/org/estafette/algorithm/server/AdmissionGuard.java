@@ -190,8 +190,10 @@ final class AdmissionGuard {
           "base version=" + h.version() + " (expected 0 … " + version + ")");
     }
     ReadableVector delta = push.delta().values();
-    if (delta.length() != model.shape().length()
-        || delta.precision() != model.shape().precision()) {
+    boolean outlined = push.outline() != null && model.outlined() != null;
+    if (!outlined
+        && (delta.length() != model.shape().length()
+            || delta.precision() != model.shape().precision())) {
       return new Outcome.Refused(
           Refusal.WRONG_SHAPE,
           delta.precision()
@@ -293,10 +295,10 @@ final class AdmissionGuard {
 
   /** Checks the values in one pass: if the sum of squares is finite, so is every element. */
   private Checked checkValues(PseudoGradient push, KnownWorker worker) {
-    ReadableVector delta = push.delta().values();
-    double squared = delta.squaredNorm();
+    double squared = push.squaredNorm();
     // The squares may overflow float64 even if the elements are finite.
-    if (!Double.isFinite(squared) && !delta.isFinite()) {
+    if (!Double.isFinite(squared)
+        && (push.outline() != null || !push.delta().values().isFinite())) {
       return Checked.unmeasured(
           new Outcome.Refused(
               Refusal.NOT_FINITE,
@@ -386,7 +388,7 @@ final class AdmissionGuard {
     history.accepted(size);
     // Pushes of other parameters point elsewhere by design.
     if (outliers != null && push.report().coverage().isAll()) {
-      report(worker, outliers.accepted(worker.id().slot(), push.delta().values(), ratio), effects);
+      report(worker, outliers.accepted(worker.id().slot(), push.toSample(), ratio), effects);
     }
 
     return factor;

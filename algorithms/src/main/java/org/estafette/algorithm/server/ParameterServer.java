@@ -429,9 +429,4 @@ public final class ParameterServer extends AbstractServer {
     held.restore(state);
     idle.restoreTimer(state.watchesLateRounds());
   }
-
-  @Override
-  @Nullable Outline outlineOf(PseudoGradient push) {
-    return push.delta().values() instanceof Outline outline ? outline : null;
-  }
 }

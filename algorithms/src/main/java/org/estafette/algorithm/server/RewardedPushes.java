@@ -95,7 +95,7 @@ final class RewardedPushes implements HonestPushes {
   @Override
   public @Nullable String opposition(PseudoGradient push, KnownWorker worker) {
     return sharesGradient(push, worker)
-        ? opposing.check(worker.id().slot(), push.delta().values())
+        ? opposing.check(worker.id().slot(), push.toSample())
         : null;
   }
 
@@ -105,7 +105,7 @@ final class RewardedPushes implements HonestPushes {
       missing.accepted(push.header(), push.report(), worker.round().share());
     }
     return sharesGradient(push, worker)
-        ? opposing.accepted(worker.id().slot(), push.delta().values())
+        ? opposing.accepted(worker.id().slot(), push.toSample())
         : null;
   }
 

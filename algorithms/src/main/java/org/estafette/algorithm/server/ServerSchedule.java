@@ -1,9 +1,7 @@
 package org.estafette.algorithm.server;
 
 import java.util.Optional;
-import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.PeerId;
-import org.estafette.memory.FlatVector;
 
 /**
  * What a driver tells a server's scheduler besides the messages, and asks of it. A user's own
@@ -43,13 +41,5 @@ public final class ServerSchedule {
    */
   public static long roundsBegun(Server server) {
     return inner(server).map(own -> own.common.begun()).orElse(0L);
-  }
-
-  /**
-   * The parameters of a server with one whole model, for adding what {@linkplain Outline outlines}
-   * stood for.
-   */
-  public static FlatVector parametersToChange(Server server, Effects effects) {
-    return ((WholeModel) inner(server).orElseThrow().model).toChange(effects);
   }
 }

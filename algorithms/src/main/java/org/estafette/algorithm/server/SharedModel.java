@@ -40,6 +40,11 @@ public interface SharedModel extends AutoCloseable {
   /** Whether a push may cover only some of the parameters. */
   boolean takesParts();
 
+  /** Null unless it takes pushes of which the server gets only an outline. */
+  default @Nullable OutlinedPushes outlined() {
+    return null;
+  }
+
   /** Whether a push can only be applied if the server knows its round, and so its shard. */
   boolean needsRound();
 

@@ -292,7 +292,7 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
       worker.heldBack.accepted(
           new UnsentSteps.Round(push.header().sequence(), worker.shard(), done, report.tokens()),
           report.part(),
-          push.delta().values() instanceof Outline);
+          push.outline() != null);
       noteHolder(worker);
       worker.shareTaken = Math.min(1, (double) steps / assigned.steps());
     }

@@ -89,15 +89,18 @@ final class Timings {
   /**
    * Measures the link by the round that was just pushed.
    *
-   * @param outline null unless the push is in a direct exchange
+   * @param outlined null unless the push is in a direct exchange
    */
   void measureLink(
-      Round round, RoundReport report, @Nullable Encoding encoding, @Nullable Outline outline) {
+      Round round,
+      RoundReport report,
+      @Nullable Encoding encoding,
+      @Nullable OutlinedPushes outlined) {
     double exchange =
         Math.max(0, round.prefetched() ? hiddenExchange(report) : cycle() - report.seconds());
-    if (outline != null) {
+    if (outlined != null) {
       codec.pushed(encoding, Double.NaN);
-      codec.exchanged(outline.exchange());
+      codec.exchanged(outlined.exchange());
     } else {
       codec.pushed(encoding, exchange);
     }

@@ -14,6 +14,7 @@ import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.outer.PhasedOuter;
+import org.estafette.algorithm.outer.RuleOnSums;
 import org.estafette.algorithm.robust.Aggregation;
 import org.estafette.algorithm.robust.Mean;
 import org.estafette.algorithm.robust.RobustBuffer;
@@ -46,6 +47,8 @@ final class WholeModel implements SharedModel {
 
   /** A round's mean, or a push with the factors of its parts; null until one is needed. */
   private @Nullable FlatVector sum;
+
+  private @Nullable OutlinedPushes outlined;
 
   private WholeModel(
       ServerPlan plan,
@@ -120,6 +123,16 @@ final class WholeModel implements SharedModel {
         && aggregation instanceof Mean;
   }
 
+  OutlinedPushes acceptOutlines() {
+    outlined = new OutlinedPushes(this, RuleOnSums.of(outer).orElseThrow());
+    return outlined;
+  }
+
+  @Override
+  public @Nullable OutlinedPushes outlined() {
+    return outlined;
+  }
+
   @Override
   public boolean needsRound() {
     return false;
@@ -168,6 +181,24 @@ final class WholeModel implements SharedModel {
       Workers workers,
       Effects effects,
       IntConsumer applied) {
+    if (outlined == null || pushes.stream().allMatch(push -> push.outline() == null)) {
+      applyValues(pushes, weights, effects);
+    } else {
+      for (int j = 0; j < pushes.size(); j++) {
+        if (pushes.get(j).outline() == null) {
+          applyValues(List.of(pushes.get(j)), new double[] {weights[j]}, effects);
+        } else {
+          outlined.apply(pushes.get(j), weights[j], effects);
+        }
+      }
+    }
+    if (momentum != null) {
+      momentum.afterPushes(() -> parameters.forWriting(effects));
+    }
+    IntStream.range(0, pushes.size()).forEach(applied);
+  }
+
+  private void applyValues(List<PseudoGradient> pushes, double[] weights, Effects effects) {
     int n = pushes.size();
     if (plan.compensation() != 0) {
       pushes.forEach(push -> snapshots.compensate(push, plan.compensation(), parameters()));
@@ -183,12 +214,6 @@ final class WholeModel implements SharedModel {
     } else {
       outer.apply(parameters.forWriting(effects), deltas(pushes), weights, n);
     }
-    if (momentum != null) {
-      momentum.afterPushes(() -> parameters.forWriting(effects));
-    }
-    for (int j = 0; j < n; j++) {
-      applied.accept(j);
-    }
   }
 
   private static boolean anyPacked(List<PseudoGradient> pushes) {
@@ -202,8 +227,7 @@ final class WholeModel implements SharedModel {
   private void add(Lease push, double factor, Effects effects) {
     if (push.values() instanceof PackedVector packed) {
       parameters.add(packed, factor, push, effects);
-    } else if (push.values() instanceof Outline outline) {
-      outline.apply(factor);
+
     } else if (push.values() instanceof Difference difference) {
       parameters.add(difference, factor, effects);
     } else {

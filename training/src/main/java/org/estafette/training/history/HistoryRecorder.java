@@ -17,7 +17,7 @@ import org.estafette.history.AssignedSteps;
 import org.estafette.history.HistoryEvent;
 import org.estafette.history.PushId;
 import org.estafette.history.VectorDigest;
-import org.estafette.memory.FlatVector;
+import org.estafette.memory.ReadableVector;
 
 /**
  * Records the pushes that this process's workers send and, if the server is in this process, the
@@ -65,19 +65,19 @@ public final class HistoryRecorder implements AutoCloseable {
   /** Records that a worker has handed a message for the server to the channel. */
   public void sent(double at, Message message) {
     if (message instanceof PseudoGradient push) {
-      FlatVector delta = push.delta().vector();
+
       Header h = push.header();
       ObjectNode line =
           EventFormat.write(
-              new HistoryEvent.Sent(at, PushId.of(h), h.version(), VectorDigest.of(delta)));
+              new HistoryEvent.Sent(at, PushId.of(h), h.version(), VectorDigest.of(push)));
       if (vectors) {
-        line.put("vector", Base64.getEncoder().encodeToString(bytes(delta)));
+        line.put("vector", Base64.getEncoder().encodeToString(bytes(push.delta().values())));
       }
       file.add(line);
     }
   }
 
-  private static byte[] bytes(FlatVector v) {
+  private static byte[] bytes(ReadableVector v) {
     ByteBuffer bytes =
         ByteBuffer.allocate(Math.toIntExact(Float.BYTES * v.length()))
             .order(ByteOrder.LITTLE_ENDIAN);
@@ -111,8 +111,7 @@ public final class HistoryRecorder implements AutoCloseable {
   public void received(double at, Message message) {
     if (message instanceof PseudoGradient push) {
       PushId name = PushId.of(push.header());
-      HistoryEvent event =
-          new HistoryEvent.Received(at, name, VectorDigest.of(push.delta().vector()));
+      HistoryEvent event = new HistoryEvent.Received(at, name, VectorDigest.of(push));
       synchronized (this) {
         undecided.merge(name, 1, Integer::sum);
         last = at;

@@ -11,7 +11,6 @@ import org.estafette.algorithm.codec.FeedbackUse;
 import org.estafette.algorithm.codec.PushCodec;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.method.OptionValues;
-import org.estafette.algorithm.server.HeldBack;
 import org.estafette.algorithm.server.InitialParameters;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerWorker;
@@ -102,7 +101,7 @@ public final class ConfiguredCodecs {
         this::answers,
         initial,
         parameters(),
-        new DirectRounds(run, layout, config.seed(), new HeldBack(plain)));
+        new DirectRounds(run, layout, config.seed(), plain));
   }
 
   /**

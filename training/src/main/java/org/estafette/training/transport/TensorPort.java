@@ -21,7 +21,6 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PrefixLease;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Update;
-import org.estafette.algorithm.server.direct.DirectWire;
 import org.estafette.channel.ChannelConfig;
 import org.estafette.channel.ChannelListener;
 import org.estafette.channel.ChannelStats;
@@ -321,8 +320,8 @@ public final class TensorPort implements AutoCloseable {
   }
 
   /**
-   * The destination for a participant's {@linkplain DirectWire#isShare slices and orders}. These
-   * pass no mailbox, and take only as much memory as they have bytes.
+   * The destination for a participant's {@linkplain DirectShare slices and orders}. These pass no
+   * mailbox, and take only as much memory as they have bytes.
    */
   public static PeerId directOf(PeerId participant) {
     return new PeerId(DIRECT_OFFSET + participant.slot());

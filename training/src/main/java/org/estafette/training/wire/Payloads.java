@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.NeighbourShare;
@@ -17,13 +16,13 @@ import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.Encoding;
 import org.estafette.algorithm.codec.PushDecoder;
 import org.estafette.algorithm.codec.Series;
-import org.estafette.algorithm.server.direct.DirectWire;
 import org.estafette.memory.Coverage;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
+import org.estafette.memory.SizedPools;
 import org.estafette.memory.VectorPool;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,6 +43,7 @@ public final class Payloads {
 
   private final Layout layout;
   private final PushDecoder decoder;
+  private final SizedPools small = new SizedPools();
 
   /** Buffers for the pushes of this node's workers, by the size of their coverage. */
   private final Map<Long, VectorPool> covered = new ConcurrentHashMap<>();
@@ -74,6 +74,10 @@ public final class Payloads {
 
   /** The number of bytes to send for an update's tensor; ask before {@link #pack}. */
   public static long packedBytes(Update update) {
+    byte[] instead = InPlaceOfTensor.write(update);
+    if (instead != null) {
+      return instead.length;
+    }
     Lease tensor = UpdateCodec.payload(update);
     EncodedVector.Payload encoded = EncodedVector.payload(tensor);
     if (encoded != null) {
@@ -85,15 +89,27 @@ public final class Payloads {
 
   /** Whether the bytes to send are the update's vector itself. */
   public static boolean isPlain(Update update) {
-    return EncodedVector.payload(UpdateCodec.payload(update)) == null && coverage(update).isAll();
+    return EncodedVector.payload(UpdateCodec.payload(update)) == null
+        && coverage(update).isAll()
+        && InPlaceOfTensor.write(update) == null;
   }
 
   private static Coverage coverage(Update update) {
     return update instanceof PseudoGradient push ? push.report().coverage() : Coverage.ALL;
   }
 
-  /** Like {@link #pack}, but of an unencoded push only the parameters that it covers. */
+  /**
+   * Like {@link #pack}, but of an unencoded push only the parameters that it covers, and of an
+   * update in a direct exchange only what takes the place of its tensor.
+   */
   public Lease packCovered(Update update) {
+    byte[] instead = InPlaceOfTensor.write(update);
+    if (instead != null) {
+      update.discard();
+      Lease bytes = small.leaseBytes(instead.length);
+      ((Float32Vector) bytes.vector()).segment().copyFrom(MemorySegment.ofArray(instead));
+      return bytes;
+    }
     Lease tensor = UpdateCodec.payload(update);
     Coverage coverage = coverage(update);
     if (coverage.isAll() || EncodedVector.payload(tensor) != null) {
@@ -135,10 +151,16 @@ public final class Payloads {
    */
   public @Nullable Update view(UpdateCodec.Read read, long bytes, Supplier<Lease> leases)
       throws UnreadableUpdateException {
-    Encoding encoding = read.encoding();
-    if (DirectWire.ENCODING.equals(encoding)) {
-      return asItIs(read.update(), bytes);
+    byte[] instead = InPlaceOfTensor.write(read.update());
+    if (instead != null) {
+      if (bytes != instead.length) {
+        throw new UnreadableUpdateException(
+            "payload=" + bytes + " bytes in place of a tensor (expected " + instead.length + ")");
+      }
+      read.update().discard();
+      return withTensor(read.update(), Update.NO_TENSOR);
     }
+    Encoding encoding = read.encoding();
     // Only an answer can be a series, and only a difference is added to something.
     boolean suits =
         read.update() instanceof GlobalModel model
@@ -155,29 +177,13 @@ public final class Payloads {
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
       throw new UnreadableUpdateException("codec " + encoding + ": " + e.getMessage());
     }
-    return switch (read.update()) {
-      case PseudoGradient push -> new PseudoGradient(push.header(), packed, push.report());
-      case GlobalModel m ->
-          new GlobalModel(m.header(), packed, m.answers(), m.outcome(), m.assignment(), m.base());
-      default -> null;
-    };
+    return withTensor(read.update(), packed);
   }
 
-  /** Only its participant can read a head, or an answer that names sums. */
-  private static @Nullable Update asItIs(Update update, long bytes) {
-    Lease memory = UpdateCodec.payload(update);
-    LongFunction<Lease> kept =
-        base ->
-            new EncodedVector(
-                memory,
-                new EncodedVector.Payload(DirectWire.ENCODING, memory.retain(), bytes, base));
-    return switch (update) {
-      case PseudoGradient push -> new PseudoGradient(push.header(), kept.apply(0), push.report());
-      case GlobalModel m ->
-          new GlobalModel(
-              m.header(), kept.apply(m.base()), m.answers(), m.outcome(), m.assignment(), m.base());
-      default -> null;
-    };
+  private static Update withTensor(Update pushOrAnswer, Lease tensor) {
+    return pushOrAnswer instanceof PseudoGradient push
+        ? push.with(tensor)
+        : ((GlobalModel) pushOrAnswer).with(tensor);
   }
 
   /**

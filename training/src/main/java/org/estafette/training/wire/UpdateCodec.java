@@ -1,5 +1,6 @@
 package org.estafette.training.wire;
 
+import java.lang.foreign.MemorySegment;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -27,6 +28,7 @@ import org.estafette.algorithm.codec.Encoding;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.memory.Coverage;
 import org.estafette.memory.CoverageBytes;
+import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
@@ -41,11 +43,14 @@ public final class UpdateCodec {
   public static final int MAX_BYTES = 1024;
 
   private static final int MAX_TEXT = 256;
+  private static final int MAX_IN_PLACE_OF_TENSOR = 1 << 16;
   private static final byte PUSH = 1;
   private static final byte MODEL = 2;
   private static final byte NEIGHBOUR_MODEL = 3;
   private static final byte NEIGHBOUR_SHARE = 4;
   private static final byte DIRECT_SHARE = 5;
+  private static final byte OUTLINED_PUSH = 6;
+  private static final byte NAMED_SUMS = 7;
   private static final byte WELCOME = 0;
   private static final byte APPLIED = 1;
   private static final byte REFUSED = 2;
@@ -62,25 +67,31 @@ public final class UpdateCodec {
     b.put(Protocol.VERSION);
     switch (update) {
       case PseudoGradient push -> {
-        b.put(PUSH);
+        b.put(push.outline() == null ? PUSH : OUTLINED_PUSH);
         header(b, push.header());
         report(b, push.report());
         EncodedVector.Payload encoded = EncodedVector.payload(push.delta());
-        optional(b, encoded == null ? null : encoded.encoding(), UpdateCodec::encoding);
+        if (push.outline() == null) {
+          optional(b, encoded == null ? null : encoded.encoding(), UpdateCodec::encoding);
+        }
       }
       case GlobalModel model -> {
-        b.put(MODEL);
+        b.put(model.sums() == null ? MODEL : NAMED_SUMS);
         header(b, model.header());
         b.putLong(model.answers());
         outcome(b, model.outcome());
         optional(b, model.assignment(), UpdateCodec::assignment);
-        optional(
-            b,
-            EncodedVector.payload(model.parameters()),
-            (to, encoded) -> {
-              encoding(to, encoded.encoding());
-              to.putLong(encoded.base());
-            });
+        if (model.sums() != null) {
+          b.putLong(model.base());
+        } else {
+          optional(
+              b,
+              EncodedVector.payload(model.parameters()),
+              (to, encoded) -> {
+                encoding(to, encoded.encoding());
+                to.putLong(encoded.base());
+              });
+        }
       }
       case NeighbourModel model -> {
         b.put(NEIGHBOUR_MODEL);
@@ -145,6 +156,22 @@ public final class UpdateCodec {
           PseudoGradient push = new PseudoGradient(header, payload, report(b));
           yield new Read(push, follows(b) ? encoding(b) : null);
         }
+        case OUTLINED_PUSH ->
+            new Read(
+                new PseudoGradient(
+                    header, payload, report(b), InPlaceOfTensor.outline(start(payload))),
+                null);
+        case NAMED_SUMS ->
+            new Read(
+                new GlobalModel(
+                    header,
+                    payload,
+                    b.getLong(),
+                    outcome(b),
+                    follows(b) ? assignment(b) : null,
+                    b.getLong(),
+                    InPlaceOfTensor.sums(start(payload))),
+                null);
         case MODEL -> {
           long answers = b.getLong();
           Outcome outcome = outcome(b);
@@ -157,13 +184,19 @@ public final class UpdateCodec {
         case NEIGHBOUR_MODEL -> new Read(new NeighbourModel(header, tag(b), payload), null);
         case NEIGHBOUR_SHARE -> new Read(new NeighbourShare(header, tag(b), payload), null);
         case DIRECT_SHARE -> new Read(new DirectShare(header, payload), null);
-        default -> throw new UnreadableUpdateException("update kind=" + kind + " (expected 1 … 5)");
+        default -> throw new UnreadableUpdateException("update kind=" + kind + " (expected 1 … 7)");
       };
     } catch (BufferUnderflowException e) {
       throw new UnreadableUpdateException("update head of " + b.limit() + " bytes is truncated");
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
       throw new UnreadableUpdateException("update head: " + e.getMessage());
     }
+  }
+
+  /** A buffer cannot span the memory of a large model. */
+  private static ByteBuffer start(Lease payload) {
+    MemorySegment all = ((Float32Vector) payload.vector()).segment();
+    return all.asSlice(0, Math.min(all.byteSize(), MAX_IN_PLACE_OF_TENSOR)).asByteBuffer();
   }
 
   private static <T> void optional(

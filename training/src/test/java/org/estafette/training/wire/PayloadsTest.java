@@ -1,22 +1,27 @@
 package org.estafette.training.wire;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 import java.util.List;
 import org.estafette.algorithm.ExchangeTag;
 import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Header;
+import org.estafette.algorithm.NamedSums;
 import org.estafette.algorithm.NeighbourModel;
 import org.estafette.algorithm.NeighbourShare;
 import org.estafette.algorithm.Outcome;
+import org.estafette.algorithm.Outline;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PrefixLease;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.RoundReport;
+import org.estafette.algorithm.Update;
 import org.estafette.algorithm.codec.CodecProvider;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.Encoding;
@@ -60,7 +65,7 @@ class PayloadsTest {
 
   /** A vector that begins with the payload's bytes, as the channel leaves it. */
   private static Lease arrived(PseudoGradient sent) {
-    return arrived(EncodedVector.payload(sent.delta()));
+    return arrived(requireNonNull(EncodedVector.payload(sent.delta())));
   }
 
   private static Lease arrived(EncodedVector.Payload payload) {
@@ -75,7 +80,7 @@ class PayloadsTest {
   }
 
   private static long bytes(PseudoGradient sent) {
-    return EncodedVector.payload(sent.delta()).bytes();
+    return requireNonNull(EncodedVector.payload(sent.delta())).bytes();
   }
 
   private static PseudoGradient covering(Coverage coverage) {
@@ -156,7 +161,7 @@ class PayloadsTest {
     Float32Vector known = Float32Vector.allocate(difference.length());
     EncodedVector.Payload encoded =
         encoder("8-bit").encodeAnswer(difference, known, 0, 43, () -> Lease.unpooled(difference));
-    EncodedVector.Payload payload = encoded.retain(42);
+    EncodedVector.Payload payload = requireNonNull(encoded).retain(42);
     encoded.memory().close();
     difference.copyFrom(known);
     GlobalModel sent =
@@ -209,6 +214,45 @@ class PayloadsTest {
     assertThatThrownBy(() -> payloads.unpack(new UpdateCodec.Read(plain, null), 7))
         .isInstanceOf(UnreadableUpdateException.class)
         .hasMessage("payload=7 bytes in a PseudoGradient (expected 1216)");
+  }
+
+  @Test
+  void anOutlineShouldTravelWithoutItsPush() throws Exception {
+    Outline outline =
+        new Outline(7, 3, 2.5, new byte[] {1, -2}, Outline.Sample.of(new double[] {0.5, -1, 0}));
+    PseudoGradient whole = encoded("8-bit");
+    PseudoGradient sent = new PseudoGradient(HEADER, whole.delta(), whole.report(), outline);
+    assertThat(Payloads.packedBytes(sent)).isLessThan(50);
+
+    assertThat(travelled(sent, 0))
+        .usingRecursiveComparison()
+        .isEqualTo(sent.with(Update.NO_TENSOR));
+  }
+
+  @Test
+  void namedSumsShouldArriveUnlessTheyAreCutShort() throws Exception {
+    NamedSums sums =
+        new NamedSums(
+            List.of(
+                new NamedSums.Change(9, 2, 33, BitSet.valueOf(new long[] {1L << 32 | 5})),
+                new NamedSums.Change(10, 4, 3, new BitSet())),
+            1.5,
+            0.75);
+    GlobalModel sent =
+        new GlobalModel(
+            HEADER, Update.NO_TENSOR, 4, new Outcome.Applied(5, 1, 0.5), null, 17, sums);
+
+    assertThat(travelled(sent, 0)).isEqualTo(sent);
+    assertThatThrownBy(() -> travelled(sent, 1))
+        .isInstanceOf(UnreadableUpdateException.class)
+        .hasMessageContaining("in place of a tensor");
+  }
+
+  private Update travelled(Update sent, int lostBytes) throws UnreadableUpdateException {
+    ByteBuffer head = ByteBuffer.wrap(UpdateCodec.write(sent));
+    long bytes = Payloads.packedBytes(sent) - lostBytes;
+    UpdateCodec.Read read = UpdateCodec.read(head, payloads.packCovered(sent));
+    return requireNonNull(payloads.view(read, bytes, () -> Update.NO_TENSOR));
   }
 
   @Test

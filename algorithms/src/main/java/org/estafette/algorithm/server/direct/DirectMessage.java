@@ -3,7 +3,6 @@ package org.estafette.algorithm.server.direct;
 import java.util.BitSet;
 import java.util.List;
 import org.estafette.algorithm.PeerId;
-import org.estafette.algorithm.server.Outline;
 
 /** The messages of a direct exchange; the package's documentation has their order. */
 sealed interface DirectMessage {
@@ -31,9 +30,6 @@ sealed interface DirectMessage {
    * @param share of them that it takes back, which is below 1 if the push was discounted as stale
    */
   record Receipt(long sequence, int slices, BitSet lost, double share) {}
-
-  /** In place of a push's values. */
-  record Head(long partition, int format, Outline.Sample sample) implements DirectMessage {}
 
   /**
    * Comes with the bytes of a slice for its owner.
@@ -76,20 +72,6 @@ sealed interface DirectMessage {
    */
   record Sum(Place place, BitSet missing, double waited, double ofServer)
       implements DirectMessage {}
-
-  /**
-   * What an exchange has added to the model.
-   *
-   * @param sums those of so many slices that count; the others are zero
-   */
-  record Change(long exchange, int format, int slices, BitSet sums) {}
-
-  /**
-   * In place of an answer's values.
-   *
-   * @param patience the seconds for which the worker waits for sums that it lacks
-   */
-  record Changes(List<Change> changes, double patience) implements DirectMessage {}
 
   /**
    * Asks the server for sums that have not come from their owners. The server sends it back if it

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -21,21 +22,26 @@ import org.estafette.algorithm.DirectShare;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Event;
 import org.estafette.algorithm.Header;
+import org.estafette.algorithm.NamedSums;
+import org.estafette.algorithm.NamedSums.Change;
+import org.estafette.algorithm.Outline;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.PushFormat;
+import org.estafette.algorithm.Update;
 import org.estafette.algorithm.codec.AutoFormats;
 import org.estafette.algorithm.codec.AutoFormats.Format;
 import org.estafette.algorithm.codec.EncodedVector;
+import org.estafette.algorithm.guard.CoordinateSample;
+import org.estafette.algorithm.outer.RuleOnSums;
 import org.estafette.algorithm.scheduler.DirectPlan;
+import org.estafette.algorithm.scheduler.Sketcher;
 import org.estafette.algorithm.scheduler.Transfer;
 import org.estafette.algorithm.server.HeldBack;
-import org.estafette.algorithm.server.Outline;
+import org.estafette.algorithm.server.OutlinedPushes;
+import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.direct.DirectMessage.Call;
-import org.estafette.algorithm.server.direct.DirectMessage.Change;
-import org.estafette.algorithm.server.direct.DirectMessage.Changes;
-import org.estafette.algorithm.server.direct.DirectMessage.Head;
 import org.estafette.algorithm.server.direct.DirectMessage.Partition;
 import org.estafette.algorithm.server.direct.DirectMessage.Place;
 import org.estafette.algorithm.server.direct.DirectMessage.Slice;
@@ -45,7 +51,6 @@ import org.estafette.algorithm.server.direct.DirectMessage.Term;
 import org.estafette.algorithm.server.direct.DirectMessage.Want;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
-import org.estafette.memory.Lease;
 import org.estafette.memory.PackedVector;
 import org.jspecify.annotations.Nullable;
 
@@ -81,21 +86,12 @@ public final class DirectRounds {
   private record Cut(Format format, @Nullable Partition partition) {}
 
   /** A push that the server has accepted, and that no exchange has carried yet. */
-  private record Accepted(Term term, Cut cut, double norm, long before) {}
-
-  /** Takes the result of an exchange. */
-  public interface Model {
-
-    /** The server's parameters, which are about to change. */
-    Float32Vector toChange();
-
-    /** Takes over what the exchange adds to the members' parameters, encoded and as values. */
-    void changed(EncodedVector.Payload difference, PackedVector values);
-  }
+  private record Accepted(Term term, RuleOnSums.Step step, Cut cut, double norm, long before) {}
 
   private final long length;
   private final AutoFormats formats;
-  private final long[] coordinates;
+  private final int sampleSize;
+  private final OutlinedPushes outlined;
   private final DirectPlan plan = new DirectPlan();
   private final DirectWire wire = new DirectWire();
   private final DirectGroup group;
@@ -107,6 +103,10 @@ public final class DirectRounds {
 
   private Header self;
   private @Nullable Exchange running;
+
+  /** Those of the pushes that the running exchange carries. */
+  private List<RuleOnSums.Step> steps = List.of();
+
   private long exchanges;
   private double slack;
   private boolean hasHalf;
@@ -122,11 +122,12 @@ public final class DirectRounds {
   /**
    * @param seed the run's
    */
-  public DirectRounds(long run, Layout layout, long seed, HeldBack heldBack) {
-    this.heldBack = heldBack;
+  public DirectRounds(long run, Layout layout, long seed, Server server) {
+    this.heldBack = new HeldBack(server);
+    this.outlined = OutlinedPushes.of(server);
     this.length = layout.length();
     this.formats = new AutoFormats(layout);
-    this.coordinates = Outline.coordinates(length, seed);
+    this.sampleSize = CoordinateSample.ofDirections(length, seed).size();
     this.group = new DirectGroup(plan, wire);
     this.owner = new SliceOwner(formats, wire);
     this.self = new Header(run, PeerId.SERVER, 0, 0, 0, 0, 0);
@@ -158,51 +159,57 @@ public final class DirectRounds {
     cuts.keySet().retainAll(live);
   }
 
-  /** Takes over a push, and returns it as the server can check it; null if it is a damaged head. */
+  /**
+   * Takes over a push, and returns it as the server can check it; null if its outline is damaged.
+   */
   public @Nullable PseudoGradient pushed(PseudoGradient push) {
     Header from = push.header();
     if (group.isLive(from.sender())) {
       group.heard(from, true, exchanges);
     }
-    if (!DirectWire.carries(push)) {
+    Outline outline = push.outline();
+    if (outline == null) {
       plan.pushedAlone(from.sender());
       Format format = group.isLive(from.sender()) ? formats.of(push.delta()) : null;
       cuts.compute(from.sender(), (_, _) -> format == null ? null : new Cut(format, null));
       return push;
     }
-    try {
-      DirectWire.Read read = DirectWire.read(push);
-      return read != null && read.message() instanceof Head head && push.report().coverage().isAll()
-          ? outlined(push, head)
-          : null;
-    } catch (IllegalArgumentException | IndexOutOfBoundsException damaged) {
+    push.discard();
+    if (!fits(outline) || !push.report().coverage().isAll()) {
       return null;
-    } finally {
-      push.discard();
     }
+    Cut cut = cutOf(outline);
+    cuts.put(from.sender(), cut);
+    return push.with(EncodedVector.arrived(Update.NO_TENSOR, cut.format().encoding()));
   }
 
-  private PseudoGradient outlined(PseudoGradient push, Head head) {
+  private boolean fits(Outline outline) {
+    return formats.has(outline.format())
+        && !(outline.squaredNorm() < 0)
+        && outline.sketch().length == Math.min(length, Sketcher.MOST_COORDINATES)
+        && outline.sample().length() == sampleSize
+        && outline.sample().isFinite();
+  }
+
+  private Cut cutOf(Outline outline) {
+    return new Cut(
+        formats.numbered(outline.format()),
+        Objects.requireNonNullElse(group.numbered(outline.partition()), Partition.NONE));
+  }
+
+  private void accept(OutlinedPushes.Applied push) {
     Header from = push.header();
-    Cut cut =
-        new Cut(
-            formats.numbered(head.format()),
-            Objects.requireNonNullElse(group.numbered(head.partition()), Partition.NONE));
-    Source source = new Source(from.sender(), from.incarnation(), from.sequence());
-    double norm = Math.sqrt(head.sample().squaredNorm());
-    Outline outline =
-        new Outline(
-            length,
-            coordinates,
-            head.sample(),
-            plan.latest(),
-            factor -> {
-              accepted.add(new Accepted(new Term(source, factor), cut, norm, exchanges));
-              group.weighed(from.sender(), factor);
-            });
-    cuts.put(from.sender(), cut);
-    return new PseudoGradient(
-        from, EncodedVector.arrived(outline, cut.format().encoding()), push.report());
+    Term term =
+        new Term(
+            new Source(from.sender(), from.incarnation(), from.sequence()), push.step().factor());
+    accepted.add(
+        new Accepted(
+            term,
+            push.step(),
+            cutOf(push.outline()),
+            Math.sqrt(push.outline().squaredNorm()),
+            exchanges));
+    group.weighed(from.sender(), term.factor());
   }
 
   /** Whether the worker would be a member if it had the same parameters as the others. */
@@ -228,8 +235,12 @@ public final class DirectRounds {
     }
   }
 
-  /** Makes a group of these workers, who have the same parameters. */
+  /**
+   * Takes in the pushes that the server has applied, and makes a group of these workers, who have
+   * the same parameters.
+   */
   public void regroup(List<PeerId> able, double now, Effects effects) {
+    outlined.takeApplied().forEach(this::accept);
     group.regroup(able, now, self, effects);
     if (running == null && !group.partition().owners().contains(PeerId.SERVER)) {
       owner.dropResidual();
@@ -345,6 +356,7 @@ public final class DirectRounds {
       Effects effects) {
     List<Accepted> carried = accepted.stream().filter(push -> push.cut().equals(usual)).toList();
     accepted.removeAll(carried);
+    steps = carried.stream().map(Accepted::step).toList();
     Exchange exchange =
         new Exchange(
             ++exchanges,
@@ -481,8 +493,13 @@ public final class DirectRounds {
     }
   }
 
-  /** Ends the exchange if it has all sums that are in time, and says whether it has. */
-  public boolean advance(Model model, double now, Effects effects) {
+  /**
+   * Ends the exchange if it has all sums that are in time, and says whether it has.
+   *
+   * @param changed takes over what it adds to the members' parameters, encoded and as values
+   */
+  public boolean advance(
+      BiConsumer<EncodedVector.Payload, PackedVector> changed, double now, Effects effects) {
     Exchange exchange = running;
     if (exchange == null) {
       return false;
@@ -512,8 +529,9 @@ public final class DirectRounds {
     }
     effects.cancelTimer(TIMER);
     running = null;
-    exchange.addTo(model.toChange());
-    model.changed(exchange.difference(), exchange.values());
+    exchange.giveUpMissing();
+    outlined.complete(steps, exchange::addPushes, effects);
+    changed.accept(exchange.difference(), exchange.values());
     exchange.ended();
     judge(exchange, now);
     recent.add(exchange);
@@ -529,6 +547,7 @@ public final class DirectRounds {
     DirectPlan.Times times = exchange.times();
     if (times != null) {
       plan.exchanged(times);
+      outlined.exchanged(times.whole());
     }
 
     for (int term = 0; term < exchange.terms.size(); term++) {
@@ -619,13 +638,12 @@ public final class DirectRounds {
   }
 
   /**
-   * The values of an answer that only names sums.
+   * The sums that an answer names in place of its values.
    *
    * @param missed the number of latest exchanges that the worker lacks
-   * @param base see {@link EncodedVector.Payload#base}
    * @return null unless their sums were sent to it
    */
-  public @Nullable Lease naming(PeerId to, long missed, long base) {
+  public @Nullable NamedSums naming(PeerId to, long missed) {
     List<Exchange> named = recent.stream().skip(Math.max(0, recent.size() - missed)).toList();
     if (named.size() < missed
         || !group.isLive(to)
@@ -638,12 +656,10 @@ public final class DirectRounds {
             ? List.of(new Change(0, formats.smallest().number(), 1, new BitSet()))
             : named.stream().map(Exchange::describe).toList();
     double patience = plan.patience(named.isEmpty() ? 0 : named.getLast().format.bits(), slack);
-    EncodedVector.Payload payload =
-        wire.payload(
-            new Changes(changes, patience),
-            changes.stream().mapToDouble(change -> formats.numbered(change.format()).share()).sum(),
-            base);
-    return new EncodedVector(payload.memory().retain(), payload);
+    return new NamedSums(
+        changes,
+        patience,
+        changes.stream().mapToDouble(change -> formats.numbered(change.format()).share()).sum());
   }
 
   /** What the user should be told, since the last call. */

@@ -15,21 +15,11 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.estafette.algorithm.DirectShare;
-import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Header;
-import org.estafette.algorithm.Message;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PrefixLease;
-import org.estafette.algorithm.PseudoGradient;
-import org.estafette.algorithm.Update;
 import org.estafette.algorithm.codec.AutoFormats;
-import org.estafette.algorithm.codec.EncodedVector;
-import org.estafette.algorithm.codec.Encoding;
-import org.estafette.algorithm.server.Outline;
 import org.estafette.algorithm.server.direct.DirectMessage.Call;
-import org.estafette.algorithm.server.direct.DirectMessage.Change;
-import org.estafette.algorithm.server.direct.DirectMessage.Changes;
-import org.estafette.algorithm.server.direct.DirectMessage.Head;
 import org.estafette.algorithm.server.direct.DirectMessage.Orders;
 import org.estafette.algorithm.server.direct.DirectMessage.Partition;
 import org.estafette.algorithm.server.direct.DirectMessage.Place;
@@ -45,8 +35,7 @@ import org.estafette.memory.SizedPools;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of a {@link DirectMessage}. A head is the payload of a push, the changes are that of an
- * answer, and all others travel as a {@link DirectShare}.
+ * The bytes of a {@link DirectMessage}, which travels as a {@link DirectShare}.
  *
  * <pre>
  *  0  long    the bytes of the tensor
@@ -58,14 +47,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DirectWire {
 
-  /** Of heads and changes. */
-  public static final Encoding ENCODING = new Encoding("direct", 1);
-
   private static final int PREFIX = 32;
 
   private static final List<Class<?>> KINDS =
-      List.of(
-          Orders.class, Head.class, Slice.class, Call.class, Sum.class, Changes.class, Want.class);
+      List.of(Orders.class, Slice.class, Call.class, Sum.class, Want.class);
 
   /**
    * What a message costs, for a simulation. At full size, its fields are too few to count, and all
@@ -83,34 +68,12 @@ public final class DirectWire {
 
   DirectWire() {}
 
-  /** Null if the message is none of a direct exchange. */
-  public static @Nullable Size size(Message message) {
-    MemorySegment bytes = bytesOf(message);
-    return bytes == null
-        ? null
-        : new Size(
-            bytes.get(ValueLayout.JAVA_LONG_UNALIGNED, 16),
-            bytes.get(ValueLayout.JAVA_DOUBLE_UNALIGNED, 24));
-  }
-
-  /** Whether the message is one of a direct exchange. */
-  public static boolean carries(Message message) {
-    return bytesOf(message) != null;
-  }
-
-  private static @Nullable MemorySegment bytesOf(Message message) {
-    EncodedVector.Payload payload =
-        switch (message) {
-          case PseudoGradient push -> EncodedVector.payload(push.delta());
-          case GlobalModel answer -> EncodedVector.payload(answer.parameters());
-          default -> null;
-        };
-    if (payload != null && payload.encoding().equals(ENCODING)) {
-      return segment(payload.memory()).asSlice(0, payload.bytes());
-    }
-    return message instanceof DirectShare share
-        ? segment(share.bytes()).asSlice(0, PrefixLease.bytes(share.bytes()))
-        : null;
+  /** What that message stands for. */
+  public static Size size(DirectShare share) {
+    MemorySegment bytes = segment(share.bytes());
+    return new Size(
+        bytes.get(ValueLayout.JAVA_LONG_UNALIGNED, 16),
+        bytes.get(ValueLayout.JAVA_DOUBLE_UNALIGNED, 24));
   }
 
   static MemorySegment segment(Lease memory) {
@@ -120,12 +83,6 @@ public final class DirectWire {
   /** Memory for so many bytes. */
   Lease lease(long bytes) {
     return pools.leaseBytes(bytes);
-  }
-
-  /** The payload of a push or an answer; see {@link EncodedVector.Payload#base}. */
-  EncodedVector.Payload payload(DirectMessage message, double share, long base) {
-    PrefixLease bytes = write(message, MemorySegment.NULL, new Size(0, share));
-    return new EncodedVector.Payload(ENCODING, bytes.lease(), PrefixLease.bytes(bytes), base);
   }
 
   /** A message without a tensor. */
@@ -189,13 +146,6 @@ public final class DirectWire {
               out.writeDouble(receipt.share());
             });
       }
-      case Head m -> {
-        out.writeLong(m.partition());
-        out.writeInt(m.format());
-        out.writeDouble(m.sample().squaredNorm());
-        out.writeDouble(m.sample().scale());
-        bytes(out, m.sample().values());
-      }
       case Slice m -> out.writeLong(m.of());
       case Call m -> {
         place(out, m.place());
@@ -219,18 +169,6 @@ public final class DirectWire {
         bytes(out, m.missing().toByteArray());
         out.writeDouble(m.waited());
         out.writeDouble(m.ofServer());
-      }
-      case Changes m -> {
-        list(
-            out,
-            m.changes(),
-            change -> {
-              out.writeLong(change.exchange());
-              out.writeInt(change.format());
-              out.writeInt(change.slices());
-              bytes(out, change.sums().toByteArray());
-            });
-        out.writeDouble(m.patience());
       }
       case Want m -> list(out, m.places(), place -> place(out, place));
     }
@@ -259,8 +197,8 @@ public final class DirectWire {
   }
 
   /** Null if the update is damaged, which counts as its loss. */
-  static @Nullable Read read(Update update) {
-    MemorySegment from = Objects.requireNonNull(bytesOf(update));
+  static @Nullable Read read(DirectShare share) {
+    MemorySegment from = segment(share.bytes()).asSlice(0, PrefixLease.bytes(share.bytes()));
     try {
       MemorySegment fields = from.asSlice(PREFIX, from.get(ValueLayout.JAVA_LONG_UNALIGNED, 8));
       return new Read(
@@ -278,13 +216,8 @@ public final class DirectWire {
           new Orders(
               new Partition(in.getLong(), workers(in)),
               list(in, () -> new Receipt(in.getLong(), in.getInt(), bits(in), in.getDouble())));
-      case 1 ->
-          new Head(
-              in.getLong(),
-              in.getInt(),
-              new Outline.Sample(in.getDouble(), in.getDouble(), bytes(in)));
-      case 2 -> new Slice(in.getLong());
-      case 3 ->
+      case 1 -> new Slice(in.getLong());
+      case 2 ->
           new Call(
               place(in),
               in.getLong(),
@@ -298,12 +231,8 @@ public final class DirectWire {
                           new Source(PeerId.worker(in.getInt()), in.getInt(), in.getLong()),
                           in.getDouble())),
               workers(in));
-      case 4 -> new Sum(place(in), bits(in), in.getDouble(), in.getDouble());
-      case 5 ->
-          new Changes(
-              list(in, () -> new Change(in.getLong(), in.getInt(), in.getInt(), bits(in))),
-              in.getDouble());
-      case 6 -> new Want(list(in, () -> place(in)));
+      case 3 -> new Sum(place(in), bits(in), in.getDouble(), in.getDouble());
+      case 4 -> new Want(list(in, () -> place(in)));
       default -> throw new IllegalArgumentException("an unknown kind");
     };
   }

@@ -13,19 +13,21 @@ import org.estafette.algorithm.ForwardingEffects;
 import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.Message;
+import org.estafette.algorithm.NamedSums;
+import org.estafette.algorithm.NamedSums.Change;
+import org.estafette.algorithm.Outline;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.codec.AutoFormats;
 import org.estafette.algorithm.codec.AutoFormats.Format;
 import org.estafette.algorithm.codec.EncodedVector;
+import org.estafette.algorithm.guard.CoordinateSample;
+import org.estafette.algorithm.scheduler.Sketcher;
 import org.estafette.algorithm.server.ForwardingWorker;
 import org.estafette.algorithm.server.LocalSgdWorker;
-import org.estafette.algorithm.server.Outline;
 import org.estafette.algorithm.server.ServerWorker;
 import org.estafette.algorithm.server.direct.DirectMessage.Call;
-import org.estafette.algorithm.server.direct.DirectMessage.Changes;
-import org.estafette.algorithm.server.direct.DirectMessage.Head;
 import org.estafette.algorithm.server.direct.DirectMessage.Orders;
 import org.estafette.algorithm.server.direct.DirectMessage.Partition;
 import org.estafette.algorithm.server.direct.DirectMessage.Receipt;
@@ -56,14 +58,15 @@ public final class DirectWorker extends ForwardingWorker {
   }
 
   /** A push that awaits its receipt. */
-  private record Sent(Head head, Lease memory, PackedVector values) {}
+  private record Sent(Outline outline, Lease memory, PackedVector values) {}
 
   /** An answer that awaits its sums. */
-  private record Due(GlobalModel answer, Changes changes, long base) {}
+  private record Due(GlobalModel answer, List<Change> changes) {}
 
   private final Errors errors;
   private final AutoFormats formats;
-  private final long[] coordinates;
+  private final Sketcher sketcher;
+  private final CoordinateSample directions;
   private final DirectWire wire = new DirectWire();
   private final SliceOwner owner;
   private final ReceivedSums sums;
@@ -90,7 +93,8 @@ public final class DirectWorker extends ForwardingWorker {
     super(worker);
     this.errors = errors;
     this.formats = new AutoFormats(layout);
-    this.coordinates = Outline.coordinates(layout.length(), seed);
+    this.sketcher = new Sketcher(layout.length());
+    this.directions = CoordinateSample.ofDirections(layout.length(), seed);
     this.owner = new SliceOwner(formats, wire);
     this.sums = new ReceivedSums(formats, wire);
   }
@@ -100,8 +104,8 @@ public final class DirectWorker extends ForwardingWorker {
     now = event.at();
     switch (event) {
       case Event.Received(DirectShare share, double _) -> received(share, effects);
-      case Event.Received(GlobalModel answer, double _) when DirectWire.carries(answer) ->
-          answered(answer, effects);
+      case Event.Received(GlobalModel answer, double _) when answer.sums() != null ->
+          answered(answer, answer.sums(), effects);
       case Event.TimerFired e when e.timer().equals(SliceOwner.TIMER) -> owner.timedOut();
       case Event.TimerFired e when e.timer().equals(WANT) -> askForSums(effects);
       case Event.Received(GlobalModel _, double _) -> {
@@ -171,37 +175,28 @@ public final class DirectWorker extends ForwardingWorker {
     }
   }
 
-  private void answered(GlobalModel answer, Effects effects) {
-    DirectWire.Read read = DirectWire.read(answer);
-    if (read == null
-        || !(read.message() instanceof Changes changes)
-        || self == null
+  private void answered(GlobalModel answer, NamedSums named, Effects effects) {
+    if (self == null
         || answer.answers() != self.sequence()
         || answer.header().generation() != self.generation()) {
       answer.discard();
       return;
     }
     dropDue(effects);
-    due =
-        new Due(
-            answer,
-            changes,
-            Objects.requireNonNull(EncodedVector.payload(answer.parameters())).base());
-    effects.setTimer(WANT, changes.patience());
+    due = new Due(answer, named.changes());
+    effects.setTimer(WANT, named.patience());
   }
 
   private void askForSums(Effects effects) {
     if (due != null) {
       // If this is lost too, the worker's own timeout brings whole parameters.
-      effects.send(
-          PeerId.SERVER, wire.share(self(), new Want(sums.lacking(due.changes().changes()))));
+      effects.send(PeerId.SERVER, wire.share(self(), new Want(sums.lacking(due.changes()))));
     }
   }
 
   /** The sums will never come, so the worker within need not wait for its timeout. */
   private void giveUp(Want refused, Effects effects) {
-    if (due != null
-        && sums.lacking(due.changes().changes()).stream().anyMatch(refused.places()::contains)) {
+    if (due != null && sums.lacking(due.changes()).stream().anyMatch(refused.places()::contains)) {
       dropDue(effects);
       super.on(new Event.TimerFired(LocalSgdWorker.TIMEOUT, now), new Slicing(effects));
     }
@@ -209,19 +204,14 @@ public final class DirectWorker extends ForwardingWorker {
 
   private void passOnAnswer(Effects effects) {
     Due complete = due;
-    if (complete != null && sums.lacking(complete.changes().changes()).isEmpty()) {
+    if (complete != null && sums.lacking(complete.changes()).isEmpty()) {
       GlobalModel m = complete.answer();
-      Lease difference = sums.join(complete.changes().changes(), effects::lease);
+      Lease difference = sums.join(complete.changes(), effects::lease);
       dropDue(effects);
       super.on(
           new Event.Received(
               new GlobalModel(
-                  m.header(),
-                  difference,
-                  m.answers(),
-                  m.outcome(),
-                  m.assignment(),
-                  complete.base()),
+                  m.header(), difference, m.answers(), m.outcome(), m.assignment(), m.base()),
               now),
           new Slicing(effects));
     }
@@ -288,14 +278,11 @@ public final class DirectWorker extends ForwardingWorker {
       effects.send(PeerId.SERVER, push);
       return;
     }
-    Format cut = formats.numbered(kept.head().format());
-    // The head goes first, so that the server can weigh the push while its slices travel.
+    Format cut = formats.numbered(kept.outline().format());
+    // The outline goes first, so that the server can weigh the push while its slices travel.
     effects.send(
         PeerId.SERVER,
-        new PseudoGradient(
-            push.header(),
-            new EncodedVector(push.delta(), wire.payload(kept.head(), cut.share(), 0)),
-            push.report()));
+        new PseudoGradient(push.header(), push.delta(), push.report(), kept.outline()));
     List<PeerId> owners = partition.owners();
     for (int slice = 0; !repeated && slice < owners.size(); slice++) {
       send(
@@ -312,12 +299,19 @@ public final class DirectWorker extends ForwardingWorker {
 
   private void keep(PseudoGradient push, Format format) {
     PackedVector values = EncodedVector.packed(push.delta()).getFirst();
-    Head head =
-        new Head(partition.number(), format.number(), Outline.Sample.of(values, coordinates));
+    double[] sample = new double[directions.size()];
+    directions.read(values, sample);
+    Outline outline =
+        new Outline(
+            partition.number(),
+            format.number(),
+            values.squaredNorm(),
+            sketcher.of(values).clone(),
+            Outline.Sample.of(sample));
     sent.put(
         push.header().sequence(),
         new Sent(
-            head,
+            outline,
             Objects.requireNonNull(EncodedVector.payload(push.delta())).memory().retain(),
             values));
     // A refused push gets no receipt.

@@ -10,16 +10,17 @@ import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.estafette.algorithm.NamedSums.Change;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.codec.AutoFormats.Format;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.scheduler.DirectPlan;
 import org.estafette.algorithm.server.direct.DirectMessage.Call;
-import org.estafette.algorithm.server.direct.DirectMessage.Change;
 import org.estafette.algorithm.server.direct.DirectMessage.Partition;
 import org.estafette.algorithm.server.direct.DirectMessage.Place;
 import org.estafette.algorithm.server.direct.DirectMessage.Sum;
 import org.estafette.algorithm.server.direct.DirectMessage.Term;
+import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.PackedVector;
@@ -191,15 +192,19 @@ final class Exchange {
     return median > 0 ? Math.min(median, most) : 0;
   }
 
-  /** Adds the sums to the server's parameters, which have its own part already. */
-  void addTo(Float32Vector parameters) {
+  /** Counts the sums that have not come as zero. */
+  void giveUpMissing() {
     IntStream.range(0, slices())
         .filter(slice -> !has(slice))
         .forEach(slice -> {
           own.slice(slice, slices()).clear();
           change.slice(slice, slices()).clear();
         });
-    PackedVector.addAll(parameters, List.of(change, own), new double[] {1, -1});
+  }
+
+  /** Adds a multiple of the members' pushes, which is the sums without the server's own part. */
+  void addPushes(FlatVector to, double factor) {
+    PackedVector.addAll((Float32Vector) to, List.of(change, own), new double[] {factor, -factor});
   }
 
   /** What it adds to the parameters that the workers have. */

@@ -7,10 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
+import org.estafette.algorithm.NamedSums.Change;
 import org.estafette.algorithm.codec.AutoFormats;
 import org.estafette.algorithm.codec.AutoFormats.Format;
 import org.estafette.algorithm.codec.EncodedVector;
-import org.estafette.algorithm.server.direct.DirectMessage.Change;
+import org.estafette.algorithm.codec.Series;
 import org.estafette.algorithm.server.direct.DirectMessage.Place;
 import org.estafette.memory.Lease;
 import org.estafette.memory.PackedVector;
@@ -78,7 +79,7 @@ final class ReceivedSums {
       used = Math.max(used, change.exchange());
     }
     dropUpTo(used);
-    return EncodedVector.arrived(memory, DirectWire.ENCODING, terms, leases);
+    return EncodedVector.arrived(memory, Series.ENCODING, terms, leases);
   }
 
   private void dropUpTo(long exchange) {

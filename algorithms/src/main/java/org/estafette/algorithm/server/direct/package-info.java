@@ -6,12 +6,12 @@
  * has the model.
  *
  * <pre>
- * a member pushes:     a Head to the server, and a Slice to each owner        DirectWorker
- * the server:          checks and weighs the head, as it would the push       Outline
+ * a member pushes:     an Outline to the server, a Slice to each owner        DirectWorker
+ * the server:          checks and weighs the outline, as it would the push    OutlinedPushes
  * at the round's end:  a Call with the weights to each owner, and a Slice     DirectRounds
  *                      of what only the server has, such as guests' pushes
  * an owner:            a Sum to all members and to the server                 SliceOwner
- * the server:          adds the sums, and answers with their names            Changes
+ * the server:          adds the sums, and answers with their names            NamedSums
  * </pre>
  *
  * <p>The server alone decides which sums count, so all members keep the same parameters. One that

@@ -2,8 +2,10 @@ package org.estafette.algorithm.server.encoding;
 
 import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.GlobalModel;
+import org.estafette.algorithm.NamedSums;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PushFormat;
+import org.estafette.algorithm.Update;
 import org.estafette.memory.Lease;
 
 /** An answer that is yet to be encoded. */
@@ -14,6 +16,24 @@ record Answer(PeerId to, Receiver receiver, GlobalModel model) {
     model.discard();
     return new GlobalModel(
         model.header(), parameters, model.answers(), model.outcome(), model.assignment());
+  }
+
+  /** Its message with the names of sums in place of its parameters, which are released. */
+  GlobalModel naming(NamedSums sums, long base) {
+    model.discard();
+    return new GlobalModel(
+        model.header(),
+        Update.NO_TENSOR,
+        model.answers(),
+        model.outcome(),
+        model.assignment(),
+        base,
+        sums);
+  }
+
+  /** The same answer without its parameters, which the server would otherwise have to copy. */
+  Answer waiting() {
+    return new Answer(to, receiver, with(Update.NO_TENSOR));
   }
 
   /** Whether the next push must carry every parameter. */

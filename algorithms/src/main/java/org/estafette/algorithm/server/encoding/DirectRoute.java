@@ -14,6 +14,7 @@ import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Event;
 import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.MergedPush;
+import org.estafette.algorithm.NamedSums;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
@@ -24,11 +25,8 @@ import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.scheduler.Transfer;
 import org.estafette.algorithm.server.HeldBack;
 import org.estafette.algorithm.server.Server;
-import org.estafette.algorithm.server.ServerSchedule;
 import org.estafette.algorithm.server.direct.DirectRounds;
-import org.estafette.algorithm.server.direct.DirectWire;
 import org.estafette.memory.Float32Vector;
-import org.estafette.memory.Lease;
 import org.estafette.memory.PackedVector;
 import org.jspecify.annotations.Nullable;
 
@@ -44,11 +42,6 @@ import org.jspecify.annotations.Nullable;
 final class DirectRoute implements Route {
 
   private static final String BEGIN = "exchange";
-
-  /**
-   * In an answer that waits. The server would have to copy its parameters if they stayed in use.
-   */
-  private static final Lease NOTHING = Lease.unpooled(Float32Vector.allocate(1));
 
   private final DirectRounds rounds;
   private final AnswerEncoder encoder;
@@ -153,7 +146,7 @@ final class DirectRoute implements Route {
       return false;
     }
 
-    queued.add(new Answer(answer.to(), answer.receiver(), answer.with(NOTHING)));
+    queued.add(answer.waiting());
     return true;
   }
 
@@ -164,7 +157,7 @@ final class DirectRoute implements Route {
       if (first.receiver().equals(answer.receiver())
           && first.model().answers() == answer.model().answers()) {
         if (first.model().assignment() == null && answer.model().assignment() != null) {
-          held.set(i, new Answer(answer.to(), answer.receiver(), answer.with(NOTHING)));
+          held.set(i, answer.waiting());
         } else {
           rounds.askedAgain();
           answer.model().discard();
@@ -187,7 +180,7 @@ final class DirectRoute implements Route {
     return own ? null : outlined(event);
   }
 
-  /** The event with outlines in place of heads; null if nothing is left of it. */
+  /** The event without pushes whose outlines are damaged; null if nothing is left of it. */
   private @Nullable Event outlined(Event event) {
     List<PseudoGradient> pushes =
         switch (event) {
@@ -267,7 +260,7 @@ final class DirectRoute implements Route {
   @Override
   public void sends(Answer answer, GlobalModel encoded, double now, Effects effects) {
     if (answer.receiver().direct) {
-      if (!DirectWire.carries(encoded)) {
+      if (encoded.sums() == null) {
         rounds.fetches(answer.to());
       }
       regroup(now, effects); // The worker's next push depends on the parameters that it has now.
@@ -281,7 +274,7 @@ final class DirectRoute implements Route {
     long missed = known.position() - receiver.position;
     boolean member = rounds.isMember(answer.to());
     if (owns(known) && (member || missed > 0)) {
-      Lease names = rounds.naming(answer.to(), missed, base);
+      NamedSums names = rounds.naming(answer.to(), missed);
       List<PackedVector> lacking =
           names == null ? rounds.leaveBehind(answer.to(), missed, latest) : List.of();
       if (!lacking.isEmpty()) {
@@ -293,7 +286,7 @@ final class DirectRoute implements Route {
       GlobalModel sent =
           names == null
               ? encoder.since(receiver.position, base, answer, known)
-              : answer.with(names);
+              : answer.naming(names, base);
       if (names != null) {
         receivers.setKnown(receiver, known);
       }
@@ -322,7 +315,8 @@ final class DirectRoute implements Route {
   /** Ends the exchange that is complete, or begins one that is due. */
   @Override
   public void advance(double now, Effects effects, Consumer<Answer> send) {
-    if (rounds.advance(new Changed(effects), now, effects)) {
+    if (rounds.advance(
+        (difference, values) -> changed(difference, values, effects), now, effects)) {
       awaiting.replaceAll(inOneFormat(awaiting));
       // Those that leave the group now still get the sums by their names.
       regroupAndRelease(awaiting, now, effects, send);
@@ -421,26 +415,11 @@ final class DirectRoute implements Route {
     return rounds.isRunning() || !queued.isEmpty();
   }
 
-  private final class Changed implements DirectRounds.Model {
-
-    private final Effects effects;
-
-    Changed(Effects effects) {
-      this.effects = effects;
-    }
-
-    @Override
-    public Float32Vector toChange() {
-      return (Float32Vector) ServerSchedule.parametersToChange(server, effects);
-    }
-
-    @Override
-    public void changed(EncodedVector.Payload difference, PackedVector values) {
-      if (model != null && receivers.models().contains(model)) {
-        model.add(difference, values, effects::lease);
-      } else {
-        difference.memory().close();
-      }
+  private void changed(EncodedVector.Payload difference, PackedVector values, Effects effects) {
+    if (model != null && receivers.models().contains(model)) {
+      model.add(difference, values, effects::lease);
+    } else {
+      difference.memory().close();
     }
   }
 }

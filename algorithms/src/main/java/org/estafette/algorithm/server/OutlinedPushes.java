@@ -1,0 +1,67 @@
+package org.estafette.algorithm.server;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.ObjDoubleConsumer;
+import org.estafette.algorithm.Effects;
+import org.estafette.algorithm.Header;
+import org.estafette.algorithm.Outline;
+import org.estafette.algorithm.PseudoGradient;
+import org.estafette.algorithm.outer.RuleOnSums;
+import org.estafette.algorithm.scheduler.Transfer;
+import org.estafette.memory.FlatVector;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects a server to a route that brings it only the {@linkplain Outline outlines} of pushes. The
+ * server says with which factor each is to be summed, and the route brings the sums.
+ */
+public final class OutlinedPushes {
+  /** A push that the server has applied without its values. */
+  public record Applied(Header header, Outline outline, RuleOnSums.Step step) {}
+
+  private final WholeModel model;
+  private final RuleOnSums rule;
+  private final List<Applied> applied = new ArrayList<>();
+  private @Nullable Transfer exchange;
+
+  OutlinedPushes(WholeModel model, RuleOnSums rule) {
+    this.model = model;
+    this.rule = rule;
+  }
+
+  /** Has a server with one whole model and a {@link RuleOnSums} accept outlines from now on. */
+  public static OutlinedPushes of(Server server) {
+    return ((WholeModel) ((AbstractServer) ForwardingServer.innermost(server)).model)
+        .acceptOutlines();
+  }
+
+  void apply(PseudoGradient push, double weight, Effects effects) {
+    RuleOnSums.Step step = rule.step(() -> model.toChange(effects), weight);
+    applied.add(new Applied(push.header(), Objects.requireNonNull(push.outline()), step));
+  }
+
+  /** Those since the last call, in order. */
+  public List<Applied> takeApplied() {
+    List<Applied> all = List.copyOf(applied);
+    applied.clear();
+    return all;
+  }
+
+  /** See {@link RuleOnSums#complete}. */
+  public void complete(
+      List<RuleOnSums.Step> steps, ObjDoubleConsumer<FlatVector> addSum, Effects effects) {
+    rule.complete(model.toChange(effects), steps, addSum);
+  }
+
+  /** Says what the latest exchange has taken, which stands for the time of each member's link. */
+  public void exchanged(Transfer latest) {
+    exchange = latest;
+  }
+
+  /** Null before the first. */
+  @Nullable Transfer exchange() {
+    return exchange;
+  }
+}
