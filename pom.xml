@@ -151,6 +151,12 @@
         <groupId>org.estafette</groupId>
         <artifactId>estafette-native</artifactId>
         <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>org.estafette</groupId>
+        <artifactId>estafette-native</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>org.estafette</groupId>

@@ -42,6 +42,6 @@ system_and_acceptance() {
 # unboxed_vectors JVM_FLAGS [MAVEN_ARGUMENT…]: runs UnboxedVectorsTest alone, and without the checks that tests
 # otherwise add: they make the kernels too large to be inlined.
 unboxed_vectors() {
-  junit nightly -pl native -Dtest=UnboxedVectorsTest -Dtest.jit= \
+  junit nightly -pl native,extensions/tables-images -am -Dtest='UnboxedVectors*Test' -Dtest.jit= \
     -Dtest.argLine="-da -Djdk.incubator.vector.VECTOR_ACCESS_OOB_CHECK=0 $1" "${@:2}"
 }

@@ -31,6 +31,12 @@
     </dependency>
     <dependency>
       <groupId>org.estafette</groupId>
+      <artifactId>estafette-native</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.estafette</groupId>
       <artifactId>estafette-algorithms</artifactId>
       <type>test-jar</type>
       <scope>test</scope>

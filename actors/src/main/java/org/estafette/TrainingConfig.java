@@ -13,7 +13,6 @@ import org.apiguardian.api.API;
 import org.estafette.actor.session.MachineSetup;
 import org.estafette.actor.session.PretrainedModel;
 import org.estafette.actor.session.RunStart;
-import org.estafette.format.data.TableProvider;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.Request;
@@ -145,7 +144,7 @@ public final class TrainingConfig {
 
   /** Reads the data as a table and predicts this column, with the defaults of {@code --label}. */
   public TrainingConfig label(String column) {
-    return set("data.kind", TableProvider.KIND).set("data.table.label", hocon(column));
+    return set("data.kind", "table").set("data.table.label", hocon(column));
   }
 
   private TrainingConfig with(Task other) {

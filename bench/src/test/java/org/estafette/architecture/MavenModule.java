@@ -35,7 +35,22 @@ enum MavenModule {
   PRIVACY(
       List.of("algorithm.privacy.masks", "algorithm.server.partial", "extension.privacy"),
       TRAINING),
-  TABLES_IMAGES(List.of("extension.tables"), CLI, METHODS),
+  TABLES_IMAGES(
+      List.of(
+          "kernel.image",
+          "device.image",
+          "algorithm.image",
+          "algorithm.table",
+          "format.data.image",
+          "format.data.table",
+          "methods.data",
+          "methods.flow",
+          "methods.format",
+          "methods.loss",
+          "methods.model",
+          "methods.transform",
+          "extension.tables"),
+      CLI),
   LIBRARY(List.of(), ACTORS, TABLES_IMAGES, CUDA, STAGES, PATHS, CORE_MODELS, PRIVACY),
   LAB(List.of("lab"), CLI, METHODS, LIBRARY),
   BENCH(List.of("bench"), LAB),
@@ -58,6 +73,12 @@ enum MavenModule {
   /** The module that a class belongs in, by its package; empty for other people's classes. */
   static Optional<MavenModule> of(JavaClass type) {
     String name = type.getBaseComponentType().getPackageName();
+    // Users import ImageDataset and its kin from a package of the core.
+    if (type.getBaseComponentType()
+        .getName()
+        .matches("org\\.estafette\\.algorithm\\.data\\.(Image|Augmentation|ChannelScale).*")) {
+      return Optional.of(TABLES_IMAGES);
+    }
     Optional<MavenModule> listed =
         Stream.of(values()).filter(m -> m.holds(name)).reduce((_, later) -> later);
     if (listed.filter(MavenModule::isExtension).isPresent()) {

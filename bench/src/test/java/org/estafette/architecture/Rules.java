@@ -349,6 +349,7 @@ final class Rules {
             resideInAnyPackage("org.estafette.cli..", "org.estafette.lab.cli.."),
             "org.estafette.cli..",
             "org.estafette.lab.cli..",
+            "org.estafette.extension..",
             "org.estafette.bench.."));
     rules.put(
         "text does not depend on the locale",

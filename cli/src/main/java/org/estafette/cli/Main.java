@@ -22,7 +22,6 @@ import org.estafette.cli.manage.WorkersCommand;
 import org.estafette.cli.model.CheckpointCommand;
 import org.estafette.cli.model.EvaluateCommand;
 import org.estafette.cli.model.GenerateCommand;
-import org.estafette.cli.model.PredictCommand;
 import org.estafette.cli.node.NodeCommand;
 import org.estafette.cli.node.ServerCommand;
 import org.estafette.cli.process.ChildJvm;
@@ -70,7 +69,6 @@ public final class Main {
                   TrainCommand.class,
                   GenerateCommand.class,
                   EvaluateCommand.class,
-                  PredictCommand.class,
                   CheckpointCommand.class,
                   DataCommand.class,
                   TokenizerCommand.class)),
@@ -158,6 +156,9 @@ public final class Main {
   private static List<Class<?>> allCommands() {
     List<Class<?>> all = new ArrayList<>(BUILT_IN);
     for (CommandProvider command : ServiceLoader.load(CommandProvider.class)) {
+      if (command.after().contains(" ")) {
+        continue;
+      }
       List<Class<?>> before = named(command.after(), BUILT_IN);
       all.add(
           before.isEmpty() ? all.size() : all.indexOf(before.getFirst()) + 1, command.getClass());
@@ -179,6 +180,7 @@ public final class Main {
   private static CommandLine commandLine(List<Class<?>> commands) {
     CommandLine main = new CommandLine(new Main());
     commands.forEach(c -> main.addSubcommand(c));
+    main.getSubcommands().forEach(Main::addProvidedSubcommands);
     GroupedHelp.commands(main, GROUPS);
     main.getSubcommands().values().forEach(GroupedHelp::options);
     return main.registerConverter(Long.class, Main::number)
@@ -190,6 +192,16 @@ public final class Main {
         .setParameterExceptionHandler(new UsageErrorHandler())
         .setUsageHelpAutoWidth(true)
         .setCaseInsensitiveEnumValuesAllowed(true);
+  }
+
+  private static void addProvidedSubcommands(String name, CommandLine parent) {
+    if (!parent.getSubcommands().isEmpty()) {
+      for (CommandProvider command : ServiceLoader.load(CommandProvider.class)) {
+        if (command.after().startsWith(name + " ")) {
+          parent.addSubcommand(command);
+        }
+      }
+    }
   }
 
   private static int integer(String text) {

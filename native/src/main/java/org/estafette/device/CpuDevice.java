@@ -6,11 +6,12 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.ref.Reference;
 import java.util.List;
+import java.util.ServiceLoader;
+import java.util.function.Supplier;
 import org.estafette.kernel.AttentionKernels;
 import org.estafette.kernel.BlockQuantizer;
 import org.estafette.kernel.DecoderKernels;
 import org.estafette.kernel.Gemm;
-import org.estafette.kernel.ImageKernels;
 import org.estafette.kernel.KernelCall;
 import org.estafette.kernel.OuterKernels;
 import org.estafette.kernel.ParallelCopy;
@@ -48,7 +49,7 @@ public final class CpuDevice implements Device {
   private final boolean mixed;
   private final RowKernels rows;
   private final CpuAttention attention;
-  private final ImageOps images;
+  private final Supplier<ImageOps> images;
   private final DecoderOps decoder;
 
   /** Uses the kernels for images and decoders of the same kind as {@code rows}. */
@@ -68,7 +69,15 @@ public final class CpuDevice implements Device {
     boolean scalar = rows.equals(RowKernels.scalar());
     this.attention =
         new CpuAttention(gemm, scalar ? AttentionKernels.scalar() : AttentionKernels.best());
-    this.images = new CpuImageOps(gemm, scalar ? ImageKernels.scalar() : ImageKernels.best());
+    this.images =
+        () ->
+            ServiceLoader.load(ImageOps.OnCpu.class, ImageOps.class.getClassLoader())
+                .findFirst()
+                .orElseThrow(() ->
+                    new IllegalStateException(
+                        "operations on images need an extension that is not on the class path"
+                            + " (expected all jars of a release)"))
+                .create(gemm, scalar);
     this.decoder =
         new CpuDecoderOps(rows, scalar ? DecoderKernels.scalar() : DecoderKernels.best());
   }
@@ -93,7 +102,7 @@ public final class CpuDevice implements Device {
 
   @Override
   public ImageOps images() {
-    return images;
+    return images.get();
   }
 
   @Override

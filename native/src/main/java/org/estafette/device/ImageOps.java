@@ -1,5 +1,6 @@
 package org.estafette.device;
 
+import org.estafette.kernel.Gemm;
 import org.estafette.kernel.Windows;
 
 /**
@@ -11,6 +12,12 @@ import org.estafette.kernel.Windows;
  * channel × row × column.
  */
 public interface ImageOps {
+  /** The service that has these operations for the CPU. */
+  interface OnCpu {
+    /** With the scalar kernels, or with the fastest. */
+    ImageOps create(Gemm gemm, boolean scalar);
+  }
+
   /** Elements of working space that the convolution and its two gradients need. */
   long convolutionScratch(ConvolutionShape shape);
 

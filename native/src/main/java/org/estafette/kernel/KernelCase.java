@@ -8,13 +8,13 @@ import java.util.function.BiConsumer;
  *
  * @param tolerance see {@link RandomOperands#difference}
  */
-record KernelCase<K>(String name, double tolerance, BiConsumer<K, RandomOperands> call) {
+public record KernelCase<K>(String name, double tolerance, BiConsumer<K, RandomOperands> call) {
   static <K> KernelCase<K> exact(String name, BiConsumer<K, RandomOperands> call) {
     return new KernelCase<>(name, 0, call);
   }
 
   /** For results that may differ by rounding. */
-  static <K> KernelCase<K> close(String name, BiConsumer<K, RandomOperands> call) {
+  public static <K> KernelCase<K> close(String name, BiConsumer<K, RandomOperands> call) {
     return new KernelCase<>(name, 1e-4, call);
   }
 

@@ -3,6 +3,7 @@ package org.estafette.kernel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -35,6 +36,11 @@ public final class KernelCheck {
 
   /** The result for a group of kernels, or for a library. */
   public record Finding(Verdict verdict, String what, String found) {}
+
+  /** The service that checks the kernels of an extension. */
+  public interface Part {
+    Finding check(int rounds);
+  }
 
   private KernelCheck() {}
 
@@ -70,16 +76,7 @@ public final class KernelCheck {
                     AttentionKernels.best(),
                     AttentionKernels.scalar(),
                     rounds)));
-    findings.accept(
-        attempt(
-            "images",
-            what ->
-                compare(
-                    what,
-                    LayerCases.images(),
-                    ImageKernels.best(),
-                    ImageKernels.scalar(),
-                    rounds)));
+    ServiceLoader.load(Part.class).forEach(part -> findings.accept(part.check(rounds)));
     findings.accept(
         attempt(
             "weights",
@@ -166,7 +163,7 @@ public final class KernelCheck {
     return new Finding(finding.verdict(), finding.what(), library + "; " + finding.found());
   }
 
-  static <K> Finding compare(
+  public static <K> Finding compare(
       String what, List<KernelCase<K>> cases, K candidate, K reference, int rounds) {
     for (KernelCase<K> each : cases) {
       Optional<String> difference = each.difference(candidate, reference, rounds);
@@ -178,7 +175,7 @@ public final class KernelCheck {
   }
 
   /** If a JDK has changed the Vector API, which is still incubating, kernels fail to link. */
-  static Finding attempt(String what, Function<String, Finding> check) {
+  public static Finding attempt(String what, Function<String, Finding> check) {
     try {
       return check.apply(what);
     } catch (RuntimeException | LinkageError e) {

@@ -25,14 +25,14 @@ import jdk.incubator.vector.VectorSpecies;
  * forces the JIT to inline its methods. A call that is not inlined would allocate an object per
  * vector.
  */
-final class Lanes {
+public final class Lanes {
   /** The whole address space as one constant segment, so that accesses do not allocate. */
   static final MemorySegment ALL = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
 
   static final VectorSpecies<Float> F = FloatVector.SPECIES_PREFERRED;
 
   /** Floats in one vector. */
-  static final int L = F.length();
+  public static final int L = F.length();
 
   /** Bytes of one vector. */
   static final int BYTES = L * Float.BYTES;
@@ -78,11 +78,11 @@ final class Lanes {
     return VectorShuffle.fromOp(F, i -> (i ^ distance) & (L - 1));
   }
 
-  static float get(long address) {
+  public static float get(long address) {
     return ALL.get(FLOAT, address);
   }
 
-  static void set(long address, float value) {
+  public static void set(long address, float value) {
     ALL.set(FLOAT, address, value);
   }
 
@@ -90,12 +90,12 @@ final class Lanes {
     return ALL.get(INT, address);
   }
 
-  static FloatVector load(long address) {
+  public static FloatVector load(long address) {
     return FloatVector.fromMemorySegment(F, ALL, address, ORDER);
   }
 
   /** The mask must be one of {@link #first}; the other lanes are 0. */
-  static FloatVector load(long address, VectorMask<Float> mask) {
+  public static FloatVector load(long address, VectorMask<Float> mask) {
     if (BUFFERED) {
       int count = mask.trueCount();
       return load(count == L ? address : TailBuffer.padded(address, count));
@@ -103,12 +103,12 @@ final class Lanes {
     return FloatVector.fromMemorySegment(F, ALL, address, ORDER, mask);
   }
 
-  static void store(FloatVector v, long address) {
+  public static void store(FloatVector v, long address) {
     v.intoMemorySegment(ALL, address, ORDER);
   }
 
   /** The mask must be one of {@link #first}. */
-  static void store(FloatVector v, long address, VectorMask<Float> mask) {
+  public static void store(FloatVector v, long address, VectorMask<Float> mask) {
     if (BUFFERED) {
       int count = mask.trueCount();
       long whole = count == L ? address : TailBuffer.address();
@@ -125,7 +125,7 @@ final class Lanes {
     return FloatVector.broadcast(F, value);
   }
 
-  static FloatVector zero() {
+  public static FloatVector zero() {
     return FloatVector.zero(F);
   }
 
@@ -137,12 +137,12 @@ final class Lanes {
   }
 
   /** A mask of the first {@code count} lanes, where {@code count} is at most {@link #L}. */
-  static VectorMask<Float> first(int count) {
+  public static VectorMask<Float> first(int count) {
     return BUFFERED ? LANE.compare(LT, (float) count) : F.indexInRange(0, count);
   }
 
   /** {@code n} rounded down to a multiple of {@link #L}. */
-  static int bound(int n) {
+  public static int bound(int n) {
     return n & -L;
   }
 

@@ -1,14 +1,12 @@
 package org.estafette.kernel;
 
-/** Selects the row, image, decoder and attention kernels: all vectorised, or all scalar. */
+/** Selects the row, decoder and attention kernels: all vectorised, or all scalar. */
 final class LayerKernelsProvider {
   private static final String REFUSAL = VectorModule.refusal();
   private static final boolean VECTORIZED = REFUSAL.isEmpty();
 
   static final RowKernels SCALAR_ROW = new RowKernelsScalar();
   static final RowKernels BEST_ROW = VECTORIZED ? new RowKernelsVector() : SCALAR_ROW;
-  static final ImageKernels SCALAR_IMAGE = new ImageKernelsScalar();
-  static final ImageKernels BEST_IMAGE = VECTORIZED ? new ImageKernelsVector() : SCALAR_IMAGE;
   static final DecoderKernels SCALAR_DECODER = new DecoderKernelsScalar();
   static final DecoderKernels BEST_DECODER =
       VECTORIZED ? new DecoderKernelsVector() : SCALAR_DECODER;

@@ -16,7 +16,7 @@ import java.util.SplittableRandom;
  * The operands of a kernel under {@link KernelCheck}. The same requests give the same random
  * numbers, so two implementations get equal inputs, and all that they wrote can be compared.
  */
-final class RandomOperands implements AutoCloseable {
+public final class RandomOperands implements AutoCloseable {
   /** Bytes after each operand, so that writing past its end shows as a difference. */
   private static final int MARGIN = 64;
 
@@ -27,7 +27,7 @@ final class RandomOperands implements AutoCloseable {
   private final List<Operand> all = new ArrayList<>();
 
   /** The address of n floats between −1 and 1. */
-  long floats(int n) {
+  public long floats(int n) {
     return floats(n, -1, 1);
   }
 
@@ -59,7 +59,7 @@ final class RandomOperands implements AutoCloseable {
   }
 
   /** The address of n floats that are not compared. */
-  long scratch(int n) {
+  public long scratch(int n) {
     return arena.allocate(4L * n, 64).address();
   }
 

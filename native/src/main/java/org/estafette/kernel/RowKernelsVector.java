@@ -13,7 +13,7 @@ import jdk.incubator.vector.VectorMask;
  * <p>In long kernels, such as those with an exponential, the masked tail is a separate method:
  * otherwise the JIT would exceed its inlining limits, leave calls in the loop and allocate vectors.
  */
-final class RowKernelsVector implements RowKernels {
+public final class RowKernelsVector implements RowKernels {
   /** Elements per call of an elementwise kernel, so that its loop can use an int counter. */
   private static final int CHUNK = 1 << 20;
 
@@ -731,7 +731,7 @@ final class RowKernelsVector implements RowKernels {
     return Lanes.sum(Lanes.zero().blend(e, tail));
   }
 
-  static void zero(long x, int count) {
+  public static void zero(long x, int count) {
     int bound = Lanes.bound(count);
     for (int i = 0; i < bound; i += Lanes.L) {
       Lanes.store(Lanes.zero(), x + 4L * i);

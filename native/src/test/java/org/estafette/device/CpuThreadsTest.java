@@ -1,19 +1,12 @@
 package org.estafette.device;
 
-import static java.lang.foreign.ValueLayout.JAVA_FLOAT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import com.sun.management.ThreadMXBean;
 import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.SplittableRandom;
-import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import org.estafette.kernel.AdamStep;
 import org.estafette.kernel.BinQuantizer;
@@ -21,14 +14,12 @@ import org.estafette.kernel.BlockQuantizer;
 import org.estafette.kernel.ComputeThreads;
 import org.estafette.kernel.CoordinateSort;
 import org.estafette.kernel.DecoderKernels;
-import org.estafette.kernel.ImageKernels;
 import org.estafette.kernel.KernelCall;
 import org.estafette.kernel.LinearStep;
 import org.estafette.kernel.OuterKernels;
 import org.estafette.kernel.PowerIteration;
 import org.estafette.kernel.RowKernels;
 import org.estafette.kernel.TopK;
-import org.estafette.kernel.Windows;
 import org.estafette.memory.Float32Vector;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
@@ -38,125 +29,7 @@ import org.junit.jupiter.api.TestFactory;
  * Every operation that is shared among threads must give the same bits on any number of them and in
  * any order of its pieces, and the result of the undivided kernel.
  */
-final class CpuThreadsTest {
-  private static final int ROWS = 601;
-  private static final int WIDTH = 136;
-  private static final int N = ROWS * WIDTH;
-  private static final int LENGTH = 2 * N;
-  private static final int VECTORS = 9;
-
-  private final Device cpu = Devices.open("cpu");
-  private final Float32Vector memory = Float32Vector.allocate((long) VECTORS * LENGTH);
-  private final float[] start = new float[VECTORS * LENGTH];
-  private final DeviceVector[] v = new DeviceVector[VECTORS];
-  private final Float32Vector[] f = new Float32Vector[VECTORS];
-  private final long[] a = new long[VECTORS];
-  private final Map<String, Operation> operations = new LinkedHashMap<>();
-
-  /** Results that are numbers. */
-  private final double[] numbers = new double[9];
-
-  /**
-   * @param undivided does the same without the pool
-   * @param tolerance relative to the largest value that differs, for sums in another order
-   */
-  private record Operation(Runnable shared, Runnable undivided, double tolerance) {}
-
-  CpuThreadsTest() {
-    SplittableRandom random = new SplittableRandom(1);
-    for (int i = 0; i < start.length; i++) {
-      start[i] = random.nextFloat(-1, 1);
-    }
-    // Vector 7 has variances, and vector 8 tokens, many of them equal.
-    for (int i = 0; i < LENGTH; i++) {
-      start[7 * LENGTH + i] = Math.abs(start[7 * LENGTH + i]);
-      start[8 * LENGTH + i] = Float.intBitsToFloat(random.nextInt(WIDTH));
-    }
-    for (int i = 0; i < VECTORS; i++) {
-      a[i] = memory.address() + 4L * i * LENGTH;
-      v[i] = new DeviceVector(a[i], LENGTH);
-      f[i] = Float32Vector.wrap(memory.segment().asSlice(4L * i * LENGTH, 4L * LENGTH));
-    }
-  }
-
-  private void exact(String name, Runnable shared, Runnable undivided) {
-    operations.put(name, new Operation(shared, undivided, 0));
-  }
-
-  private void close(String name, Runnable shared, Runnable undivided) {
-    operations.put(name, new Operation(shared, undivided, 1e-5));
-  }
-
-  private float[] result(Runnable operation) {
-    memory.segment().copyFrom(MemorySegment.ofArray(start));
-    Arrays.fill(numbers, 0);
-    operation.run();
-    float[] result = new float[start.length + numbers.length];
-    MemorySegment.copy(memory.segment(), JAVA_FLOAT, 0, result, 0, start.length);
-    for (int i = 0; i < numbers.length; i++) {
-      result[start.length + i] = (float) numbers[i];
-    }
-    return result;
-  }
-
-  private Stream<DynamicTest> tests() {
-    return operations.entrySet().stream()
-        .map(e -> DynamicTest.dynamicTest(e.getKey(), () -> check(e.getValue())));
-  }
-
-  private void check(Operation operation) {
-    int[] handOvers = {0};
-    float[] expected;
-    try (var _ =
-        ComputeThreads.redirect((work, count, grain) -> {
-          handOvers[0]++;
-          for (long from = (count - 1) / grain * grain; from >= 0; from -= grain) {
-            work.run(from, Math.min(count, from + grain));
-          }
-        })) {
-      expected = result(operation.shared());
-    }
-    double[] expectedNumbers = numbers.clone();
-    assertThat(handOvers[0]).as("hand-overs").isPositive();
-    for (int threads : new int[] {1, 2, 3, 7}) {
-      try (var _ = ComputeThreads.use(threads)) {
-        assertThat(Arrays.mismatch(result(operation.shared()), expected))
-            .as("first difference with %d threads", threads)
-            .isEqualTo(-1);
-        assertThat(numbers).isEqualTo(expectedNumbers);
-      }
-    }
-    float[] undivided = result(operation.undivided());
-    if (operation.tolerance() == 0) {
-      assertThat(Arrays.mismatch(expected, undivided)).as("first difference").isEqualTo(-1);
-      return;
-    }
-    double change = 0;
-    double difference = 0;
-    for (int i = 0; i < expected.length; i++) {
-      if (expected[i] != undivided[i]) {
-        change = Math.max(change, Math.abs(undivided[i]));
-        difference = Math.max(difference, Math.abs(expected[i] - undivided[i]));
-      }
-    }
-    assertThat(difference).isLessThanOrEqualTo(operation.tolerance() * Math.max(1, change));
-  }
-
-  private void copy(long from, long to, long elements) {
-    long base = memory.address();
-    MemorySegment.copy(memory.segment(), from - base, memory.segment(), to - base, 4 * elements);
-  }
-
-  private static void each(int count, IntConsumer action) {
-    for (int i = 0; i < count; i++) {
-      action.accept(i);
-    }
-  }
-
-  /** Rows {@code first} … of a vector. */
-  private DeviceVector from(int vector, int first, int width) {
-    return v[vector].from((long) first * width);
-  }
+final class CpuThreadsTest extends SharedOperations {
 
   private void addVectors() {
     OuterKernels k = OuterKernels.best();
@@ -375,54 +248,6 @@ final class CpuThreadsTest {
         });
   }
 
-  /** One sequence and its gradient by the definition, with the vectors of {@link #addAttention}. */
-  private void plainAttention(AttentionShape s, int row, int unused) {
-    int ld = s.inputWidth();
-    double scale = 1 / Math.sqrt(s.headWidth());
-    double[] gradient = new double[s.tokens() * ld];
-    int in = LENGTH + row * ld;
-    for (int i = unused; i < s.tokens(); i++) {
-      for (int h = 0; h < s.heads(); h++) {
-        int q = i * ld + h * s.headWidth();
-        int k = s.width() + h / s.group() * s.headWidth();
-        int value = k + s.keyWidth();
-        int out = (row + i) * s.width() + h * s.headWidth();
-        int dOut = 5 * LENGTH + out;
-        int first = Math.max(0, i + 1 - s.window());
-        double[] p = new double[i + 1];
-        double[] dp = new double[i + 1];
-        double sum = 0;
-        double mean = 0;
-        for (int j = first; j <= i; j++) {
-          p[j] = Math.exp(scale * dot(in + q, in + j * ld + k, s.headWidth()));
-          dp[j] = dot(dOut, in + j * ld + value, s.headWidth());
-          sum += p[j];
-          mean += p[j] * dp[j];
-        }
-        for (int d = 0; d < s.headWidth(); d++) {
-          double result = 0;
-          for (int j = first; j <= i; j++) {
-            double dScore = scale * p[j] / sum * (dp[j] - mean / sum);
-            result += p[j] / sum * start[in + j * ld + value + d];
-            gradient[j * ld + value + d] += p[j] / sum * start[dOut + d];
-            gradient[j * ld + k + d] += dScore * start[in + q + d];
-            gradient[q + d] += dScore * start[in + j * ld + k + d];
-          }
-          f[0].set(out + d, result);
-        }
-      }
-    }
-    each(gradient.length, i -> f[2].set((long) row * ld + i, gradient[i]));
-  }
-
-  private double dot(int x, int y, int count) {
-    double sum = 0;
-    for (int i = 0; i < count; i++) {
-      sum += (double) start[x + i] * start[y + i];
-    }
-    return sum;
-  }
-
   private void addLastToken() {
     AttentionShape s = new AttentionShape(1, 1, 6, 32, 2, 500);
     RowKernels k = RowKernels.best();
@@ -443,75 +268,6 @@ final class CpuThreadsTest {
         });
   }
 
-  private void addImages() {
-    ImageOps ops = cpu.images();
-    ImageKernels k = ImageKernels.best();
-    int images = 70;
-    Windows tiles = Windows.tiles(10, 10, 12, 2);
-    GroupShape groups = new GroupShape(images, 100, 12, 3);
-    exact("relu", () -> ops.relu(v[0], N), () -> k.relu(a[0], N));
-    exact(
-        "maxPool",
-        () -> {
-          ops.maxPool(v[0], v[1], tiles, images);
-          ops.maxPoolBackward(v[2], v[3], v[0], v[1], tiles, images);
-        },
-        () -> {
-          k.maxPool(a[0], a[1], tiles, images);
-          k.maxPoolBackward(a[2], a[3], a[0], a[1], tiles, images);
-        });
-    exact(
-        "averagePool",
-        () -> ops.averagePool(v[0], v[1], tiles, images),
-        () -> k.averagePool(a[0], a[1], tiles, images));
-    exact(
-        "averagePoolBackward",
-        () -> ops.averagePoolBackward(v[0], v[1], tiles, images),
-        () -> k.averagePoolBackward(a[0], a[1], tiles, images));
-    exact(
-        "groupNorm",
-        () -> ops.groupNorm(v[0], v[1], v[2], v[3], v[4], v[5], groups),
-        () -> k.groupNorm(a[0], a[1], a[2], a[3], a[4], a[5], images, 100, 12, 3));
-    close(
-        "groupNormBackward",
-        () -> ops.groupNormBackward(v[0], v[1], v[2], v[3], v[4], v[5], v[7], v[6], v[8], groups),
-        () -> {
-          k.groupNormBackward(
-              a[0], a[1], a[2], a[3], a[4], a[5], a[7], a[6], a[8], images, 100, 12, 3);
-          MemorySegment.copy(start, 8 * LENGTH, f[8].segment(), JAVA_FLOAT, 0, 24);
-        });
-    for (Windows w :
-        List.of(new Windows(10, 10, 12, 3, 3, 1, 1), new Windows(10, 10, 12, 1, 1, 1, 0))) {
-      ConvolutionShape all = new ConvolutionShape(images, w, 5);
-      ConvolutionShape one = new ConvolutionShape(1, w, 5);
-      close(
-          "convolution " + w,
-          () -> ops.convolution(v[0], v[1], v[2], v[3], all),
-          () ->
-              each(
-                  images,
-                  i -> ops.convolution(from(0, i, 500), from(1, i, 1200), v[2], v[3], one)));
-      close(
-          "weight gradient " + w,
-          () -> ops.convolutionWeightGradient(v[0], v[1], v[2], v[3], all),
-          () ->
-              each(
-                  images,
-                  i ->
-                      ops.convolutionWeightGradient(
-                          v[0], from(1, i, 500), from(2, i, 1200), v[3], one)));
-      close(
-          "input gradient " + w,
-          () -> ops.convolutionInputGradient(v[0], v[1], v[2], v[3], all),
-          () ->
-              each(
-                  images,
-                  i ->
-                      ops.convolutionInputGradient(
-                          from(0, i, 1200), from(1, i, 500), v[2], v[3], one)));
-    }
-  }
-
   private void addDevice() {
     addVectors();
     addRows();
@@ -523,7 +279,6 @@ final class CpuThreadsTest {
     addExamples(Integer.MAX_VALUE);
     addExamples(20);
     addLastToken();
-    addImages();
   }
 
   @TestFactory
@@ -580,19 +335,6 @@ final class CpuThreadsTest {
           each(2, i -> numbers[i] = i + 1);
         });
     return tests();
-  }
-
-  /** Calls an action for parts of a vector that are too short to be divided, and sums its bytes. */
-  private static long inParts(int size, Part action) {
-    long bytes = 0;
-    for (int from = 0; from < LENGTH; from += size) {
-      bytes += action.write(from, Math.min(size, LENGTH - from), bytes);
-    }
-    return bytes;
-  }
-
-  private interface Part {
-    long write(int from, int length, long at);
   }
 
   @TestFactory
@@ -673,18 +415,6 @@ final class CpuThreadsTest {
         () -> PowerIteration.product(a[1], a[2], 3, ROWS, WIDTH, a[0]),
         () -> inOnePiece(() -> PowerIteration.product(a[1], a[2], 3, ROWS, WIDTH, a[0])));
     return tests();
-  }
-
-  private static void inOnePiece(Runnable operation) {
-    try (var _ = ComputeThreads.redirect((work, count, grain) -> work.run(0, count))) {
-      operation.run();
-    }
-  }
-
-  /** What follows the written bytes is undefined. */
-  private void clearAfter(long bytes) {
-    numbers[0] = (double) bytes;
-    f[2].segment().asSlice(bytes).fill((byte) 0);
   }
 
   @Test

@@ -136,11 +136,10 @@ final class KernelCheckTest {
     covers(RowKernels.class, RowKernels.scalar(), LayerCases.rows());
     covers(DecoderKernels.class, DecoderKernels.scalar(), LayerCases.decoder());
     covers(AttentionKernels.class, AttentionKernels.scalar(), LayerCases.attention());
-    covers(ImageKernels.class, ImageKernels.scalar(), LayerCases.images());
     covers(OuterKernels.class, OuterKernels.scalar(), ExchangeCases.outer());
   }
 
-  private static <K> void covers(Class<K> type, K scalar, List<KernelCase<K>> cases) {
+  static <K> void covers(Class<K> type, K scalar, List<KernelCase<K>> cases) {
     Set<String> called = new HashSet<>(Set.of("name"));
     KernelCheck.compare("", cases, spied(type, scalar, (name, _) -> called.add(name)), scalar, 1);
     assertThat(called)

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("nightly")
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 class UnboxedVectorsTest {
-  private static final int N = 2048;
+  static final int N = 2048;
 
   /** Codecs allocate a few small arrays in a call; a boxed loop allocates at least 10 kB. */
   private static final long ALLOWED_BYTES = 1024;
@@ -37,17 +37,15 @@ class UnboxedVectorsTest {
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
   /** All inputs and outputs. */
-  private static final MemorySegment MEMORY = Arena.global().allocate(4 * 4L * N, 64);
+  static final MemorySegment MEMORY = Arena.global().allocate(4 * 4L * N, 64);
 
   static Stream<Named<Runnable>> kernels() {
     long x = MEMORY.address();
     long y = x + 4L * N;
     long out = y + 4L * N;
     RowKernels rows = RowKernels.best();
-    Windows tiles = Windows.tiles(16, 16, 7, 2);
     return Stream.of(
         kernel("partial vectors", () -> rows.addBias(out, y, N / 19, 19)),
-        kernel("masks in a loop", () -> ImageKernels.best().maxPool(out, x, tiles, 1)),
         kernel("pairs of rows", () -> WeightKernelsVector.dotPair(x, N / 4, y, N, out)),
         kernel("GELU", () -> rows.biasGelu(out, y, x, N / 64, 64)),
         kernel("softmax", () -> rows.causalSoftmax(out, 19, N / 19, 19, 19, 1)),
@@ -115,7 +113,7 @@ class UnboxedVectorsTest {
     assertUnboxed(quantizer);
   }
 
-  private static void assertUnboxed(Runnable kernel) {
+  static void assertUnboxed(Runnable kernel) {
     assertThat(BlockQuantizer.VECTORIZED).as("the kernels use vectors").isTrue();
     MemorySegment input =
         MemorySegment.ofArray(

@@ -8,6 +8,9 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.STABLE)
 public interface CommandProvider {
-  /** The name of the built-in command that this one follows in {@code --help}, in its group. */
+  /**
+   * The name of the built-in command that this one follows in {@code --help}, in its group. Two
+   * words, such as "data show", make it a subcommand of the first.
+   */
   String after();
 }

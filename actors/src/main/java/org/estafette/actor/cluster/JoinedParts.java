@@ -25,9 +25,9 @@ import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.engine.Engine;
 import org.estafette.training.feature.regions.RegionPlacement;
+import org.estafette.training.feed.DataExtension;
 import org.estafette.training.feed.DataUse;
 import org.estafette.training.feed.RunData;
-import org.estafette.training.feed.TableSettings;
 import org.estafette.training.files.FileSource;
 import org.estafette.training.files.FileSurvey;
 import org.estafette.training.files.InvitedFiles;
@@ -153,8 +153,9 @@ final class JoinedParts {
       RunDescription run, WorkerRole.Plan plan, Consumer<Notice> notices) {
     Settings sent = ConfigReader.sent(run.config());
     RunConfig config = NodeSettings.resolve(sent, plan.overrides(), notices);
-    if (TableSettings.apply(config) && config.isSet("data.path")) {
-      config = NodeSettings.resolve(sent, TableSettings.forOtherFile(plan.overrides()), _ -> {});
+    DataExtension data = DataExtension.of(config).orElse(null);
+    if (data != null && config.isSet("data.path")) {
+      config = NodeSettings.resolve(sent, data.forOtherFile(plan.overrides()), _ -> {});
     }
     return plan.access().route().ownRun() ? config : InvitedFiles.confine(config);
   }

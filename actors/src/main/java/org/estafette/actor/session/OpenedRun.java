@@ -23,11 +23,11 @@ import org.estafette.training.config.StreamSection;
 import org.estafette.training.feature.privacy.PrivateResume;
 import org.estafette.training.feature.regions.RegionPlacement;
 import org.estafette.training.feed.ConfigSource;
+import org.estafette.training.feed.DataExtension;
 import org.estafette.training.feed.DataUse;
 import org.estafette.training.feed.ResumedEpochs;
 import org.estafette.training.feed.ResumedStream;
 import org.estafette.training.feed.SavedPlace;
-import org.estafette.training.feed.TableSettings;
 import org.estafette.training.files.DataCheck;
 import org.estafette.training.files.DataManifest;
 import org.estafette.training.memory.Placement;
@@ -92,9 +92,7 @@ public record OpenedRun(
       throws IOException {
     PrivateResume.check(folder, config);
     RegionPlacement.checkResume(before, config);
-    if (TableSettings.apply(config)) {
-      TableSettings.checkResume(before.get(), config);
-    }
+    DataExtension.of(config).ifPresent(data -> data.checkResume(before.get(), config));
     boolean hasEpochs = !config.epochs().off() || config.data().size() > 0;
     RunConfig now = hasEpochs ? ResumedEpochs.asBegun(before.get(), config) : config;
     boolean streamed = StreamSection.of(now).enabled();

@@ -4,12 +4,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import org.estafette.algorithm.data.ExampleDataset;
-import org.estafette.format.data.table.TableColumns;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.rule.Known;
 import org.estafette.training.feed.ConfigSource;
 import org.estafette.training.feed.Feed;
-import org.estafette.training.feed.TableSettings;
 import org.estafette.training.files.DataCheck;
 import org.estafette.training.model.BaseSettings;
 import org.estafette.training.model.FoundSettings;
@@ -47,11 +45,10 @@ public record RunStart(
   private static ConfigSource withData(Request request) {
     return (first, data, found) -> {
       boolean preferences = Feed.isPreferences(data);
-      long rows = TableSettings.columns(first).map(TableColumns::rows).orElse(0L);
       int samples = data instanceof ExampleDataset chats ? chats.examples().training().size() : 0;
       try {
         return request
-            .knowing(new Known.Data(data instanceof ExampleDataset, preferences, rows, samples))
+            .knowing(new Known.Data(data instanceof ExampleDataset, preferences, samples))
             .withFound(found)
             .withFound(BaseSettings.reference(first, preferences))
             .resolve();

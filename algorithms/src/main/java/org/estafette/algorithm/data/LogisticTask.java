@@ -101,7 +101,7 @@ public record LogisticTask(
 
   /** {@code data.kind = "logistic"}. */
   @AutoService(DatasetProvider.class)
-  public static final class Provider implements DatasetProvider {
+  public static final class Provider implements RowProvider {
     private static final Option<Integer> WIDTH =
         Option.integer("logistic.width", 32, Range.atLeast(1), "Features per row.");
     private static final Option<Integer> GROUPS =

@@ -144,7 +144,7 @@ public record MixtureTask(
 
   /** {@code data.kind = "mixture"}. */
   @AutoService(DatasetProvider.class)
-  public static final class Provider implements DatasetProvider {
+  public static final class Provider implements RowProvider {
     private static final Option<String> MIXTURE =
         Option.choice(
             "mixture",

@@ -17,7 +17,8 @@ public final class RowDataset implements CountedValidation, IndexedDataset {
   private final int validationRows;
   private final RowShards shards;
 
-  RowDataset(RowTable training, RowTable validation, int validationRows, RowShards shards) {
+  @API(status = API.Status.INTERNAL)
+  public RowDataset(RowTable training, RowTable validation, int validationRows, RowShards shards) {
     this.training = training;
     this.validation = validation;
     this.validationRows = validationRows;

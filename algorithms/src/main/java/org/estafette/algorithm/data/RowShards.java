@@ -6,7 +6,7 @@ import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.random.Permutations;
 
 /** The rows of each shard and their order, which is reshuffled for every epoch. */
-final class RowShards {
+public final class RowShards {
   private static final long VALIDATION_KEY = CounterRandom.key("validation order");
   private static final long PARTITION_KEY = CounterRandom.key("dealing of rows");
 
@@ -26,7 +26,7 @@ final class RowShards {
    * @param seed decides the order of the epochs
    * @throws IllegalArgumentException if a shard would be empty
    */
-  static RowShards assign(
+  public static RowShards assign(
       int[] sources, int shards, Partition partition, long partitionSeed, long seed) {
     int rows = sources.length;
     long[] weights = new long[rows];
@@ -47,7 +47,7 @@ final class RowShards {
    *
    * @throws IllegalArgumentException if a shard would be empty
    */
-  static RowShards bySource(int[] sources, long seed) {
+  public static RowShards bySource(int[] sources, long seed) {
     RowShards shards = of(sources, Arrays.stream(sources).max().orElse(0) + 1, seed);
     for (int shard = 0; shard < shards.count(); shard++) {
       if (shards.size(shard) == 0) {
@@ -67,12 +67,12 @@ final class RowShards {
     return new RowShards(own, seed);
   }
 
-  int count() {
+  public int count() {
     return own.length;
   }
 
   /** Rows of a shard. */
-  int size(int shard) {
+  public int size(int shard) {
     return own[shard].length;
   }
 
@@ -84,7 +84,7 @@ final class RowShards {
   }
 
   /** The row with that number among a shard's. */
-  int own(int shard, long index) {
+  public int own(int shard, long index) {
     return own[shard][(int) index];
   }
 

@@ -4,11 +4,11 @@ import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 
 /** Counts the rows whose largest logit is that of their class. */
-final class AccuracyCounter {
+public final class AccuracyCounter {
   private final float[] logits;
 
   /** A counter for at most {@code rows} rows at a time. */
-  AccuracyCounter(int rows, int classes) {
+  public AccuracyCounter(int rows, int classes) {
     this.logits = new float[Math.multiplyExact(rows, classes)];
   }
 
@@ -17,7 +17,8 @@ final class AccuracyCounter {
    *
    * @param from where the rows' labels begin
    */
-  int count(Device device, DeviceVector source, int[] labels, int from, int rows, int classes) {
+  public int count(
+      Device device, DeviceVector source, int[] labels, int from, int rows, int classes) {
     device.download(source, logits, rows * classes);
     int hits = 0;
     for (int r = 0; r < rows; r++) {
@@ -27,7 +28,8 @@ final class AccuracyCounter {
   }
 
   /** Writes the class with the largest logit of each row, from the index {@code from} on. */
-  void predict(Device device, DeviceVector source, int[] into, int from, int rows, int classes) {
+  public void predict(
+      Device device, DeviceVector source, int[] into, int from, int rows, int classes) {
     device.download(source, logits, rows * classes);
     for (int r = 0; r < rows; r++) {
       int best = 0;

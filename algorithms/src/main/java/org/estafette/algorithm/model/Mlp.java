@@ -7,7 +7,7 @@ import java.util.Locale;
 import org.apiguardian.api.API;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.Dataset;
-import org.estafette.algorithm.data.Images;
+import org.estafette.algorithm.data.KnownClasses;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
@@ -384,10 +384,10 @@ public final class Mlp implements HasCore, Classifier, InputGradients {
       return new Mlp(request.device(), config, request.batch());
     }
 
-    /** The class count of an image dataset; otherwise inferred from the first validation labels. */
+    /** Unless the dataset knows them, they are inferred from the first validation labels. */
     private static int classes(Dataset dataset) {
-      if (dataset instanceof Images images) {
-        return images.classes();
+      if (dataset instanceof KnownClasses known) {
+        return known.classes();
       }
       Batch batch = dataset.newBatch(256);
       int maxLabel = 0;

@@ -4,10 +4,10 @@ import java.util.Locale;
 import org.estafette.algorithm.data.Batch;
 
 /** Validates batches of rows, because device memory has no bounds checks. */
-final class RowsCheck {
+public final class RowsCheck {
   private RowsCheck() {}
 
-  static Batch.Rows check(Batch given, int maxRows, int width, int classes) {
+  public static Batch.Rows check(Batch given, int maxRows, int width, int classes) {
     if (!(given instanceof Batch.Rows rows)) {
       throw new IllegalArgumentException(
           "batch=" + given.getClass().getSimpleName() + " (expected Rows: features with classes)");

@@ -6,7 +6,7 @@ import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.data.ExampleDataset;
-import org.estafette.algorithm.data.TableDataset;
+import org.estafette.algorithm.data.StoredRows;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.Score;
 import org.estafette.device.DeviceVector;
@@ -82,8 +82,8 @@ public final class ValidationPass {
 
   /** The mean over the first full batches, or over all data if it fills none. */
   public Score score(long limit) {
-    if (data instanceof TableDataset) {
-      return measure(limit).score(); // A table is often so small that its last rows matter.
+    if (data instanceof StoredRows) {
+      return measure(limit).score();
     }
     long full = data.validationBatches(batch.size());
     return measure(fillsNoBatch() ? Long.MAX_VALUE : Math.min(limit, full)).score();

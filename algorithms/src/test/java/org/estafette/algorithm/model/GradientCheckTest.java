@@ -3,21 +3,13 @@ package org.estafette.algorithm.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import java.util.Random;
 import org.estafette.algorithm.data.Batch;
-import org.estafette.algorithm.data.ImageForm;
-import org.estafette.device.Device;
 import org.estafette.device.DeviceArena;
 import org.estafette.device.DeviceVector;
-import org.estafette.device.Devices;
 import org.junit.jupiter.api.Test;
 
 /** The gradients of all models; see {@link GradientCheck}. */
-class GradientCheckTest {
-  private static final long SEED = 20261120;
-
-  private final Device device = Devices.open("cpu");
-  private final Random random = new Random(SEED);
+class GradientCheckTest extends RandomBatches {
 
   @Test
   void gptGradientShouldMatchFiniteDifferencesInEveryTensor() {
@@ -39,24 +31,6 @@ class GradientCheckTest {
       check(new Mlp(device, MlpConfig.of(activation, 5, 17, 9, 3), 7), rows(7, 5, 3), 1);
     }
     check(new Mlp(device, MlpConfig.of(MlpConfig.Activation.RELU, 5, 3), 7), rows(7, 5, 3), 1);
-  }
-
-  @Test
-  void convNetGradientShouldMatchFiniteDifferencesInEveryTensor() {
-    ImageForm form = new ImageForm(9, 8, 3);
-    for (int groups : new int[] {1, 2, 4}) {
-      ConvNetConfig config = new ConvNetConfig(form, List.of(4, 8), groups, 5);
-      check(new ConvNet(device, config, 6), rows(6, form.size(), 5), 0.5);
-    }
-    ConvNetConfig one = new ConvNetConfig(new ImageForm(1, 4, 2), List.of(6), 3, 2);
-    check(new ConvNet(device, one, 3), rows(2, 8, 2), 0.5);
-  }
-
-  @Test
-  void convNetGradientShouldMatchFiniteDifferencesWhenABatchTakesSeveralPasses() {
-    ImageForm form = new ImageForm(48, 40, 1);
-    ConvNetConfig config = new ConvNetConfig(form, List.of(16, 4), 2, 3);
-    check(new ConvNet(device, config, 5), rows(5, form.size(), 3), 0.5);
   }
 
   @Test
@@ -96,24 +70,5 @@ class GradientCheckTest {
       }
     }
     return new QuadraticTerm(a, b);
-  }
-
-  private Batch.Tokens tokens(int size, int length, int vocabulary) {
-    return GradientCheck.tokens(random, size, length, vocabulary);
-  }
-
-  private Batch.Rows rows(int size, int width, int classes) {
-    Batch.Rows batch = Batch.Rows.of(size, width);
-    for (int i = 0; i < size * width; i++) {
-      batch.features()[i] = (float) random.nextGaussian();
-    }
-    for (int i = 0; i < size; i++) {
-      batch.labels()[i] = random.nextInt(classes);
-    }
-    return batch;
-  }
-
-  private void check(Model model, Batch batch, double deviation) {
-    new GradientCheck(device, random).check(model, batch, deviation);
   }
 }

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.estafette.algorithm.data.Batch;
-import org.estafette.algorithm.data.ImageForm;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceArena;
 import org.estafette.device.DeviceVector;
@@ -21,7 +20,7 @@ class ModelMemoryTest {
 
   private final Device device = Devices.open("cpu");
 
-  private record Case(String name, Function<Device, Model> model, Batch batch) {
+  record Case(String name, Function<Device, Model> model, Batch batch) {
     @Override
     public String toString() {
       return name;
@@ -36,19 +35,17 @@ class ModelMemoryTest {
     }
     GptConfig gpt = new GptConfig(7, 5, 2, 2, 8, true);
     MlpConfig mlp = MlpConfig.of(MlpConfig.Activation.TANH, 12, 9, 2);
-    ConvNetConfig convNet = new ConvNetConfig(new ImageForm(2, 2, 3), List.of(4), 2, 2);
     QuadraticTerm term =
         new QuadraticTerm(new float[][] {new float[12], new float[12]}, new float[] {1, 2});
     term.a()[1][3] = 2;
     return Stream.of(
         new Case("gpt", d -> new Gpt(d, gpt, 3), tokens),
         new Case("mlp", d -> new Mlp(d, mlp, 3), rows()),
-        new Case("convnet", d -> new ConvNet(d, convNet, 3), rows()),
         new Case("logistic", d -> new Logistic(d, 12, 0.1, 3), rows()),
         new Case("quadratic", d -> new Quadratic(d, List.of(term, term)), rows()));
   }
 
-  private static Batch.Rows rows() {
+  static Batch.Rows rows() {
     Batch.Rows rows = Batch.Rows.of(3, 12);
     for (int i = 0; i < rows.features().length; i++) {
       rows.features()[i] = (float) Math.cos(0.5 + 1.1 * i);

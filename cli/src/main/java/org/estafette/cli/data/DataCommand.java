@@ -45,9 +45,9 @@ import picocli.CommandLine.Option;
     name = "data",
     description = "Shows training data as a model sees it.",
     mixinStandardHelpOptions = true,
-    subcommands = {DataCommand.Show.class, ColumnsCommand.class},
+    subcommands = DataCommand.Show.class,
     synopsisSubcommandLabel = "COMMAND",
-    footer = {"", "Examples:", DataCommand.EXAMPLE, ColumnsCommand.EXAMPLE})
+    footer = {"", "Example:", DataCommand.EXAMPLE})
 public final class DataCommand {
   static final String EXAMPLE = "  estafette data show --model Qwen/Qwen3-0.6B --data chats.jsonl";
 

@@ -48,9 +48,9 @@ import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.engine.EngineWithCore;
 import org.estafette.training.engine.MappedModel;
+import org.estafette.training.feed.DataExtension;
 import org.estafette.training.feed.DataUse;
 import org.estafette.training.feed.Feed;
-import org.estafette.training.feed.TableSettings;
 import org.estafette.training.model.ChatSettings;
 import org.estafette.training.model.DataSettings;
 import org.estafette.training.model.TrainedTemplate;
@@ -335,7 +335,7 @@ public final class EvaluateCommand implements Callable<Integer> {
   }
 
   /** The configuration of a checkpoint's run, without which the command cannot work. */
-  static Path configOf(StoredCheckpoint checkpoint, String command) {
+  public static Path configOf(StoredCheckpoint checkpoint, String command) {
     Path conf = RunFolder.ofCheckpoint(checkpoint.folder()).config();
     if (!Files.isRegularFile(conf)) {
       throw new ConfigException(
@@ -572,11 +572,11 @@ public final class EvaluateCommand implements Callable<Integer> {
     }
     data = data == null ? null : DataSettings.asBegun(run, data);
     Settings settings = settings(defaults);
-    boolean otherTable =
-        TableSettings.apply(run)
-            && settings.has("data.path")
+    DataExtension own = DataExtension.of(run).orElse(null);
+    boolean otherFile =
+        settings.has("data.path")
             && !settings.get("data.path").value().equals(run.settings().get("data.path").value());
-    return otherTable ? TableSettings.forOtherFile(settings) : settings;
+    return own != null && otherFile ? own.forOtherFile(settings) : settings;
   }
 
   private Settings settings(Settings defaults) throws IOException {

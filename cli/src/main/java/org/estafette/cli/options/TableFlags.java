@@ -1,7 +1,6 @@
 package org.estafette.cli.options;
 
 import java.util.List;
-import org.estafette.format.data.TableProvider;
 import org.estafette.training.config.setting.Settings;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -32,7 +31,7 @@ public final class TableFlags {
 
   public Settings settings() {
     return Settings.NONE
-        .withOption("--label", "data.kind", label == null ? null : TableProvider.KIND)
+        .withOption("--label", "data.kind", label == null ? null : "table")
         .withOption("--label", "data.table.label", label)
         .withOption("--ignore", IGNORE, list(ignore))
         .withOption("--categorical", "data.table.categorical", list(categorical));

@@ -2,6 +2,7 @@ package org.estafette.format.chat;
 
 import java.util.Collection;
 import java.util.Locale;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Writes text from data files so that it cannot steer a terminal. */
@@ -53,5 +54,12 @@ public final class VisibleText {
             .map(VisibleText::quoted)
             .collect(Collectors.joining(", "))
         + (names.size() > MAX_LISTED ? " and more" : "");
+  }
+
+  /** Neither a formula for a spreadsheet, nor an escape for a terminal. */
+  public static String inSpreadsheet(String cell, Predicate<String> isNumber) {
+    boolean formula =
+        cell.length() > 1 && "=+-@".indexOf(cell.charAt(0)) >= 0 && !isNumber.test(cell);
+    return (formula ? "'" : "") + of(cell);
   }
 }

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.estafette.algorithm.data.DatasetProvider;
 import org.estafette.algorithm.data.DatasetRequest;
+import org.estafette.algorithm.data.RowProvider;
 import org.estafette.format.data.corpus.TextRequest;
 import org.estafette.format.data.file.DataFile;
 import org.estafette.format.data.file.UnreadableDataException;
@@ -41,14 +42,14 @@ public final class DataFiles {
   /** The files in the folder {@code data.path}. For a user's own kind of data, these are all. */
   public static List<String> ofTraining(
       DatasetProvider provider, DatasetRequest request, Path folder) throws IOException {
-    return switch (provider) {
-      case TextProvider _ -> TextProvider.files(request, folder, false);
-      case CifarProvider _ -> CifarReader.names(folder);
-      default -> {
-        Set<Path> output = Set.of(Path.of(request.folder()).toAbsolutePath().normalize());
-        yield DocumentCandidate.names(FolderScanner.withoutRuns(folder, output).candidates());
-      }
-    };
+    return provider instanceof FileProvider known
+        ? known.files(request, folder)
+        : all(request, folder);
+  }
+
+  static List<String> all(DatasetRequest request, Path folder) throws IOException {
+    Set<Path> output = Set.of(Path.of(request.folder()).toAbsolutePath().normalize());
+    return DocumentCandidate.names(FolderScanner.withoutRuns(folder, output).candidates());
   }
 
   /** The files in the folder {@code data.validation}. */
@@ -78,14 +79,18 @@ public final class DataFiles {
    */
   public static boolean usesWholeFiles(DatasetProvider provider, DatasetRequest request, Path path)
       throws IOException {
-    return provider instanceof TextProvider
-        ? TextProvider.usesWholeFiles(request, path)
-        : !(provider instanceof TableProvider);
+    return !(provider instanceof FileProvider known) || known.usesWholeFiles(request, path);
+  }
+
+  /** Whether a provider makes its data up, and so ignores {@code data.path}. */
+  public static boolean isGenerated(DatasetProvider provider) {
+    return provider.methodInfo().name().equals("process")
+        || (provider instanceof RowProvider && !(provider instanceof FileProvider));
   }
 
   /** False if {@code data.validation} is a share, or the data has no such key. */
   public static boolean hasValidation(DatasetProvider provider, DatasetRequest request) {
-    return (provider instanceof TextProvider || provider instanceof TableProvider)
+    return provider.methodInfo().options().contains(TextRequest.VALIDATION)
         && TextRequest.validationLocation(request) != null;
   }
 

@@ -6,6 +6,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.DatasetRequest;
@@ -14,7 +17,7 @@ import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.data.Examples;
 import org.estafette.algorithm.data.Routing;
 import org.estafette.algorithm.data.RowTable;
-import org.estafette.algorithm.data.TableDataset;
+import org.estafette.algorithm.data.StoredRows;
 import org.estafette.algorithm.data.TextDataset;
 import org.estafette.algorithm.data.TokenArray;
 import org.estafette.algorithm.data.TokenCorpus;
@@ -23,8 +26,6 @@ import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.format.chat.Question;
 import org.estafette.format.data.corpus.TextRequest;
 import org.estafette.format.data.file.UnreadableDataException;
-import org.estafette.format.data.table.TableColumns;
-import org.estafette.format.data.table.TableOptions;
 import org.estafette.format.tokenizer.ChatTokenizer;
 
 /**
@@ -48,7 +49,7 @@ public final class SampleFile {
   private SampleFile() {}
 
   /** Whether the data of a request is such a file. */
-  static boolean isNamedBy(DatasetRequest request) {
+  public static boolean isNamedBy(DatasetRequest request) {
     String path = request.text("path", "").replace('\\', '/');
     return path.endsWith("/" + NAME) && TextRequest.paths(path).size() == 1;
   }
@@ -67,7 +68,7 @@ public final class SampleFile {
           out.writeByte(BYTES);
           out.writeValue(text.texts());
         }
-        case TableDataset table -> {
+        case StoredRows table -> {
           out.writeByte(ROWS);
           for (RowTable rows : table.tables()) {
             out.writeFloats(rows.features());
@@ -82,16 +83,41 @@ public final class SampleFile {
 
   /** Opens the file that a request {@linkplain #isNamedBy names}. */
   static Dataset read(DatasetRequest request) throws IOException {
+    return read(
+        request,
+        in ->
+            switch (in.readByte()) {
+              case TOKENS -> readTokens(in, request);
+              case EXAMPLES -> readExamples(in, request);
+              case BYTES ->
+                  TextDataset.ofTexts(in.readList(byte[].class), TextRequest.options(request));
+              default -> throw new IllegalArgumentException("an unknown kind of data");
+            });
+  }
+
+  /** Opens such a file of {@link StoredRows}, from its rows for training and for validation. */
+  public static Dataset readRows(
+      DatasetRequest request, int width, int classes, BiFunction<RowTable, RowTable, Dataset> open)
+      throws IOException {
+    return read(
+        request,
+        in -> {
+          if (in.readByte() != ROWS) {
+            throw new IllegalArgumentException("another kind of data");
+          }
+          Supplier<RowTable> rows =
+              () ->
+                  new RowTable(
+                      width, in.readFloats(), in.readInts(classes), in.readInts(Integer.MAX_VALUE));
+          return open.apply(rows.get(), rows.get());
+        });
+  }
+
+  private static Dataset read(DatasetRequest request, Function<SampleInput, Dataset> reader)
+      throws IOException {
     Path file = Path.of(request.text("path"));
     try {
-      SampleInput in = SampleInput.of(file);
-      return switch (in.readByte()) {
-        case TOKENS -> readTokens(in, request);
-        case EXAMPLES -> readExamples(in, request);
-        case BYTES -> TextDataset.ofTexts(in.readList(byte[].class), TextRequest.options(request));
-        case ROWS -> readRows(in, request);
-        default -> throw new IllegalArgumentException("an unknown kind of data");
-      };
+      return reader.apply(SampleInput.of(file));
     } catch (IndexOutOfBoundsException | ClassCastException | IllegalArgumentException e) {
       throw new UnreadableDataException(
           file.toString(), 0, "it does not hold the samples of this run: " + e.getMessage(), e);
@@ -196,27 +222,6 @@ public final class SampleFile {
                   : null));
     }
     return examples;
-  }
-
-  private static Dataset readRows(SampleInput in, DatasetRequest request) {
-    var schema = TableColumns.parse(new TableOptions(request.values()).schema()).schema();
-    int classes = schema.classes().size();
-    List<RowTable> both = new ArrayList<>();
-    for (int i = 0; i < 2; i++) {
-      both.add(
-          new RowTable(
-              schema.width(),
-              in.readFloats(),
-              in.readInts(classes),
-              in.readInts(Integer.MAX_VALUE)));
-    }
-    return TableDataset.of(
-        schema,
-        both.getFirst(),
-        both.getLast(),
-        request.shards(),
-        request.partition(),
-        request.seed());
   }
 
   /** The text of up to so many passages each of the training and the validation data. */

@@ -64,7 +64,7 @@ import org.jspecify.annotations.Nullable;
  * org.estafette.format.data.text.PlainText}, {@link StoredTokens} or {@link ChatData chats}.
  */
 @AutoService(DatasetProvider.class)
-public final class TextProvider implements DatasetProvider {
+public final class TextProvider implements FileProvider {
   @Override
   public MethodInfo methodInfo() {
     return MethodInfo.of(
@@ -240,6 +240,11 @@ public final class TextProvider implements DatasetProvider {
         : TokenLayout.names(folder, tokens);
   }
 
+  @Override
+  public List<String> files(DatasetRequest request, Path folder) throws IOException {
+    return files(request, folder, false);
+  }
+
   /** See {@link DataFiles#unread}. */
   static List<String> unread(DatasetRequest request, Path folder, boolean validation)
       throws IOException {
@@ -280,8 +285,8 @@ public final class TextProvider implements DatasetProvider {
     }
   }
 
-  /** See {@link DataFiles#usesWholeFiles}. */
-  static boolean usesWholeFiles(DatasetRequest request, Path path) throws IOException {
+  @Override
+  public boolean usesWholeFiles(DatasetRequest request, Path path) throws IOException {
     Path heldOut = validationLocation(request);
     return byteLimit(request) == Long.MAX_VALUE
         && !tokens(request, path, heldOut, use(request, heldOut)).isEmpty();

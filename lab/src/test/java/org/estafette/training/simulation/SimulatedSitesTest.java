@@ -1,5 +1,6 @@
 package org.estafette.training.simulation;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,8 +15,8 @@ import org.estafette.algorithm.data.DatasetProvider;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.data.RowTable;
-import org.estafette.algorithm.data.TableDataset;
-import org.estafette.algorithm.data.TableSchema;
+import org.estafette.algorithm.table.TableDataset;
+import org.estafette.algorithm.table.TableSchema;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.TensorSpec;
@@ -134,7 +135,9 @@ public class SimulatedSitesTest {
         checkpoints.write(run.state());
       }
       try (SimulatedRun run = new SimulatedRun(parts, new RunMonitor(ROWS, m -> {}))) {
-        run.restore(checkpoints.readSimulation(checkpoints.latest().checkpoint(), run::lease));
+        run.restore(
+            checkpoints.readSimulation(
+                requireNonNull(checkpoints.latest().checkpoint()), run::lease));
         assertThat(numbers(finish(run))).isEqualTo(numbers(whole));
       }
     }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 import java.util.Collections;
 import java.util.List;
 import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.MixtureTask;
 import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.diagnostic.Diagnostic;
 import org.estafette.algorithm.diagnostic.Diagnostic.Finding;
@@ -19,7 +20,6 @@ import org.estafette.algorithm.train.DeviceValidator;
 import org.estafette.device.Device;
 import org.estafette.device.Devices;
 import org.estafette.memory.Float32Vector;
-import org.estafette.methods.data.WarpedTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,7 +29,9 @@ class DiagnosticsTest {
   private static final int POINTS = 5;
 
   private final Device device = Devices.open("cpu");
-  private final Dataset data = new WarpedTask(2, 1).dataset(1, new Partition.Iid(), 1);
+  private final Dataset data =
+      new MixtureTask(32, 2, 2, 3, 1, 64, 64, MixtureTask.Validation.HELD_OUT, 1)
+          .dataset(1, new Partition.Iid(), 1);
 
   private Mlp mlp(Integer... widths) {
     return new Mlp(device, MlpConfig.of(MlpConfig.Activation.RELU, widths), 64);

@@ -147,7 +147,8 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
     }
     RunConfig first = overridden ? byTokens(given) : given;
     RunPlan plan = Planner.plan(first, opener.facts().with(Circumstance.OPEN_LENGTH, false));
-    Settings columns = TableSettings.of(first, opener.notices());
+    DataExtension own = DataExtension.of(first).orElse(null);
+    Settings columns = own == null ? Settings.NONE : own.settle(first, opener.notices());
     columns = atBeginning(first).over(columns);
     first = first.with(columns);
     Dataset read = opener.open(first, null, false);

@@ -25,10 +25,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the parts of a configuration on this disk. It never uses the network. */
 final class ConfiguredFiles {
-  /** The kinds of data that ignore {@code data.path}. */
-  private static final Set<String> WITHOUT_FILES =
-      Set.of("images", "logistic", "mixture", "process", "warped");
-
   private final RunConfig config;
 
   ConfiguredFiles(RunConfig config) {
@@ -43,9 +39,10 @@ final class ConfiguredFiles {
 
   /** All that the key of a part gives. */
   List<String> values(Part part) {
+    String key = "estafette." + part.setting; // That of an absent extension has no value.
     return part.kind == Part.Kind.DATA
         ? config.data().paths()
-        : List.of(config.source().getString("estafette." + part.setting));
+        : List.of(config.source().hasPath(key) ? config.source().getString(key) : "");
   }
 
   /**
@@ -65,10 +62,7 @@ final class ConfiguredFiles {
       case TOKENIZER -> named;
       case FLOW -> named && transformHas(part.key);
       case VALIDATION -> DataFiles.hasValidation(provider(), request());
-      case DATA ->
-          named
-              ? !WITHOUT_FILES.contains(config.data().kind().name())
-              : part == Part.DATA && isText();
+      case DATA -> named ? !DataFiles.isGenerated(provider()) : part == Part.DATA && isText();
     };
   }
 

@@ -36,7 +36,7 @@ import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.config.section.ModelSection;
 import org.estafette.training.config.setting.ConfigException;
-import org.estafette.training.feed.TableSettings;
+import org.estafette.training.feed.DataExtension;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -268,7 +268,8 @@ public final class ConfiguredModel implements AutoCloseable {
     boolean unknown = keys.external() && dataset.tokenizer() instanceof ByteTokenizer;
     TransformersFiles beside =
         known.isEmpty() || unknown
-            ? new TransformersFiles(known, TableSettings.files(config))
+            ? new TransformersFiles(
+                known, DataExtension.of(config).map(data -> data.files(config)).orElse(Map.of()))
             : TransformersFiles.of(
                 known,
                 dataset.tokenizer(),

@@ -4,7 +4,6 @@ import com.typesafe.config.Config;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -12,6 +11,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ExampleDataset;
+import org.estafette.algorithm.data.RowProvider;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Topic;
@@ -173,8 +173,7 @@ public final class UnusedKeys {
   }
 
   private static boolean hasRows(RunConfig config) {
-    return Set.of("cifar10", "images", "logistic", "mixture", "table", "warped")
-        .contains(config.data().kind().name());
+    return MethodKind.DATA.provider(config.data().kind()) instanceof RowProvider;
   }
 
   private static boolean addsNoise(RunConfig config) {

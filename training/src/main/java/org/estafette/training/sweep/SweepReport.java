@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.estafette.format.data.table.PredictionTable;
+import org.estafette.format.chat.VisibleText;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.text.Json;
 
@@ -101,7 +101,7 @@ public record SweepReport(SweepFolder folder, SweepPlan plan, Standings standing
 
   static String line(List<String> cells) {
     return cells.stream()
-        .map(PredictionTable::harmless)
+        .map(c -> VisibleText.inSpreadsheet(c, text -> text.matches("[-+][\\d.]+([eE][-+]?\\d+)?")))
         // A spreadsheet may split at another separator than ours, and find a formula behind it.
         .map(c -> c.matches("[^\",;|\t\r\n]*") ? c : '"' + c.replace("\"", "\"\"") + '"')
         .collect(Collectors.joining(",", "", "\n"));

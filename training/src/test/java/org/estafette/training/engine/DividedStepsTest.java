@@ -100,8 +100,7 @@ final class DividedStepsTest {
     "CHATS, model.lora.rank=2 model.batch=1 model.accumulate=4",
     "PREFERENCES, model.lora.rank=2",
     "ROWS, ''",
-    "ROWS, model.kind=logistic",
-    "ROWS, model.kind=convnet data.kind=images"
+    "ROWS, model.kind=logistic"
   })
   void theGradientOfAPartShouldBeTheMeanOverItsSamples(Data data, String settings)
       throws IOException {

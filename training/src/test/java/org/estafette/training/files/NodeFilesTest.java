@@ -1,5 +1,6 @@
 package org.estafette.training.files;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -69,7 +70,7 @@ final class NodeFilesTest {
   }
 
   private static List<String> names(TwoDisks.Run run, Part part) throws IOException {
-    return run.listed().get(part).files().stream().map(ListedFile::name).toList();
+    return requireNonNull(run.listed().get(part)).files().stream().map(ListedFile::name).toList();
   }
 
   @Test
@@ -85,20 +86,6 @@ final class NodeFilesTest {
     disks.sent.set(0);
     assertHasRunsFiles(run.join().config());
     assertThat(disks.sent).hasValue(0);
-  }
-
-  @Test
-  void shouldFetchAFlowOnlyIfATransformReadsIt() throws IOException {
-    Path flow = TwoDisks.noise(disks.a.resolve("flow.safetensors"), 100, 1);
-    String key = Part.FLOW.key;
-    TwoDisks.Run run =
-        disks.run(
-            "data.kind", "warped", "data.transform", "latent-noise", key, "@/flow.safetensors");
-    assertThat(Path.of(run.join().config().source().getString("estafette." + key)))
-        .startsWith(disks.b)
-        .hasSameBinaryContentAs(flow);
-    assertThat(disks.run("data.kind", "warped", key, "@/flow.safetensors").listed().get(Part.FLOW))
-        .isNull();
   }
 
   @Test
@@ -240,7 +227,7 @@ final class NodeFilesTest {
   void shouldNotServeAFolderWithSecrets(String secret) throws IOException {
     TwoDisks.noise(disks.a.resolve(secret), 10, 1);
     TwoDisks.Run run = disks.run("data.path", "@");
-    assertThat(run.listed().get(Part.DATA).files()).isEmpty();
+    assertThat(requireNonNull(run.listed().get(Part.DATA)).files()).isEmpty();
     assertThatThrownBy(run::join).hasMessageContaining(secret);
   }
 

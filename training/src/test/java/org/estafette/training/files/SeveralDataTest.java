@@ -1,7 +1,6 @@
 package org.estafette.training.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -73,12 +72,6 @@ final class SeveralDataTest {
     assertThat(run.join("data.path", paths(disks.b, "one.txt", "set")).ownData()).isTrue();
     assertThat(disks.sent).hasValue(0);
     assertThat(tokens(run.join().config())).isEqualTo(tokens(run.config));
-  }
-
-  @Test
-  void shouldRefuseSeveralTables() {
-    assertThatThrownBy(() -> disks.run("data.kind", "table", "data.path", "[a.csv, b.csv]"))
-        .hasMessageContaining("only text and chats can be joined");
   }
 
   @Test

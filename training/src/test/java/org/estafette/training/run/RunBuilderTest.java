@@ -131,8 +131,6 @@ final class RunBuilderTest {
     "gpt, text",
     "mlp, mixture",
     "logistic, logistic",
-    "convnet, images",
-    "mlp, images",
     "mlp, org.estafette.training.run.RunBuilderTest$OwnData",
     "org.estafette.training.run.FailingModel, text"
   })
@@ -147,14 +145,6 @@ final class RunBuilderTest {
                 "800",
                 "data.mixture",
                 "async-local-sgd-small",
-                "data.images.rows",
-                "400",
-                "data.images.validation-rows",
-                "100",
-                "model.convnet.channels",
-                "[4, 8]",
-                "model.convnet.groups",
-                "2",
                 "model.mlp.hidden",
                 "[8]",
                 "inner.rate",
@@ -167,7 +157,7 @@ final class RunBuilderTest {
       assertThat(round.tokens()).isEqualTo(3L * parts.budget().tokensPerStep());
       assertThat(trainer.validate(2)).isFinite();
       assertThat(trainer.score(2).classifies())
-          .isEqualTo(List.of("convnet", "mlp", "logistic").contains(model));
+          .isEqualTo(List.of("mlp", "logistic").contains(model));
       assertThat(parts.overview().facts()).containsKeys("data", "model", "device", "strategy");
       assertThat(parts.model().saved().config().isEmpty()).isEqualTo(!model.equals("gpt"));
     }
@@ -178,8 +168,6 @@ final class RunBuilderTest {
     "model.kind, com.example.None, a class on the class path",
     "model.kind, java.lang.String, does not implement org.estafette.algorithm.model.ModelProvider",
     "model.kind, mlp, needs rows of features",
-    "model.kind, convnet, needs images",
-    "data.images.classes, 50000, rows=20000",
     "data.kind, com.example.None, a class on the class path",
     "data.kind, java.lang.String, does not implement org.estafette.algorithm.data.DatasetProvider",
     "data.kind, org.estafette.training.run.RunBuilderTest, does not implement",
@@ -187,13 +175,8 @@ final class RunBuilderTest {
     "device, gpu7, estafette.device",
   })
   void shouldReportUnknownNamesInTheConfiguration(String key, String value, String message) {
-    String kind = key.startsWith("data.images") ? "images" : "text";
     String section = key.replaceFirst("^(model|data).*", "$1.kind");
-    assertThatThrownBy(() ->
-            with(
-                key.equals("data.kind")
-                    ? new String[] {key, value}
-                    : new String[] {"data.kind", kind, key, value}))
+    assertThatThrownBy(() -> with(key, value))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("estafette." + section)
         .hasMessageContaining(message);

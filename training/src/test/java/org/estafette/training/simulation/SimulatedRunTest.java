@@ -1,5 +1,6 @@
 package org.estafette.training.simulation;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
@@ -88,8 +89,7 @@ final class SimulatedRunTest {
       try (SimulatedRun run = new SimulatedRun(parts, monitor)) {
         var found =
             parts.checkpoints(dir.resolve("ck-" + strategy), 2, "tiny").latest().checkpoint();
-        assertThat(found).isNotNull();
-        run.restore(checkpoints.readSimulation(found, run::lease));
+        run.restore(checkpoints.readSimulation(requireNonNull(found), run::lease));
         run.run(() -> false, at -> {});
         assertThat(run.server().finished()).isTrue();
         assertThat(run.now()).isEqualTo(ended);
@@ -119,58 +119,6 @@ final class SimulatedRunTest {
       }
       assertThat(monitor.now().restarts()).isEqualTo(1);
       assertThat(monitor.now().localSteps()).isEqualTo(100);
-    }
-  }
-
-  @Test
-  void shouldReportTheAccuracyOfImagesAndNoneOfText() throws Exception {
-    List<Metric> images = new ArrayList<>();
-    try (RunParts parts =
-        TinyRuns.parts(
-            TinyRuns.text(dir),
-            "data.kind",
-            "images",
-            "data.partition",
-            "balanced-dirichlet",
-            "data.images.side",
-            "8",
-            "data.images.classes",
-            "2",
-            "data.images.rows",
-            "600",
-            "data.images.validation-rows",
-            "160",
-            "model.kind",
-            "convnet",
-            "model.convnet.channels",
-            "[8, 8]",
-            "model.convnet.groups",
-            "2",
-            "model.batch",
-            "16",
-            "tokens",
-            "6400",
-            "evaluation.batches",
-            "10")) {
-      RunMonitor monitor = new RunMonitor(6400, images::add);
-      try (SimulatedRun run = new SimulatedRun(parts, monitor)) {
-        run.start();
-        run.run(() -> false, at -> {});
-        run.validate();
-      }
-      assertThat(monitor.now().validated().validationAccuracy()).isNotNull().isBetween(0.7, 1.0);
-    }
-    assertThat(images.getLast())
-        .isInstanceOfSatisfying(
-            Metric.ProgressPoint.class,
-            point -> assertThat(point.validationAccuracy()).isNotNull().isBetween(0.7, 1.0));
-    try (RunParts parts = parts("async")) {
-      RunMonitor monitor = new RunMonitor(3200, m -> {});
-      try (SimulatedRun run = new SimulatedRun(parts, monitor)) {
-        run.validate();
-      }
-      assertThat(monitor.now().validated().validationLoss()).isNotNull();
-      assertThat(monitor.now().validated().validationAccuracy()).isNull();
     }
   }
 
@@ -277,5 +225,17 @@ final class SimulatedRunTest {
     assertThat(loss[1]).isCloseTo(loss[0], within(0.1));
     // All tensors of so small a model share blocks of 256 elements, and the run is short.
     assertThat(loss[2]).isCloseTo(loss[0], within(0.4));
+  }
+
+  @Test
+  void shouldReportNoAccuracyOfText() throws Exception {
+    try (RunParts parts = parts("async")) {
+      RunMonitor monitor = new RunMonitor(3200, m -> {});
+      try (SimulatedRun run = new SimulatedRun(parts, monitor)) {
+        run.validate();
+      }
+      assertThat(monitor.now().validated().validationLoss()).isNotNull();
+      assertThat(monitor.now().validated().validationAccuracy()).isNull();
+    }
   }
 }

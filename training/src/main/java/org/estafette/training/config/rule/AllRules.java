@@ -1,6 +1,7 @@
 package org.estafette.training.config.rule;
 
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.setting.Settings;
@@ -12,6 +13,7 @@ public final class AllRules {
       Stream.of(
               Recipes.ALL,
               AllReduceNames.ALL,
+              ofExtensions(RuleProvider::first),
               MachineRules.ALL,
               RewardRules.ALL,
               FineTuneRules.ALL,
@@ -19,10 +21,7 @@ public final class AllRules {
               RepeatableRules.ALL,
               CrowdRules.BATCH,
               RateRules.DEFAULTS,
-              TableRules.ALL,
-              Extensions.all(RuleProvider.class).stream()
-                  .flatMap(other -> other.rules().stream())
-                  .toList(),
+              ofExtensions(RuleProvider::rules),
               ScriptRules.ALL,
               TuningRules.AUTOMATIC_ROUNDS,
               Rule.when(run -> run.isNew() && Tuning.isOn(run), TuningRules.ALL),
@@ -32,6 +31,10 @@ public final class AllRules {
           .toList();
 
   private AllRules() {}
+
+  private static List<Rule> ofExtensions(Function<RuleProvider, List<Rule>> some) {
+    return Extensions.all(RuleProvider.class).stream().map(some).flatMap(List::stream).toList();
+  }
 
   /** The given settings with what the rules choose, and without the defaults. */
   public static Settings apply(Situation situation, Settings given) {

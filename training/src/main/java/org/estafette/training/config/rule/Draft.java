@@ -83,11 +83,11 @@ public final class Draft {
     return Objects.requireNonNull(situation.known().data());
   }
 
-  boolean hasMachine() {
+  public boolean hasMachine() {
     return situation.known().machine() != null;
   }
 
-  Known.Machine machine() {
+  public Known.Machine machine() {
     return Objects.requireNonNull(situation.known().machine());
   }
 

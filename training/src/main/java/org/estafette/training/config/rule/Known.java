@@ -23,10 +23,9 @@ public record Known(@Nullable Model model, @Nullable Data data, @Nullable Machin
    * The training data of a new run.
    *
    * @param examples whether it consists of chats or preferences
-   * @param rows of a table, at all sites together; 0 for other data
    * @param samples the number of those examples
    */
-  public record Data(boolean examples, boolean preferences, long rows, int samples) {}
+  public record Data(boolean examples, boolean preferences, int samples) {}
 
   /**
    * The machine that starts a run.

@@ -31,21 +31,11 @@ final class MachineRules {
   private static final List<Rule> NEW_RUN =
       List.of(
           compute(
-              WORKERS,
-              TableRules::hasSites,
-              run -> run.machine().layout() == Known.Layout.OTHER_NODES ? TableRules.sites(run) : 1,
-              "a site counts in the mean once for each of its workers"),
-          compute(
                   WORKERS,
                   run -> !run.machine().reason().isEmpty(),
                   run -> run.machine().workers(),
                   "%s")
               .naming(run -> run.machine().reason()),
-          compute(
-              "workers.await-nodes",
-              TableRules::hasSites,
-              run -> TableRules.sites(run) + localNodes(run),
-              "the run waits for a node of each site"),
           choose(
               SHARE_ALONE,
               SELDOM,
@@ -69,14 +59,6 @@ final class MachineRules {
           Stream.concat(Rule.when(Draft::isNew, NEW_RUN).stream(), REOPENING.stream()).toList());
 
   private MachineRules() {}
-
-  private static int localNodes(Draft run) {
-    return switch (run.machine().layout()) {
-      case THREADS -> 1;
-      case PROCESSES -> run.workers();
-      case OTHER_NODES -> 0;
-    };
-  }
 
   private static boolean isAlone(Draft run) {
     return run.machine().sharing() == Known.Sharing.ALONE && !RepeatableRules.applies(run);

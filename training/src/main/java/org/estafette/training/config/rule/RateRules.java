@@ -1,6 +1,5 @@
 package org.estafette.training.config.rule;
 
-import static org.estafette.training.config.rule.Rule.choose;
 import static org.estafette.training.config.rule.Rule.compute;
 import static org.estafette.training.config.rule.Rule.replace;
 import static org.estafette.training.config.rule.Rule.twoDigits;
@@ -43,7 +42,7 @@ final class RateRules {
 
   private static final double LEAST_SHARE_OF_RATE = 1 / 3.0;
 
-  /** The rates for a stored model or a table, and the factors on them. They need no tuning. */
+  /** The rates for a stored model, and the factors on them. They need no tuning. */
   static final List<Rule> DEFAULTS =
       Rule.when(
           Draft::isNew,
@@ -55,11 +54,6 @@ final class RateRules {
                   Draft::isFromScratch,
                   PretrainingRules::rate,
                   "the best rate falls as a run's computation grows (arXiv 2401.02954)"),
-              choose(
-                  RATE,
-                  0.005,
-                  TableRules::choosesOptimizer,
-                  "AdamW's rate for the small models of tables"),
               factor(
                   RateRules::gainOfNeighbours,
                   "neighbours average their steps, where a server would add them up"),

@@ -3,7 +3,7 @@ package org.estafette.training.config.section;
 import java.util.Optional;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Scope;
-import org.estafette.format.data.TableProvider;
+import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.key.Keys;
 import org.estafette.training.config.key.SectionReader;
 
@@ -34,9 +34,14 @@ public record FilesSection(boolean serveData, long cacheSize) {
           .section("files", "How nodes get the model and the data (docs/files.md).")
           .add(SERVE_DATA, CACHE_SIZE);
 
+  /** The service by which an extension decides {@code files.serve-data = auto}. */
+  public interface Secrecy {
+    boolean withholdsData(SectionReader values);
+  }
+
   public static FilesSection read(SectionReader v) {
     PrivacySection privacy = PrivacySection.read(v);
-    boolean table = v.text("data.kind").equals(TableProvider.KIND);
+    boolean table = Extensions.all(Secrecy.class).stream().anyMatch(s -> s.withholdsData(v));
     return new FilesSection(
         v.get(SERVE_DATA).orElse(!table && !privacy.differentiallyPrivate() && !privacy.masked()),
         v.get(CACHE_SIZE));

@@ -24,7 +24,7 @@ final class RewardRulesTest {
                     "rewards.method",
                     method)))
         .knowing(new Known.Machine(workers, "", Known.Layout.THREADS, Known.Sharing.SHARED, gpu))
-        .knowing(new Known.Data(true, false, 0, problems))
+        .knowing(new Known.Data(true, false, problems))
         .resolve();
   }
 

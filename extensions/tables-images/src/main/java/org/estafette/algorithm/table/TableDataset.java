@@ -1,0 +1,170 @@
+package org.estafette.algorithm.table;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Locale;
+import org.estafette.algorithm.data.Batch;
+import org.estafette.algorithm.data.IndexedDataset;
+import org.estafette.algorithm.data.Partition;
+import org.estafette.algorithm.data.RowDataset;
+import org.estafette.algorithm.data.RowShards;
+import org.estafette.algorithm.data.RowTable;
+import org.estafette.algorithm.data.StoredRows;
+
+/**
+ * The rows of tables with a {@link TableSchema}. A shard is a site, or a part of one, and need not
+ * have all columns. It is reshuffled for every epoch, and validation has a fixed random order.
+ *
+ * <p>Filling a batch allocates nothing.
+ */
+public final class TableDataset implements StoredRows, IndexedDataset {
+  private final TableSchema schema;
+  private final RowTable training;
+  private final RowTable validation;
+  private final RowShards shards;
+  private final RowDataset rows;
+  private final List<BitSet> present = new ArrayList<>();
+
+  private TableDataset(
+      TableSchema schema, RowTable training, RowTable validation, RowShards shards) {
+    if (training.width() != schema.width() || validation.width() != schema.width()) {
+      throw new IllegalArgumentException(
+          "widths="
+              + training.width()
+              + ", "
+              + validation.width()
+              + " (expected the schema's, "
+              + schema.width()
+              + ")");
+    }
+    if (validation.rows() < 1) {
+      throw new IllegalArgumentException("no validation rows (expected at least one)");
+    }
+    this.schema = schema;
+    this.training = training;
+    this.validation = validation;
+    this.shards = shards;
+    this.rows = new RowDataset(training, validation, validation.rows(), shards);
+    for (int shard = 0; shard < shards.count(); shard++) {
+      present.add(filledColumns(shard));
+    }
+  }
+
+  /**
+   * One site's rows, divided into shards.
+   *
+   * @param seed decides which shard gets which row, and the order of the batches
+   * @throws IllegalArgumentException if a shard would be empty, or a width is not the schema's
+   */
+  public static TableDataset of(
+      TableSchema schema,
+      RowTable training,
+      RowTable validation,
+      int shards,
+      Partition partition,
+      long seed) {
+    return new TableDataset(
+        schema,
+        training,
+        validation,
+        RowShards.assign(training.sources(), shards, partition, seed, seed));
+  }
+
+  /**
+   * Several sites in one process, with a shard each.
+   *
+   * @param training the source of a row is its site, from 0
+   * @param seed decides the order of the batches
+   * @throws IllegalArgumentException if a site has no rows, or a width is not the schema's
+   */
+  public static TableDataset ofSites(
+      TableSchema schema, RowTable training, RowTable validation, long seed) {
+    return new TableDataset(
+        schema, training, validation, RowShards.bySource(training.sources(), seed));
+  }
+
+  private BitSet filledColumns(int shard) {
+    BitSet filled = new BitSet();
+    for (int c = 0; c < schema.columns().size(); c++) {
+      for (int i = 0; i < shards.size(shard) && !filled.get(c); i++) {
+        int at = shards.own(shard, i) * schema.width() + schema.offset(c);
+        filled.set(c, !Float.isNaN(training.features()[at]));
+      }
+    }
+    return filled;
+  }
+
+  /** The columns of the whole run. */
+  public TableSchema schema() {
+    return schema;
+  }
+
+  @Override
+  public List<RowTable> tables() {
+    return List.of(training, validation);
+  }
+
+  /** Whether any training row of the shard has a value in that column of the schema. */
+  public boolean has(int shard, int column) {
+    return present.get(shard).get(column);
+  }
+
+  @Override
+  public int shards() {
+    return shards.count();
+  }
+
+  @Override
+  public long shardTokens(int shard) {
+    return shards.size(shard);
+  }
+
+  @Override
+  public Batch newBatch(int size) {
+    return rows.newBatch(size);
+  }
+
+  @Override
+  public void fill(Batch batch, int shard, long step) {
+    rows.fill(batch, shard, step);
+  }
+
+  @Override
+  public long samples(int shard) {
+    return shards.size(shard);
+  }
+
+  @Override
+  public void copySample(int shard, long sample, long position, Batch into, int row) {
+    rows.copySample(shard, sample, position, into, row);
+  }
+
+  @Override
+  public void fillValidation(Batch batch, long step) {
+    rows.fillValidation(batch, step);
+  }
+
+  @Override
+  public long validationSamples() {
+    return rows.validationSamples();
+  }
+
+  @Override
+  public long validationBatches(int batchSize) {
+    return rows.validationBatches(batchSize);
+  }
+
+  @Override
+  public String toString() {
+    long numeric = schema.columns().stream().filter(TableSchema.Column::isNumeric).count();
+    return String.format(
+        Locale.ROOT,
+        "%,d rows, and %,d for validation; columns: %d numeric, %d categorical; %d classes",
+        training.rows(),
+        validationSamples(),
+        numeric,
+        schema.columns().size() - numeric,
+        schema.classes().size());
+  }
+}
