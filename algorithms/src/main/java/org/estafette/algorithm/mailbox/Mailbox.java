@@ -46,6 +46,15 @@ public interface Mailbox {
     run.unanswered().forEach(run::answer);
   }
 
+  /**
+   * Whether it reads {@link Arrival#values} or applies a result of its own. Return false if it only
+   * decides when and with what weight updates are applied. They can then travel in slices between
+   * the members, and reach {@link Context#model} only at the end of their exchange.
+   */
+  default boolean readsValues() {
+    return true;
+  }
+
   /** An update that has passed the run's checks. */
   interface Arrival {
     PeerId sender();

@@ -41,6 +41,9 @@ public final class DirectPlan {
   /** Of each member that was left out, its pushes since then. */
   private final Map<PeerId, Integer> unproven = new HashMap<>();
 
+  /** The factor by which the way through the server must seem faster. */
+  private final double margin;
+
   private boolean direct = true;
   private int serverSeemedFaster;
   private int serverWasSlower;
@@ -78,6 +81,20 @@ public final class DirectPlan {
     double failures;
     int pauses;
     double returnsAt = Double.NEGATIVE_INFINITY;
+  }
+
+  private DirectPlan(double margin) {
+    this.margin = margin;
+  }
+
+  /** A plan that goes through the server while that is faster. */
+  public static DirectPlan fasterWay() {
+    return new DirectPlan(MARGIN);
+  }
+
+  /** One that keeps to the direct exchange, however wide the server's line is. */
+  public static DirectPlan alwaysDirect() {
+    return new DirectPlan(Double.POSITIVE_INFINITY);
   }
 
   /** Whether the direct exchange is the better way. */
@@ -229,7 +246,7 @@ public final class DirectPlan {
     double answers = times.members() * times.ofServer();
     double throughServer = answers + Math.max(answers, times.whole().seconds() / 2);
     boolean faster =
-        MARGIN * throughServer < times.whole().seconds() && times.members() != disproved;
+        margin * throughServer < times.whole().seconds() && times.members() != disproved;
     serverSeemedFaster = faster ? serverSeemedFaster + 1 : 0;
     direct &= serverSeemedFaster < EXCHANGES_IN_A_ROW;
   }

@@ -49,7 +49,7 @@ final class ServerMailbox {
   /** The deadline that the timer has reached in this event; otherwise −∞. */
   private double reached = Double.NEGATIVE_INFINITY;
 
-  private static final class Push implements Arrival {
+  private final class Push implements Arrival {
     final PseudoGradient message;
     final KnownWorker worker;
     final long staleness;
@@ -99,6 +99,7 @@ final class ServerMailbox {
 
     @Override
     public FlatVector values() {
+      needValues();
       return message.delta().vector();
     }
   }
@@ -255,6 +256,15 @@ final class ServerMailbox {
     }
   }
 
+  /** Fails on every route, so that a mistake does not wait for a slow link to show. */
+  private void needValues() {
+    if (!mailbox.readsValues()) {
+      throw misuse(
+          "reads or combines the values of updates, but its readsValues() returns false (expected"
+              + " true)");
+    }
+  }
+
   private IllegalStateException misuse(String what) {
     return new IllegalStateException("the mailbox " + mailbox.getClass().getName() + " " + what);
   }
@@ -340,6 +350,7 @@ final class ServerMailbox {
 
     @Override
     public void apply(List<Arrival> updates, FlatVector result) {
+      needValues();
       if (updates.isEmpty() || !result.isFinite()) {
         throw misuse(
             "applies a result of "

@@ -72,6 +72,8 @@ record ChoiceExample(Choice choice, String page, String settings, String base, F
               Refinement.OVERLAPPED_ROUNDS,
               "slow-links#overlap",
               "strategy=sync exchange.overlap=true"),
+          of(Refinement.DIRECT_ROUTE, "slow-links#the-direct-exchange", "exchange.route=direct")
+              .on("outer.weight=by-agreement outer.rule=sgd exchange.codec=auto"),
           of(Refinement.CODEC_ON_DEVICE, "slow-links", "exchange.on-device=true"),
           of(
                   Refinement.ROBUST_AGGREGATION,

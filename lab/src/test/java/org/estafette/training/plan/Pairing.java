@@ -73,6 +73,9 @@ record Pairing(Verdict verdict, String why, @Nullable PlanRefusal refusal) {
               .filter(r -> both.stream().allMatch(r::concerns))
               .findFirst()
               .orElse(refusals.getFirst());
+      if (closest.other() == null && closest.of() == Refinement.DIRECT_ROUTE) {
+        return new Pairing(Verdict.REFUSED, closest.why().replaceAll("^.*?: | \\(expected .*", ""));
+      }
       return closest.other() == null && closest.of() instanceof Objective
           ? new Pairing(
               Verdict.REFUSED,

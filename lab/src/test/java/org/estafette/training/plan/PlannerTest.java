@@ -143,11 +143,13 @@ final class PlannerTest {
 
   @Test
   void stagesThatWereNotAskedForShouldOnlyBeRuledOut() {
-    Facts model = Facts.NONE.with(new Facts.Model(true, 4));
+    Facts model = Facts.NONE.with(new Facts.Model(true, 4, false));
     assertThat(Planner.plan(config(), model).allowsChains()).isTrue();
     assertThat(Planner.plan(config("strategy", "gossip"), model).allowsChains()).isFalse();
     assertThat(Planner.plan(config("stages.count", "1"), model).allowsChains()).isFalse();
-    assertThat(Planner.plan(config(), Facts.NONE.with(new Facts.Model(false, 0))).allowsChains())
+    assertThat(
+            Planner.plan(config(), Facts.NONE.with(new Facts.Model(false, 0, false)))
+                .allowsChains())
         .isFalse();
   }
 

@@ -1,9 +1,9 @@
 package org.estafette.training.exchange;
 
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.estafette.algorithm.codec.PushEncoder;
-import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.random.KeyedNoise;
 import org.estafette.algorithm.server.InitialParameters;
@@ -18,6 +18,7 @@ import org.estafette.memory.Footprint;
 import org.estafette.memory.Precision;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.StrategyWords;
+import org.estafette.training.config.section.ExchangeSection;
 import org.estafette.training.engine.Engine;
 import org.estafette.training.feature.privacy.ConfiguredPrivacy;
 import org.estafette.training.method.ConfiguredMailbox;
@@ -26,7 +27,6 @@ import org.estafette.training.plan.EngineKind;
 import org.estafette.training.plan.ExchangeKind;
 import org.estafette.training.plan.Refinement;
 import org.estafette.training.plan.RunPlan;
-import org.estafette.training.plan.SharedModelKind;
 import org.jspecify.annotations.Nullable;
 
 /** Updates meet at a server: as they arrive, or in synchronous rounds. */
@@ -76,28 +76,35 @@ public non-sealed class CentralExchange extends Exchange {
                 QUORUM_SECONDS)));
   }
 
-  /**
-   * Whether members may {@linkplain org.estafette.algorithm.server.direct exchange directly}. The
-   * server must do nothing with a push but check, weigh and add it, and nobody else may need to see
-   * it whole.
-   */
-  public final boolean mayBeDirect() {
-    RunPlan plan = setup().plan();
-    return plan.exchange() == ExchangeKind.ASYNC
-        && plan.sharedModel() == SharedModelKind.WHOLE
-        && EngineKind.innerModel(plan.config()).isEmpty()
-        && !setup().model().modular()
-        && config.server().outer().byAgreement()
-        && config.exchange().codec().name().equals("auto")
-        && !config.exchange().onDevice()
-        && config.exchange().flushEvery() == 0
-        && !plan.has(Refinement.COMPENSATION)
-        && config.hasDefault("privacy.personal")
-        && !config.output().history().record()
-        && !ConfiguredMailbox.usersOwn(config)
-        && setup().codecs().parameters() >= FEWEST_FOR_DIRECT
-        && ConfiguredMethods.outer(config, 1, Precision.FLOAT32) instanceof LinearOuter outer
-        && outer.isPlain();
+  /** Whether members may {@linkplain org.estafette.algorithm.server.direct exchange directly}. */
+  private boolean mayBeDirect() {
+    return whyThroughCoordinator().isEmpty();
+  }
+
+  private Optional<String> whyThroughCoordinator() {
+    return switch (config.exchange().route()) {
+      case DIRECT -> Optional.empty(); // The planner has refused what does not go with it.
+      case COORDINATOR -> Optional.of("exchange.route = coordinator");
+      case AUTO ->
+          setup()
+              .plan()
+              .refusalOf(Refinement.DIRECT_ROUTE)
+              .map(refusal -> refusal.against(Refinement.DIRECT_ROUTE, config))
+              .or(() ->
+                  setup().codecs().parameters() < FEWEST_FOR_DIRECT
+                      ? Optional.of("so few trained parameters: slices would be mostly headers")
+                      : Optional.empty());
+    };
+  }
+
+  private String route() {
+    return whyThroughCoordinator()
+        .map(why -> "through the coordinator, because of " + why)
+        .orElse(
+            "members on slow links exchange directly"
+                + (config.exchange().route() == ExchangeSection.Route.AUTO
+                    ? ", unless the coordinator's line is the faster way"
+                    : ""));
   }
 
   /** Has a worker that can reach the other members offer to exchange directly, if the run may. */
@@ -181,9 +188,14 @@ public non-sealed class CentralExchange extends Exchange {
     Optional<String> gain = ConfiguredMethods.gainText(config, ConfiguredMethods.gain(config));
     String mailbox =
         ConfiguredMailbox.hasOwnMethod(config) ? ", mailbox " + config.mailbox().name() : "";
-    return Map.of(
+    Map<String, String> facts = new LinkedHashMap<>();
+    facts.put(
         "strategy",
         StrategyWords.of(config.strategy()) + mailbox + gain.map(text -> ", " + text).orElse(""));
+    if (setup().plan().othersCanJoin() || config.simulation().lines() != null) {
+      facts.put("route", route());
+    }
+    return facts;
   }
 
   @Override

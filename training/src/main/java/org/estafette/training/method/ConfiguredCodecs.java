@@ -11,6 +11,7 @@ import org.estafette.algorithm.codec.FeedbackUse;
 import org.estafette.algorithm.codec.PushCodec;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.method.OptionValues;
+import org.estafette.algorithm.scheduler.DirectPlan;
 import org.estafette.algorithm.server.InitialParameters;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerWorker;
@@ -101,7 +102,14 @@ public final class ConfiguredCodecs {
         this::answers,
         initial,
         parameters(),
-        new DirectRounds(run, layout, config.seed(), plain));
+        new DirectRounds(
+            run,
+            layout,
+            config.seed(),
+            plain,
+            config.exchange().route() == ExchangeSection.Route.DIRECT
+                ? DirectPlan.alwaysDirect()
+                : DirectPlan.fasterWay()));
   }
 
   /**

@@ -103,6 +103,6 @@ public record ModelSpec(
 
   /** What the planner asks of it. */
   public Facts.Model facts() {
-    return new Facts.Model(decoder, layers);
+    return new Facts.Model(decoder, layers, modular);
   }
 }

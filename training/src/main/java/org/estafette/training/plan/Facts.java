@@ -26,8 +26,9 @@ public record Facts(Set<Circumstance> circumstances, @Nullable Data data, @Nulla
   /**
    * @param decoder whether it is a transformer whose blocks we know
    * @param layers at whose ends it can be divided; 0 if it cannot be
+   * @param modular whether a worker may train only some of its parameters
    */
-  public record Model(boolean decoder, int layers) {}
+  public record Model(boolean decoder, int layers, boolean modular) {}
 
   /** Only these are known. */
   public static Facts of(Circumstance... circumstances) {

@@ -152,6 +152,14 @@ public enum Refinement implements Choice {
           .needs(PUSH_ON_DEVICE, "the push is compressed where it was computed")
           .needs(NO_REGIONS, "this key is for workers that compress their own pushes")),
 
+  DIRECT_ROUTE(
+      (config, _) -> config.exchange().route() == ExchangeSection.Route.DIRECT,
+      key("direct exchange", "exchange.route", "auto")
+          .needs(SINGLE_PUSHES, "members sum their pushes for an asynchronous server")
+          .needs(WHOLE_PUSHES, "members sum slices of one whole model")
+          .needs(NOTHING_KEPT, "members sum slices of all tensors, and see each other's")
+          .limited(DirectLimits::broken)),
+
   ROBUST_AGGREGATION(
       (config, _) -> !config.server().outer().mean(),
       key("robust aggregation", "outer.aggregation.rule", "mean")

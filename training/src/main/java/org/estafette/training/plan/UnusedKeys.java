@@ -155,6 +155,7 @@ public final class UnusedKeys {
           new Rule("exchange.codec", "a server", c -> !c.withoutServer()),
           new Rule("exchange.error-feedback", "a server", c -> !c.withoutServer()),
           new Rule("exchange.flush-every", "a server", c -> !c.withoutServer()),
+          new Rule("exchange.route", "a server", c -> !c.withoutServer()),
           new Rule("exchange.step-ahead", "a server", c -> !c.withoutServer()),
           new Rule("exchange.on-device", "a server", c -> !c.withoutServer()),
           new Rule("strategy-options", "a custom strategy", c -> c.ownStrategy().named()),

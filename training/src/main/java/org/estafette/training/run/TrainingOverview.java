@@ -29,6 +29,7 @@ import org.estafette.training.model.BaseSettings;
 import org.estafette.training.model.ConfiguredModel;
 import org.estafette.training.plan.EngineKind;
 import org.estafette.training.plan.ExchangeKind;
+import org.estafette.training.plan.Refinement;
 import org.estafette.training.plan.UnusedKeys;
 
 /** What users are told about a run when it starts. */
@@ -78,6 +79,11 @@ public final class TrainingOverview {
         && !config.isSet("local-steps.count")) {
       facts.remove("strategy");
       facts.put("training", optimizer());
+    }
+    // The route is news only if a setting has decided it.
+    if (!config.isSet("exchange.route")
+        && parts.plan().refusalOf(Refinement.DIRECT_ROUTE).isEmpty()) {
+      facts.remove("route");
     }
     return facts;
   }

@@ -1,6 +1,7 @@
 package org.estafette.training.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigUtil;
 import java.nio.file.Files;
@@ -29,6 +30,7 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Precision;
 import org.estafette.training.config.ConfigReader;
+import org.estafette.training.history.CombinedHistory;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.record.Metric;
 import org.estafette.training.run.RunBuilder;
@@ -53,6 +55,8 @@ final class DirectExchangeTest {
           + " @first-beside=true @upload=12.5e6 @download=12.5e6 @coordinator-upload=12.5e6"
           + " @coordinator-download=12.5e6 ";
 
+  private static final String SHORT = "tokens=16000 ";
+  private static final String DIRECTLY = "exchange their updates directly";
   private static final double STEP = 1e-4;
 
   @TempDir Path dir;
@@ -193,16 +197,19 @@ final class DirectExchangeTest {
             trainers.add(new Drifting(layout.length()));
             return trainers.getLast();
           };
+      SimulatedHistory history =
+          parts.config().output().history().record() ? new SimulatedHistory(parts, dir) : null;
       SimulatedRun run =
           new SimulatedRun(
               parts,
               new RunMonitor(parts.config().tokens(), metrics::add),
               null,
-              HistoryListener.NONE,
+              history == null ? HistoryListener.NONE : history,
               null,
               drifting);
       Outcome outcome;
-      try (run) {
+      try (history;
+          run) {
         run.start();
         run.run(() -> false, _ -> {});
         assertThat(run.finished()).isTrue();
@@ -266,6 +273,57 @@ final class DirectExchangeTest {
         .containsOnlyOnce("all updates go through the coordinator")
         .containsOnlyOnce("directly");
     rented.assertHasEveryPushOnce();
+  }
+
+  @Test
+  void aRouteThatIsNamedShouldBeTakenEvenIfItIsSlower() throws Exception {
+    assertThat(
+            run(SHORT
+                    + "@upload=5e6 @coordinator-upload=1e9 @coordinator-download=1e9"
+                    + " exchange.route=direct")
+                .notes())
+        .contains(DIRECTLY)
+        .doesNotContain("all updates go through the coordinator");
+    assertThat(run(SHORT + "exchange.route=coordinator").notes()).doesNotContain(DIRECTLY);
+  }
+
+  @Test
+  void aHistoryShouldPassItsCheckAndChangeNothing() throws Exception {
+    String[] faults = {
+      "{ kind = kill, who = worker-2, at = 30, downtime = 10 }",
+      "{ kind = duplicate, probability = 0.1, at = 10, seconds = 40 }"
+    };
+    Outcome recorded = run(SHORT + "history.record=true", faults);
+    Outcome plain = run(SHORT, faults);
+    assertThat(recorded.notes()).contains(DIRECTLY);
+    assertThat(recorded.seconds()).isEqualTo(plain.seconds());
+    assertThat(recorded.moved()).isEqualTo(plain.moved());
+
+    CombinedHistory.Verdict verdict = CombinedHistory.read(List.of(dir)).check();
+    assertThat(verdict.violations()).isEmpty();
+    assertThat(verdict.applied()).isGreaterThan(recorded.pushes("worker-1").size());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "mailboxes.own.policy=org.estafette.training.simulation.GatheringMailbox mailbox=own",
+        "mailboxes.own.policy=org.estafette.training.simulation.NewestFirstQueue mailbox=own"
+            + " simulation.server-seconds=0.1",
+        "outer.average=0.9"
+      })
+  void aMethodThatNeedsNoSingleUpdateShouldKeepTheRoute(String method) throws Exception {
+    Outcome direct = run(method);
+    assertThat(direct.notes()).contains(DIRECTLY).doesNotContain("all updates go through");
+    direct.assertHasEveryPushOnce();
+    assertThat(direct.seen()).allSatisfy(share -> assertThat(share).isBetween(0.9, 1.05));
+  }
+
+  @Test
+  void aMailboxThatReadsWhatItSaysItDoesNotShouldFailOnAnyRoute() {
+    assertThatThrownBy(() ->
+            run(GatheringMailbox.SETTINGS + " mailboxes.own.peeks=yes exchange.route=coordinator"))
+        .hasMessageContaining("its readsValues() returns false");
   }
 
   @Test

@@ -38,6 +38,11 @@ public final class FickleMailbox implements Mailbox {
   }
 
   @Override
+  public boolean readsValues() {
+    return false;
+  }
+
+  @Override
   public void drain(Context run) {
     run.waiting().forEach(update -> run.apply(update, 1));
     run.unanswered().forEach(run::answer);

@@ -92,7 +92,7 @@ public final class DirectRounds {
   private final AutoFormats formats;
   private final int sampleSize;
   private final OutlinedPushes outlined;
-  private final DirectPlan plan = new DirectPlan();
+  private final DirectPlan plan;
   private final DirectWire wire = new DirectWire();
   private final DirectGroup group;
   private final SliceOwner owner;
@@ -122,7 +122,8 @@ public final class DirectRounds {
   /**
    * @param seed the run's
    */
-  public DirectRounds(long run, Layout layout, long seed, Server server) {
+  public DirectRounds(long run, Layout layout, long seed, Server server, DirectPlan plan) {
+    this.plan = plan;
     this.heldBack = new HeldBack(server);
     this.outlined = OutlinedPushes.of(server);
     this.length = layout.length();

@@ -22,7 +22,7 @@ final class DirectRoundsTest {
 
   @Test
   void aNewcomerThatFetchesParametersShouldOwnNoSliceUntilItsNextPush() {
-    DirectGroup group = new DirectGroup(new DirectPlan(), new DirectWire());
+    DirectGroup group = new DirectGroup(DirectPlan.fasterWay(), new DirectWire());
     PeerId newcomer = WORKERS.getLast();
     WORKERS.forEach(worker -> group.heard(from(worker), true, 0));
     group.fetches(newcomer, 0);

@@ -20,12 +20,22 @@ import org.estafette.training.config.key.SectionReader;
  * @param onDevice whether the node's first device compresses, instead of the CPU
  */
 public record ExchangeSection(
+    Route route,
     Overlap overlap,
     MethodChoice codec,
     ErrorFeedback feedback,
     int flushEvery,
     double stepAhead,
     boolean onDevice) {
+  /** How the tensors of an asynchronous run travel. */
+  public enum Route {
+    /** Directly if the run allows it, and for as long as that is the faster way. */
+    AUTO,
+    /** In slices between the members whose links are slow. */
+    DIRECT,
+    COORDINATOR
+  }
+
   /** Whether workers continue training while a push is under way. */
   public enum Overlap {
     /** They wait. */
@@ -44,6 +54,12 @@ public record ExchangeSection(
     OFF
   }
 
+  private static final Option<Route> ROUTE =
+      Option.choice(
+          "exchange.route",
+          Route.AUTO,
+          "How the updates of members on slow links travel: \"direct\", in slices between them, or"
+              + " through the \"coordinator\". \"auto\": the faster way that the run allows.");
   private static final Option<Overlap> OVERLAP =
       Option.flag(
               "exchange.overlap",
@@ -78,7 +94,7 @@ public record ExchangeSection(
   public static final Keys KEYS =
       new Keys()
           .section("exchange", "Between a worker and a server.")
-          .add(OVERLAP)
+          .add(ROUTE, OVERLAP)
           .methodNames(
               MethodKind.CODEC,
               "none",
@@ -97,6 +113,7 @@ public record ExchangeSection(
               + ": relay.overlap and gossip.overlap are for workers without a server");
     }
     return new ExchangeSection(
+        v.get(ROUTE),
         overlap,
         MethodKind.CODEC.choose(v, strategy),
         v.get(FEEDBACK),
