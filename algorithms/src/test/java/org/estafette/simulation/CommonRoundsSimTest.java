@@ -29,7 +29,7 @@ import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.scheduler.Work;
 import org.estafette.algorithm.server.LocalSgdWorker;
 import org.estafette.algorithm.server.ParameterServer;
-import org.estafette.algorithm.server.RoundCoordinator;
+import org.estafette.algorithm.server.RoundTerms;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerPlan;
 import org.estafette.algorithm.server.ServerWorker;
@@ -213,8 +213,7 @@ final class CommonRoundsSimTest implements SimulationListener {
     FlatVector x = Precision.FLOAT64.zeros(DIMENSION);
     OuterOptimizer outer = new LinearOuter(new Rules.Sgd(1), DIMENSION, Precision.FLOAT64);
     return synchronous
-        ? new RoundCoordinator(
-            plan, x, outer, RoundCoordinator.Averaging.UNIFORM, stepSeconds.length, 1)
+        ? ParameterServer.synchronous(plan, x, outer, RoundTerms.mean(stepSeconds.length, 1))
         : new ParameterServer(plan, x, outer);
   }
 

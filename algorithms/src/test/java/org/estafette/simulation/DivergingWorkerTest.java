@@ -17,7 +17,7 @@ import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.server.LocalSgdWorker;
 import org.estafette.algorithm.server.ParameterServer;
-import org.estafette.algorithm.server.RoundCoordinator;
+import org.estafette.algorithm.server.RoundTerms;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerPlan;
 import org.estafette.algorithm.train.AdamW;
@@ -51,7 +51,7 @@ class DivergingWorkerTest {
     Float64Vector x = Float64Vector.of(4, -3, 2);
     LinearOuter outer = new LinearOuter(new Rules.Sgd(1), DIMENSION, Precision.FLOAT64);
     return rounds
-        ? new RoundCoordinator(plan, x, outer, RoundCoordinator.Averaging.UNIFORM, 3, 30)
+        ? ParameterServer.synchronous(plan, x, outer, RoundTerms.mean(3, 30))
         : new ParameterServer(plan, x, outer);
   }
 

@@ -17,9 +17,10 @@ import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.robust.Aggregation;
 import org.estafette.algorithm.robust.Mean;
+import org.estafette.algorithm.server.Averaging;
 import org.estafette.algorithm.server.LocalSgdWorker;
 import org.estafette.algorithm.server.ParameterServer;
-import org.estafette.algorithm.server.RoundCoordinator;
+import org.estafette.algorithm.server.RoundTerms;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerPlan;
 import org.estafette.algorithm.train.LocalTrainer;
@@ -81,8 +82,8 @@ final class PoisonedRegression {
   }
 
   Server rounds(Aggregation rule, GuardPlan guard) {
-    return new RoundCoordinator(
-        plan(guard), zeros(), outer(0.7), RoundCoordinator.Averaging.UNIFORM, rule, workers, 1e9);
+    return ParameterServer.synchronous(
+        plan(guard), zeros(), outer(0.7), new RoundTerms(Averaging.UNIFORM, rule, workers, 1e9));
   }
 
   Server rounds(GuardPlan guard) {

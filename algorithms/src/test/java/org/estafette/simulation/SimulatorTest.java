@@ -1,5 +1,6 @@
 package org.estafette.simulation;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,9 +22,11 @@ import org.estafette.algorithm.outer.StalenessPolicy;
 import org.estafette.algorithm.pace.GraceWindow;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.pace.ShardChoice;
+import org.estafette.algorithm.robust.Mean;
+import org.estafette.algorithm.server.Averaging;
 import org.estafette.algorithm.server.LocalSgdWorker;
 import org.estafette.algorithm.server.ParameterServer;
-import org.estafette.algorithm.server.RoundCoordinator;
+import org.estafette.algorithm.server.RoundTerms;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerPlan;
 import org.estafette.algorithm.server.ServerState;
@@ -76,8 +79,8 @@ class SimulatorTest {
       LinearOuter outer = new LinearOuter(RULE, task.dimension(), task.precision());
       server =
           sync
-              ? new RoundCoordinator(
-                  plan, x, outer, RoundCoordinator.Averaging.TOKENS, WORKERS, 1e9)
+              ? ParameterServer.synchronous(
+                  plan, x, outer, new RoundTerms(Averaging.TOKENS, new Mean(), WORKERS, 1e9))
               : new ParameterServer(plan, x, outer);
       simulator =
           new ServerSimulator(
@@ -182,7 +185,9 @@ class SimulatorTest {
         .vectors()
         .forEach((name, v) -> {
           for (long i = 0; i < v.length(); i++) {
-            assertThat(vectors.get(name).get(i)).as("%s[%d]", name, i).isEqualTo(v.get(i));
+            assertThat(requireNonNull(vectors.get(name)).get(i))
+                .as("%s[%d]", name, i)
+                .isEqualTo(v.get(i));
           }
         });
     assertThat(actual.server.state().workers()).isEqualTo(expected.server.state().workers());

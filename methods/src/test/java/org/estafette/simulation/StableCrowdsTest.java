@@ -49,7 +49,7 @@ import org.estafette.algorithm.scheduler.Weights;
 import org.estafette.algorithm.scheduler.fixed.WholeStepRoster;
 import org.estafette.algorithm.server.LocalSgdWorker;
 import org.estafette.algorithm.server.ParameterServer;
-import org.estafette.algorithm.server.RoundCoordinator;
+import org.estafette.algorithm.server.RoundTerms;
 import org.estafette.algorithm.server.Schedulers;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerPlan;
@@ -305,8 +305,7 @@ final class StableCrowdsTest {
               new BatchSize(BATCH, 0));
       OuterOptimizer outer = new LinearOuter(new Rules.Sgd(1), DIMENSION, Precision.FLOAT64);
       return rounds
-          ? new RoundCoordinator(
-              plan, ones(), outer, RoundCoordinator.Averaging.UNIFORM, workers, 1)
+          ? ParameterServer.synchronous(plan, ones(), outer, RoundTerms.mean(workers, 1))
           : new ParameterServer(plan, ones(), outer);
     }
 

@@ -35,7 +35,6 @@ import org.estafette.algorithm.ledger.LoopLedger;
 import org.estafette.algorithm.path.ModuleStore;
 import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.algorithm.server.HeldBack;
-import org.estafette.algorithm.server.RoundCoordinator;
 import org.estafette.algorithm.server.ScriptQueue;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerSchedule;
@@ -194,7 +193,7 @@ final class ServerDriver implements ModelSource {
 
   @Override
   public void holdStart(boolean hold) {
-    RoundCoordinator.holdStart(server, hold);
+    ServerSchedule.holdStart(server, hold);
     if (!hold) {
       peersChanged();
     }

@@ -15,7 +15,7 @@ import org.estafette.algorithm.scheduler.Work;
  * together. A slow worker may get none, and a round is repeated as soon as an idle worker can be
  * seen to be quicker.
  */
-final class FinishTogether extends AsyncSharing {
+final class FinishTogether extends FreeRunning {
   private static final double SHORTEST_TIMER = 0.01;
 
   private final Deliveries deliveries;
@@ -23,15 +23,9 @@ final class FinishTogether extends AsyncSharing {
   /** The fastest worker's steps that an exchange may last before short rounds become too stale. */
   private final double longestExchange;
 
-  FinishTogether(
-      ServerPlan plan,
-      KnownWorkers workers,
-      StepBudget budget,
-      SlowWorkers slowWorkers,
-      double longestExchange) {
-    super(plan, workers, budget, slowWorkers);
+  FinishTogether(ParameterServer server, double longestExchange) {
+    super(server);
     this.deliveries = new Deliveries(workers, budget);
-
     this.longestExchange = longestExchange;
   }
 
@@ -85,7 +79,7 @@ final class FinishTogether extends AsyncSharing {
 
   /** Any event may change who would deliver the steps first. */
   @Override
-  void afterEvent(IdleWorkers idle, double at, Effects effects) {
+  void afterEvent(double at, Effects effects) {
     idle.employ(at, effects);
   }
 
@@ -93,7 +87,7 @@ final class FinishTogether extends AsyncSharing {
    * A worker may get nothing because others should be quicker, so the timer checks that they are.
    */
   @Override
-  void employ(IdleWorkers idle, double at, Effects effects) {
+  void employ(double at, Effects effects) {
     idle.wake(at, effects);
     double seconds = Double.POSITIVE_INFINITY;
     for (KnownWorker w : workers.all()) {

@@ -10,21 +10,20 @@ import org.estafette.algorithm.scheduler.Work;
  * Gives the last steps to whoever asks first. A worker that may have data of its own gets the time
  * that its speed needs.
  */
-final class FirstComeFirstServed extends AsyncSharing {
-  FirstComeFirstServed(
-      ServerPlan plan, KnownWorkers workers, StepBudget budget, SlowWorkers slowWorkers) {
-    super(plan, workers, budget, slowWorkers);
+final class FirstComeFirstServed extends FreeRunning {
+  FirstComeFirstServed(ParameterServer server) {
+    super(server);
   }
 
   @Override
-  void onIdle(IdleWorkers idle, Effects effects) {
+  void onIdle(Effects effects) {
     if (!idle.timerSet() && !budget.exhausted() && budget.nearsItsEnd()) {
       idle.lookAgainIn(PATIENCE, effects);
     }
   }
 
   @Override
-  void employ(IdleWorkers idle, double at, Effects effects) {
+  void employ(double at, Effects effects) {
     idle.lookAgainIn(Math.max(PATIENCE, idle.repeatLateRounds(at, effects)), effects);
   }
 

@@ -23,17 +23,17 @@ final class HeldAnswers {
 
   private final GraceWindow grace;
   private final KnownWorkers workers;
-  private final AsyncSharing sharing;
+  private final FreeRunning pacing;
   private final List<Answer> held = new ArrayList<>();
   private double windowEnds = Double.NaN;
 
   /** Seconds of the longest round among the pushes that are held. */
   private double longestRound;
 
-  HeldAnswers(GraceWindow grace, KnownWorkers workers, AsyncSharing sharing) {
+  HeldAnswers(GraceWindow grace, KnownWorkers workers, FreeRunning pacing) {
     this.grace = grace;
     this.workers = workers;
-    this.sharing = sharing;
+    this.pacing = pacing;
   }
 
   void add(KnownWorker worker, long sequence, Outcome outcome) {
@@ -120,7 +120,7 @@ final class HeldAnswers {
     for (KnownWorker w : workers.all()) {
       if (w.training()
           && w.timings.expectedArrival(w.round()) <= windowEnds + TIE
-          && sharing.isWorthWaitingFor(w, held, at)) {
+          && pacing.isWorthWaitingFor(w, held, at)) {
         return true;
       }
     }

@@ -6,10 +6,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Tells a driver or a route of a server's {@link UnsentSteps}. A user's own server has none. */
 public final class HeldBack {
-  private final @Nullable AbstractServer server;
+  private final @Nullable ParameterServer server;
 
   public HeldBack(Server server) {
-    this.server = ForwardingServer.innermost(server) instanceof AbstractServer own ? own : null;
+    this.server = ForwardingServer.innermost(server) instanceof ParameterServer own ? own : null;
   }
 
   /** Whether steps count that the model lacks in some parameters. */

@@ -5,7 +5,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.Effects;
@@ -14,8 +13,8 @@ import org.estafette.algorithm.scheduler.Work;
 
 /**
  * Finds work for the waiting workers of an asynchronous server: steps that have come back, or the
- * rounds that hold up the end of a run, like the backup tasks of MapReduce. The {@link
- * AsyncSharing} says when.
+ * rounds that hold up the end of a run, like the backup tasks of MapReduce. The {@link FreeRunning}
+ * says when.
  *
  * <p>A round is repeated after twice the time that the idle worker would need plus five seconds, or
  * at once if that worker is clearly quicker. Giving the last steps to any idle worker would waste a
@@ -24,18 +23,14 @@ import org.estafette.algorithm.scheduler.Work;
 final class IdleWorkers {
   static final String TIMER = "late";
 
-  private final AbstractServer server;
-  private final AsyncSharing sharing;
-
-  /** Whether a worker's round is not late, because its push waits in the mailbox. */
-  private final Predicate<KnownWorker> hasPushed;
+  private final ParameterServer server;
+  private final FreeRunning pacing;
 
   private boolean timerSet;
 
-  IdleWorkers(AbstractServer server, AsyncSharing sharing, Predicate<KnownWorker> hasPushed) {
-    this.hasPushed = hasPushed;
+  IdleWorkers(ParameterServer server, FreeRunning pacing) {
     this.server = server;
-    this.sharing = sharing;
+    this.pacing = pacing;
   }
 
   void onTimer(double at, Effects effects) {
@@ -46,7 +41,7 @@ final class IdleWorkers {
   /** Lets the policy look for work, unless the run is over. */
   void employ(double at, Effects effects) {
     if (!server.finished() && !server.budget.exhausted()) {
-      sharing.employ(this, at, effects);
+      pacing.employ(at, effects);
     }
   }
 
@@ -60,8 +55,8 @@ final class IdleWorkers {
     double loser = Double.POSITIVE_INFINITY;
     double loserOnWhole = Double.POSITIVE_INFINITY;
     for (KnownWorker w : server.workers.all()) {
-      if (w.waiting() && sharing.leftFor(w) > 0) {
-        double rank = sharing.rank(w);
+      if (w.waiting() && pacing.leftFor(w) > 0) {
+        double rank = pacing.rank(w);
         double onWhole = w.timings.roundSeconds(Work.whole(1), false);
         boolean behind = rank >= loser && onWhole >= loserOnWhole;
         Assignment round = behind ? null : server.scheduler.next(w, at);
@@ -98,19 +93,19 @@ final class IdleWorkers {
       if (idle.isEmpty()) {
         break;
       }
-      if (holder.training() && holder.rival() == null && !hasPushed.test(holder)) {
+      if (holder.training() && holder.rival() == null && !server.mailbox.keeps(holder)) {
         Round late = holder.round();
         KnownWorker backup =
-            byWork.computeIfAbsent(late.work(), work -> sharing.backupAmong(idle, work));
+            byWork.computeIfAbsent(late.work(), work -> pacing.backupAmong(idle, work));
         if (!server.budget.canRepeat(backup, late)) {
           List<KnownWorker> able =
               idle.stream().filter(w -> server.budget.canRepeat(w, late)).toList();
           if (able.isEmpty()) {
             continue;
           }
-          backup = sharing.backupAmong(able, late.work());
+          backup = pacing.backupAmong(able, late.work());
         }
-        double repeatAt = sharing.repeatAt(holder, backup, now);
+        double repeatAt = pacing.repeatAt(holder, backup, now);
         if (repeatAt > now) {
           next = Math.min(next, repeatAt);
         } else {

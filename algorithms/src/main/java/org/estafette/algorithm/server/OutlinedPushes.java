@@ -33,7 +33,7 @@ public final class OutlinedPushes {
 
   /** Has a server with one whole model and a {@link RuleOnSums} accept outlines from now on. */
   public static OutlinedPushes of(Server server) {
-    return ((WholeModel) ((AbstractServer) ForwardingServer.innermost(server)).model)
+    return ((WholeModel) ((ParameterServer) ForwardingServer.innermost(server)).model)
         .acceptOutlines();
   }
 

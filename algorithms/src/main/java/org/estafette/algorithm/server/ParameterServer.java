@@ -1,49 +1,83 @@
 package org.estafette.algorithm.server;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
+import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
+import org.estafette.algorithm.Event;
+import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Header;
+import org.estafette.algorithm.KeyMessage;
+import org.estafette.algorithm.MergedPush;
+import org.estafette.algorithm.Message;
 import org.estafette.algorithm.Outcome;
+import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.RoundReport;
+import org.estafette.algorithm.Update;
+import org.estafette.algorithm.View;
+import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.mailbox.Mailbox;
+import org.estafette.algorithm.mailbox.SynchronousRound;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.outer.PhasedOuter;
-import org.estafette.algorithm.scheduler.Weighting;
+import org.estafette.algorithm.robust.Mean;
+import org.estafette.algorithm.scheduler.ExchangeTimes;
+import org.estafette.algorithm.scheduler.LinkPlan;
+import org.estafette.algorithm.scheduler.LongRoundMomentum;
+import org.estafette.algorithm.scheduler.RoundPlan;
+import org.estafette.algorithm.scheduler.Transfer;
 import org.estafette.algorithm.server.Activity.Voided;
 import org.estafette.memory.FlatVector;
+import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server of asynchronous Local-SGD (arXiv 2401.09135, Algorithm 2). The workers of a common
- * round wait for each other, but only briefly for one that is late or has failed.
+ * The server of Local-SGD (arXiv 2401.09135, Algorithm 2), whose method is a {@link Mailbox}.
  *
  * <pre>
  * when a worker pushes Δ, computed from version v:
  *     refuse Δ if it is unusable                     AdmissionGuard
  *     w ← weight · staleness(version − v) · clip     Weighting
  *     hand Δ and w to the method                     Mailbox
- * when the mailbox applies Δ, by default at once:
+ * when the mailbox applies Δ, or the aggregate of a round:
  *     x ← outer(x, w·Δ);  version ← version + 1      SharedModel
- * when the mailbox answers, by default at once:
- *     hold the answer                                HeldAnswers
- * when the common round or the grace window ends, or at once without them:
- *     send each held worker x and its next round     RoundScheduler
- * when a worker has no round:
- *     give it steps that came back, or are late      IdleWorkers
+ * when the mailbox answers, or a worker has no round:
+ *     choose the moment at which it goes on          Pacing
+ *     send it x and its next round                   RoundScheduler
  * </pre>
  */
-public final class ParameterServer extends AbstractServer {
-  private final Weighting weighting;
-  private final AsyncSharing sharing;
-  private final HeldAnswers held;
-  private final IdleWorkers idle;
-  private final ServerMailbox mailbox;
+public final class ParameterServer implements Server {
+  /** If workers share their steps, the round numbers of successive servers are this far apart. */
+  private static final long ROUNDS_PER_SERVER = 1_000_000;
+
+  final ServerPlan plan;
+  final SharedModel model;
+  final KnownWorkers workers;
+  final StepBudget budget;
+  final RoundScheduler scheduler;
+  final AdmissionGuard guard;
+  final WeighedWorkers scheduled;
+  final CommonRound common;
+  final SlowWorkers slowWorkers;
+  final ServerMailbox mailbox;
+  final Pacing pacing;
+  private final RoundWeights roundWeights;
+
+  long generation;
+  long version;
+  long tokens;
+  boolean finished;
+  private long sent;
 
   /** A server that applies each push as it arrives. */
   public ParameterServer(ServerPlan plan, FlatVector parameters, OuterOptimizer outer) {
@@ -51,7 +85,7 @@ public final class ParameterServer extends AbstractServer {
   }
 
   /**
-   * A server for these parameters.
+   * An asynchronous server for these parameters.
    *
    * @param parameters x; the server owns them from now on
    * @param outer for vectors of the same length and precision
@@ -62,37 +96,537 @@ public final class ParameterServer extends AbstractServer {
         plan,
         mailbox,
         Policies.asynchronous(plan),
-        scheduled -> WholeModel.asynchronous(plan, scheduled, parameters, outer));
+        Averaging.UNIFORM,
+        scheduled -> new WholeModel(plan, scheduled, parameters, outer, new Mean()));
     if (outer instanceof PhasedOuter) {
       throw new IllegalArgumentException(
-          "multi-exchange rounds (expected a RoundCoordinator: such rounds are synchronous)");
+          "multi-exchange rounds on an asynchronous server (expected a synchronous one)");
     }
   }
 
   /**
-   * A server for any shared model.
+   * An asynchronous server for any shared model.
    *
    * @param model the server owns it from now on
    */
   public ParameterServer(ServerPlan plan, SharedModel model) {
-    this(plan, Mailbox.ON_ARRIVAL, Policies.asynchronous(plan), scheduled -> model);
+    this(plan, Mailbox.ON_ARRIVAL, Policies.asynchronous(plan), Averaging.UNIFORM, _ -> model);
     if (plan.compensation() != 0) {
       throw new IllegalArgumentException(
           "delay compensation (expected none: it needs one vector of all parameters)");
     }
   }
 
+  /** A server that runs {@link SynchronousRound}s on these parameters, and owns them. */
+  public static ParameterServer synchronous(
+      ServerPlan plan, FlatVector parameters, OuterOptimizer outer, RoundTerms terms) {
+    return new ParameterServer(
+        plan,
+        new SynchronousRound(),
+        Policies.synchronous(plan, terms, outer instanceof PhasedOuter phased ? phased : null),
+        terms.averaging(),
+        scheduled ->
+            new WholeModel(plan, scheduled, parameters, outer, terms.aggregation()).reservingSum());
+  }
+
+  /** The same for any shared model, which takes the mean in its own way. */
+  public static ParameterServer synchronous(ServerPlan plan, SharedModel model, RoundTerms terms) {
+    return new ParameterServer(
+        plan,
+        new SynchronousRound(),
+        Policies.synchronous(plan, terms, null),
+        terms.averaging(),
+        _ -> model);
+  }
+
   private ParameterServer(
       ServerPlan plan,
       Mailbox mailbox,
-      Policies<AsyncSharing> policies,
+      Policies policies,
+      Averaging averaging,
       Function<WeighedWorkers, SharedModel> model) {
-    super(plan, policies, model, null);
-    this.weighting = policies.weighting();
-    this.sharing = policies.sharing();
-    this.held = new HeldAnswers(plan.grace(), workers, sharing);
-    this.mailbox = new ServerMailbox(mailbox, this, held);
-    this.idle = new IdleWorkers(this, sharing, this.mailbox::keeps);
+    this.plan = plan;
+    this.workers = policies.workers();
+    this.budget = policies.budget();
+    this.scheduled = new WeighedWorkers(workers, budget, policies.weighting());
+    this.slowWorkers = new SlowWorkers(workers, budget);
+    this.common = new CommonRound(workers.roster, slowWorkers, plan.grace().share());
+    this.model = model.apply(scheduled);
+    this.mailbox = new ServerMailbox(mailbox, this);
+    this.pacing = policies.pacing().apply(this);
+    this.scheduler = new RoundScheduler(plan, pacing, scheduled, this.model, common);
+    this.guard =
+        new AdmissionGuard(
+            plan,
+            this.model,
+            workers,
+            budget,
+            policies.honestPushes(plan, this.model.parameters().length()),
+            Policies.leastEncodedRate(plan));
+    this.roundWeights = new RoundWeights(plan, scheduled, averaging, guard::trust);
+  }
+
+  @Override
+  public void on(Event event, Effects effects) {
+    switch (event) {
+      case Event.Started e -> started(e.view().generation(), effects);
+      case Event.PeersChanged e -> {
+        removeUnreachable(e.view(), effects);
+        pacing.onWorkersChanged(e.at(), effects);
+      }
+      case Event.Received e -> received(e.message(), e.at(), effects);
+      case Event.Rejected e -> rejected(e, effects);
+      case Event.TimerFired e when e.timer().equals(ServerMailbox.TIMER) -> mailbox.onTimer();
+      case Event.TimerFired e -> pacing.onTimer(e.timer(), e.at(), effects);
+      case Event.RoundTrained e -> e.delta().close();
+      case Event.RoundDropped e -> {}
+    }
+    wakeMailbox(event.at(), effects);
+    reviewHeldBack(event.at(), effects);
+  }
+
+  /** Assigns the steps again that workers hold back and will not send. */
+  void reviewHeldBack(double at, Effects effects) {
+    List<KnownWorker> stranded =
+        atRest() ? budget.holders().stream().filter(this::willNotSend).toList() : List.of();
+    stranded.forEach(worker -> withdraw(worker, effects));
+    if (!stranded.isEmpty()) {
+      pacing.onWorkersChanged(at, effects);
+      wakeMailbox(at, effects);
+      reviewHeldBack(at, effects);
+    }
+  }
+
+  private boolean willNotSend(KnownWorker worker) {
+    return worker.heldBack.isLost()
+        || (worker.waiting() && !worker.heldBack.travels() && budget.inLastRounds());
+  }
+
+  void withdraw(KnownWorker worker, Effects effects) {
+    if (!worker.heldBack.isEmpty()) {
+      Decision.Withdrawn steps = budget.withdraw(worker);
+      tokens -= steps.tokens();
+      effects.decided(steps);
+    }
+  }
+
+  private void wakeMailbox(double at, Effects effects) {
+    while (mailbox.wake(at, effects)) {
+      pacing.afterAnswers(at, effects);
+    }
+  }
+
+  private void received(Message message, double at, Effects effects) {
+    switch (message) {
+      case Pull pull -> pulled(pull, at, effects);
+      case PseudoGradient push -> onPushes(List.of(push), at, effects);
+      case MergedPush merged -> onPushes(merged.members(), at, effects);
+      case KeyMessage keys -> {} // Only for secure aggregation.
+      case Update other -> other.discard();
+    }
+  }
+
+  private void rejected(Event.Rejected e, Effects effects) {
+    Outcome.Refused why = new Outcome.Refused(e.reason(), "refused by the mailbox");
+    effects.decided(new Decision.Refused(e.header(), why.reason(), why.detail()));
+    onRefused(e.header(), why, e.at(), effects);
+  }
+
+  /** Hands all acceptable pushes to the mailbox, in order. */
+  private void onPushes(List<PseudoGradient> pushes, double at, Effects effects) {
+    pacing.beforePushes(at);
+    List<RefusedPush> refused = new ArrayList<>();
+    boolean overtook = false;
+    for (PseudoGradient push : pushes) {
+      Header h = push.header();
+      long staleness = mailbox.version() - h.version();
+      AdmissionGuard.Checked checked = guard.push(push, generation, version);
+      Outcome.Refused why =
+          checked.refusal() != null
+              ? checked.refusal()
+              : pacing.tooLate(push, scheduled.sender(push), at);
+      double discount = why == null ? plan.staleness().factor(staleness) : 0;
+      if (Double.isNaN(discount)) {
+        why = new Outcome.Refused(Refusal.TOO_STALE, "staleness=" + staleness);
+      }
+      if (why != null) {
+        push.discard();
+        effects.decided(new Decision.Refused(h, why.reason(), why.detail()));
+        guard.refused(h, why, checked, effects);
+        pacing.refused(push, why, at);
+        refused.add(new RefusedPush(h, why));
+        continue;
+      }
+      KnownWorker sender = scheduled.sender(push);
+      sender.receipts.recordSeen(h);
+      overtook |= overtakeRival(sender);
+      scheduled.weighting().accepted(push, sender, scheduled);
+      double trusted = pacing.weigh(push, sender, at) * discount * guard.trust(push);
+      mailbox.receive(
+          push, trusted * guard.recordAndWeigh(push, checked, sender, effects), at, effects);
+    }
+    mailbox.commit(at, effects);
+    // Answer refusals last: a duplicate's original may be among the pushes just applied.
+    for (RefusedPush push : refused) {
+      onRefused(push.header(), push.why(), at, effects);
+    }
+    pacing.afterPushes(overtook, at, effects);
+  }
+
+  /** The sender of a refused push still needs work, unless it does not belong to the run. */
+  private void onRefused(Header h, Outcome.Refused why, double at, Effects effects) {
+    if (guard.checkOrigin(h) == null) {
+      pacing.onRefused(h, why, at, effects);
+    }
+  }
+
+  /** Voids the round of the worker's rival, and says whether there was one. */
+  private boolean overtakeRival(KnownWorker worker) {
+    KnownWorker rival = worker.rival();
+    if (rival != null) {
+      budget.voidRound(rival, Voided.OVERTAKEN);
+    }
+    return rival != null;
+  }
+
+  /** Takes one outer step with these pushes, and returns the weights that they had. */
+  double[] aggregate(List<PseudoGradient> pushes, Effects effects) {
+    double[] weights = model.step(pushes, roundWeights, scheduled, effects);
+    version++;
+    return weights;
+  }
+
+  /** Records that a push is in the model's latest version, and discards it. */
+  Outcome publish(PseudoGradient push, double weight, boolean merged, Effects effects) {
+    Header h = push.header();
+    long staleness = version - 1 - h.version();
+    scheduled.sender(push).receipts.recordApplied(h);
+    effects.decided(new Decision.Applied(h, push.report(), staleness, weight, version, merged));
+    push.discard();
+    return new Outcome.Applied(version, staleness, weight);
+  }
+
+  /** Ends the sender's round with its push, whose steps count from now on. */
+  void count(KnownWorker sender, PseudoGradient push) {
+    tokens += budget.complete(sender, push);
+  }
+
+  /** Starts a new generation, which voids all rounds in progress; the workers will pull again. */
+  private void started(long newGeneration, Effects effects) {
+    model.start();
+    if (newGeneration != generation) {
+      for (KnownWorker w : workers.all()) {
+        leave(w, effects);
+      }
+      mailbox.clear();
+      pacing.abandonRounds(effects);
+    }
+    generation = newGeneration;
+  }
+
+  /** Removes the workers that can no longer be reached. */
+  private void removeUnreachable(View view, Effects effects) {
+    for (KnownWorker w : workers.all()) {
+      if (w.live() && !view.live().contains(w.id())) {
+        leave(w, effects);
+      }
+    }
+  }
+
+  private void pulled(Pull pull, double at, Effects effects) {
+    Header h = pull.header();
+    Outcome.Refused origin = guard.checkOrigin(h);
+    if (origin != null) {
+      effects.decided(new Decision.Refused(h, origin.reason(), origin.detail()));
+      return;
+    }
+    KnownWorker worker = join(h, effects);
+    worker.timings.pulled(pull);
+    if (pull.diverged()) {
+      worker.heldBack.lose();
+    }
+    pacing.onPull(pull, worker, at, effects);
+  }
+
+  /** Makes the sender a live worker; the round of its former incarnation is lost. */
+  KnownWorker join(Header h, Effects effects) {
+    KnownWorker worker = workers.find(h.sender());
+    boolean joins =
+        worker == null || worker.receipts.incarnation() != h.incarnation() || !worker.live();
+    if (worker == null) {
+      worker = workers.add(h.sender());
+      worker.receipts.restart(h.incarnation());
+    } else if (worker.receipts.incarnation() != h.incarnation()) {
+      leave(worker, effects);
+      worker.receipts.restart(h.incarnation());
+      pacing.onRestart(worker);
+    }
+    if (guard.bindsRounds()) {
+      // A worker may still be training a former server's round. If a round of other steps had its
+      // number, the worker would push that work in its place.
+      worker.skipRoundsTo((generation - 1) * ROUNDS_PER_SERVER);
+    }
+    worker.join();
+    if (joins) {
+      effects.decided(new Decision.Joined(h.sender(), h.incarnation()));
+      pacing.joined(effects);
+    }
+    return worker;
+  }
+
+  private void leave(KnownWorker worker, Effects effects) {
+    int lost = budget.reclaim(worker);
+    withdraw(worker, effects);
+    worker.heldBack.restart();
+    guard.left(worker);
+    model.forget(worker.id());
+    pacing.forget(worker, effects);
+    if (worker.live()) {
+      effects.decided(new Decision.Left(worker.id(), worker.receipts.incarnation(), lost));
+    }
+    worker.leave();
+  }
+
+  /**
+   * Sends a worker the parameters and its current or next round. If there is none, it waits.
+   *
+   * @param answers sequence number of the message that this answers
+   */
+  void answer(KnownWorker worker, long answers, Outcome outcome, double at, Effects effects) {
+    Assignment assignment =
+        worker.training() ? scheduler.reassign(worker, at) : scheduler.next(worker, at);
+    answer(worker, answers, outcome, assignment, effects);
+  }
+
+  /** Sends a worker the parameters and that round; null for none. */
+  void answer(
+      KnownWorker worker,
+      long answers,
+      Outcome outcome,
+      @Nullable Assignment round,
+      Effects effects) {
+    if (outcome instanceof Outcome.Refused why && why.reason().dropsError()) {
+      worker.heldBack.lose();
+    }
+    Assignment assignment = round;
+    Header header =
+        new Header(plan.run(), PeerId.SERVER, 0, ++sent, generation, version, worker.roundNumber());
+    if (assignment == null) {
+      worker.startWaiting();
+      worker.timings.codec.waits();
+    } else {
+      assignment = pacing.inPhase(budget.forWorker(worker, assignment));
+      effects.decided(new Decision.Assigned(worker.id(), assignment, version));
+      if (worker.standing.quarantined()) {
+        budget.voidRound(worker, Voided.ON_PROBATION);
+      }
+    }
+    Lease parameters = model.read(worker.id(), worker.shard(), version, effects);
+    effects.send(worker.id(), new GlobalModel(header, parameters, answers, outcome, assignment));
+  }
+
+  /** Ends the run if its budget is used up. */
+  void finish(Effects effects) {
+    if (!finished && budget.completed()) {
+      finished = true;
+      effects.decided(new Decision.Finished(version, budget.done(), tokens));
+    }
+  }
+
+  @Override
+  public FlatVector parameters() {
+    return model.parameters();
+  }
+
+  @Override
+  public void shareParameters() {
+    model.shareParameters();
+  }
+
+  @Override
+  public @Nullable Lease lend(FlatVector vector) {
+    return model.lend(vector);
+  }
+
+  @Override
+  public boolean sameParameters(int shard, int other) {
+    return model.sameParameters(shard, other);
+  }
+
+  @Override
+  public long version() {
+    return version;
+  }
+
+  @Override
+  public long counter() {
+    return model.counter(version);
+  }
+
+  @Override
+  public boolean finished() {
+    return finished;
+  }
+
+  @Override
+  public void budget(long localSteps) {
+    budget.resize(localSteps);
+    // Workers that join from now on have a schedule of another length.
+    scheduler.forgetRates();
+    guard.forgetRates();
+  }
+
+  @Override
+  public boolean quarantine(PeerId worker, Refusal reason, String detail, Effects effects) {
+    return guard.quarantine(worker, reason, detail, effects);
+  }
+
+  @Override
+  public Release release(PeerId worker, String by, Effects effects) {
+    return guard.release(worker, by, effects);
+  }
+
+  @Override
+  public void close() {
+    mailbox.clear();
+    model.close();
+  }
+
+  @Override
+  public boolean atRest() {
+    return !mailbox.keepsCountedPushes();
+  }
+
+  @Override
+  public ServerState state() {
+    SequencedMap<String, FlatVector> vectors = model.vectors();
+    mailbox.vectors.addTo(vectors);
+    return new ServerState(
+        ServerState.SCHEMA,
+        generation,
+        version,
+        counter(),
+        budget.done(),
+        tokens,
+        sent,
+        finished,
+        budget.progressToSave(),
+        new SavedWorkers(workers).records(),
+        pacing.heldAnswers(),
+        pacing.windowEnds(),
+        vectors,
+        guard.state(),
+        budget.openSteps(),
+        model.state(),
+        budget.samplesToSave(tokens));
+  }
+
+  @Override
+  public void restore(ServerState saved) {
+    SavedVectors.check(saved, model.vectors());
+    model.restore(saved);
+    new SavedWorkers(workers).restore(saved, budget.batch);
+    budget.restore(saved);
+    guard.restore(saved.guard(), scheduler::rateBefore);
+
+    generation = saved.generation();
+    version = saved.version();
+    tokens = saved.tokens();
+    sent = saved.sent();
+    finished = saved.finished();
+    mailbox.vectors.restore(saved.vectors());
+    pacing.restore(saved);
+  }
+
+  /** Momentum returns within a few rounds, so only a simulation saves it. */
+  @Override
+  public ServerState exactState() {
+    ServerState state = state();
+    LongRoundMomentum momentum = scheduled.weighting().momentum();
+    if (momentum == null) {
+      return state;
+    }
+    SequencedMap<String, FlatVector> vectors = new LinkedHashMap<>(state.vectors());
+    momentum.addTo(vectors);
+    return state.with(vectors);
+  }
+
+  /** What a simulation must save beyond the state, with that of the pacing. */
+  ScheduleState schedule(double longestRound, boolean watchesLateRounds) {
+    return new ScheduleState(
+        slowWorkers.reviewedAt(),
+        longestRound,
+        watchesLateRounds,
+        budget.exactState(),
+        new SavedWorkers(workers).details(common),
+        scheduled.weighting().state(scheduled),
+        workers.roster.plan(),
+        common.deadline(),
+        common.turnToSave());
+  }
+
+  void restoreSchedule(ScheduleState state) {
+    slowWorkers.restore(state);
+    new SavedWorkers(workers).restoreDetails(state.workers());
+    budget.restoreExactly(state.steps());
+    if (state.weights() != null) {
+      scheduled.weighting().restore(state.weights(), scheduled);
+    }
+    workers.roster.restore(Objects.requireNonNullElse(state.plan(), RoundPlan.NONE));
+    common.restore(state, workers);
+    pacing.restore(state);
+  }
+
+  @Override
+  public void ownData(PeerId worker, boolean own) {
+    workers.ownData(worker, own);
+    guard.forgetEvidence(worker); // It has just registered.
+  }
+
+  @Override
+  public void extraSteps(boolean extra) {
+    workers.extraSteps(extra);
+  }
+
+  @Override
+  public void dividesSteps(PeerId worker, boolean divides) {
+    workers.dividesSteps(worker, divides);
+  }
+
+  @Override
+  public void startedByCoordinator(PeerId worker) {
+    workers.startedByCoordinator(worker);
+  }
+
+  @Override
+  public String whyUnused(PeerId worker) {
+    KnownWorker known = workers.find(worker);
+    return known == null ? "" : slowWorkers.whyUnused(known);
+  }
+
+  @Override
+  public ExchangeTimes exchangeTimes() {
+    Map<PeerId, Transfer> times = new TreeMap<>();
+    for (KnownWorker w : workers.all()) {
+      LinkPlan link = workers.roster.link(w);
+      if (w.live() && link != null) {
+        times.put(w.id(), w.timings.codec.exchange(link));
+      }
+    }
+    return new ExchangeTimes(workers.roster.plan().fastestStep(), times);
+  }
+
+  /** Learns the speeds of the sender's steps and link from a push. */
+  void measure(KnownWorker sender, PseudoGradient push, double at) {
+    RoundReport report = push.report();
+    sender.timings.pushed(report, sender.round().share(), at);
+    if (sender.training() || sender.activity() == Voided.OVERTAKEN) {
+      sender.timings.measureLink(
+          sender.round(),
+          report,
+          EncodedVector.encoding(push.delta()),
+          push.outline() == null ? null : model.outlined());
+    }
   }
 
   public ServerPlan plan() {
@@ -122,311 +656,8 @@ public final class ParameterServer extends AbstractServer {
     model.dropCopies();
   }
 
-  @Override
-  void onPushes(List<PseudoGradient> pushes, double at, Effects effects) {
-    reviewWorkers(at);
-    boolean overtook = receiveOrRefuse(pushes, at, effects);
-    reviewWorkers(at);
-    answerIfDue(at, effects);
-    if (overtook) {
-      idle.wake(at, effects); // The rival has also lost any round that it had for overlap.
-    }
-    sharing.afterEvent(idle, at, effects);
-  }
-
-  /**
-   * Hands all acceptable pushes to the mailbox, in order.
-   *
-   * @return whether one of them has overtaken a rival
-   */
-  private boolean receiveOrRefuse(List<PseudoGradient> pushes, double at, Effects effects) {
-    List<RefusedPush> refused = new ArrayList<>();
-    boolean overtook = false;
-    for (PseudoGradient push : pushes) {
-      long staleness = mailbox.version() - push.header().version();
-      AdmissionGuard.Checked checked = guard.push(push, generation, version);
-      Outcome.Refused why = checked.refusal() != null ? checked.refusal() : tooLate(push, at);
-      double discount = why == null ? plan.staleness().factor(staleness) : 0;
-      if (Double.isNaN(discount)) {
-        why = new Outcome.Refused(Refusal.TOO_STALE, "staleness=" + staleness);
-      }
-      if (why != null) {
-        refuse(push, why, checked, effects);
-        refused.add(new RefusedPush(push.header(), why));
-        continue;
-      }
-      KnownWorker sender = scheduled.sender(push);
-      sender.receipts.recordSeen(push.header());
-      overtook |= overtakeRival(sender);
-      weighting.accepted(push, sender, scheduled);
-      double weight = model.commonWeight(weighting.weigh(push, sender, scheduled, at));
-      double trusted = weight * discount * guard.trust(push);
-      mailbox.receive(
-          push, trusted * guard.recordAndWeigh(push, checked, sender, effects), at, effects);
-    }
-    mailbox.commit(at, effects);
-    // Answer refusals last: a duplicate's original may be among the pushes just applied.
-    for (RefusedPush push : refused) {
-      onRefused(push.header(), push.why(), at, effects);
-    }
-    return overtook;
-  }
-
-  private Outcome.@Nullable Refused tooLate(PseudoGradient push, double at) {
-    if (finished) {
-      return new Outcome.Refused(Refusal.RUN_OVER, "version=" + version);
-    }
-    KnownWorker sender = scheduled.sender(push);
-    Outcome.Refused expired = weighting.expired(push, sender, scheduled, at);
-    if (expired != null) {
-      measure(sender, push, at); // Or its next round would expire too.
-    }
-    return expired;
-  }
-
-  /** Voids the round of the worker's rival, and says whether there was one. */
-  private boolean overtakeRival(KnownWorker worker) {
-    KnownWorker rival = worker.rival();
-    if (rival != null) {
-      budget.voidRound(rival, Voided.OVERTAKEN);
-    }
-    return rival != null;
-  }
-
-  /**
-   * Counts the steps of a push that is in the model, and publishes the version that it has made.
-   */
-  Outcome publish(PseudoGradient push, double weight, boolean merged, Effects effects) {
-    KnownWorker sender = scheduled.sender(push);
-    Header h = push.header();
-    RoundReport report = push.report();
-    long staleness = version - h.version();
-    version++;
-    if (sender.training()) {
-      held.roundTook(sender.timings.cycle());
-    }
-    sender.receipts.recordApplied(h);
-    workers.covers(sender, report.coverage());
-    tokens += budget.complete(sender, push);
-    effects.decided(new Decision.Applied(h, report, staleness, weight, version, merged));
-    push.discard();
-    return new Outcome.Applied(version, staleness, weight);
-  }
-
-  private void answerIfDue(double at, Effects effects) {
-    if (!common.exists()) {
-      if (held.updateWindow(version, at, effects)) {
-        closeWindow(at, effects);
-      }
-    } else if (!common.isOver(at)) {
-      for (HeldAnswers.Answer due : held.keepUntilEnd(common, at, effects)) {
-        reply(due.worker(), due.sequence(), due.outcome(), at, effects);
-      }
-    } else if (!held.isEmpty()) {
-      effects.cancelTimer(HeldAnswers.TIMER);
-      closeWindow(at, effects);
-    }
-  }
-
-  private void closeWindow(double at, Effects effects) {
-    common.begin(at);
-    reviewWorkers(at);
-    for (HeldAnswers.Answer due : held.release()) {
-      reply(due.worker(), due.sequence(), due.outcome(), at, effects);
-    }
-    finish(effects);
-    if (finished) {
-      idle.cancelTimer(effects);
-    }
-  }
-
-  private void reply(
-      KnownWorker worker, long answers, Outcome outcome, double at, Effects effects) {
-    answer(worker, answers, outcome, at, effects);
-    if (worker.waiting()) {
-      sharing.onIdle(idle, effects);
-    }
-  }
-
-  @Override
-  void onPull(Pull pull, KnownWorker worker, double at, Effects effects) {
-    Header h = pull.header();
-    if (mailbox.keeps(worker)) {
-      if (!worker.receipts.isNew(h)) {
-        return; // The worker has pushed since, and waits for the answer to that.
-      }
-      forgetInMailbox(worker, effects);
-    }
-    Outcome outcome = worker.receipts.welcome();
-    if (pull.diverged() && worker.receipts.isNew(h)) {
-      outcome = guard.diverged(h, effects);
-      passOn(worker, at, effects);
-    }
-    worker.receipts.recordSeen(h);
-    replan(at);
-    // A worker asks again and again while it waits, and each answer would bring a whole model.
-    if (!(worker.waiting() && worker.participation.aside())) {
-      reply(worker, h.sequence(), outcome, at, effects);
-    }
-    sharing.afterEvent(idle, at, effects);
-  }
-
-  /** Answers the sender, unless it no longer belongs to the run. */
-  @Override
-  void onRefused(Header h, Outcome.Refused why, double at, Effects effects) {
-    if (why.reason() == Refusal.WRONG_RUN || why.reason() == Refusal.OLD_INCARNATION) {
-      return;
-    }
-    KnownWorker worker = join(h, effects);
-    if (held.has(worker) || mailbox.keeps(worker)) {
-      return; // One of its pushes was accepted, and the answer to that will follow.
-    }
-    if (h.generation() == generation
-        && worker.receipts.isNew(h)
-        && h.round() == worker.roundNumber()) {
-      // Only a new push for the current round ends that round, not a late or repeated one.
-      passOn(worker, at, effects);
-    }
-    if (why.reason() == Refusal.EXPIRED) {
-      replan(at); // Its link is known now, and longer rounds may make it useful.
-    }
-    worker.receipts.recordSeen(h);
-    reply(worker, h.sequence(), worker.receipts.outcomeOfRefusal(h, why, generation), at, effects);
-  }
-
-  /** Ends the round of a push that the mailbox has refused, and answers its sender. */
-  void turnAway(KnownWorker worker, Header h, Outcome.Refused why, double at, Effects effects) {
-    passOn(worker, at, effects);
-    reply(worker, h.sequence(), worker.receipts.outcomeOfRefusal(h, why, generation), at, effects);
-  }
-
-  /** Ends the worker's round. If it has spoiled the steps, the workers that wait get them first. */
-  private void passOn(KnownWorker worker, double at, Effects effects) {
-    budget.reclaim(worker);
-    if (worker.standing.suspect()) {
-      worker.stopWaiting(); // It gets its own answer next.
-      idle.wake(at, effects);
-    }
-  }
-
-  @Override
-  void onWorkersChanged(double at, Effects effects) {
-    replan(at);
-    idle.wake(at, effects);
-    sharing.onIdle(idle, effects);
-    answerIfDue(at, effects);
-    sharing.afterEvent(idle, at, effects);
-  }
-
-  @Override
-  void onTimer(String timer, double at, Effects effects) {
-    if (timer.equals(HeldAnswers.TIMER)) {
-      closeWindow(at, effects);
-      sharing.afterEvent(idle, at, effects);
-    } else if (timer.equals(IdleWorkers.TIMER)) {
-      replan(at);
-      idle.onTimer(at, effects);
-    } else if (timer.equals(ServerMailbox.TIMER)) {
-      mailbox.onTimer();
-    }
-  }
-
-  @Override
-  void afterEvent(double at, Effects effects) {
-    while (mailbox.wake(at, effects)) {
-      reviewWorkers(at);
-      answerIfDue(at, effects);
-      sharing.afterEvent(idle, at, effects);
-    }
-  }
-
-  /**
-   * Plans anew for other workers or speeds. A common round that is under way keeps its deadline.
-   */
-  private void replan(double at) {
-    if (held.isEmpty() && common.isOver(at)) {
-      common.begin(at);
-    } else {
-      sharing.slowWorkers.replan(at);
-    }
-    reviewWorkers(at);
-  }
-
-  /** Decides anew who is among the {@link ActiveWorkers}. */
-  private void reviewWorkers(double at) {
-    if (reviewsWorkers()) {
-      sharing.slowWorkers.review(at);
-      for (KnownWorker w : workers.all()) {
-        w.participation.passOver(sharing.isAbsent(w) || weighting.isAbsent(w, scheduled));
-      }
-    }
-  }
-
-  /** A pass over thousands of workers at each event is worth saving if no policy needs it. */
-  private boolean reviewsWorkers() {
-    return sharing.passesOverWorkers() || weighting.passesOverWorkers();
-  }
-
-  @Override
-  void forget(KnownWorker worker, Effects effects) {
-    held.forget(worker);
-    forgetInMailbox(worker, effects);
-  }
-
-  private void forgetInMailbox(KnownWorker worker, Effects effects) {
-    if (mailbox.forget(worker, effects)) {
-      finish(effects); // The answer to the run's last push would have ended the run.
-    }
-  }
-
-  @Override
-  void abandonRounds(Effects effects) {
-    idle.restoreTimer(false);
-    held.discard();
-    finish(effects); // The last push may have been applied in a grace window that never closed.
-  }
-
   /** Offers the unassigned steps to the workers that wait. */
   public void wake(double at, Effects effects) {
-    idle.wake(at, effects);
-  }
-
-  @Override
-  public boolean atRest() {
-    return true;
-  }
-
-  @Override
-  public ServerState state() {
-    ServerState state = state(held.state(), held.windowEnds());
-    mailbox.vectors.addTo(state.vectors());
-    return state;
-  }
-
-  @Override
-  public void close() {
-    mailbox.close();
-    super.close();
-  }
-
-  @Override
-  public void restore(ServerState state) {
-    super.restore(state);
-    mailbox.vectors.restore(state.vectors());
-    held.restore(state);
-    // A simulation restores its timers; any other run begins a new generation.
-    idle.restoreTimer(!finished && workers.any(KnownWorker::waiting));
-  }
-
-  @Override
-  @Nullable ScheduleState schedule() {
-    return reviewsWorkers() ? schedule(held.longestRound(), idle.timerSet()) : null;
-  }
-
-  @Override
-  void restoreSchedule(ScheduleState state) {
-    super.restoreSchedule(state);
-    held.restore(state);
-    idle.restoreTimer(state.watchesLateRounds());
+    pacing.offerSteps(at, effects);
   }
 }

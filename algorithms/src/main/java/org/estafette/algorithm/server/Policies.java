@@ -2,6 +2,7 @@ package org.estafette.algorithm.server;
 
 import static org.estafette.algorithm.scheduler.Constants.MOST_WEIGHT;
 
+import java.util.function.Function;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.ledger.LoopLedger;
 import org.estafette.algorithm.outer.PhasedOuter;
@@ -22,16 +23,19 @@ import org.jspecify.annotations.Nullable;
  * the server does not ask what kind of run it serves.
  *
  * @param budget which samples a round gets
- * @param sharing how many of the last ones each worker gets
+ * @param pacing when a worker gets a round, and how many of the last steps
  * @param weighting how much a push counts. The workers have the roster, which decides the rest
  */
-record Policies<S extends StepSharing>(
-    KnownWorkers workers, StepBudget budget, S sharing, Weighting weighting) {
+record Policies(
+    KnownWorkers workers,
+    StepBudget budget,
+    Function<ParameterServer, Pacing> pacing,
+    Weighting weighting) {
 
   /** With weights by steps for rewards, short rounds expire if an exchange lasts so many steps. */
   private static final double LONGEST_EXCHANGE_WITH_REWARDS = 8;
 
-  static Policies<AsyncSharing> asynchronous(ServerPlan plan) {
+  static Policies asynchronous(ServerPlan plan) {
     boolean sharesData = sharesSteps(plan) || plan.favoursTheFast();
     boolean waits = sharesData && !plan.localSteps().usesAll();
     Waiting rule = sharesSteps(plan) ? Waiting.ADDS_LITTLE : Waiting.STALE;
@@ -43,22 +47,21 @@ record Policies<S extends StepSharing>(
             : wholeSteps(plan, waits ? rule : Waiting.NOBODY, asynchronousFormula(plan, waits));
     KnownWorkers workers = new KnownWorkers(scheduler.roster(), waits, plan.ownShards());
     StepBudget budget = budgetOf(plan, workers);
-    SlowWorkers slow = new SlowWorkers(workers, budget);
     double longestExchange =
         hasRewards(plan) && !plan.byAgreement()
             ? LONGEST_EXCHANGE_WITH_REWARDS
             : Double.POSITIVE_INFINITY;
-    AsyncSharing sharing =
+    Function<ParameterServer, Pacing> pacing =
         waits || (sharesData && !plan.ownShards())
-            ? new FinishTogether(plan, workers, budget, slow, longestExchange)
-            : new FirstComeFirstServed(plan, workers, budget, slow);
-    return new Policies<>(workers, budget, sharing, scheduler.weighting());
+            ? server -> new FinishTogether(server, longestExchange)
+            : FirstComeFirstServed::new;
+    return new Policies(workers, budget, pacing, scheduler.weighting());
   }
 
   /**
    * @param phased the outer optimizer, if a round takes several exchanges
    */
-  static Policies<SyncSharing> synchronous(ServerPlan plan, @Nullable PhasedOuter phased) {
+  static Policies synchronous(ServerPlan plan, RoundTerms terms, @Nullable PhasedOuter phased) {
     Scheduler scheduler =
         plan.byAgreement()
             ? planned(plan, Timing.SYNCHRONOUS)
@@ -66,9 +69,8 @@ record Policies<S extends StepSharing>(
     boolean waits = plan.byAgreement() && !plan.localSteps().usesAll();
     KnownWorkers workers = new KnownWorkers(scheduler.roster(), waits, plan.ownShards());
     StepBudget budget = budgetOf(plan, workers);
-    SlowWorkers slow = new SlowWorkers(workers, budget);
-    return new Policies<>(
-        workers, budget, new SyncSharing(workers, budget, slow, phased), scheduler.weighting());
+    return new Policies(
+        workers, budget, server -> new Lockstep(server, terms, phased), scheduler.weighting());
   }
 
   /** For pushes of that length. */

@@ -43,7 +43,7 @@ final class RoundScheduler {
   private final WeighedWorkers scheduled;
   private final ActiveWorkers active;
   private final StepBudget budget;
-  private final StepSharing sharing;
+  private final Pacing pacing;
   private final SharedModel model;
   private final CommonRound common;
   private LinkTerms linkTerms;
@@ -54,7 +54,7 @@ final class RoundScheduler {
 
   RoundScheduler(
       ServerPlan plan,
-      Policies<?> policies,
+      Pacing pacing,
       WeighedWorkers scheduled,
       SharedModel model,
       CommonRound common) {
@@ -63,16 +63,16 @@ final class RoundScheduler {
         new LinkTerms(
             plan.localSteps(),
             plan.overlapAbove(),
-            policies.sharing() instanceof SyncSharing,
+            pacing instanceof Lockstep,
             plan.budget(),
             model.parameters().length(),
             scheduled);
-    this.roster = policies.workers().roster;
+    this.roster = pacing.workers.roster;
     this.plan = plan;
     this.scheduled = scheduled;
-    this.active = policies.workers().active;
-    this.budget = policies.budget();
-    this.sharing = policies.sharing();
+    this.active = pacing.workers.active;
+    this.budget = pacing.budget;
+    this.pacing = pacing;
     this.model = model;
     this.knowsRate = plan.stepScale() != StepScale.UNKNOWN;
   }
@@ -85,13 +85,13 @@ final class RoundScheduler {
       return assign(
           worker, overlapped, Origin.PREFETCHED, "prefetched with the previous round", at);
     }
-    if (!sharing.isEligible(worker, at)) {
+    if (!pacing.isEligible(worker, at)) {
       return null;
     }
     int shard = chooseShard(worker);
     Offer offer = offer(worker, shard, common.left(at), at);
-    Work wanted = offer.work().withSteps(sharing.untilExchange(offer.work().steps()));
-    int steps = sharing.grant(worker, wanted, at);
+    Work wanted = offer.work().withSteps(pacing.untilExchange(offer.work().steps()));
+    int steps = pacing.grant(worker, wanted, at);
     if (steps == 0) {
       return null;
     }
@@ -101,7 +101,7 @@ final class RoundScheduler {
   }
 
   private TrainOrder reserve(KnownWorker worker, int shard, Work work) {
-    Samples samples = budget.reserve(worker, shard, work, sharing.standsBack(worker));
+    Samples samples = budget.reserve(worker, shard, work, pacing.standsBack(worker));
     return order(
         worker, samples.work(budget.batch), shard, samples.step(budget.batch), heldBatches(worker));
   }
@@ -203,7 +203,7 @@ final class RoundScheduler {
       return; // Its current round is only a trial.
     }
     Work wanted = offer(worker, shard, roster.plan().seconds(), at).work();
-    int steps = sharing.grantOverlapped(worker, wanted, at);
+    int steps = pacing.grantOverlapped(worker, wanted, at);
     if (steps != 0) {
       worker.prefetch(reserve(worker, shard, wanted.withSteps(steps)));
       noteLoneRound(worker, worker.roundNumber() + 1, steps);
@@ -291,12 +291,12 @@ final class RoundScheduler {
     return new LocalSteps.Situation(
         worker.timings.speed(),
         active.fastestSpeed(),
-        sharing.pace(),
+        pacing.pace(),
         budget.assignedShare(),
         budget.exchangeCost(roster.cost(worker, linkTerms)),
         () -> active.shareOf(worker),
         step -> plan.rate().at(first, step),
-        Math.ceilDiv(Math.max(0, budget.unassigned()), Math.max(1, sharing.takers())));
+        Math.ceilDiv(Math.max(0, budget.unassigned()), Math.max(1, pacing.takers())));
   }
 
   private @Nullable PushFormat format(KnownWorker worker) {

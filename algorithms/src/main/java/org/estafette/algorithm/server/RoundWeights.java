@@ -1,15 +1,77 @@
 package org.estafette.algorithm.server;
 
 import java.util.List;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 import org.estafette.algorithm.PseudoGradient;
+import org.estafette.algorithm.RoundReport;
+import org.estafette.algorithm.guard.Clipping;
+import org.estafette.algorithm.scheduler.Contribution;
+import org.estafette.algorithm.scheduler.Work;
 
 /** How the pushes of a synchronous round are weighted. */
-public interface RoundWeights {
+public final class RoundWeights {
+  private final ServerPlan plan;
+  private final WeighedWorkers scheduled;
+  private final Averaging averaging;
+  private final ToDoubleFunction<PseudoGradient> trust;
+
+  RoundWeights(
+      ServerPlan plan,
+      WeighedWorkers scheduled,
+      Averaging averaging,
+      ToDoubleFunction<PseudoGradient> trust) {
+    this.plan = plan;
+    this.scheduled = scheduled;
+    this.averaging = averaging;
+    this.trust = trust;
+  }
+
   /** The weights of pushes that are averaged together. */
-  double[] of(List<PseudoGradient> pushes);
+  public double[] of(List<PseudoGradient> pushes) {
+    return pushes.isEmpty()
+        ? new double[0]
+        : scheduled.weighting().weigh(pushes.stream().map(this::contribution).toList());
+  }
+
+  private Contribution contribution(PseudoGradient push) {
+    KnownWorker sender = scheduled.sender(push);
+    RoundReport report = push.report();
+    return new Contribution(
+        new Work(report.steps(), sender.round().share()),
+        report.tokens(),
+        averaging.weight(report),
+        sender.ownData());
+  }
 
   /**
    * For each push of the round, the factor that clips it; 1 if it is neither too large nor suspect.
+   * The limit of a push's norm is relative to the round's median.
    */
-  double[] clipping(List<PseudoGradient> pushes);
+  public double[] clipping(List<PseudoGradient> pushes) {
+    int n = pushes.size();
+    double[] factors = pushes.stream().mapToDouble(trust).toArray();
+    Clipping clip = plan.guard().clip();
+    if (n == 0 || !clip.active()) {
+      return factors;
+    }
+    double[] norms = new double[n];
+    for (int j = 0; j < n; j++) {
+      norms[j] =
+          AdmissionGuard.wholeNorm(pushes.get(j), pushes.get(j).delta().values().squaredNorm());
+    }
+    // Rounds without a gradient would make it 0, and so wipe out the others.
+    double[] sorted =
+        IntStream.range(0, n)
+            .filter(j -> norms[j] > 0 && !pushes.get(j).report().withoutGradient())
+            .mapToDouble(j -> norms[j])
+            .sorted()
+            .toArray();
+    int moved = sorted.length;
+    double median = moved == 0 ? Double.NaN : (sorted[(moved - 1) / 2] + sorted[moved / 2]) / 2;
+    for (int j = 0; j < n; j++) {
+      factors[j] *= clip.factor(norms[j], median);
+    }
+    return factors;
+  }
 }

@@ -37,12 +37,14 @@ public record ScheduleState(
 
   /** That of the server; null if its policies keep nothing. */
   public static @Nullable ScheduleState of(Server server) {
-    return ForwardingServer.innermost(server) instanceof AbstractServer s ? s.schedule() : null;
+    return ForwardingServer.innermost(server) instanceof ParameterServer s
+        ? s.pacing.schedule()
+        : null;
   }
 
   /** Completes a server that has just restored the state with which this was saved. */
   public void restore(Server server) {
-    if (ForwardingServer.innermost(server) instanceof AbstractServer s) {
+    if (ForwardingServer.innermost(server) instanceof ParameterServer s) {
       s.restoreSchedule(this);
     }
   }

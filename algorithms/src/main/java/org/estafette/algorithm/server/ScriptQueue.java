@@ -15,7 +15,7 @@ public final class ScriptQueue implements LoopLedger {
 
   /** The queue of a server; empty unless its plan has the {@link LoopLedger#CHOICE}. */
   public static Optional<LoopLedger> of(Server server) {
-    return ForwardingServer.innermost(server) instanceof AbstractServer inner
+    return ForwardingServer.innermost(server) instanceof ParameterServer inner
             && inner.budget instanceof ScriptSteps steps
         ? Optional.of(new ScriptQueue(steps))
         : Optional.empty();

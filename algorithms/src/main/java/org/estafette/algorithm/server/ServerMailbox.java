@@ -1,8 +1,10 @@
 package org.estafette.algorithm.server;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -22,18 +24,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the {@link Mailbox} of a {@link ParameterServer}, and keeps the pushes that wait in it.
  *
- * <p>The steps of a waiting push stay with its sender, as if that were still training. The budget
- * and checkpoints therefore need not know of the mailbox.
+ * <p>The steps of a waiting push stay with its sender, as if that were still training, so that the
+ * budget and checkpoints need not know of the mailbox. Only {@link Lockstep} counts them at once.
  */
 final class ServerMailbox {
   static final String TIMER = "mailbox";
 
   private final Mailbox mailbox;
   private final ParameterServer server;
-  private final HeldAnswers held;
   final MailboxVectors vectors = new MailboxVectors();
 
-  private final List<Push> waiting = new ArrayList<>();
+  private final Map<KnownWorker, Push> waiting = new LinkedHashMap<>();
 
   /** Applied by the mailbox, and put off so that all pushes of an event take one pass. */
   private final List<Push> due = new ArrayList<>();
@@ -57,6 +58,7 @@ final class ServerMailbox {
     final double weight;
     double appliedWeight;
     boolean measured;
+    boolean counted;
     @Nullable Outcome outcome;
 
     Push(PseudoGradient message, KnownWorker worker, long staleness, double at, double weight) {
@@ -104,10 +106,9 @@ final class ServerMailbox {
     }
   }
 
-  ServerMailbox(Mailbox mailbox, ParameterServer server, HeldAnswers held) {
+  ServerMailbox(Mailbox mailbox, ParameterServer server) {
     this.mailbox = mailbox;
     this.server = server;
-    this.held = held;
   }
 
   /** The version that the model has once the event's pushes are in it. */
@@ -117,12 +118,17 @@ final class ServerMailbox {
 
   /** Whether the worker waits for the mailbox. */
   boolean keeps(KnownWorker worker) {
-    return waiting.stream().anyMatch(push -> push.worker == worker)
+    return waiting.containsKey(worker)
         || unanswered.stream().anyMatch(push -> push.worker == worker);
   }
 
-  private boolean keepsAny() {
+  boolean keepsAny() {
     return !waiting.isEmpty() || !unanswered.isEmpty();
+  }
+
+  /** Whether steps count that are not in the model yet. */
+  boolean keepsCountedPushes() {
+    return waiting.values().stream().anyMatch(push -> push.counted);
   }
 
   /** Hands an accepted push to the mailbox. Call {@link #commit} after the event's last one. */
@@ -130,11 +136,11 @@ final class ServerMailbox {
     KnownWorker sender = server.scheduled.sender(message);
     withdraw(sender, effects);
     Push push = new Push(message, sender, version() - message.header().version(), at, weight);
-    waiting.add(push);
+    waiting.put(sender, push);
     mailbox.receive(push, new Call(at, effects));
-    if (waiting.contains(push)) {
+    if (waiting.containsKey(sender)) {
       measure(push);
-      sender.stopWaiting(); // A new round would take the place of the one that the push ends.
+      push.counted = server.pacing.keep(message, sender, effects);
     }
   }
 
@@ -148,12 +154,8 @@ final class ServerMailbox {
     List<Push> pushes = List.copyOf(released);
     released.clear();
     for (Push push : pushes) {
-      if (push.outcome instanceof Outcome.Refused why) {
-        server.turnAway(push.worker, push.message.header(), why, at, effects);
-      } else {
-        held.add(
-            push.worker, push.message.header().sequence(), Objects.requireNonNull(push.outcome));
-      }
+      server.pacing.answer(
+          push.worker, push.message.header(), Objects.requireNonNull(push.outcome), at, effects);
     }
     if (!keepsAny() && !Double.isNaN(deadline)) {
       deadline = Double.NaN;
@@ -191,9 +193,8 @@ final class ServerMailbox {
     return commit(at, effects);
   }
 
-  /** A window without an end waits for the workers that the mailbox keeps. */
   private boolean isStalled() {
-    return !server.workers.any(this::trains) && (held.isEmpty() || Double.isNaN(held.windowEnds()));
+    return !server.workers.any(this::trains) && !server.pacing.answersLater();
   }
 
   private boolean trains(KnownWorker worker) {
@@ -215,11 +216,9 @@ final class ServerMailbox {
   }
 
   private void withdraw(KnownWorker worker, Effects effects) {
-    for (Push push : List.copyOf(waiting)) {
-      if (push.worker == worker) {
-        waiting.remove(push);
-        discard(push, Refusal.ROUND_OVER, "its sender left or began anew while it waited", effects);
-      }
+    Push push = waiting.remove(worker);
+    if (push != null) {
+      discard(push, Refusal.ROUND_OVER, "its sender left or began anew while it waited", effects);
     }
   }
 
@@ -241,11 +240,20 @@ final class ServerMailbox {
         weights,
         server.scheduled,
         effects,
-        j -> publish(pushes.get(j), weights[j], pushes.size() > 1, effects));
+        j -> publishAlone(pushes.get(j), weights[j], pushes.size() > 1, effects));
+  }
+
+  /** Publishes a push that has made a version of its own. */
+  private void publishAlone(Push push, double weight, boolean merged, Effects effects) {
+    server.version++;
+    publish(push, weight, merged, effects);
   }
 
   private void publish(Push push, double weight, boolean merged, Effects effects) {
     measure(push);
+    if (!push.counted) {
+      server.pacing.count(push.message, push.worker);
+    }
     push.outcome = server.publish(push.message, weight, merged, effects);
   }
 
@@ -269,8 +277,9 @@ final class ServerMailbox {
     return new IllegalStateException("the mailbox " + mailbox.getClass().getName() + " " + what);
   }
 
-  void close() {
-    waiting.forEach(push -> push.message.discard());
+  /** Discards all pushes. */
+  void clear() {
+    waiting.values().forEach(push -> push.message.discard());
     due.forEach(push -> push.message.discard());
     waiting.clear();
     due.clear();
@@ -299,8 +308,7 @@ final class ServerMailbox {
 
     @Override
     public SortedSet<PeerId> expected() {
-      return workers(
-          w -> trains(w) || (server.budget.available() && (held.has(w) || isReleased(w))));
+      return workers(w -> trains(w) || server.pacing.goesOnAlone(w, isReleased(w)));
     }
 
     @Override
@@ -315,7 +323,7 @@ final class ServerMailbox {
 
     @Override
     public List<Arrival> waiting() {
-      return List.copyOf(waiting);
+      return List.copyOf(waiting.values());
     }
 
     @Override
@@ -360,7 +368,8 @@ final class ServerMailbox {
                 + " (expected at least one update, and finite values)");
       }
       if (server.plan.compensation() != 0
-          || waiting.stream().anyMatch(push -> !push.message.report().coverage().isAll())) {
+          || waiting.values().stream()
+              .anyMatch(push -> !push.message.report().coverage().isAll())) {
         throw misuse(
             "combines updates itself in a run with delay compensation or partial pushes (expected"
                 + " apply with one update and its weight)");
@@ -374,7 +383,29 @@ final class ServerMailbox {
           new double[] {1},
           server.scheduled,
           effects,
-          _ -> pushes.forEach(p -> publish(p, 1.0 / pushes.size(), pushes.size() > 1, effects)));
+          _ ->
+              pushes.forEach(
+                  p -> publishAlone(p, 1.0 / pushes.size(), pushes.size() > 1, effects)));
+    }
+
+    @Override
+    public void aggregate(List<Arrival> updates) {
+      if (updates.isEmpty() || server.plan.compensation() != 0) {
+        throw misuse(
+            "aggregates "
+                + updates.size()
+                + " updates (expected at least one, in a run without delay compensation)");
+      }
+      applyDue(effects);
+      List<Push> pushes = updates.stream().distinct().map(this::find).toList();
+      int n = pushes.size();
+      double[] weights = server.aggregate(pushes.stream().map(p -> p.message).toList(), effects);
+      for (int j = 0; j < n; j++) {
+        // The pushes have waited until now, so that they are released if the step fails.
+        unanswered.add(take(pushes.get(j)));
+        publish(pushes.get(j), weights[j], n > 1, effects);
+      }
+      effects.decided(new Decision.RoundClosed(server.version, n, server.version));
     }
 
     @Override
@@ -386,7 +417,13 @@ final class ServerMailbox {
     }
 
     private Push take(Arrival update) {
-      if (update instanceof Push push && waiting.remove(push)) {
+      Push push = find(update);
+      waiting.remove(push.worker);
+      return push;
+    }
+
+    private Push find(Arrival update) {
+      if (update instanceof Push push && waiting.get(push.worker) == push) {
         return push;
       }
       throw misuse(

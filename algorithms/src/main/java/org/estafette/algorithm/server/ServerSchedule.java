@@ -10,10 +10,30 @@ import org.estafette.algorithm.PeerId;
 public final class ServerSchedule {
   private ServerSchedule() {}
 
-  private static Optional<AbstractServer> inner(Server server) {
-    return ForwardingServer.innermost(server) instanceof AbstractServer inner
+  private static Optional<ParameterServer> inner(Server server) {
+    return ForwardingServer.innermost(server) instanceof ParameterServer inner
         ? Optional.of(inner)
         : Optional.empty();
+  }
+
+  private static Optional<Lockstep> lockstep(Server server) {
+    return inner(server).map(own -> own.pacing instanceof Lockstep rounds ? rounds : null);
+  }
+
+  /**
+   * Keeps a synchronous server from beginning a round while further workers are awaited, or lets
+   * it; other servers have no common start. Send {@code PeersChanged} after letting it.
+   */
+  public static void holdStart(Server server, boolean hold) {
+    lockstep(server).ifPresent(rounds -> rounds.holdStart(hold));
+  }
+
+  /**
+   * Has a synchronous server split the last steps so that no worker trains a round alone while
+   * others are live, as secure aggregation requires.
+   */
+  public static void requireSeveralWorkers(Server server) {
+    lockstep(server).orElseThrow().splitEvenly();
   }
 
   /** Says what the processors of a worker and of the server take for an exchange. */

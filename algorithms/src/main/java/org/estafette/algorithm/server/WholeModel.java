@@ -50,13 +50,13 @@ final class WholeModel implements SharedModel {
 
   private @Nullable OutlinedPushes outlined;
 
-  private WholeModel(
+  /** A model whose rounds are combined by that aggregation. */
+  WholeModel(
       ServerPlan plan,
       WeighedWorkers scheduled,
       FlatVector parameters,
       OuterOptimizer outer,
-      Aggregation aggregation,
-      boolean compensates) {
+      Aggregation aggregation) {
     this.plan = plan;
     this.scheduled = scheduled;
     this.parameters = new GlobalParameters(parameters);
@@ -68,25 +68,13 @@ final class WholeModel implements SharedModel {
         new ParameterSnapshots(
             this.parameters,
             x -> outer instanceof PhasedOuter phased ? phased.question(x) : x,
-            compensates);
+            plan.compensation() != 0);
   }
 
-  /** For pushes that are applied on arrival, with the plan's delay compensation. */
-  static WholeModel asynchronous(
-      ServerPlan plan, WeighedWorkers scheduled, FlatVector parameters, OuterOptimizer outer) {
-    return new WholeModel(plan, scheduled, parameters, outer, new Mean(), plan.compensation() != 0);
-  }
-
-  /** For rounds whose pushes are combined like this. */
-  static WholeModel synchronous(
-      ServerPlan plan,
-      WeighedWorkers scheduled,
-      FlatVector parameters,
-      OuterOptimizer outer,
-      Aggregation aggregation) {
-    WholeModel model = new WholeModel(plan, scheduled, parameters, outer, aggregation, false);
-    model.sum(); // Memory that is missing should be missed at the start.
-    return model;
+  /** Allocates the sum of a round now, so that memory that is missing is missed at the start. */
+  WholeModel reservingSum() {
+    sum();
+    return this;
   }
 
   private FlatVector sum() {

@@ -1,7 +1,6 @@
 /**
- * A global model and its workers: the asynchronous parameter server, the synchronous rounds used as
- * its baseline, and the worker for both (DiLoCo, arXiv 2311.08105; asynchronous Local-SGD, arXiv
- * 2401.09135).
+ * A global model and its workers: the parameter server, which runs a mailbox, and its worker
+ * (asynchronous Local-SGD, arXiv 2401.09135; DiLoCo, arXiv 2311.08105).
  *
  * <p>{@code parameters} lies below this package, and {@code encoding}, {@code partial} and {@code
  * region} wrap its servers and workers.

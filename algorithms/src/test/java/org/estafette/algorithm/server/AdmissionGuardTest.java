@@ -19,11 +19,13 @@ import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.guard.GuardState;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.Rules;
+import org.estafette.algorithm.robust.Mean;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
 import org.estafette.testing.Guards;
 import org.estafette.testing.ServerRig;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -49,13 +51,11 @@ class AdmissionGuardTest {
 
   private static ServerRig rounds() {
     return new ServerRig(
-            new RoundCoordinator(
+            ParameterServer.synchronous(
                 plan(GuardPlan.STANDARD),
                 Float64Vector.zeros(ServerRig.DIMENSION),
                 new LinearOuter(new Rules.Sgd(0.1), ServerRig.DIMENSION, Precision.FLOAT64),
-                RoundCoordinator.Averaging.UNIFORM,
-                4,
-                30))
+                RoundTerms.mean(4, 30)))
         .start(4);
   }
 
@@ -74,7 +74,7 @@ class AdmissionGuardTest {
     }
   }
 
-  private static Refusal reason(Decision decision) {
+  private static @Nullable Refusal reason(Decision decision) {
     return decision instanceof Decision.Refused r ? r.reason() : null;
   }
 
@@ -456,18 +456,16 @@ class AdmissionGuardTest {
   }
 
   @ParameterizedTest
-  @EnumSource(RoundCoordinator.Averaging.class)
-  void aRoundShouldClipAgainstItsOwnMedian(RoundCoordinator.Averaging averaging) {
+  @EnumSource(Averaging.class)
+  void aRoundShouldClipAgainstItsOwnMedian(Averaging averaging) {
     GuardPlan guard = Guards.clipped(Guards.LENIENT, new Clipping(2, Double.POSITIVE_INFINITY));
     BiFunction<ServerPlan, Float64Vector, Server> make =
         (plan, x) ->
-            new RoundCoordinator(
+            ParameterServer.synchronous(
                 plan,
                 x,
                 new LinearOuter(new Rules.Sgd(1), ServerRig.DIMENSION, Precision.FLOAT64),
-                averaging,
-                4,
-                30);
+                new RoundTerms(averaging, new Mean(), 4, 30));
     try (ServerRig rig =
         new ServerRig(make.apply(plan(guard), Float64Vector.zeros(ServerRig.DIMENSION))).start(4)) {
       rig.give(
@@ -492,7 +490,8 @@ class AdmissionGuardTest {
           sequence[slot] = 1;
           push(rig, slot, 1);
         }
-        assertThat(rig.server.version()).isEqualTo(rig.server instanceof ParameterServer ? 3 : 1);
+        assertThat(rig.server.version())
+            .isEqualTo(((ParameterServer) rig.server).pacing instanceof Lockstep ? 1 : 3);
         assertThat(rig.effects.lastTo(3).assignment().round()).isEqualTo(round + 1);
         assertThat(rig.effects.lastTo(3).model().outcome())
             .isInstanceOfSatisfying(

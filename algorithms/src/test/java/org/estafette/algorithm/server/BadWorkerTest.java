@@ -133,14 +133,11 @@ class BadWorkerTest {
           }
         };
     Server server =
-        new RoundCoordinator(
+        ParameterServer.synchronous(
             ServerRig.plan(10),
             Float64Vector.zeros(ServerRig.DIMENSION),
             outer(),
-            RoundCoordinator.Averaging.UNIFORM,
-            onlyTheFirst,
-            2,
-            30);
+            new RoundTerms(Averaging.UNIFORM, onlyTheFirst, 2, 30));
     try (ServerRig rig = new ServerRig(server).start(2)) {
       rig.give(rig.push(0, 2, Double.NaN));
       rig.give(rig.push(0, 3, 1));

@@ -1,5 +1,6 @@
 package org.estafette.algorithm.server;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -38,14 +39,11 @@ class CoveredPushesTest {
     Float64Vector first = Float64Vector.zeros(3);
     first.fill(x);
     return new ServerRig(
-            new RoundCoordinator(
+            ParameterServer.synchronous(
                 ServerRig.plan(1000),
                 first,
                 outer,
-                RoundCoordinator.Averaging.UNIFORM,
-                aggregation,
-                2,
-                30))
+                new RoundTerms(Averaging.UNIFORM, aggregation, 2, 30)))
         .start(2);
   }
 
@@ -100,7 +98,7 @@ class CoveredPushesTest {
     OuterOptimizer outer = new AveragingOuter(outer(new Rules.Sgd(1)), 0.125, 3, Precision.FLOAT64);
     try (ServerRig rig = rounds(outer, new Mean(), 8)) {
       round(rig, 2, LEFT, LEFT);
-      assertThat(ServerRig.numbers(outer.vectors().get(AveragingOuter.AVERAGE)))
+      assertThat(ServerRig.numbers(requireNonNull(outer.vectors().get(AveragingOuter.AVERAGE))))
           .containsExactly(4.5, 4.5, 8);
     }
   }

@@ -113,11 +113,16 @@ class LateRoundsTest {
 
   @Test
   void theIdleWorkerThatIsQuickestForTheRoundShouldRepeatIt() {
-    Policies<AsyncSharing> policies = Policies.asynchronous(TwoWorkers.plan(BUDGET, true));
-    KnownWorker near = measured(policies.workers(), 0, 1, 0);
-    KnownWorker fast = measured(policies.workers(), 1, 0.5, 1);
-    assertThat(policies.sharing().backupAmong(List.of(near, fast), Work.whole(1))).isSameAs(near);
-    assertThat(policies.sharing().backupAmong(List.of(near, fast), Work.whole(8))).isSameAs(fast);
+    ParameterServer server =
+        new ParameterServer(
+            TwoWorkers.plan(BUDGET, true),
+            Float64Vector.zeros(1),
+            new LinearOuter(new Rules.Sgd(1), 1, Precision.FLOAT64));
+    FreeRunning pacing = (FreeRunning) server.pacing;
+    KnownWorker near = measured(server.workers, 0, 1, 0);
+    KnownWorker fast = measured(server.workers, 1, 0.5, 1);
+    assertThat(pacing.backupAmong(List.of(near, fast), Work.whole(1))).isSameAs(near);
+    assertThat(pacing.backupAmong(List.of(near, fast), Work.whole(8))).isSameAs(fast);
   }
 
   private static KnownWorker measured(

@@ -1,5 +1,6 @@
 package org.estafette.algorithm.server;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +12,7 @@ import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.mailbox.Mailbox;
+import org.estafette.algorithm.mailbox.SynchronousRound;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.Rules;
 import org.estafette.memory.FlatVector;
@@ -70,6 +72,21 @@ final class MailboxTest {
       assertThat(rig.parameters()).containsOnly(-3);
       assertThat(rig.effects.decisions(Decision.Figure.class).getLast())
           .isEqualTo(new Decision.Figure("staleness", 1));
+    }
+  }
+
+  @Test
+  void theSynchronousRoundShouldNeedNothingButThePublicInterface() {
+    try (ServerRig rig = rig(100, new SynchronousRound()).start(3)) {
+      rig.give(rig.push(1, 2, 4));
+      rig.give(rig.push(0, 2, 2));
+      assertThat(rig.parameters()).containsOnly(0);
+      assertThat(rounds(rig, 1)).isEqualTo(1);
+      rig.live(0, 1);
+      assertThat(rig.parameters()).containsOnly(-3);
+      assertThat(rig.server.state().localSteps()).isEqualTo(2);
+      assertThat(rig.effects.lastTo(0).model().outcome()).isEqualTo(new Outcome.Applied(1, 0, 0.5));
+      assertThat(rounds(rig, 1)).isEqualTo(2);
     }
   }
 
@@ -197,7 +214,8 @@ final class MailboxTest {
       next.start(0).pull(0, 3);
       next.give(next.push(0, 4, 1));
       assertThat(next.parameters()).containsOnly(-4 - (0.5 * 4 + 1));
-      assertThat(first.server.state().vectors().get("mailbox-worker-0").get(0)).isEqualTo(4);
+      assertThat(requireNonNull(first.server.state().vectors().get("mailbox-worker-0")).get(0))
+          .isEqualTo(4);
     }
   }
 

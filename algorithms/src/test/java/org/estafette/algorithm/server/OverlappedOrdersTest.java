@@ -1,5 +1,6 @@
 package org.estafette.algorithm.server;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
@@ -127,11 +128,11 @@ class OverlappedOrdersTest {
       rig.now = 0.6; // A step takes 0.5 s, and an exchange 0.1 s.
       rig.give(rig.push(0, 2, 0.1));
       assertThat(of(rig, 0).order().steps()).isEqualTo(8);
-      assertThat(of(rig, 0).overlapped().steps()).isEqualTo(8);
+      assertThat(requireNonNull(of(rig, 0).overlapped()).steps()).isEqualTo(8);
       rig.pull(1, 1);
       rig.now += 4.1;
       rig.give(rig.push(0, 3, 0.1));
-      assertThat(of(rig, 0).overlapped().steps()).isEqualTo(1);
+      assertThat(requireNonNull(of(rig, 0).overlapped()).steps()).isEqualTo(1);
     }
   }
 
@@ -403,14 +404,12 @@ class OverlappedOrdersTest {
 
   @Test
   void aSynchronousRoundShouldComeWithTheNextOneAndWaitForAllPushes() {
-    RoundCoordinator server =
-        new RoundCoordinator(
+    ParameterServer server =
+        ParameterServer.synchronous(
             ServerRig.plan(1000).withOverlap(true),
             Float64Vector.zeros(ServerRig.DIMENSION),
             outer(),
-            RoundCoordinator.Averaging.UNIFORM,
-            2,
-            1);
+            RoundTerms.mean(2, 1));
     try (ServerRig rig = new ServerRig(server).start(2)) {
       TrainOrder second = of(rig, 0).overlapped();
       assertThat(second).isEqualTo(order(10, 0, 10));

@@ -7,6 +7,6 @@ public final class Schedulers {
   private Schedulers() {}
 
   public static Weighting weighting(Server server) {
-    return ((AbstractServer) server).scheduled.weighting();
+    return ((ParameterServer) server).scheduled.weighting();
   }
 }

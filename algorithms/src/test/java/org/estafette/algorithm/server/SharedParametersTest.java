@@ -1,5 +1,6 @@
 package org.estafette.algorithm.server;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.estafette.algorithm.PseudoGradient;
@@ -31,7 +32,7 @@ class SharedParametersTest {
     LinearOuter outer = new LinearOuter(new Rules.Nesterov(1, 0.5), x.length(), Precision.FLOAT64);
     Server server =
         synchronous
-            ? new RoundCoordinator(plan, x, outer, RoundCoordinator.Averaging.UNIFORM, 2, 30)
+            ? ParameterServer.synchronous(plan, x, outer, RoundTerms.mean(2, 30))
             : new ParameterServer(plan, x, outer);
     if (shared) {
       server.shareParameters();
@@ -64,7 +65,7 @@ class SharedParametersTest {
       rig.effects.close();
       assertThat(rig.server.parameters()).isSameAs(first);
       double[] before = rig.parameters();
-      try (Lease reader = rig.server.lend(first)) {
+      try (Lease reader = requireNonNull(rig.server.lend(first))) {
         rig.give(two);
         assertThat(ServerRig.numbers(reader.vector())).isEqualTo(before);
         assertThat(rig.parameters()).isNotEqualTo(before);
@@ -77,7 +78,9 @@ class SharedParametersTest {
     try (ServerRig copying = rig(false, false, 0);
         ServerRig sharing = rig(true, false, 0)) {
       assertThat(copying.server.lend(copying.server.parameters())).isNull();
-      assertThat(sharing.server.lend(sharing.server.state().vectors().get("momentum"))).isNull();
+      assertThat(
+              sharing.server.lend(requireNonNull(sharing.server.state().vectors().get("momentum"))))
+          .isNull();
     }
   }
 }

@@ -17,6 +17,7 @@ import org.estafette.memory.Coverage;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Precision;
 import org.estafette.testing.ServerRig;
+import org.jspecify.annotations.Nullable;
 
 /** A server with two workers, whose rounds have one step. */
 public final class TwoWorkers implements AutoCloseable {
@@ -32,8 +33,7 @@ public final class TwoWorkers implements AutoCloseable {
     rig =
         new ServerRig(
                 synchronous
-                    ? new RoundCoordinator(
-                        plan, x, outer, RoundCoordinator.Averaging.UNIFORM, 2, 30)
+                    ? ParameterServer.synchronous(plan, x, outer, RoundTerms.mean(2, 30))
                     : new ParameterServer(plan, x, outer))
             .start(2);
   }
@@ -54,17 +54,17 @@ public final class TwoWorkers implements AutoCloseable {
   }
 
   /** Pushes a vector of that value, and returns why it was refused; null if it was not. */
-  public Refusal push(int slot, double value) {
+  public @Nullable Refusal push(int slot, double value) {
     return give(rig.push(slot, ++sequence[slot], value));
   }
 
   /** The same after a round in which nothing counted. */
-  public Refusal pushWithoutGradient(int slot, double value) {
+  public @Nullable Refusal pushWithoutGradient(int slot, double value) {
     return pushCounting(slot, value, 0);
   }
 
   /** The same after a round of ten tokens, with so many terms in its loss. */
-  public Refusal pushCounting(int slot, double value, long counted) {
+  public @Nullable Refusal pushCounting(int slot, double value, long counted) {
     PseudoGradient push = rig.push(slot, ++sequence[slot], value);
     return give(
         new PseudoGradient(
@@ -74,12 +74,12 @@ public final class TwoWorkers implements AutoCloseable {
   }
 
   /** The same with that report. */
-  Refusal push(int slot, double value, RoundReport report) {
+  @Nullable Refusal push(int slot, double value, RoundReport report) {
     PseudoGradient push = rig.push(slot, ++sequence[slot], value);
     return give(new PseudoGradient(push.header(), push.delta(), report));
   }
 
-  private Refusal give(PseudoGradient push) {
+  private @Nullable Refusal give(PseudoGradient push) {
     int before = rig.effects.decisions(Decision.Refused.class).size();
     rig.give(push);
     List<Decision.Refused> refused = rig.effects.decisions(Decision.Refused.class);

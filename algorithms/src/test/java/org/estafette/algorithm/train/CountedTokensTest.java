@@ -21,7 +21,7 @@ import org.estafette.algorithm.model.GptConfig;
 import org.estafette.algorithm.model.Mlp;
 import org.estafette.algorithm.model.MlpConfig;
 import org.estafette.algorithm.model.Model;
-import org.estafette.algorithm.server.RoundCoordinator.Averaging;
+import org.estafette.algorithm.server.Averaging;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.device.Device;
 import org.estafette.device.Devices;

@@ -17,7 +17,7 @@ import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.server.LocalSgdWorker;
 import org.estafette.algorithm.server.ParameterServer;
-import org.estafette.algorithm.server.RoundCoordinator;
+import org.estafette.algorithm.server.RoundTerms;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerPlan;
 import org.estafette.algorithm.train.ReferenceTrainer;
@@ -143,7 +143,7 @@ public final class SimulatorBench {
     LinearOuter outer = new LinearOuter(new DelayedNesterov(0.7, 0.9, 4, 0), 1, Precision.FLOAT64);
     Server server =
         sync
-            ? new RoundCoordinator(plan, x, outer, RoundCoordinator.Averaging.UNIFORM, workers, 1e9)
+            ? ParameterServer.synchronous(plan, x, outer, RoundTerms.mean(workers, 1e9))
             : new ParameterServer(plan, x, outer);
     ReferenceTrainer trainer =
         new ReferenceTrainer(

@@ -1,5 +1,6 @@
 package org.estafette.testing;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Arrays;
@@ -33,7 +34,7 @@ import org.estafette.algorithm.path.modules.LocalModules;
 import org.estafette.algorithm.path.modules.PathModel;
 import org.estafette.algorithm.path.modules.SharedModules;
 import org.estafette.algorithm.server.ParameterServer;
-import org.estafette.algorithm.server.RoundCoordinator;
+import org.estafette.algorithm.server.RoundTerms;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerPlan;
 import org.estafette.memory.FlatVector;
@@ -75,10 +76,9 @@ public final class PathRig implements AutoCloseable {
     }
 
     public PathRig synchronous(int workers) {
-      RoundCoordinator.Averaging equal = RoundCoordinator.Averaging.UNIFORM;
       return start(
-          new RoundCoordinator(
-              serverPlan(), new SharedModules(first(), model()), equal, workers, 30),
+          ParameterServer.synchronous(
+              serverPlan(), new SharedModules(first(), model()), RoundTerms.mean(workers, 30)),
           workers);
     }
 
@@ -93,10 +93,9 @@ public final class PathRig implements AutoCloseable {
 
     /** The synchronous server of a model without paths, with the same tensors and rule. */
     public PathRig dense(int workers) {
-      RoundCoordinator.Averaging equal = RoundCoordinator.Averaging.UNIFORM;
       return start(
-          new RoundCoordinator(
-              serverPlan(), first(), outer(plan.path().length()), equal, workers, 30),
+          ParameterServer.synchronous(
+              serverPlan(), first(), outer(plan.path().length()), RoundTerms.mean(workers, 30)),
           workers);
     }
 
@@ -195,7 +194,7 @@ public final class PathRig implements AutoCloseable {
 
   /** The parameter of each module. */
   public double[] modules() {
-    return values(Modules.of(server.state()), ModuleStore.PARAMETERS);
+    return values(requireNonNull(Modules.of(server.state())), ModuleStore.PARAMETERS);
   }
 
   /** One vector of each module. */

@@ -11,7 +11,7 @@ import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.schedule.WarmupCosine;
 import org.estafette.algorithm.server.ParameterServer;
-import org.estafette.algorithm.server.RoundCoordinator;
+import org.estafette.algorithm.server.RoundTerms;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerPlan;
 import org.estafette.algorithm.train.AdamW;
@@ -129,7 +129,7 @@ public record BadWorkerCase(
     FlatVector x = Float64Vector.zeros(DIMENSION);
     OuterOptimizer outer = new LinearOuter(new Rules.Sgd(1), DIMENSION, Precision.FLOAT64);
     return synchronous
-        ? new RoundCoordinator(plan, x, outer, RoundCoordinator.Averaging.UNIFORM, present, 5)
+        ? ParameterServer.synchronous(plan, x, outer, RoundTerms.mean(present, 5))
         : new ParameterServer(plan, x, outer);
   }
 

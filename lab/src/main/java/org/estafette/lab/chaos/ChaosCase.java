@@ -19,7 +19,7 @@ import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.server.ParameterServer;
-import org.estafette.algorithm.server.RoundCoordinator;
+import org.estafette.algorithm.server.RoundTerms;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerPlan;
 import org.estafette.algorithm.server.encoding.EncodingServer;
@@ -222,8 +222,8 @@ record ChaosCase(
     ServerPlan plan = plan().withOverlap(overlap);
     Server server =
         synchronous
-            ? new RoundCoordinator(
-                plan, initialParameters(), outer(), RoundCoordinator.Averaging.UNIFORM, workers, 5)
+            ? ParameterServer.synchronous(
+                plan, initialParameters(), outer(), RoundTerms.mean(workers, 5))
             : new ParameterServer(plan, initialParameters(), outer());
     return codec.isEmpty() ? server : new EncodingServer(server, this::answers);
   }

@@ -14,7 +14,7 @@ import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.server.LocalSgdWorker;
 import org.estafette.algorithm.server.ParameterServer;
-import org.estafette.algorithm.server.RoundCoordinator;
+import org.estafette.algorithm.server.RoundTerms;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerPlan;
 import org.estafette.algorithm.train.ReferenceTrainer;
@@ -82,13 +82,11 @@ final class QuadraticRun {
   List<Point> sync(OuterRule rule, LocalSteps steps, int count) {
     Float64Vector x = Float64Vector.of(x0);
     return run(
-        new RoundCoordinator(
+        ParameterServer.synchronous(
             plan(1, steps, GraceWindow.NONE),
             x,
             new LinearOuter(rule, x.length(), Precision.FLOAT64),
-            RoundCoordinator.Averaging.UNIFORM,
-            secondsPerStep.length,
-            1e9),
+            RoundTerms.mean(secondsPerStep.length, 1e9)),
         count,
         true);
   }

@@ -7,7 +7,8 @@ import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.outer.StalenessPolicy;
 import org.estafette.algorithm.pace.GraceWindow;
 import org.estafette.algorithm.pace.LocalSteps;
-import org.estafette.algorithm.server.RoundCoordinator;
+import org.estafette.algorithm.server.ParameterServer;
+import org.estafette.algorithm.server.RoundTerms;
 import org.estafette.algorithm.train.LearningRate;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.memory.Float64Vector;
@@ -42,16 +43,14 @@ final class QuadraticSyncReplays {
   static List<Check> schedule(Trace t) {
     JsonNode in = t.inputs();
     long steps = in.get("T").asLong();
-    RoundCoordinator server =
-        new RoundCoordinator(
+    ParameterServer server =
+        ParameterServer.synchronous(
             ServerRig.plan(
                     WORKERS * steps, new StalenessPolicy.Constant(), 0, rule(in), GraceWindow.NONE)
                 .with(rate(in, t.name().endsWith("linear"))),
             Float64Vector.zeros(ServerRig.DIMENSION),
             new LinearOuter(new Rules.Sgd(1), ServerRig.DIMENSION, Precision.FLOAT64),
-            RoundCoordinator.Averaging.UNIFORM,
-            WORKERS,
-            30);
+            RoundTerms.mean(WORKERS, 30));
     Compare c = t.compare();
     try (ServerRig rig = new ServerRig(server).start(WORKERS)) {
       int round = 0;

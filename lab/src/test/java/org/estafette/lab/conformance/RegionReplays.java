@@ -28,9 +28,9 @@ import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.robust.Aggregation;
 import org.estafette.algorithm.robust.Mean;
+import org.estafette.algorithm.server.Averaging;
 import org.estafette.algorithm.server.LocalSgdWorker;
 import org.estafette.algorithm.server.ParameterServer;
-import org.estafette.algorithm.server.RoundCoordinator;
 import org.estafette.algorithm.server.ServerPlan;
 import org.estafette.algorithm.server.region.RegionServer;
 import org.estafette.memory.FlatVector;
@@ -364,7 +364,7 @@ final class RegionReplays {
   }
 
   private static double weight(JsonNode push) {
-    return RoundCoordinator.Averaging.QUALITY.weight(
+    return Averaging.QUALITY.weight(
         new RoundReport(push.get("steps").asInt(), push.get("tokens").asLong(), 1, 1, 0));
   }
 

@@ -21,7 +21,7 @@ import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.server.LocalSgdWorker;
 import org.estafette.algorithm.server.ParameterServer;
-import org.estafette.algorithm.server.RoundCoordinator;
+import org.estafette.algorithm.server.RoundTerms;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerPlan;
 import org.estafette.algorithm.server.ServerWorker;
@@ -222,8 +222,7 @@ final class ServerRig {
             1);
     Server server =
         synchronous
-            ? new RoundCoordinator(
-                plan, first(), outer(), RoundCoordinator.Averaging.UNIFORM, WORKERS, 5)
+            ? ParameterServer.synchronous(plan, first(), outer(), RoundTerms.mean(WORKERS, 5))
             : new ParameterServer(plan, first(), outer());
     servers.add(server);
     return server;

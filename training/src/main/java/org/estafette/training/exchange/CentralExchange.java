@@ -9,7 +9,7 @@ import org.estafette.algorithm.random.KeyedNoise;
 import org.estafette.algorithm.server.InitialParameters;
 import org.estafette.algorithm.server.LocalSgdWorker;
 import org.estafette.algorithm.server.ParameterServer;
-import org.estafette.algorithm.server.RoundCoordinator;
+import org.estafette.algorithm.server.RoundTerms;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerPlan;
 import org.estafette.algorithm.server.ServerWorker;
@@ -66,14 +66,15 @@ public non-sealed class CentralExchange extends Exchange {
     ConfiguredPrivacy privacy = setup().privacy();
     return encoding(
         privacy.unmasking(
-            new RoundCoordinator(
+            ParameterServer.synchronous(
                 plan,
                 parameters,
                 newOuter(),
-                config.server().outer().averaging(),
-                privacy.noisyMean(key).orElseGet(() -> ConfiguredMethods.aggregation(config)),
-                config.workers().count(),
-                QUORUM_SECONDS)));
+                new RoundTerms(
+                    config.server().outer().averaging(),
+                    privacy.noisyMean(key).orElseGet(() -> ConfiguredMethods.aggregation(config)),
+                    config.workers().count(),
+                    QUORUM_SECONDS))));
   }
 
   /** Whether members may {@linkplain org.estafette.algorithm.server.direct exchange directly}. */

@@ -37,6 +37,8 @@ final class MailboxNamesTest {
   @CsvSource({
     "mailbox=delayed-nesterov, outer.rule=delayed-nesterov, tuning=on",
     "mailbox=delayed-nesterov, outer.rule=delayed-nesterov, tuning=on outer.momentum=0.9",
+    "mailbox=sync, strategy=sync, tuning=on",
+    "mailbox=sync, strategy=sync, tuning=off",
     "mailbox=gossip, strategy=gossip, tuning=on",
     "mailbox=gossip, strategy=gossip, tuning=off gossip.asynchronous=true",
     "mailbox=relay, strategy=relay, tuning=on",
@@ -48,6 +50,12 @@ final class MailboxNamesTest {
     assertThat(named.settings().without("mailbox"))
         .isEqualTo(expected.settings().without("mailbox"));
     assertThat(ConfiguredMailbox.create(named)).hasSameClassAs(ConfiguredMailbox.create(expected));
+  }
+
+  @Test
+  void synchronousRoundsShouldBeRefusedForAnotherStrategy() {
+    assertThatThrownBy(() -> read("mailbox=sync strategy=async"))
+        .hasMessageContaining("mailbox = sync; expected");
   }
 
   @Test

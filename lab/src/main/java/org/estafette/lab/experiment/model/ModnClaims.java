@@ -16,7 +16,8 @@ import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.random.RandomStream;
 import org.estafette.algorithm.server.LocalSgdWorker;
-import org.estafette.algorithm.server.RoundCoordinator;
+import org.estafette.algorithm.server.ParameterServer;
+import org.estafette.algorithm.server.RoundTerms;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerPlan;
 import org.estafette.algorithm.table.TableDataset;
@@ -148,7 +149,7 @@ public final class ModnClaims implements ModelClaims {
             ServerPlan.ScheduleScope.SHARD,
             0);
     LinearOuter outer = new LinearOuter(new Rules.Sgd(1), x.length(), Precision.FLOAT32);
-    return new RoundCoordinator(plan, x, outer, RoundCoordinator.Averaging.UNIFORM, sites, 1);
+    return ParameterServer.synchronous(plan, x, outer, RoundTerms.mean(sites, 1));
   }
 
   private static ServerSimulator simulator(Device device, Server server, TableDataset data) {

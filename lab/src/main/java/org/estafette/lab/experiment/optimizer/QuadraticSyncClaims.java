@@ -9,7 +9,8 @@ import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.schedule.WarmupCosine;
-import org.estafette.algorithm.server.RoundCoordinator;
+import org.estafette.algorithm.server.ParameterServer;
+import org.estafette.algorithm.server.RoundTerms;
 import org.estafette.algorithm.server.ServerPlan;
 import org.estafette.algorithm.train.LearningRate;
 import org.estafette.algorithm.train.ReferenceTrainer;
@@ -57,14 +58,12 @@ public final class QuadraticSyncClaims implements OptimizerClaims {
         IdealCluster.plan(WORKERS, schedule, WORKERS * STEPS, ServerPlan.ScheduleScope.SHARD)
             .with(rate);
     Float64Vector x = Float64Vector.of(1.5, 0);
-    RoundCoordinator server =
-        new RoundCoordinator(
+    ParameterServer server =
+        ParameterServer.synchronous(
             plan,
             x,
             new LinearOuter(new Rules.Sgd(1), 2, Precision.FLOAT64),
-            RoundCoordinator.Averaging.UNIFORM,
-            WORKERS,
-            1);
+            RoundTerms.mean(WORKERS, 1));
     long key = CounterRandom.key(seed, 13);
     ReferenceTrainer.Objective valley =
         (shard, step, at, gradient) -> {

@@ -19,6 +19,7 @@ final class MailboxRules {
           Draft::isNew,
           List.of(
               selects(NESTEROV, RULE),
+              selects("sync", "strategy"),
               selects("gossip", "strategy"),
               selects("relay", "strategy")));
 

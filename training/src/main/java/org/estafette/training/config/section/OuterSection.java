@@ -8,7 +8,7 @@ import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.outer.OuterOptions;
 import org.estafette.algorithm.outer.OuterProvider;
-import org.estafette.algorithm.server.RoundCoordinator;
+import org.estafette.algorithm.server.Averaging;
 import org.estafette.algorithm.server.ServerPlan;
 import org.estafette.training.config.key.Keys;
 import org.estafette.training.config.key.MethodChoice;
@@ -30,7 +30,7 @@ public record OuterSection(
     double weightDecay,
     int workers,
     double weight,
-    RoundCoordinator.Averaging averaging,
+    Averaging averaging,
     double average,
     MethodChoice aggregation,
     Clipping clip) {
@@ -57,10 +57,10 @@ public record OuterSection(
               Range.between(0, 1),
               "Decay per push of a running mean of the parameters, which `evaluate` also measures.")
           .or("off");
-  private static final Option<RoundCoordinator.Averaging> AVERAGING =
+  private static final Option<Averaging> AVERAGING =
       Option.choice(
           "outer.averaging",
-          RoundCoordinator.Averaging.UNIFORM,
+          Averaging.UNIFORM,
           "Weights within a synchronous round: \"uniform\", \"tokens\" as in FedAvg, or"
               + " \"quality\", which is tokens² / steps. Only tokens that count in the loss"
               + " weigh.");
@@ -135,7 +135,7 @@ public record OuterSection(
 
   /** Whether the tokens of a push count in its weight. */
   public boolean byTokens() {
-    return averaging != RoundCoordinator.Averaging.UNIFORM;
+    return averaging != Averaging.UNIFORM;
   }
 
   /** Whether pushes are averaged; other aggregation rules need a buffer. */

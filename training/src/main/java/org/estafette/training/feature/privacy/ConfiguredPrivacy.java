@@ -8,8 +8,8 @@ import java.util.function.LongSupplier;
 import org.estafette.algorithm.privacy.PrivateMean;
 import org.estafette.algorithm.random.KeyedNoise;
 import org.estafette.algorithm.robust.Aggregation;
-import org.estafette.algorithm.server.RoundCoordinator;
 import org.estafette.algorithm.server.Server;
+import org.estafette.algorithm.server.ServerSchedule;
 import org.estafette.algorithm.server.ServerWorker;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
@@ -57,11 +57,11 @@ public final class ConfiguredPrivacy {
   }
 
   /** A server that sees only the sum of a round, if pushes are masked. */
-  public Server unmasking(RoundCoordinator rounds) {
+  public Server unmasking(Server rounds) {
     if (!plan.has(Privacy.MASKS)) {
       return rounds;
     }
-    rounds.requireSeveralWorkers();
+    ServerSchedule.requireSeveralWorkers(rounds);
     return concealment().unmasking(rounds, keys.range());
   }
 

@@ -10,8 +10,9 @@ import org.estafette.algorithm.path.Router;
 import org.estafette.algorithm.path.modules.PathModel;
 import org.estafette.algorithm.path.modules.PathWorker;
 import org.estafette.algorithm.path.modules.SharedModules;
+import org.estafette.algorithm.robust.Mean;
 import org.estafette.algorithm.server.ParameterServer;
-import org.estafette.algorithm.server.RoundCoordinator;
+import org.estafette.algorithm.server.RoundTerms;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerWorker;
 import org.estafette.memory.Float32Vector;
@@ -91,12 +92,14 @@ public final class PathExchange extends CentralExchange implements ModuleExchang
     SharedModules model = new SharedModules(initial, modules);
     return encoding(
         config.synchronous()
-            ? new RoundCoordinator(
+            ? ParameterServer.synchronous(
                 serverPlan(run),
                 model,
-                config.server().outer().averaging(),
-                config.workers().count(),
-                QUORUM_SECONDS)
+                new RoundTerms(
+                    config.server().outer().averaging(),
+                    new Mean(),
+                    config.workers().count(),
+                    QUORUM_SECONDS))
             : new ParameterServer(serverPlan(run), model));
   }
 

@@ -1,5 +1,6 @@
 package org.estafette.algorithm.privacy.masks;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
@@ -23,13 +24,15 @@ import org.estafette.algorithm.View;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.server.LocalSgdWorker;
-import org.estafette.algorithm.server.RoundCoordinator;
+import org.estafette.algorithm.server.ParameterServer;
+import org.estafette.algorithm.server.RoundTerms;
 import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
 import org.estafette.testing.RecordedEffects;
 import org.estafette.testing.ServerRig;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Secure aggregation between real participants, with workers that drop out at every point. */
@@ -72,7 +75,7 @@ class DroppingOutTest {
   void theCuriousServerShouldUncoverAPushWhoseSeedsItHas() {
     Run run = new Run(Leaves.NEVER, Leaves.NEVER, Leaves.NEVER);
     run.round();
-    KeyMessage own = run.workers.getFirst().seeds;
+    KeyMessage own = requireNonNull(run.workers.getFirst().seeds);
     run.curious.sawSeeds(
         KeyMessage.of(own.header(), Topic.SEEDS, Map.of(1, new byte[0], 2, new byte[0])));
     assertThat(run.curious.uncovered()).containsExactly("push of 0 from step 0");
@@ -103,7 +106,10 @@ class DroppingOutTest {
     run.workers.forEach(Run.Worker::push);
     Run.Worker first = run.workers.getFirst();
     KeyMessage smaller =
-        KeyMessage.of(first.round.header(), Topic.PRESENT, Map.of(0, new byte[0], 1, new byte[0]));
+        KeyMessage.of(
+            requireNonNull(first.round).header(),
+            Topic.PRESENT,
+            Map.of(0, new byte[0], 1, new byte[0]));
     assertThatThrownBy(() -> first.receive(smaller)).hasMessageContaining("one sum per round");
   }
 
@@ -130,13 +136,11 @@ class DroppingOutTest {
       this.fates = fates;
       this.server =
           new MaskingServer(
-              new RoundCoordinator(
+              ParameterServer.synchronous(
                   ServerRig.plan(1000),
                   Float64Vector.zeros(LENGTH),
                   new LinearOuter(new Rules.Sgd(1), LENGTH, Precision.FLOAT64),
-                  RoundCoordinator.Averaging.UNIFORM,
-                  fates.length,
-                  30),
+                  RoundTerms.mean(fates.length, 30)),
               1);
       IntStream.range(0, fates.length).forEach(slot -> live.add(PeerId.worker(slot)));
       tell(new Event.Started(view(), 0));
@@ -187,9 +191,9 @@ class DroppingOutTest {
       final int slot;
       final RecordedEffects out = new RecordedEffects(LENGTH);
       final MaskingWorker masking;
-      Assignment assignment;
-      KeyMessage round;
-      KeyMessage seeds;
+      @Nullable Assignment assignment;
+      @Nullable KeyMessage round;
+      @Nullable KeyMessage seeds;
 
       Worker(int slot, int incarnation) {
         byte[] secret = new byte[MaskKeys.BYTES];
@@ -220,7 +224,10 @@ class DroppingOutTest {
         TrainedRound result = new TrainedRound(due.order().steps(), 1, 1, 1, 1);
         masking.on(
             new Event.RoundTrained(due.round(), result, 1, Lease.unpooled(delta), false, 0), out);
-        curious.sawPush(slot, "push of " + slot + " from step " + due.order().shardStep(), round);
+        curious.sawPush(
+            slot,
+            "push of " + slot + " from step " + due.order().shardStep(),
+            requireNonNull(round));
         if (!out.sent.isEmpty()) {
           deliverOne();
         }

@@ -10,16 +10,16 @@ import org.estafette.testing.ServerRig;
 import org.junit.jupiter.api.Test;
 
 /** A private run closes a round even if it has sampled no worker. */
-class PlannedRoundWeightsTest {
+class RoundWeightsTest {
   private final ServerPlan plan =
       ServerRig.bySteps(10, new LocalSteps.Fixed(1))
           .with(new GuardPlan(20, 8, 3, new Clipping(2, 5), 2, 4, 2, false, null));
-  private final Policies<?> policies = Policies.synchronous(plan, null);
+  private final Policies policies = Policies.synchronous(plan, RoundTerms.mean(1, 1), null);
   private final RoundWeights weights =
-      new PlannedRoundWeights(
+      new RoundWeights(
           plan,
           new WeighedWorkers(policies.workers(), policies.budget(), policies.weighting()),
-          RoundCoordinator.Averaging.UNIFORM,
+          Averaging.UNIFORM,
           _ -> 1);
 
   @Test

@@ -18,26 +18,23 @@ import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.pace.GraceWindow;
 import org.estafette.algorithm.pace.LocalSteps;
+import org.estafette.algorithm.robust.Mean;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Precision;
 import org.estafette.testing.ServerRig;
 import org.junit.jupiter.api.Test;
 
-class RoundCoordinatorTest {
-  private static RoundCoordinator server(
-      long budget, int workers, RoundCoordinator.Averaging averaging) {
-    return new RoundCoordinator(
+class SynchronousRoundTest {
+  private static ParameterServer server(long budget, int workers, Averaging averaging) {
+    return ParameterServer.synchronous(
         ServerRig.plan(budget),
         Float64Vector.zeros(ServerRig.DIMENSION),
         new LinearOuter(new Rules.Sgd(1), ServerRig.DIMENSION, Precision.FLOAT64),
-        averaging,
-        workers,
-        30);
+        new RoundTerms(averaging, new Mean(), workers, 30));
   }
 
   private static ServerRig rig(long budget, int workers) {
-    return new ServerRig(server(budget, workers, RoundCoordinator.Averaging.UNIFORM))
-        .start(workers);
+    return new ServerRig(server(budget, workers, Averaging.UNIFORM)).start(workers);
   }
 
   @Test
@@ -94,7 +91,7 @@ class RoundCoordinatorTest {
 
   @Test
   void shouldStartWithThePresentWorkersAfterTheQuorumTimeout() {
-    ServerRig rig = new ServerRig(server(1000, 3, RoundCoordinator.Averaging.UNIFORM));
+    ServerRig rig = new ServerRig(server(1000, 3, Averaging.UNIFORM));
     try (rig) {
       rig.start(2);
       assertThat(rig.effects.sent).isEmpty();
@@ -111,8 +108,7 @@ class RoundCoordinatorTest {
 
   @Test
   void shouldWeighByTokensOrEquallyWhenThereAreNone() {
-    try (ServerRig rig =
-        new ServerRig(server(1000, 2, RoundCoordinator.Averaging.TOKENS)).start(2)) {
+    try (ServerRig rig = new ServerRig(server(1000, 2, Averaging.TOKENS)).start(2)) {
       PseudoGradient a = rig.push(0, 2, 4);
       rig.give(new PseudoGradient(a.header(), a.delta(), new RoundReport(10, 300, 1, 1, 0)));
       PseudoGradient b = rig.push(1, 2, 8);
@@ -128,14 +124,12 @@ class RoundCoordinatorTest {
 
   @Test
   void shouldWeighEachStepEquallyWhenPushesWeighBySpeed() {
-    RoundCoordinator server =
-        new RoundCoordinator(
+    ParameterServer server =
+        ParameterServer.synchronous(
             ServerRig.bySpeed(1000, new LocalSteps.Fixed(10), GraceWindow.NONE),
             Float64Vector.zeros(ServerRig.DIMENSION),
             new LinearOuter(new Rules.Sgd(1), ServerRig.DIMENSION, Precision.FLOAT64),
-            RoundCoordinator.Averaging.UNIFORM,
-            2,
-            30);
+            RoundTerms.mean(2, 30));
     try (ServerRig rig = new ServerRig(server).start(2)) {
       PseudoGradient fast = rig.push(0, 2, 9);
       rig.give(new PseudoGradient(fast.header(), fast.delta(), new RoundReport(9, 900, 1, 1, 0)));
@@ -148,14 +142,12 @@ class RoundCoordinatorTest {
 
   @Test
   void theGlobalBatchShouldStayAsLargeWhenAWorkerLeaves() {
-    RoundCoordinator server =
-        new RoundCoordinator(
+    ParameterServer server =
+        ParameterServer.synchronous(
             ServerRig.bySpeed(1000, new LocalSteps.GlobalBatch(2, 6), GraceWindow.NONE),
             Float64Vector.zeros(ServerRig.DIMENSION),
             new LinearOuter(new Rules.Sgd(1), ServerRig.DIMENSION, Precision.FLOAT64),
-            RoundCoordinator.Averaging.UNIFORM,
-            3,
-            30);
+            RoundTerms.mean(3, 30));
     try (ServerRig rig = new ServerRig(server).start(3)) {
       assertThat(steps(rig, 0, 1, 2)).containsExactly(4, 4, 4);
       PseudoGradient fast = rig.push(0, 2, 0);
@@ -258,7 +250,7 @@ class RoundCoordinatorTest {
   @Test
   void aRestoredCoordinatorShouldResumeBitForBit() {
     try (ServerRig one = rig(1000, 2);
-        ServerRig other = new ServerRig(server(1000, 2, RoundCoordinator.Averaging.UNIFORM))) {
+        ServerRig other = new ServerRig(server(1000, 2, Averaging.UNIFORM))) {
       one.give(one.push(0, 2, 0.1));
       one.give(one.push(1, 2, 0.2));
       other.server.restore(one.server.state());
@@ -276,7 +268,7 @@ class RoundCoordinatorTest {
   @Test
   void afterAFailOverTheFirstRoundShouldWaitForTheWorkersToComeBack() {
     try (ServerRig one = rig(1000, 2);
-        ServerRig other = new ServerRig(server(1000, 2, RoundCoordinator.Averaging.UNIFORM))) {
+        ServerRig other = new ServerRig(server(1000, 2, Averaging.UNIFORM))) {
       one.give(one.push(0, 2, 0.1));
       one.give(one.push(1, 2, 0.2));
       other.server.restore(one.server.state());
@@ -307,8 +299,7 @@ class RoundCoordinatorTest {
 
   @Test
   void aLateCopyOfAnOlderPushShouldNotHideARefusal() {
-    try (ServerRig rig =
-        new ServerRig(server(1000, 1, RoundCoordinator.Averaging.UNIFORM)).start(1)) {
+    try (ServerRig rig = new ServerRig(server(1000, 1, Averaging.UNIFORM)).start(1)) {
       rig.give(rig.push(0, 2, 1));
       rig.give(rig.push(0, 3, Double.NaN));
       rig.give(rig.push(0, 2, 1));
