@@ -180,7 +180,7 @@ final class CommonRoundsSimTest implements SimulationListener {
             plan,
             new SimulatedServerParts(server, new FifoQueue(QueueOptions.of(16, 1))),
             (slot, _) -> {
-              server.dividesSteps(PeerId.worker(slot), divides.test(slot));
+              server.admit(PeerId.worker(slot), false, divides.test(slot));
               return worker(stepSeconds[slot], announces.test(slot));
             },
             pool::lease,

@@ -177,7 +177,7 @@ final class ToyFineTune {
             Float32Vector.allocate(1),
             new LinearOuter(new Rules.Sgd(1), 1, Precision.FLOAT32));
     if (withOwnData >= 0) {
-      server.ownData(PeerId.worker(withOwnData), true);
+      server.admit(PeerId.worker(withOwnData), true, false);
       server.extraSteps(extraSteps);
     }
     return new ServerSimulator(

@@ -15,6 +15,7 @@ import java.util.function.BiConsumer;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.coordinator.RunCoordinator;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.mailbox.FifoQueue;
 import org.estafette.algorithm.mailbox.QueueOptions;
@@ -27,8 +28,8 @@ import org.estafette.algorithm.pace.BatchSize;
 import org.estafette.algorithm.pace.GraceWindow;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.pace.ShardChoice;
+import org.estafette.algorithm.peer.AssignedRound;
 import org.estafette.algorithm.peer.CoordinatedPeer;
-import org.estafette.algorithm.peer.DealtRound;
 import org.estafette.algorithm.peer.GraphView;
 import org.estafette.algorithm.peer.Peer;
 import org.estafette.algorithm.peer.PeerLedger;
@@ -311,7 +312,7 @@ final class StableCrowdsTest {
 
     private SimulatedWorkerParts<ServerWorker> worker(int slot) {
       double seconds = stepSeconds(slot);
-      server.dividesSteps(PeerId.worker(slot), random.nextBoolean());
+      server.admit(PeerId.worker(slot), false, random.nextBoolean());
       return new SimulatedWorkerParts<>(
           new LocalSgdWorker(1, Double.POSITIVE_INFINITY, claimed(seconds)),
           trainer(),
@@ -342,15 +343,19 @@ final class StableCrowdsTest {
    * is exact only for each set of weights that the coordinator gives them. That they converge shows
    * that the delay does no harm.
    */
-  private static final class PeerRun extends Run
-      implements PeerLedger.Workers, PeerMembership.Workers {
+  private static final class PeerRun extends Run implements PeerMembership.Workers {
     private static final int ROUNDS = 100;
     private static final PeerPlan PLAN = PeerPlan.of(1, 1, Long.MAX_VALUE).withTimeout(1e4);
 
     private final boolean relay;
     private final Scheduler scheduler;
     private final PeerLedger ledger =
-        PeerLedger.ofOwnShards(PeerProgress.NONE, PeerLedger.HandOver.TO_NEIGHBOUR, this);
+        new PeerLedger(
+            new RunCoordinator(new BatchSize(BATCH, 1), Long.MAX_VALUE, null),
+            PeerProgress.NONE,
+            PLAN,
+            PeerLedger.HandOver.TO_NEIGHBOUR,
+            this);
     private final PeerMembership membership;
     private final PeerSimulator simulator;
     private final Map<PeerId, CoordinatedPeer> peers = new TreeMap<>();
@@ -419,8 +424,8 @@ final class StableCrowdsTest {
               new Reports(id));
       peers.put(id, peer);
       double seconds = stepSeconds(slot);
-      membership.joined(
-          id, new PeerMembership.Abilities(false, random.nextBoolean()), claimed(seconds));
+      ledger.coordinator().members().admit(id, false, random.nextBoolean());
+      membership.joined(id, claimed(seconds));
       if (started) {
         membership.enter(List.of(id), _ -> false, simulator.now());
       }
@@ -486,7 +491,7 @@ final class StableCrowdsTest {
     }
 
     @Override
-    public void deal(PeerId worker, List<DealtRound> rounds, boolean reminder) {}
+    public void assign(PeerId worker, List<AssignedRound> rounds, boolean reminder) {}
 
     @Override
     public void release(PeerId worker) {}
@@ -527,7 +532,7 @@ final class StableCrowdsTest {
       }
 
       @Override
-      public void leaving(boolean idle, long sequence) {}
+      public void leaving(boolean idle) {}
     }
   }
 }

@@ -257,7 +257,7 @@ public sealed interface ServerMessage {
       implements ServerMessage, ControlMessage {}
 
   /** See {@link org.estafette.algorithm.peer.PeerLedger#leaving}. */
-  record WantsToLeave(int slot, int incarnation, boolean idle, long sequence)
+  record WantsToLeave(int slot, int incarnation, boolean idle)
       implements ServerMessage, ControlMessage {}
 
   /** See {@link org.estafette.algorithm.peer.CoordinatedPeer.Reports#stillTraining}. */

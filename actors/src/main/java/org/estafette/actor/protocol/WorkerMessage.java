@@ -10,7 +10,7 @@ import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.model.Sampling;
 import org.estafette.algorithm.model.Score;
-import org.estafette.algorithm.peer.DealtRound;
+import org.estafette.algorithm.peer.AssignedRound;
 import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.channel.Endpoint;
 import org.estafette.memory.Lease;
@@ -54,8 +54,8 @@ public sealed interface WorkerMessage {
       double longestStep)
       implements WorkerMessage, ControlMessage {}
 
-  /** See {@link org.estafette.algorithm.peer.CoordinatedPeer#deal}. */
-  record Deal(int incarnation, List<DealtRound> rounds, boolean reminder)
+  /** See {@link org.estafette.algorithm.peer.CoordinatedPeer#assign}. */
+  record Assign(int incarnation, List<AssignedRound> rounds, boolean reminder)
       implements WorkerMessage, ControlMessage {}
 
   /** See {@link org.estafette.algorithm.peer.CoordinatedPeer#leaveOut}. */

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * The model of a run without a server: the mean of the workers' parameters. It keeps the last mean,
  * and decides when the {@link MeanGatherer} must fetch a new one: for a validation or a checkpoint,
  * before workers leave, and at the end. Until the end, the workers' reports go to the {@link
- * PeerCoordinator}.
+ * PeerDriver}.
  */
 final class MeanModel implements ModelSource {
   /** How long to wait for the last parameters of a run that was stopped. */
@@ -52,7 +52,7 @@ final class MeanModel implements ModelSource {
   private final WorkerRegistry workers;
   private final ModuleDriver.Run run;
   private final MeanGatherer gatherer;
-  private final PeerCoordinator coordinator;
+  private final PeerDriver driver;
   private final PeerGroup peers;
 
   /** Rounds that ended after the run did. They count only if the final mean holds them. */
@@ -92,9 +92,8 @@ final class MeanModel implements ModelSource {
     this.workers = workers;
     this.run = run;
     this.gatherer = new MeanGatherer(context, pausable, workers, this::takeMean);
-    this.coordinator =
-        new PeerCoordinator(context, timers, pausable, setup, workers, run, this::backAtMean);
-    this.peers = coordinator.group();
+    this.driver = new PeerDriver(context, timers, pausable, setup, workers, run, this::backAtMean);
+    this.peers = driver.group();
 
     ServerState resume = setup.start().resume();
     if (resume != null) {
@@ -119,20 +118,20 @@ final class MeanModel implements ModelSource {
     if (ending != null) {
       return;
     }
-    if (!coordinator.leaving().isEmpty() && pausable.paused()) {
+    if (!driver.leaving().isEmpty() && pausable.paused()) {
       gatherer.dropUnlessImmediate();
     }
-    if (!gatherer.isPending() && coordinator.releaseLeaving(pausable.paused())) {
+    if (!gatherer.isPending() && driver.releaseLeaving(pausable.paused())) {
       handingIn = true;
       gather(When.AT_ONCE);
     }
-    coordinator.sendRejoiningAway();
+    driver.sendRejoiningAway();
   }
 
   @Override
   public void tick() {
     if (ending == null) {
-      coordinator.tick();
+      driver.tick();
     }
   }
 
@@ -145,32 +144,27 @@ final class MeanModel implements ModelSource {
 
   @Override
   public void joined(RegisteredWorker worker) {
-    coordinator.joined(worker);
+    driver.joined(worker);
   }
 
   @Override
-  public void ownData(PeerId worker, boolean own) {
-    coordinator.ownData(worker, own);
+  public void admit(PeerId worker, boolean ownData, boolean divides) {
+    driver.coordinator().members().admit(worker, ownData, divides);
   }
 
   @Override
   public void extraSteps(boolean extra) {
-    coordinator.extraSteps(extra);
-  }
-
-  @Override
-  public void dividesSteps(PeerId worker, boolean divides) {
-    coordinator.dividesSteps(worker, divides);
+    driver.coordinator().members().extraSteps(extra);
   }
 
   @Override
   public String whyUnused(PeerId worker) {
-    return coordinator.whyUnused(worker);
+    return driver.whyUnused(worker);
   }
 
   @Override
   public ExchangeTimes exchangeTimes() {
-    return coordinator.exchangeTimes();
+    return driver.exchangeTimes();
   }
 
   @Override
@@ -182,7 +176,7 @@ final class MeanModel implements ModelSource {
   public void left(RegisteredWorker worker, boolean orderly) {
     gatherer.left(worker);
     if (ending == null) {
-      coordinator.left(worker, orderly);
+      driver.left(worker, orderly);
     }
   }
 
@@ -191,7 +185,7 @@ final class MeanModel implements ModelSource {
     TreeMap<Long, List<PeerId>> byRound =
         workers.all().stream()
             .map(RegisteredWorker::id)
-            .filter(id -> !coordinator.isLeftOut(id))
+            .filter(id -> !driver.isLeftOut(id))
             .collect(Collectors.groupingBy(gatherer::round, TreeMap::new, Collectors.toList()));
     return byRound.isEmpty() ? List.of() : byRound.firstEntry().getValue();
   }
@@ -220,10 +214,10 @@ final class MeanModel implements ModelSource {
     switch (message) {
       case ServerMessage.Mixed m -> onMixed(m);
       case ServerMessage.WantsToLeave m -> onLeaving(m);
-      case ServerMessage.StillTraining m -> coordinator.onStillTraining(m);
-      case ServerMessage.Tried m when ending == null -> coordinator.onTried(m);
-      case ServerMessage.NeighbourRefused m when ending == null -> coordinator.onRefused(m);
-      case ServerMessage.Rewired m when ending == null -> coordinator.onRewired(m);
+      case ServerMessage.StillTraining m -> driver.onStillTraining(m);
+      case ServerMessage.Tried m when ending == null -> driver.onTried(m);
+      case ServerMessage.NeighbourRefused m when ending == null -> driver.onRefused(m);
+      case ServerMessage.Rewired m when ending == null -> driver.onRewired(m);
       case ServerMessage.Deliver m -> gatherer.onParameters(m.update());
       case ServerMessage.NoParameters m -> gatherer.onNoParameters(m);
       case ServerMessage.TimerDue m -> onTimer(m.timer());
@@ -240,7 +234,7 @@ final class MeanModel implements ModelSource {
     gatherer.reached(m.slot(), m.round());
     if (ending != null) {
       lateRounds.add(m);
-    } else if (coordinator.count(m)) {
+    } else if (driver.count(m)) {
       gatherer.roundTook(m.seconds());
       outdated = true;
     }
@@ -250,7 +244,7 @@ final class MeanModel implements ModelSource {
   /** A guest can report any numbers, and they must be checked because timeouts follow from them. */
   private boolean isPlausible(ServerMessage.Mixed m) {
     return m.steps() > 0
-        && coordinator.hasOrdered(m.steps())
+        && driver.hasOrdered(m.steps())
         && m.tokens() >= 0
         && m.seconds() >= 0
         && m.seconds() < LONGEST_ROUND.toSeconds();
@@ -267,9 +261,9 @@ final class MeanModel implements ModelSource {
     }
     if (ending == null) {
       gatherer.dropUnlessImmediate();
-      coordinator.onLeaving(m);
+      driver.onLeaving(m);
     } else if (ended()) {
-      coordinator.release(worker);
+      driver.release(worker);
     } else {
       leavingAtEnd.add(worker);
     }
@@ -299,11 +293,11 @@ final class MeanModel implements ModelSource {
 
   @Override
   public boolean settle(List<PeerId> going) {
-    if (coordinator.hasHolderBesides(going)) {
+    if (driver.hasHolderBesides(going)) {
       return true;
     }
     gatherer.dropUnlessImmediate();
-    outdated |= answered && coordinator.inMean().rounds() != monitor.now().version();
+    outdated |= answered && driver.inMean().rounds() != monitor.now().version();
     if (outdated && !gatherer.isPending()) {
       gather(When.AT_ONCE);
     }
@@ -315,32 +309,32 @@ final class MeanModel implements ModelSource {
    * rounds, and a round may never end if the run is paused or a worker is leaving.
    */
   private boolean canAwaitRound() {
-    return coordinator.leaving().isEmpty()
+    return driver.leaving().isEmpty()
         && !pausable.paused()
         && !ConfiguredPeers.asynchronous(config);
   }
 
   private void gather(When when) {
     lastRound = when == When.AT_ONCE ? -1 : gatherer.latestRound();
-    gatherer.request(coordinator.beginMean(), when, config.workers().timeout());
+    gatherer.request(driver.beginMean(), when, config.workers().timeout());
   }
 
   /** A stopped run waits for no round, and counts every round that the answers hold. */
   private void gatherAfterStop() {
     lastRound = Long.MAX_VALUE;
-    gatherer.request(coordinator.beginMean(), When.AT_ONCE, STOP_TIMEOUT);
+    gatherer.request(driver.beginMean(), When.AT_ONCE, STOP_TIMEOUT);
   }
 
   private void takeMean(ParameterCollection from) {
     for (ServerMessage.Mixed m : lateRounds) {
       long averaged = from.answered().getOrDefault(PeerId.worker(m.slot()), 0L);
-      if (m.round() <= Math.min(lastRound, averaged) && coordinator.countLate(m)) {
+      if (m.round() <= Math.min(lastRound, averaged) && driver.countLate(m)) {
         gatherer.roundTook(m.seconds());
       }
     }
     outdated = false;
 
-    PeerProgress progress = coordinator.endMean(from.answered());
+    PeerProgress progress = driver.endMean(from.answered());
     ParameterMean.Result result = from.result();
     answered = result != null;
     if (result != null) {
@@ -362,7 +356,7 @@ final class MeanModel implements ModelSource {
     if (setup.parts().engine().scores()) {
       workers.dismiss(end.reason());
     }
-    leavingAtEnd.forEach(coordinator::release);
+    leavingAtEnd.forEach(driver::release);
     if (end instanceof RunEnd.Finished) {
       monitor.decided(
           now(), new Decision.Finished(progress.rounds(), progress.steps(), progress.tokens()));
@@ -387,8 +381,8 @@ final class MeanModel implements ModelSource {
             .peers()
             .state(
                 parameters.vector(),
-                coordinator.inMean(),
-                coordinator.budgetSteps(),
+                driver.inMean(),
+                driver.coordinator().length(),
                 peers.generation(),
                 workers.incarnations());
   }
@@ -402,7 +396,7 @@ final class MeanModel implements ModelSource {
 
   @Override
   public boolean finished() {
-    return coordinator.finished();
+    return driver.coordinator().finished();
   }
 
   @Override
@@ -413,12 +407,13 @@ final class MeanModel implements ModelSource {
 
   @Override
   public void budget(long tokens) {
-    coordinator.budget(tokens);
+    driver.coordinator().resize(setup.budget().steps(tokens));
+    driver.assignToIdle();
   }
 
   @Override
   public Optional<LoopLedger> loops() {
-    return coordinator.loops();
+    return driver.loops();
   }
 
   @Override
@@ -437,7 +432,7 @@ final class MeanModel implements ModelSource {
   @Override
   public void end(RunEnd end) {
     ending = end;
-    leavingAtEnd.addAll(coordinator.leaving());
+    leavingAtEnd.addAll(driver.leaving());
     gatherer.drop();
     if (!peers.started()) {
       workers.dismiss(end.reason());

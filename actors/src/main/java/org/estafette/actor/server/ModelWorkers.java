@@ -3,6 +3,7 @@ package org.estafette.actor.server;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.coordinator.Members;
 import org.estafette.training.monitor.RunControl;
 import org.jspecify.annotations.Nullable;
 
@@ -23,14 +24,11 @@ interface ModelWorkers {
   /** Tells a worker that it is registered. Repeated until the worker has received it. */
   void welcome(RegisteredWorker worker);
 
-  /** Says whether a worker that is about to be welcomed trains on data of its own. */
-  default void ownData(PeerId worker, boolean own) {}
+  /** See {@link Members#admit}. It is called before the worker is welcomed. */
+  default void admit(PeerId worker, boolean ownData, boolean divides) {}
 
-  /** Says whether steps on such data are extra, or count towards the run's length. */
+  /** See {@link Members#extraSteps}. */
   default void extraSteps(boolean extra) {}
-
-  /** Says whether a worker that is about to be welcomed can take parts of steps. */
-  default void dividesSteps(PeerId worker, boolean divides) {}
 
   /** A worker has joined; it was welcomed before. */
   default void joined(RegisteredWorker worker) {}

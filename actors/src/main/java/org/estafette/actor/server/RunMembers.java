@@ -113,9 +113,9 @@ final class RunMembers {
         .registered(worker.id().toString(), key, nodes.node(worker), worker.incarnation());
     monitor.machines().registered(worker.id(), nodes.registered(worker, m.facts()));
     boolean ownData = m.facts().ownData();
-    model.ownData(worker.id(), ownData);
+    model.admit(worker.id(), ownData, m.facts().dividesSteps());
     reviewExtraSteps();
-    model.dividesSteps(worker.id(), m.facts().dividesSteps());
+
     answers.ifPresent(a -> a.joined(worker, ownData));
     scripts.welcome(worker);
     model.welcome(worker);

@@ -220,18 +220,13 @@ final class ServerDriver implements ModelSource {
   }
 
   @Override
-  public void ownData(PeerId worker, boolean own) {
-    server.ownData(worker, own);
+  public void admit(PeerId worker, boolean ownData, boolean divides) {
+    server.admit(worker, ownData, divides);
   }
 
   @Override
   public void extraSteps(boolean extra) {
     server.extraSteps(extra);
-  }
-
-  @Override
-  public void dividesSteps(PeerId worker, boolean divides) {
-    server.dividesSteps(worker, divides);
   }
 
   @Override

@@ -65,7 +65,7 @@ final class PeerExchange implements WorkerExchange {
   private WorkerMessage.@Nullable LiveWorkers liveWorkers;
   private WorkerMessage.@Nullable ParametersWanted wanted;
   private @Nullable Lease resumed;
-  private WorkerMessage.@Nullable Deal deal;
+  private WorkerMessage.@Nullable Assign deal;
   private @Nullable CoordinatedPeer peer;
 
   PeerExchange(
@@ -108,7 +108,7 @@ final class PeerExchange implements WorkerExchange {
       case WorkerMessage.PeerRegistered m -> onRegistered(m);
       case WorkerMessage.LiveWorkers m -> onLiveWorkers(m);
       case WorkerMessage.SetPace m -> onPace(m);
-      case WorkerMessage.Deal m -> onDeal(m);
+      case WorkerMessage.Assign m -> onAssign(m);
       case WorkerMessage.LeftOut m -> {
         if (peer != null && m.incarnation() == slot.incarnation()) {
           peer.leaveOut(effects);
@@ -184,11 +184,11 @@ final class PeerExchange implements WorkerExchange {
     }
   }
 
-  private void onDeal(WorkerMessage.Deal m) {
+  private void onAssign(WorkerMessage.Assign m) {
     if (m.incarnation() == slot.incarnation()) {
       deal = m;
       if (peer != null) {
-        peer.deal(m.rounds(), m.reminder(), effects);
+        peer.assign(m.rounds(), m.reminder(), effects);
       }
     }
   }
@@ -235,7 +235,7 @@ final class PeerExchange implements WorkerExchange {
                 a.longestStep(),
                 new ToLedger(a.slot()));
     if (deal != null) {
-      onDeal(deal);
+      onAssign(deal);
     }
     onEvent(new Event.Started(view(n), clock.getAsDouble()));
   }
@@ -438,8 +438,8 @@ final class PeerExchange implements WorkerExchange {
     }
 
     @Override
-    public void leaving(boolean idle, long sequence) {
-      server.tell(new ServerMessage.WantsToLeave(self, slot.incarnation(), idle, sequence));
+    public void leaving(boolean idle) {
+      server.tell(new ServerMessage.WantsToLeave(self, slot.incarnation(), idle));
     }
   }
 

@@ -49,7 +49,7 @@ final class ControlCodecTest {
     assertThat(ControlCodec.FROM_GATEWAY.names())
         .containsExactlyInAnyOrder(
             "ContinueText",
-            "Deal",
+            "Assign",
             "Ended",
             "EvaluateCopy",
             "Graded",

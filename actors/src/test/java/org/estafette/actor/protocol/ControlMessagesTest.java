@@ -17,7 +17,7 @@ import org.estafette.actor.control.Dismissal;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.model.Sampling;
-import org.estafette.algorithm.peer.DealtRound;
+import org.estafette.algorithm.peer.AssignedRound;
 import org.estafette.algorithm.peer.RoundReceipt;
 import org.estafette.channel.Endpoint;
 import org.estafette.device.DeviceUse;
@@ -141,10 +141,10 @@ final class ControlMessagesTest {
             0.1,
             5,
             new RoundReceipt(
-                7, 8, Map.of(1, 9L), new byte[] {-3, 127}, Refusal.DIVERGED, 0.5, true)),
+                7, 8, 8, Map.of(1, 9L), new byte[] {-3, 127}, Refusal.DIVERGED, 0.5, true)),
         new WorkerMessage.SetPace(8, 1.5, 3, 100, 0.5),
-        new ServerMessage.WantsToLeave(3, 2, true, 8),
-        new WorkerMessage.Deal(2, List.of(new DealtRound(7, 3, 40, 20, 160, 1)), true),
+        new ServerMessage.WantsToLeave(3, 2, true),
+        new WorkerMessage.Assign(2, List.of(new AssignedRound(7, 3, 40, 20, 160, 1)), true),
         new WorkerMessage.MayLeave(),
         new WorkerMessage.LeftOut(2),
         new WorkerMessage.KeepWaiting(),

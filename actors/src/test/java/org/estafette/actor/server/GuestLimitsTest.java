@@ -325,7 +325,7 @@ final class GuestLimitsTest {
     run = PlayedRun.builtIn(system, dir, "strategy", "relay", "workers.count", "2");
     run.member("own");
     Worker guest = run.guest("guest");
-    RoundReceipt receipt = new RoundReceipt(0, 0, Map.of(), new byte[0], null, 1, false);
+    RoundReceipt receipt = new RoundReceipt(0, 0, 0, Map.of(), new byte[0], null, 1, false);
     run.tell(
         new ServerMessage.Mixed(guest.slot, 1, 1, 1_000_000, 32, 1, 2, 0, 0, 1, 1, 0, 0, receipt));
     assertThat(run.goesOn()).isTrue();

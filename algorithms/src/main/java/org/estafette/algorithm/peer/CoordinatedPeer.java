@@ -3,8 +3,7 @@ package org.estafette.algorithm.peer;
 import static org.estafette.algorithm.scheduler.Constants.OVERDUE_ROUNDS;
 import static org.estafette.algorithm.scheduler.Constants.STEPS_BETWEEN_TRIALS;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes any {@link Peer} follow the {@link PeerLedger} of its run. On shared data it trains only on
- * the samples that are dealt to it, and once it is leaving it begins no further steps.
+ * the samples that are assigned to it, and once it is leaving it begins no further steps.
  *
  * <p>Its neighbours may still wait for it, or lack its last work. So a worker without steps goes on
  * with empty rounds, which last as long as its last real one and are not reported.
@@ -54,7 +53,7 @@ public final class CoordinatedPeer implements Peer {
     void finished(Decision.Mixed round, RoundReceipt receipt);
 
     /** See {@link PeerLedger#leaving}. */
-    void leaving(boolean idle, long sequence);
+    void leaving(boolean idle);
 
     /**
      * The worker's round is long. If it {@link PeerMembership#isAwaited}, all {@link #keepWaiting}.
@@ -67,8 +66,8 @@ public final class CoordinatedPeer implements Peer {
 
   /** Where a worker's steps come from. */
   public sealed interface Steps {
-    /** The ledger deals them from that many shards. */
-    record Dealt(int shards) implements Steps {}
+    /** The coordinator assigns them from that many shards. */
+    record Assigned(int shards) implements Steps {}
 
     /** The worker counts them from 0, and {@code inRun} places them in the data and schedule. */
     record Own(UnaryOperator<TrainOrder> inRun) implements Steps {}
@@ -84,18 +83,18 @@ public final class CoordinatedPeer implements Peer {
   private final Sketcher sketcher;
 
   /** The receipts of the rounds that are not averaged yet; an empty round has none. */
-  private final Deque<Optional<RoundReceipt>> trained = new ArrayDeque<>();
+  private final List<Optional<RoundReceipt>> trained = new ArrayList<>();
 
   private final Map<Integer, Long> averaged = new TreeMap<>();
 
-  /** The reports that the ledger may not have received, by the number of their dealt round. */
+  /** The reports that the ledger may not have received, by the number of their assigned round. */
   private final Map<Long, Report> unconfirmed = new TreeMap<>();
 
-  /** Null until the ledger has dealt. */
-  private @Nullable List<DealtRound> dealt;
+  /** Null until the first assignment has come. */
+  private @Nullable List<AssignedRound> assigned;
 
-  private long lastDealtDone;
-  private long dealtInTraining;
+  private long lastAssignedDone;
+  private long assignedInTraining;
 
   /** The round that the peer has asked for last; −1 before the first. */
   private long asked = -1;
@@ -106,8 +105,7 @@ public final class CoordinatedPeer implements Peer {
   private double seconds = 1;
   private double rate;
 
-  /** Once it is leaving, messages with a higher sequence number hold all that it has learned. */
-  private long complete = -1;
+  private boolean leaving;
 
   private boolean saidIdle;
   private boolean leftOut;
@@ -175,24 +173,31 @@ public final class CoordinatedPeer implements Peer {
           trained.add(
               Optional.of(
                   new RoundReceipt(
-                      dealtInTraining, sequence, Map.of(), sketch, fault, share, false)));
-          lastDealtDone = dealtInTraining;
+                      assignedInTraining,
+                      sequence,
+                      sequence,
+                      Map.of(),
+                      sketch,
+                      fault,
+                      share,
+                      false)));
+          lastAssignedDone = assignedInTraining;
           seconds = e.seconds();
           batchSeconds = seconds / (share * e.result().steps());
           rate = e.result().rate();
-          complete = leaving() ? sequence : complete;
         }
         peer.on(e, new Observed(effects));
       }
       case Event.PeersChanged e -> {
-        boolean pending = !trained.isEmpty();
-        peer.on(e, new Observed(effects));
         // An overlapped worker greets new neighbours with its model from before the round.
-        complete = leaving() && pending ? sequence : complete;
+        trained.replaceAll(receipt -> receipt.map(RoundReceipt::sentLater));
+        // A method may drop what it has received in the former graph.
+        averaged.replaceAll((_, _) -> 0L);
+        peer.on(e, new Observed(effects));
       }
       default -> peer.on(event, new Observed(effects));
     }
-    if (leaving() && !saidIdle && idle()) {
+    if (leaving && !saidIdle && idle()) {
       sayLeaving();
     }
   }
@@ -245,7 +250,7 @@ public final class CoordinatedPeer implements Peer {
       trainer = Trainer.FREE;
       effects.setTimer(TRIAL, SHORTEST_PAUSE_SECONDS);
     }
-    if (leaving()) {
+    if (leaving) {
       sayLeaving();
     }
   }
@@ -277,9 +282,9 @@ public final class CoordinatedPeer implements Peer {
    *
    * @param reminder whether to repeat the reports of those that are done
    */
-  public void deal(List<DealtRound> rounds, boolean reminder, Effects effects) {
-    dealt = rounds;
-    unconfirmed.keySet().retainAll(rounds.stream().map(DealtRound::number).toList());
+  public void assign(List<AssignedRound> rounds, boolean reminder, Effects effects) {
+    assigned = rounds;
+    unconfirmed.keySet().retainAll(rounds.stream().map(AssignedRound::number).toList());
     if (reminder) {
       unconfirmed.values().forEach(r -> reports.finished(r.round(), r.receipt()));
     }
@@ -292,16 +297,12 @@ public final class CoordinatedPeer implements Peer {
    * @param trainerEnded whether the steps in progress will never be done
    */
   public void leave(boolean trainerEnded, Effects effects) {
-    complete = sequence;
+    leaving = true;
     if (trainerEnded && trainer == Trainer.BUSY) {
       trainer = Trainer.AWAITS_STEPS;
     }
     beginRound(effects);
     sayLeaving();
-  }
-
-  private boolean leaving() {
-    return complete >= 0;
   }
 
   private boolean idle() {
@@ -310,25 +311,25 @@ public final class CoordinatedPeer implements Peer {
 
   private void sayLeaving() {
     saidIdle = idle();
-    reports.leaving(saidIdle, complete);
+    reports.leaving(saidIdle);
   }
 
   private void beginRound(Effects effects) {
     if (trainer != Trainer.AWAITS_STEPS && trainer != Trainer.IN_EMPTY_ROUND) {
       return;
     }
-    List<DealtRound> open = leaving() ? List.of() : dealt;
+    List<AssignedRound> open = leaving ? List.of() : assigned;
     if (open == null) {
       return;
     }
-    DealtRound next =
-        open.stream().filter(r -> r.number() > lastDealtDone).findFirst().orElse(null);
-    if (next != null && steps instanceof Steps.Dealt(int shards)) {
+    AssignedRound next =
+        open.stream().filter(r -> r.number() > lastAssignedDone).findFirst().orElse(null);
+    if (next != null && steps instanceof Steps.Assigned(int shards)) {
       if (trainer == Trainer.IN_EMPTY_ROUND) {
         effects.cancelTimer(EMPTY_ROUND);
       }
       trainer = Trainer.BUSY;
-      dealtInTraining = next.number();
+      assignedInTraining = next.number();
       lastOrder =
           new TrainOrder(
               next.steps(),
@@ -411,7 +412,7 @@ public final class CoordinatedPeer implements Peer {
 
     /** Null unless the worker chooses its steps itself. */
     private @Nullable TrainOrder inRun(@Nullable TrainOrder order) {
-      return order != null && !leaving() && steps instanceof Steps.Own own
+      return order != null && !leaving && steps instanceof Steps.Own own
           ? own.inRun().apply(order)
           : null;
     }
@@ -478,17 +479,18 @@ public final class CoordinatedPeer implements Peer {
       if (decision instanceof Decision.Mixed round) {
         Optional<RoundReceipt> done =
             trained.isEmpty()
-                ? Optional.of(new RoundReceipt(0, sequence, Map.of(), new byte[0], null, 1, false))
-                : trained.remove();
+                ? Optional.of(
+                    new RoundReceipt(0, sequence, sequence, Map.of(), new byte[0], null, 1, false))
+                : trained.removeFirst();
         if (done.isEmpty()) {
           return;
         }
-        RoundReceipt receipt = done.get().exchanged(averaged, timedOut);
+        RoundReceipt receipt = done.get().exchanged(sequence, averaged, timedOut);
         timedOut = false;
         averaged.clear();
         reportedRound = round.round();
-        if (receipt.dealt() != 0) {
-          unconfirmed.put(receipt.dealt(), new Report(round, receipt));
+        if (receipt.assigned() != 0) {
+          unconfirmed.put(receipt.assigned(), new Report(round, receipt));
         }
         reports.finished(round, receipt);
       }

@@ -1,6 +1,7 @@
 package org.estafette.algorithm.peer;
 
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.coordinator.Members;
 import org.estafette.algorithm.scheduler.Link;
 import org.estafette.algorithm.scheduler.StepTimes;
 import org.estafette.algorithm.scheduler.TimedWorker;
@@ -17,7 +18,7 @@ final class KnownPeer implements TimedWorker {
   }
 
   final PeerId id;
-  final PeerMembership.Abilities abilities;
+  private final Members members;
 
   private final Link link;
 
@@ -29,9 +30,6 @@ final class KnownPeer implements TimedWorker {
 
   /** Why it is too slow; null unless that is its place. */
   @Nullable Wait wait;
-
-  /** The most parts into which it can divide a batch. A script tells that only after joining. */
-  int parts;
 
   /** Bad rounds while it is in, and good trials while it is quarantined. */
   int inARow;
@@ -47,16 +45,14 @@ final class KnownPeer implements TimedWorker {
   /** Null until it has been given one. */
   @Nullable RoundPace pace;
 
-  KnownPeer(PeerId id, PeerMembership.Abilities abilities, Link link) {
+  KnownPeer(PeerId id, Members members, Link link) {
     this.link = link;
     this.id = id;
-    this.abilities = abilities;
-
-    this.parts = abilities.divides() ? Integer.MAX_VALUE : 1;
+    this.members = members;
   }
 
-  boolean divides() {
-    return parts > 1;
+  boolean hasOwnData() {
+    return members.hasOwnData(id);
   }
 
   @Override
@@ -76,7 +72,7 @@ final class KnownPeer implements TimedWorker {
 
   @Override
   public int parts() {
-    return parts;
+    return members.parts(id);
   }
 
   @Override

@@ -1,19 +1,34 @@
 package org.estafette.algorithm.peer;
 
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
-import org.jspecify.annotations.Nullable;
+import org.estafette.algorithm.ledger.Samples;
 
-/** Knows which workers hold the model of a run without a server, and whose work others have. */
+/**
+ * Knows which workers hold the model of a run without a server, and which counted rounds each of
+ * their models has. It keeps a vector clock for each worker, because a round also spreads through
+ * the models of other workers.
+ */
 final class ModelHolders {
-  private static final long NOTHING = -1;
+  /** A neighbour's report names a message that is at most so many of its sender's rounds old. */
+  private static final int REMEMBERED_ROUNDS = 4;
+
+  /** A clock's entry has a message's sequence number in these bits, and its sender's stay above. */
+  private static final int SEQUENCE_BITS = 40;
+
+  private static final long[] NOTHING = {};
 
   private enum Stay {
     STAYS,
@@ -21,49 +36,210 @@ final class ModelHolders {
     READY_TO_GO
   }
 
-  private static final class Holder {
-    Stay stay = Stay.STAYS;
+  /** A worker's clock after a round, which holds for its messages above {@code sent}. */
+  private record Clock(long round, long sent, long[] heard) {}
 
-    /** Its messages with a higher sequence number hold all its counted rounds. */
-    long counted = NOTHING;
+  /** A worker from the moment that it has the model, until it is gone. */
+  static final class Holder {
+    final PeerId id;
 
-    /** The same for all that it has, including the work of those who left before it. */
-    long complete;
+    /** Its place in all clocks. A later holder may get the place, with a higher {@link #base}. */
+    private final int index;
 
-    /** Its newest message that a worker who stays has averaged. */
-    long passedOn;
+    private final long base;
+    private final Deque<Clock> clocks = new ArrayDeque<>();
+    private long[] heardBeforeMean = NOTHING;
+    private Stay stay = Stay.STAYS;
 
-    /** Who has averaged that message. */
-    @Nullable Holder heir;
+    private Holder(PeerId id, int index, long base) {
+      this.id = id;
+      this.index = index;
+      this.base = base;
+    }
 
-    /** Whether it may have averaged a leaver's last round after it sent its own last model. */
-    boolean hasInherited;
+    private long stamp(long sequence) {
+      return base + Math.clamp(sequence, 0, (1L << SEQUENCE_BITS) - 1);
+    }
+
+    /** By index, the newest message of each holder whose content is in this one's model. */
+    private long[] heard() {
+      return heardWhen(_ -> true);
+    }
+
+    private long[] heardWhen(Predicate<Clock> condition) {
+      return clocks.reversed().stream()
+          .filter(condition)
+          .findFirst()
+          .map(Clock::heard)
+          .orElse(NOTHING);
+    }
+  }
+
+  /**
+   * A round that counts.
+   *
+   * @param sequence the messages of its worker with a higher number hold its work
+   */
+  record Counted(Holder by, long round, long sequence, int shard, Samples samples, long tokens) {
+    private boolean isIn(long[] heard) {
+      return by.index < heard.length && heard[by.index] > by.stamp(sequence);
+    }
   }
 
   private final Map<PeerId, Holder> holders = new TreeMap<>();
 
-  /** They have left in good order, and a neighbour may yet report their last message. */
-  private final Map<PeerId, Holder> departed = new TreeMap<>();
+  /** The counted rounds that some holder may still lack. */
+  private final List<Counted> spreading = new ArrayList<>();
 
-  private final Set<PeerId> lost = new TreeSet<>();
+  /** The holders when the latest mean was begun. Some may have answered, and gone since. */
+  private Set<Holder> asked = Set.of();
+
+  private long stays;
+  private int forgetAt;
 
   /** The worker has the model. */
-  void add(PeerId worker) {
-    Holder former = departed.remove(worker);
-    if (former != null && former.passedOn <= former.counted) {
-      lost.add(worker);
+  Holder add(PeerId worker) {
+    Holder known = holders.get(worker);
+    if (known != null) {
+      return known;
     }
-    holders.putIfAbsent(worker, new Holder());
+    BitSet used = new BitSet();
+    holders.values().forEach(holder -> used.set(holder.index));
+    spreading.forEach(round -> used.set(round.by.index));
+    Holder holder = new Holder(worker, used.nextClearBit(0), stays++ << SEQUENCE_BITS);
+    holders.put(worker, holder);
+    return holder;
   }
 
   Set<PeerId> all() {
     return holders.keySet();
   }
 
-  /** Whether a worker who stays has received all rounds of this one that are counted. */
+  /** Notes whose messages a worker has averaged in a round. */
+  void averaged(Decision.Mixed round, RoundReceipt receipt) {
+    Holder reporter = add(round.worker());
+    int places = holders.values().stream().mapToInt(h -> h.index + 1).max().orElseThrow();
+    long[] heard = merged(new long[places], reporter.heard());
+    for (Holder sender : holders.values()) {
+      Long sequence = receipt.averaged().get(sender.id.slot());
+      if (sequence != null) {
+        heard = merged(heard, sender.heardWhen(clock -> clock.sent < sequence));
+        heard[sender.index] = Math.max(heard[sender.index], sender.stamp(sequence));
+      }
+    }
+    if (receipt.averaged().isEmpty() && round.fresh() > 0) {
+      // Some peers of users do not say whose messages they have used.
+      heard = Arrays.copyOf(heard, Math.max(heard.length, placesInUse()));
+      for (Counted counted : spreading) {
+        heard[counted.by.index] =
+            Math.max(heard[counted.by.index], counted.by.stamp(counted.sequence + 1));
+      }
+    }
+    reporter.clocks.add(new Clock(round.round(), receipt.sent(), heard));
+    if (reporter.clocks.size() > REMEMBERED_ROUNDS) {
+      reporter.clocks.remove();
+    }
+  }
+
+  private int placesInUse() {
+    return spreading.stream().mapToInt(round -> round.by.index + 1).max().orElse(0);
+  }
+
+  /** The later of each two entries. The first array is overwritten if it is long enough. */
+  private static long[] merged(long[] into, long[] other) {
+    long[] both = into.length < other.length ? Arrays.copyOf(into, other.length) : into;
+    for (int i = 0; i < other.length; i++) {
+      both[i] = Math.max(both[i], other[i]);
+    }
+    return both;
+  }
+
+  void counted(Counted round) {
+    spreading.add(round);
+  }
+
+  /** Forgets the rounds that every holder has, whenever their number has doubled. */
+  void forgetSpread() {
+    if (spreading.size() > forgetAt) {
+      spreading.removeIf(
+          round -> holders.values().stream().allMatch(h -> h == round.by || round.isIn(h.heard())));
+      forgetAt = 2 * spreading.size();
+    }
+  }
+
+  /** The counted rounds that none of these holders has. */
+  private List<Counted> lackedBy(Collection<Holder> some) {
+    long[] heard = some.stream().map(Holder::heard).reduce(NOTHING, ModelHolders::merged);
+    Set<Holder> authors = Set.copyOf(some);
+    return spreading.stream().filter(r -> !authors.contains(r.by) && !r.isIn(heard)).toList();
+  }
+
+  /** Whether the other workers who stay have all counted rounds that this one has. */
   boolean passedOn(PeerId worker) {
     Holder holder = holders.get(worker);
-    return holder == null || (holder.passedOn > holder.counted && !holder.hasInherited);
+    return holder == null
+        || lackedBy(those(h -> h != holder && h.stay == Stay.STAYS)).stream()
+            .noneMatch(round -> round.by == holder || round.isIn(holder.heard()));
+  }
+
+  /** The worker is gone; returns the counted rounds that are gone with it. */
+  List<Counted> remove(PeerId worker) {
+    if (holders.remove(worker) == null) {
+      return List.of();
+    }
+    List<Counted> lost = lackedBy(holders.values());
+    spreading.removeAll(Set.copyOf(lost));
+    return lost;
+  }
+
+  /** The holders are being asked for their models. */
+  void beginMean() {
+    asked = Set.copyOf(holders.values());
+    asked.forEach(holder -> holder.heardBeforeMean = holder.heard());
+  }
+
+  /**
+   * The counted rounds that a mean lacks.
+   *
+   * @param answered for each model in it, the last round that its worker had reported
+   */
+  List<Counted> missingFrom(Map<PeerId, Long> answered) {
+    long[] heard = NOTHING;
+    for (Holder holder : asked) {
+      Long last = answered.get(holder.id);
+      if (last != null) {
+        heard = merged(heard, holder.heardBeforeMean);
+        heard = merged(heard, holder.heardWhen(clock -> clock.round <= last));
+      }
+    }
+    long[] inMean = heard;
+    return spreading.stream()
+        .filter(r ->
+            answered.containsKey(r.by.id) && (asked.contains(r.by) || holders.get(r.by.id) == r.by)
+                ? r.round > Objects.requireNonNull(answered.get(r.by.id))
+                : !r.isIn(inMean))
+        .toList();
+  }
+
+  private List<Holder> those(Predicate<Holder> condition) {
+    return holders.values().stream().filter(condition).toList();
+  }
+
+  void leaving(PeerId worker, boolean idle) {
+    add(worker).stay = idle ? Stay.READY_TO_GO : Stay.FINISHES_ROUND;
+  }
+
+  List<PeerId> leaving() {
+    return ids(h -> h.stay != Stay.STAYS);
+  }
+
+  List<PeerId> readyToGo() {
+    return ids(h -> h.stay == Stay.READY_TO_GO);
+  }
+
+  /** Those who are leaving, and whose work the workers who stay have received. */
+  List<PeerId> relieved() {
+    return allLeave() ? List.of() : ids(h -> h.stay == Stay.READY_TO_GO && passedOn(h.id));
   }
 
   /** Whether there are holders, and all of them are leaving. */
@@ -75,97 +251,13 @@ final class ModelHolders {
     return allLeave() && holders.values().stream().allMatch(h -> h.stay == Stay.READY_TO_GO);
   }
 
-  void finished(Decision.Mixed round, RoundReceipt receipt) {
-    add(round.worker());
-    Holder reporter = Objects.requireNonNull(holders.get(round.worker()));
-    reporter.counted = Math.max(reporter.counted, receipt.sequence());
-    reporter.hasInherited = false;
-    if (reporter.stay != Stay.STAYS) {
-      return;
-    }
-    Map<Integer, Long> averaged = receipt.averaged();
-    averaged.forEach((slot, sequence) -> {
-      if (slot < 0) {
-        return;
-      }
-      PeerId id = new PeerId(slot);
-      Holder sender = holders.containsKey(id) ? holders.get(id) : departed.get(id);
-      if (sender != null && sequence > sender.passedOn) {
-        sender.passedOn = sequence;
-        sender.heir = reporter;
-        reporter.hasInherited |= departed.containsKey(id);
-      }
-    });
-    if (averaged.isEmpty() && round.fresh() > 0) {
-      // Some methods of users do not say whose messages they have used.
-      holders.values().stream()
-          .filter(h -> h.stay == Stay.READY_TO_GO)
-          .forEach(h -> h.passedOn = Long.MAX_VALUE);
-    }
-  }
-
-  void leaving(PeerId worker, boolean idle, long sequence) {
-    add(worker);
-    Holder holder = Objects.requireNonNull(holders.get(worker));
-    holder.stay = idle ? Stay.READY_TO_GO : Stay.FINISHES_ROUND;
-    holder.complete = sequence;
-  }
-
-  List<PeerId> leaving() {
-    return select(holders, h -> h.stay != Stay.STAYS);
-  }
-
-  List<PeerId> readyToGo() {
-    return select(holders, h -> h.stay == Stay.READY_TO_GO);
-  }
-
-  /** Those who are leaving, and whose work a worker who stays has received. */
-  List<PeerId> relieved() {
-    return allLeave()
-        ? List.of()
-        : select(
-            holders,
-            h -> h.stay == Stay.READY_TO_GO && (h.counted == NOTHING || h.passedOn > h.complete));
-  }
-
-  void remove(PeerId worker, boolean orderly) {
-    Holder holder = holders.remove(worker);
-    if (holder == null) {
-      return;
-    }
-    // Otherwise two slow neighbours could each be left out because the other has its last round.
-    holders.values().stream().filter(h -> h.heir == holder).forEach(h -> h.passedOn = 0);
-    if (holder.heir != null) {
-      holder.heir.hasInherited = true;
-    }
-    if (orderly && holder.passedOn <= holder.counted) {
-      departed.put(worker, holder);
-    } else if (!orderly && holder.counted != NOTHING) {
-      lost.add(worker); // The neighbour that had its last round may have died with it.
-    }
-  }
-
-  /** The workers whose last rounds may be missing from the mean of these workers' models. */
-  Set<PeerId> missingFrom(Set<PeerId> averaged) {
-    Set<PeerId> all = new TreeSet<>(select(holders, h -> h.counted != NOTHING));
-    all.addAll(select(departed, h -> h.passedOn <= h.counted));
-    all.removeAll(averaged);
-    all.addAll(lost);
-    return all;
-  }
-
-  private static List<PeerId> select(Map<PeerId, Holder> from, Predicate<Holder> which) {
-    return from.entrySet().stream()
-        .filter(e -> which.test(e.getValue()))
-        .map(Map.Entry::getKey)
-        .toList();
+  private List<PeerId> ids(Predicate<Holder> condition) {
+    return those(condition).stream().map(holder -> holder.id).toList();
   }
 
   /** Begins anew, without workers. */
-  void restore(PeerProgress progress) {
+  void clear() {
     holders.clear();
-    departed.clear();
-    lost.clear();
-    lost.addAll(progress.lost());
+    spreading.clear();
   }
 }

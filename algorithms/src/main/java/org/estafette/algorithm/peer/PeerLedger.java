@@ -6,30 +6,37 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
-import org.estafette.algorithm.ledger.Loop;
-import org.estafette.algorithm.ledger.SampleLedger;
+import org.estafette.algorithm.coordinator.RunCoordinator;
+import org.estafette.algorithm.ledger.Samples;
+import org.estafette.algorithm.peer.ModelHolders.Counted;
+import org.estafette.algorithm.server.OpenSamples;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The coordinator's account of a run without a server. It sees to it that the rounds that are
- * counted are in the mean of the workers' models, and that each shared sample is taken once.
+ * Reports the rounds of a run without a server to its {@link RunCoordinator}, and sees to it that
+ * each counted round is in the mean of the workers' models.
  *
- * <p>A worker may leave once a worker who stays has averaged its last model. If nobody stays, the
- * coordinator takes the mean first. When the last holder of the model is gone, the run goes back to
- * the last mean, and so do its counts.
+ * <p>Rounds that only a dead worker had are withdrawn. A worker may leave once a worker who stays
+ * has averaged its last model. If nobody stays, the coordinator takes the mean first. When the last
+ * holder of the model is gone, the run goes back to the last mean, and so do its counts.
  */
 public final class PeerLedger {
   /** Takes the ledger's messages to the workers, and must not call it back. */
   public interface Workers {
-    /** See {@link CoordinatedPeer#deal}. */
-    void deal(PeerId worker, List<DealtRound> rounds, boolean reminder);
+    /** See {@link CoordinatedPeer#assign}. */
+    void assign(PeerId worker, List<AssignedRound> rounds, boolean reminder);
+
+    /** Records a decision, such as a round that counts or is withdrawn. */
+    void decided(Decision decision);
 
     /** The worker may go. */
     void release(PeerId worker);
@@ -50,15 +57,20 @@ public final class PeerLedger {
     THROUGH_MEAN
   }
 
-  private record Counted(Decision.Mixed round, List<DealtRound> dealt, long steps, long tokens) {}
-
+  private final RunCoordinator coordinator;
   private final HandOver handOver;
   private final Workers workers;
   private final Set<PeerId> members = new TreeSet<>();
   private final ModelHolders holders = new ModelHolders();
-  private final Optional<StepDealer> dealer;
+
+  /** Empty if each worker goes through a shard of its own. */
+  private final Optional<RoundsAhead> ahead;
+
+  /** See {@link PeerProgress#lost}. */
+  private final Set<PeerId> lost = new TreeSet<>();
+
   private long rounds;
-  private long steps;
+
   private long tokens;
   private PeerProgress inMean;
 
@@ -71,49 +83,55 @@ public final class PeerLedger {
   private boolean secured;
 
   /** The rounds since a mean was begun; null if none is being taken. */
-  private @Nullable List<Counted> meanwhile;
+  private @Nullable List<Decision.Mixed> meanwhile;
 
-  private PeerLedger(
-      PeerProgress start, Optional<StepDealer> dealer, HandOver handOver, Workers workers) {
+  /** For a run that goes on from {@code start}. */
+  public PeerLedger(
+      RunCoordinator coordinator,
+      PeerProgress start,
+      PeerPlan plan,
+      HandOver handOver,
+      Workers workers) {
+    this.coordinator = coordinator;
     this.handOver = handOver;
     this.workers = workers;
-    this.dealer = dealer;
+    this.ahead =
+        coordinator.sharesData()
+            ? Optional.of(new RoundsAhead(plan, coordinator, workers))
+            : Optional.empty();
     this.inMean = start;
     restore();
   }
 
-  /** For workers who each go through a shard of their own. */
-  public static PeerLedger ofOwnShards(PeerProgress start, HandOver handOver, Workers workers) {
-    return new PeerLedger(start, Optional.empty(), handOver, workers);
-  }
-
-  /** For workers who share {@code budget} batches of these samples. */
-  public static PeerLedger ofSharedData(
-      PeerProgress start,
-      PeerPlan plan,
-      SampleLedger samples,
-      long budget,
-      HandOver handOver,
-      Workers workers) {
-    StepDealer dealer = new StepDealer(plan, samples, budget, workers);
-    return new PeerLedger(start, Optional.of(dealer), handOver, workers);
+  /**
+   * The run's coordinator. Call {@link #assignToIdle} after a change that makes samples available.
+   */
+  public RunCoordinator coordinator() {
+    return coordinator;
   }
 
   private void restore() {
     rounds = inMean.rounds();
-    steps = inMean.steps();
+
     tokens = inMean.tokens();
     meanwhile = null;
     members.clear();
-    holders.restore(inMean);
-    dealer.ifPresent(d -> d.restore(inMean));
+    holders.clear();
+    lost.clear();
+    lost.addAll(inMean.lost());
+    coordinator.restore(
+        inMean.steps(),
+        inMean.samples(),
+        OpenSamples.ranges(inMean.open(), coordinator.batch()),
+        0);
+    ahead.ifPresent(a -> a.restore(inMean));
   }
 
   /** See {@link PeerMembership#enter}. */
   void joined(List<KnownPeer> joined, Predicate<PeerId> hasModel, double at) {
     joined.forEach(m -> members.add(m.id));
     joined.stream().map(m -> m.id).filter(hasModel).forEach(holders::add);
-    dealer.ifPresent(d -> d.joined(joined, at));
+    ahead.ifPresent(a -> a.joined(joined, at));
   }
 
   /** Whether the worker has joined, and has neither left nor been sent away. */
@@ -148,50 +166,76 @@ public final class PeerLedger {
     return !going.containsAll(holders.all());
   }
 
-  /** A worker has finished a round; returns whether it counts. */
+  /**
+   * A worker has finished a round; returns whether it counts. The samples of a round whose update
+   * the worker has discarded are assigned again.
+   */
   public boolean finished(Decision.Mixed round, RoundReceipt receipt, double at) {
-    if (!has(round.worker())) {
+    PeerId worker = round.worker();
+    RoundReport report = round.report();
+    AssignedRound assigned = has(worker) ? assignmentOf(round, receipt, at) : null;
+    if (assigned == null) {
       return false;
     }
-    RoundReport report = round.report();
-    List<DealtRound> dealt = List.of();
-    if (dealer.isPresent()) {
-      dealt = dealer.get().finished(round.worker(), receipt.dealt(), report, at);
-      if (dealt == null) {
-        return false;
+    holders.averaged(round, receipt);
+    aheadOfMean.add(worker);
+    Samples samples = assigned.samples(coordinator.batch());
+    boolean sound = receipt.fault() == null;
+    if (sound) {
+      Samples done = coordinator.count(worker, assigned.shard(), samples, report.steps());
+      long counted = done.steps() == 0 ? 0 : report.tokens();
+      rounds++;
+      tokens += counted;
+      holders.counted(
+          new Counted(
+              holders.add(worker),
+              round.round(),
+              receipt.sequence(),
+              assigned.shard(),
+              done,
+              counted));
+      if (meanwhile != null) {
+        meanwhile.add(round);
+      } else if (holders.all().size() == members.size()) {
+        holders.forgetSpread();
       }
+      ahead.ifPresent(a -> a.counted(worker, at));
+      workers.decided(round);
+    } else {
+      coordinator.takeBack(assigned.shard(), samples, false);
+      ahead.ifPresent(a -> a.failed(worker, at));
     }
-    boolean extra = dealer.isPresent() && dealt.isEmpty();
-    Counted counted =
-        new Counted(round, dealt, extra ? 0 : report.steps(), extra ? 0 : report.tokens());
-    aheadOfMean.add(round.worker());
-    rounds++;
-    steps += counted.steps();
-    tokens += counted.tokens();
-    if (meanwhile != null) {
-      meanwhile.add(counted);
-    }
-    holders.finished(round, receipt);
     releaseRelieved(at);
-    return true;
+    return sound;
+  }
+
+  /** Null if the report is a repetition, or comes too late. */
+  private @Nullable AssignedRound assignmentOf(
+      Decision.Mixed round, RoundReceipt receipt, double at) {
+    if (ahead.isPresent()) {
+      return ahead.get().finished(round.worker(), receipt.assigned(), round.report(), at);
+    }
+    // A worker on a shard of its own has chosen its samples itself.
+    AssignedRound own = new AssignedRound(0, 0, 0, round.report().steps(), 0, receipt.share());
+    coordinator.hold(own.samples(coordinator.batch()));
+    return own;
   }
 
   /**
    * A worker that has the model wants to leave.
    *
    * @param idle whether it has reported its last round, or is not to finish it
-   * @param sequence its messages with a higher number hold all that it has learned
    */
-  public void leaving(PeerId worker, boolean idle, long sequence, double at) {
+  public void leaving(PeerId worker, boolean idle, double at) {
     if (!has(worker)) {
       workers.release(worker);
       return;
     }
     secured &= holders.allLeave();
     aheadOfMean.add(worker);
-    holders.leaving(worker, idle, sequence);
+    holders.leaving(worker, idle);
     if (idle) {
-      dealer.ifPresent(d -> d.left(worker, at));
+      ahead.ifPresent(a -> a.left(worker, at));
     }
     releaseRelieved(at);
   }
@@ -216,7 +260,7 @@ public final class PeerLedger {
       return !current && !secured; // Their rounds may take longer than they can stay.
     }
     if (current) {
-      release(holders.leaving(), at);
+      releaseToMean(holders.leaving());
     }
     return !current;
   }
@@ -227,16 +271,24 @@ public final class PeerLedger {
       return true;
     }
     if (!leaving.isEmpty()) {
-      leaving.forEach(workers::release);
-      leaving.forEach(members::remove);
-      goBack();
+      releaseToMean(leaving);
     }
     return false;
   }
 
+  /** Lets workers go whose rounds are in the last mean, from which the others then go on. */
+  private void releaseToMean(List<PeerId> leaving) {
+    leaving.forEach(workers::release);
+    leaving.forEach(members::remove);
+    goBack();
+  }
+
   private void releaseRelieved(double at) {
     if (handOver == HandOver.TO_NEIGHBOUR) {
-      release(holders.relieved(), at);
+      for (PeerId worker : holders.relieved()) {
+        workers.release(worker);
+        left(worker, true, at);
+      }
     }
   }
 
@@ -244,13 +296,6 @@ public final class PeerLedger {
     List<PeerId> others = List.copyOf(members);
     restore();
     workers.goBack(inMean, others);
-  }
-
-  private void release(List<PeerId> leaving, double at) {
-    for (PeerId worker : leaving) {
-      workers.release(worker);
-      left(worker, true, at);
-    }
   }
 
   /** The workers who wait to be released. */
@@ -263,16 +308,44 @@ public final class PeerLedger {
     if (!members.remove(worker)) {
       return;
     }
-    holders.remove(worker, orderly);
-    dealer.ifPresent(d -> d.left(worker, at));
+    if (!orderly && handOver == HandOver.THROUGH_MEAN && !isNewcomer(worker)) {
+      lost.add(worker);
+    }
+    List<Counted> gone = holders.remove(worker);
     if (!hasHolder()) {
       goBack();
+      return;
     }
+    gone.stream()
+        .filter(round -> round.samples().steps() > 0)
+        .collect(Collectors.groupingBy(round -> round.by().id, TreeMap::new, Collectors.toList()))
+        .forEach(this::withdraw);
+    ahead.ifPresent(a -> a.left(worker, at));
+  }
+
+  private void withdraw(PeerId author, List<Counted> gone) {
+    gone.forEach(round -> coordinator.withdraw(round.shard(), round.samples()));
+    long theirTokens = sum(gone, Counted::tokens);
+    tokens -= theirTokens;
+    workers.decided(
+        new Decision.Withdrawn(
+            author,
+            0,
+            gone.getFirst().sequence(),
+            gone.getLast().sequence(),
+            (int) sum(gone, round -> round.samples().steps()),
+            theirTokens,
+            (double) sum(gone, round -> round.samples().count()) / coordinator.batch()));
+  }
+
+  private static long sum(List<Counted> rounds, ToLongFunction<Counted> part) {
+    return rounds.stream().mapToLong(part).sum();
   }
 
   /** The workers are being asked for their models, and go on training. */
   public void beginMean() {
     meanwhile = new ArrayList<>();
+    holders.beginMean();
     secured = holders.allLeave();
   }
 
@@ -283,24 +356,25 @@ public final class PeerLedger {
    *     former mean stays
    */
   public PeerProgress endMean(Map<PeerId, Long> averaged) {
-    List<Counted> later =
+    List<PeerId> later =
         Objects.requireNonNull(meanwhile).stream()
-            .filter(c -> c.round().round() > averaged.getOrDefault(c.round().worker(), 0L))
+            .filter(round -> round.round() > averaged.getOrDefault(round.worker(), 0L))
+            .map(Decision.Mixed::worker)
             .toList();
     meanwhile = null;
     if (!averaged.isEmpty()) {
       aheadOfMean.removeAll(averaged.keySet());
-      later.forEach(c -> aheadOfMean.add(c.round().worker()));
-      List<DealtRound> undone = later.stream().flatMap(c -> c.dealt().stream()).toList();
+      aheadOfMean.addAll(later);
+      List<Counted> missing = holders.missingFrom(averaged);
       inMean =
           new PeerProgress(
               rounds - later.size(),
-              steps - later.stream().mapToLong(Counted::steps).sum(),
-              tokens - later.stream().mapToLong(Counted::tokens).sum(),
-              dealer.map(d -> d.samplesDone(undone)).orElse(0L),
-              dealer.map(d -> d.open(undone)).orElse(List.of()),
-              holders.missingFrom(averaged.keySet()),
-              dealer.map(StepDealer::irregular).orElse(0L));
+              coordinator.stepsDone() - sum(missing, round -> round.samples().steps()),
+              tokens - sum(missing, Counted::tokens),
+              coordinator.samplesDone() - sum(missing, round -> round.samples().count()),
+              ahead.map(a -> a.open(missing)).orElse(List.of()),
+              Set.copyOf(lost),
+              ahead.map(RoundsAhead::irregular).orElse(0L));
     }
     return inMean;
   }
@@ -310,33 +384,13 @@ public final class PeerLedger {
     return inMean;
   }
 
-  /** The whole batches that count, if they are dealt. */
-  public OptionalLong batchesDone() {
-    return dealer.map(d -> OptionalLong.of(d.batchesDone())).orElse(OptionalLong.empty());
-  }
-
-  /** The samples that count; 0 unless they are dealt. */
-  public long samplesDone() {
-    return dealer.map(d -> d.samplesDone(List.of())).orElse(0L);
-  }
-
-  /** Deals the steps of that loop of the scripts from now on. */
-  public void open(Loop loop, double at) {
-    dealer.ifPresent(d -> d.open(loop, at));
-  }
-
-  /** Says whether steps on a worker's own data are extra, or count towards the run's length. */
-  void extraSteps(boolean extra) {
-    dealer.ifPresent(d -> d.extraSteps(extra));
-  }
-
-  /** The run has another length, in steps. */
-  public void budget(long budget, double at) {
-    dealer.ifPresent(d -> d.budget(budget, at));
+  /** Gives the samples that have become available to the workers without a round. */
+  public void assignToIdle(double at) {
+    ahead.ifPresent(a -> a.assignToIdle(at));
   }
 
   /** Call it every few seconds. */
   public void tick(double at) {
-    dealer.ifPresent(d -> d.tick(at));
+    ahead.ifPresent(a -> a.tick(at));
   }
 }

@@ -31,7 +31,7 @@ public final class PeerMembership {
   private static final int IN_A_ROW = 3;
 
   /** Carries the decisions out, and must not call back. */
-  public interface Workers {
+  public interface Workers extends PeerLedger.Workers {
     /** Takes the worker out of the graph; see {@link CoordinatedPeer#leaveOut}. */
     void leaveOut(PeerId worker);
 
@@ -40,18 +40,7 @@ public final class PeerMembership {
 
     /** See {@link Peer#pace}. */
     void pace(PeerId worker, RoundPace pace);
-
-    /** Records a round that counts, a refusal, a suspicion, a quarantine or its end. */
-    void decided(Decision decision);
   }
-
-  /**
-   * What a worker can do.
-   *
-   * @param ownData whether nobody else has its data
-   * @param divides whether it can train on parts of batches
-   */
-  public record Abilities(boolean ownData, boolean divides) {}
 
   private final PeerLedger ledger;
   private final PeerPaces paces;
@@ -60,7 +49,7 @@ public final class PeerMembership {
   private final Outliers outliers = new Outliers(Sketcher.MOST_COORDINATES, 0);
   private final FlatVector direction = Precision.FLOAT64.zeros(Sketcher.MOST_COORDINATES);
   private final Workers workers;
-  private boolean extraSteps;
+
   private final Map<PeerId, KnownPeer> peers = new TreeMap<>();
 
   /**
@@ -75,9 +64,12 @@ public final class PeerMembership {
     this.workers = workers;
   }
 
-  /** A worker has joined; the time of its step is NaN if it is unknown. */
-  public void joined(PeerId worker, Abilities abilities, double secondsPerStep) {
-    KnownPeer peer = new KnownPeer(worker, abilities, paces.roster.newLink());
+  /**
+   * A worker that the coordinator has admitted has joined; the time of its step is NaN if it is
+   * unknown.
+   */
+  public void joined(PeerId worker, double secondsPerStep) {
+    KnownPeer peer = new KnownPeer(worker, ledger.coordinator().members(), paces.roster.newLink());
     peer.times.set(secondsPerStep);
     if (peers.put(worker, peer) != null) {
       paces.changeSoon();
@@ -85,32 +77,15 @@ public final class PeerMembership {
     markDispensable();
   }
 
-  /** See {@link PeerLedger#extraSteps}. */
-  public void extraSteps(boolean extra) {
-    extraSteps = extra;
-    ledger.extraSteps(extra);
-    markDispensable();
-  }
-
   /** The run's data needs its fastest worker, however fast those with extra steps are. */
   private void markDispensable() {
     KnownPeer needed =
-        extraSteps && peers.values().stream().anyMatch(p -> p.abilities.ownData())
-            ? those(p -> !p.abilities.ownData() && p.usable()).stream()
+        ledger.coordinator().members().anyTakesExtraSteps()
+            ? those(p -> !p.hasOwnData() && p.usable()).stream()
                 .max(Comparator.comparingDouble(p -> p.speed() > 0 ? p.speed() : 0))
                 .orElse(null)
             : null;
-    peers
-        .values()
-        .forEach(p -> p.mayWait = !usesAll && !p.abilities.ownData() && !p.equals(needed));
-  }
-
-  /** Says into how many parts a worker that has joined can divide a batch. */
-  public void parts(PeerId worker, int parts) {
-    KnownPeer peer = peers.get(worker);
-    if (peer != null) {
-      peer.parts = parts;
-    }
+    peers.values().forEach(p -> p.mayWait = !usesAll && !p.hasOwnData() && !p.equals(needed));
   }
 
   /**
@@ -124,7 +99,7 @@ public final class PeerMembership {
 
   /**
    * The first workers {@link #enter}. If their speeds are known already, they get their paces
-   * before any round is dealt, and those that are too slow are left out at once.
+   * before any round is assigned, and those that are too slow are left out at once.
    */
   public void start(double at) {
     review();
@@ -167,11 +142,8 @@ public final class PeerMembership {
     if (!ledger.finished(round, receipt, at)) {
       return false;
     }
-    workers.decided(round);
-    if (fault == null) {
-      paces.sketched(peer, receipt.sketch());
-      compare(peer.id, receipt.sketch());
-    }
+    paces.sketched(peer, receipt.sketch());
+    compare(peer.id, receipt.sketch());
     paces.finished(peer, round.report(), share, at);
     List<KnownPeer> heard = those(p -> p.place == Place.IN && p.rounds > 0);
     if (paces.isDue(heard, ledger.size(), round.fresh() == 0)) {
@@ -212,8 +184,7 @@ public final class PeerMembership {
             : "its steps are far longer than the run's learning rate allows; check that machine and"
                 + " its own settings, such as inner.rate";
     if (!diverged) { // A worker reports NaN itself.
-      workers.decided(
-          new Decision.Refused(new Header(0, worker, 0, 0, 0, 0, round.round()), fault, detail));
+      refuse(worker, round.round(), fault, detail);
     }
     boolean othersPass =
         peers.values().stream().anyMatch(p -> p.place == Place.IN && p.inARow == 0);
@@ -227,6 +198,10 @@ public final class PeerMembership {
     leaveOut(peer, Place.QUARANTINED, at);
     review();
     return true;
+  }
+
+  private void refuse(PeerId worker, long round, Refusal reason, String detail) {
+    workers.decided(new Decision.Refused(new Header(0, worker, 0, 0, 0, 0, round), reason, detail));
   }
 
   private void leaveOutIfSlow(KnownPeer peer, double at) {
@@ -254,6 +229,10 @@ public final class PeerMembership {
     }
     peer.times.set(secondsPerStep);
     peer.inARow = sound ? peer.inARow + 1 : 0;
+    if (!sound) {
+      // A run ends when all its workers keep failing, so a failed trial must be recorded too.
+      refuse(worker, 0, Refusal.QUARANTINED, "its trial step was not sound");
+    }
     if (peer.place == Place.QUARANTINED && peer.inARow >= IN_A_ROW) {
       workers.decided(new Decision.Released(worker, IN_A_ROW, ""));
       callBack(peer);

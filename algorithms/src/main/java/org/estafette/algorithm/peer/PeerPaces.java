@@ -171,7 +171,7 @@ public final class PeerPaces {
                 roster.pace(worker).exchange(),
                 () -> LocalSteps.Share.WHOLE);
     Work work = roster.next(worker, roster.plan().seconds(), situation).work();
-    boolean ownData = worker.abilities.ownData() || limits.ownShards();
+    boolean ownData = worker.hasOwnData() || limits.ownShards();
     return new Contribution(work, work.batches() * tokensOfStep, 1, ownData);
   }
 

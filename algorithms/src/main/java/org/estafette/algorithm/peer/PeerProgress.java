@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
  * The work that is in a mean of the workers' models.
  *
  * @param rounds of all workers together, which is the model's version
- * @param samples that are in it; they are only counted if they are dealt
- * @param open the dealt samples that it lacks although it has later ones
- * @param lost workers whose last rounds are counted, but may be missing from it
- * @param irregularSteps dealt steps that were taken twice, or chosen by a worker itself
+ * @param samples that are in it
+ * @param open the shared samples that it lacks although it has later ones
+ * @param lost workers that have died while the method's messages held only a part of their work
+ * @param irregularSteps shared steps that were taken twice
  */
 public record PeerProgress(
     long rounds,

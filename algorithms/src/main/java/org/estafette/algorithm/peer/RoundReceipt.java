@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a worker without a server adds to the report of a round, for the {@link PeerLedger}.
  *
- * @param dealt the number of its {@link DealtRound}; 0 if the worker has data of its own
+ * @param assigned the number of its {@link AssignedRound}; 0 if the worker has data of its own
  * @param sequence the worker's messages with a higher sequence number hold this round's work
+ * @param sent its messages with a higher number also hold what it has averaged
  * @param averaged by slot, the sequence number of the newest message that the round has used
  * @param sketch the direction of its update, from a {@code Sketcher}
  * @param fault why the worker has discarded its update; null if it has not
@@ -18,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ArrayRecordComponent") // Only the coordinator reads it.
 public record RoundReceipt(
-    long dealt,
+    long assigned,
     long sequence,
+    long sent,
     Map<Integer, Long> averaged,
     byte[] sketch,
     @Nullable Refusal fault,
@@ -32,7 +34,22 @@ public record RoundReceipt(
     share = share > 0 && share < 1 ? share : 1;
   }
 
-  RoundReceipt exchanged(Map<Integer, Long> used, boolean gaveUp) {
-    return new RoundReceipt(dealt, sequence, Map.copyOf(used), sketch, fault, share, gaveUp);
+  /** The receipt at the end of the round, when the worker has sent so many messages. */
+  RoundReceipt exchanged(long messages, Map<Integer, Long> used, boolean gaveUp) {
+    return new RoundReceipt(
+        assigned,
+        Math.min(sequence, messages),
+        messages,
+        Map.copyOf(used),
+        sketch,
+        fault,
+        share,
+        gaveUp);
+  }
+
+  /** The receipt of a round whose work is only in the messages that follow the round's end. */
+  RoundReceipt sentLater() {
+    return new RoundReceipt(
+        assigned, Long.MAX_VALUE, sent, averaged, sketch, fault, share, timedOut);
   }
 }

@@ -145,6 +145,6 @@ final class FinishTogether extends FreeRunning {
 
   @Override
   boolean isAbsent(KnownWorker worker) {
-    return worker.waiting() && budget.available();
+    return worker.waiting() && coordinator.available();
   }
 }

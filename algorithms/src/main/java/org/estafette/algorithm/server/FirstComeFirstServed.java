@@ -17,7 +17,7 @@ final class FirstComeFirstServed extends FreeRunning {
 
   @Override
   void onIdle(Effects effects) {
-    if (!idle.timerSet() && !budget.exhausted() && budget.nearsItsEnd()) {
+    if (!idle.timerSet() && !coordinator.exhausted() && budget.nearsItsEnd()) {
       idle.lookAgainIn(PATIENCE, effects);
     }
   }

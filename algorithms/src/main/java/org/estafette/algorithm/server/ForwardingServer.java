@@ -49,18 +49,13 @@ public class ForwardingServer implements Server {
   }
 
   @Override
-  public void ownData(PeerId worker, boolean own) {
-    to.ownData(worker, own);
+  public void admit(PeerId worker, boolean ownData, boolean divides) {
+    to.admit(worker, ownData, divides);
   }
 
   @Override
   public void extraSteps(boolean extra) {
     to.extraSteps(extra);
-  }
-
-  @Override
-  public void dividesSteps(PeerId worker, boolean divides) {
-    to.dividesSteps(worker, divides);
   }
 
   @Override

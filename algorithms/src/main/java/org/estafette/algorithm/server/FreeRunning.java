@@ -110,7 +110,7 @@ abstract sealed class FreeRunning extends Pacing permits FirstComeFirstServed, F
 
   @Override
   boolean goesOnAlone(KnownWorker worker, boolean justAnswered) {
-    return budget.available() && (justAnswered || held.has(worker));
+    return coordinator.available() && (justAnswered || held.has(worker));
   }
 
   private void answerIfDue(double at, Effects effects) {

@@ -40,7 +40,7 @@ final class IdleWorkers {
 
   /** Lets the policy look for work, unless the run is over. */
   void employ(double at, Effects effects) {
-    if (!server.finished() && !server.budget.exhausted()) {
+    if (!server.finished() && !server.coordinator.exhausted()) {
       pacing.employ(at, effects);
     }
   }

@@ -261,7 +261,7 @@ final class KnownWorker implements Workers.Worker, ScheduledWorker {
 
   @Override
   public int parts() {
-    return all.parts(this);
+    return all.members.parts(id);
   }
 
   @Override

@@ -6,13 +6,12 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.coordinator.Members;
 import org.estafette.algorithm.scheduler.Roster;
 import org.estafette.algorithm.server.parameters.CoverageParts;
 import org.estafette.memory.Coverage;
@@ -29,30 +28,25 @@ final class KnownWorkers {
 
   private final Map<KnownWorker, Coverage> coverages = new IdentityHashMap<>();
 
-  /** Announced before a worker's first pull, and so before it is known. */
-  private final Set<PeerId> withOwnData = new HashSet<>();
-
-  /** By slot, the most parts into which a worker can divide a batch. */
-  private final Map<Integer, Integer> parts = new HashMap<>();
-
   private final BitSet ofCoordinator = new BitSet();
 
   /** The number of workers that cover only some of the parameters. */
   private int partial;
 
   final ActiveWorkers active = new ActiveWorkers(bySlot);
+  final Members members;
   final Roster roster;
 
   /** Whether the run can do without a worker that is too slow. */
   final boolean mayWait;
 
   private final boolean ownShards;
-  private boolean extraSteps;
 
   /**
    * @param ownShards whether each worker stays on data that the others do not see
    */
-  KnownWorkers(Roster roster, boolean mayWait, boolean ownShards) {
+  KnownWorkers(Members members, Roster roster, boolean mayWait, boolean ownShards) {
+    this.members = members;
     this.roster = roster;
     this.mayWait = mayWait;
     this.ownShards = ownShards;
@@ -83,28 +77,9 @@ final class KnownWorkers {
     return any(w -> w.live() && !w.standing.suspect() && condition.test(w));
   }
 
-  /** See {@link Server#ownData}. */
-  void ownData(PeerId worker, boolean own) {
-    if (own) {
-      withOwnData.add(worker);
-    } else {
-      withOwnData.remove(worker);
-    }
-  }
-
-  /** See {@link Server#extraSteps}. */
-  void extraSteps(boolean extra) {
-    extraSteps = extra;
-  }
-
-  boolean takesExtraSteps(KnownWorker worker) {
-    return extraSteps && hasOwnData(worker);
-  }
-
   /** Whether the run's data needs the worker, because all faster ones take extra steps. */
   boolean leadsRunsData(KnownWorker worker) {
-    return extraSteps
-        && !withOwnData.isEmpty()
+    return members.anyTakesExtraSteps()
         && !anyTrusted(w -> !hasOwnData(w) && w.timings.speed() > worker.timings.speed());
   }
 
@@ -112,21 +87,8 @@ final class KnownWorkers {
     return ownShards;
   }
 
-  /** See {@link Server#dividesSteps}. */
-  void dividesSteps(PeerId worker, boolean divides) {
-    parts(worker, divides ? Integer.MAX_VALUE : 1);
-  }
-
-  void parts(PeerId worker, int most) {
-    parts.put(worker.slot(), most);
-  }
-
-  int parts(KnownWorker worker) {
-    return parts.getOrDefault(worker.id().slot(), 1);
-  }
-
   boolean divides(KnownWorker worker) {
-    return parts(worker) > 1;
+    return members.divides(worker.id());
   }
 
   void startedByCoordinator(PeerId worker) {
@@ -138,7 +100,7 @@ final class KnownWorkers {
   }
 
   boolean hasOwnData(KnownWorker worker) {
-    return withOwnData.contains(worker.id());
+    return members.hasOwnData(worker.id());
   }
 
   void covers(KnownWorker worker, Coverage coverage) {

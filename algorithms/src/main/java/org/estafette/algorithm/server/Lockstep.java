@@ -260,7 +260,7 @@ final class Lockstep extends Pacing {
       endRound(effects);
     }
     int needed = awaitingQuorum ? Math.max(1, terms.quorum()) : 1;
-    boolean betweenLoops = budget.exhausted() && !budget.completed();
+    boolean betweenLoops = coordinator.exhausted() && !budget.completed();
     if (startHeld || server.finished || betweenLoops || workers.all().size() < needed) {
       return;
     }
@@ -310,7 +310,7 @@ final class Lockstep extends Pacing {
     effects.cancelTimer(QUORUM);
     boolean ends = !aggregation.allows(server.version);
     if (ends) {
-      budget.end();
+      coordinator.end();
     }
     if (phased != null && !workers.any(this::takesPart)) {
       restartPhases();
@@ -321,8 +321,8 @@ final class Lockstep extends Pacing {
     unserved = candidates.size();
     selected = new LinkedHashSet<>(candidates);
     selected.removeIf(w -> !ends && !aggregation.selects(server.version, w.id().slot()));
-    if (evenly && budget.unassigned() < 2) {
-      budget.end();
+    if (evenly && coordinator.unassigned() < 2) {
+      coordinator.end();
     }
     // A quarantined worker gets the round too, but on probation, so nobody waits for it.
     selected.forEach(w -> send(w, outcomeOf(w), at, effects));

@@ -1,6 +1,7 @@
 package org.estafette.algorithm.server;
 
 import java.util.List;
+import org.estafette.algorithm.coordinator.RunCoordinator;
 import org.estafette.algorithm.ledger.Samples;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.scheduler.Round;
@@ -10,15 +11,15 @@ import org.estafette.algorithm.scheduler.Work;
 final class OwnSteps extends StepBudget {
   private final LocalSteps schedule;
 
-  OwnSteps(ServerPlan plan, KnownWorkers workers) {
-    super(plan, workers);
+  OwnSteps(ServerPlan plan, RunCoordinator coordinator, KnownWorkers workers) {
+    super(plan, coordinator, workers);
     this.schedule = plan.localSteps();
   }
 
   /** The run's last round goes only to trusted workers. */
   @Override
   long samplesFor(KnownWorker worker, boolean standsBack) {
-    return unassignedSamples() - (standsBack ? (long) schedule.fastest() * batch : 0);
+    return coordinator.unassignedSamples() - (standsBack ? (long) schedule.fastest() * batch : 0);
   }
 
   @Override
@@ -33,7 +34,9 @@ final class OwnSteps extends StepBudget {
 
   @Override
   Samples take(KnownWorker worker, int shard, Work work, boolean standsBack) {
-    return Samples.of(nextStep(shard), work, batch);
+    Samples samples = Samples.of(nextStep(shard), coordinator.limit(worker.id(), work), batch);
+    coordinator.hold(samples);
+    return samples;
   }
 
   @Override
@@ -45,9 +48,6 @@ final class OwnSteps extends StepBudget {
   long startOfResent(Round round) {
     return nextStep(round.shard()) - round.steps();
   }
-
-  @Override
-  void putBack(Samples samples, boolean spoiled) {}
 
   @Override
   List<OpenSteps> openSteps() {

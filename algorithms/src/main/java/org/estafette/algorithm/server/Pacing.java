@@ -7,6 +7,7 @@ import org.estafette.algorithm.Header;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Pull;
+import org.estafette.algorithm.coordinator.RunCoordinator;
 import org.estafette.algorithm.scheduler.Work;
 import org.jspecify.annotations.Nullable;
 
@@ -18,12 +19,14 @@ import org.jspecify.annotations.Nullable;
 abstract sealed class Pacing permits FreeRunning, Lockstep {
   final ParameterServer server;
   final KnownWorkers workers;
+  final RunCoordinator coordinator;
   final StepBudget budget;
   final SlowWorkers slowWorkers;
 
   Pacing(ParameterServer server) {
     this.server = server;
     this.workers = server.workers;
+    this.coordinator = server.coordinator;
     this.budget = server.budget;
     this.slowWorkers = server.slowWorkers;
   }

@@ -26,6 +26,7 @@ import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.View;
 import org.estafette.algorithm.codec.EncodedVector;
+import org.estafette.algorithm.coordinator.RunCoordinator;
 import org.estafette.algorithm.mailbox.Mailbox;
 import org.estafette.algorithm.mailbox.SynchronousRound;
 import org.estafette.algorithm.outer.OuterOptimizer;
@@ -63,6 +64,7 @@ public final class ParameterServer implements Server {
   final ServerPlan plan;
   final SharedModel model;
   final KnownWorkers workers;
+  final RunCoordinator coordinator;
   final StepBudget budget;
   final RoundScheduler scheduler;
   final AdmissionGuard guard;
@@ -148,6 +150,7 @@ public final class ParameterServer implements Server {
     this.plan = plan;
     this.workers = policies.workers();
     this.budget = policies.budget();
+    this.coordinator = budget.coordinator;
     this.scheduled = new WeighedWorkers(workers, budget, policies.weighting());
     this.slowWorkers = new SlowWorkers(workers, budget);
     this.common = new CommonRound(workers.roster, slowWorkers, plan.grace().share());
@@ -429,7 +432,7 @@ public final class ParameterServer implements Server {
   void finish(Effects effects) {
     if (!finished && budget.completed()) {
       finished = true;
-      effects.decided(new Decision.Finished(version, budget.done(), tokens));
+      effects.decided(new Decision.Finished(version, coordinator.stepsDone(), tokens));
     }
   }
 
@@ -470,7 +473,15 @@ public final class ParameterServer implements Server {
 
   @Override
   public void budget(long localSteps) {
-    budget.resize(localSteps);
+    if (localSteps <= coordinator.position()) {
+      throw new IllegalArgumentException(
+          "budget="
+              + localSteps
+              + " local steps (expected more than the "
+              + coordinator.position()
+              + " done)");
+    }
+    coordinator.resize(localSteps);
     // Workers that join from now on have a schedule of another length.
     scheduler.forgetRates();
     guard.forgetRates();
@@ -506,7 +517,7 @@ public final class ParameterServer implements Server {
         generation,
         version,
         counter(),
-        budget.done(),
+        coordinator.stepsDone(),
         tokens,
         sent,
         finished,
@@ -518,7 +529,7 @@ public final class ParameterServer implements Server {
         guard.state(),
         budget.openSteps(),
         model.state(),
-        budget.samplesToSave(tokens));
+        coordinator.samplesToSave(tokens));
   }
 
   @Override
@@ -578,19 +589,14 @@ public final class ParameterServer implements Server {
   }
 
   @Override
-  public void ownData(PeerId worker, boolean own) {
-    workers.ownData(worker, own);
+  public void admit(PeerId worker, boolean ownData, boolean divides) {
+    workers.members.admit(worker, ownData, divides);
     guard.forgetEvidence(worker); // It has just registered.
   }
 
   @Override
   public void extraSteps(boolean extra) {
-    workers.extraSteps(extra);
-  }
-
-  @Override
-  public void dividesSteps(PeerId worker, boolean divides) {
-    workers.dividesSteps(worker, divides);
+    workers.members.extraSteps(extra);
   }
 
   @Override
@@ -635,17 +641,17 @@ public final class ParameterServer implements Server {
 
   /** The local steps that are in the model. */
   public long stepsDone() {
-    return budget.done();
+    return coordinator.stepsDone();
   }
 
   /** Hands out no further steps. A region's server gets its work from another server. */
   public void endWork() {
-    budget.end();
+    coordinator.end();
   }
 
   /** Hands out steps without a limit, also after {@link #endWork}. */
   public void resumeWork() {
-    if (!budget.available()) {
+    if (!coordinator.available()) {
       budget(Long.MAX_VALUE);
       finished = false;
     }

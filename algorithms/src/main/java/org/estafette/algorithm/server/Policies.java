@@ -3,8 +3,10 @@ package org.estafette.algorithm.server;
 import static org.estafette.algorithm.scheduler.Constants.MOST_WEIGHT;
 
 import java.util.function.Function;
+import org.estafette.algorithm.coordinator.RunCoordinator;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.ledger.LoopLedger;
+import org.estafette.algorithm.ledger.SampleLedger;
 import org.estafette.algorithm.outer.PhasedOuter;
 import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.scheduler.OptimizerLimits;
@@ -45,8 +47,10 @@ record Policies(
         plan.byAgreement()
             ? planned(plan, deadline ? Timing.DEADLINE : Timing.FREE)
             : wholeSteps(plan, waits ? rule : Waiting.NOBODY, asynchronousFormula(plan, waits));
-    KnownWorkers workers = new KnownWorkers(scheduler.roster(), waits, plan.ownShards());
-    StepBudget budget = budgetOf(plan, workers);
+    RunCoordinator coordinator = coordinatorOf(plan);
+    KnownWorkers workers =
+        new KnownWorkers(coordinator.members(), scheduler.roster(), waits, plan.ownShards());
+    StepBudget budget = budgetOf(plan, coordinator, workers);
     double longestExchange =
         hasRewards(plan) && !plan.byAgreement()
             ? LONGEST_EXCHANGE_WITH_REWARDS
@@ -67,8 +71,10 @@ record Policies(
             ? planned(plan, Timing.SYNCHRONOUS)
             : wholeSteps(plan, Waiting.NOBODY, formula(plan));
     boolean waits = plan.byAgreement() && !plan.localSteps().usesAll();
-    KnownWorkers workers = new KnownWorkers(scheduler.roster(), waits, plan.ownShards());
-    StepBudget budget = budgetOf(plan, workers);
+    RunCoordinator coordinator = coordinatorOf(plan);
+    KnownWorkers workers =
+        new KnownWorkers(coordinator.members(), scheduler.roster(), waits, plan.ownShards());
+    StepBudget budget = budgetOf(plan, coordinator, workers);
     return new Policies(
         workers, budget, server -> new Lockstep(server, terms, phased), scheduler.weighting());
   }
@@ -95,11 +101,20 @@ record Policies(
         || plan.shards() instanceof ShardChoice.InStretches;
   }
 
-  private static StepBudget budgetOf(ServerPlan plan, KnownWorkers workers) {
+  private static RunCoordinator coordinatorOf(ServerPlan plan) {
+    SampleLedger shared =
+        sharesSteps(plan) ? new SampleLedger(plan.shards(), 1, plan.batch().samples()) : null;
+    return new RunCoordinator(plan.batch(), plan.budget(), shared);
+  }
+
+  private static StepBudget budgetOf(
+      ServerPlan plan, RunCoordinator coordinator, KnownWorkers workers) {
     if (plan.shards().equals(LoopLedger.CHOICE)) {
-      return new ScriptSteps(plan, workers);
+      return new ScriptSteps(plan, coordinator, workers);
     }
-    return sharesSteps(plan) ? new SharedSteps(plan, workers) : new OwnSteps(plan, workers);
+    return coordinator.sharesData()
+        ? new SharedSteps(plan, coordinator, workers)
+        : new OwnSteps(plan, coordinator, workers);
   }
 
   private static boolean hasRewards(ServerPlan plan) {

@@ -155,7 +155,7 @@ final class RoundScheduler {
             order.shardStep(),
             order.scheduleStride(),
             meanRate(order),
-            budget.done(),
+            budget.coordinator.stepsDone(),
             at,
             origin == Origin.PREFETCHED,
             overlaps,
@@ -190,7 +190,7 @@ final class RoundScheduler {
     double meanwhile =
         timings.speedKnown() ? (timings.exchange() + timings.forWholePush()) * timings.speed() : 0;
     double ofAll = (steps + meanwhile) * active.stepsPerStepOf(worker);
-    return budget.unassigned() < ofAll;
+    return budget.coordinator.unassigned() < ofAll;
   }
 
   /** Adds the overlapped round, which follows the current one, if there are steps for it. */
@@ -267,7 +267,7 @@ final class RoundScheduler {
             work.steps(),
             shard,
             start,
-            budget.position() + before * ofAll,
+            budget.coordinator.position() + before * ofAll,
             stride,
             0,
             work.share());
@@ -296,7 +296,7 @@ final class RoundScheduler {
         budget.exchangeCost(roster.cost(worker, linkTerms)),
         () -> active.shareOf(worker),
         step -> plan.rate().at(first, step),
-        Math.ceilDiv(Math.max(0, budget.unassigned()), Math.max(1, pacing.takers())));
+        Math.ceilDiv(Math.max(0, budget.coordinator.unassigned()), Math.max(1, pacing.takers())));
   }
 
   private @Nullable PushFormat format(KnownWorker worker) {
@@ -344,7 +344,7 @@ final class RoundScheduler {
     int schedules =
         plan.schedule() == ServerPlan.ScheduleScope.SHARD ? plan.shardSizes().length : 1;
     return knowsRate
-        ? plan.rate().at((double) Math.max(0, budget.position() - steps) / schedules)
+        ? plan.rate().at((double) Math.max(0, budget.coordinator.position() - steps) / schedules)
         : Double.NaN;
   }
 

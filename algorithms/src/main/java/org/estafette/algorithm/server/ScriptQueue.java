@@ -23,17 +23,17 @@ public final class ScriptQueue implements LoopLedger {
 
   @Override
   public void open(Loop loop) {
-    steps.open(loop);
+    steps.coordinator.open(loop);
   }
 
   @Override
   public void parts(PeerId worker, int parts) {
-    steps.workers.parts(worker, parts);
+    steps.workers.members.parts(worker, parts);
   }
 
   @Override
   public double done() {
-    return (double) steps.samplesDone() / steps.batch;
+    return (double) steps.coordinator.samplesDone() / steps.batch;
   }
 
   @Override

@@ -3,17 +3,12 @@ package org.estafette.algorithm.server;
 import static org.estafette.algorithm.scheduler.Constants.MOST_COST_ALONE;
 import static org.estafette.algorithm.scheduler.Constants.RARER_ALONE;
 
-import org.estafette.algorithm.ledger.Loop;
+import org.estafette.algorithm.coordinator.RunCoordinator;
 
 /** The shared steps of users' scripts, which tell only as they go along how many there are. */
 final class ScriptSteps extends SharedSteps {
-  ScriptSteps(ServerPlan plan, KnownWorkers workers) {
-    super(plan, workers);
-  }
-
-  void open(Loop loop) {
-    skip(ledger.open(loop));
-    stopAt(loop.end());
+  ScriptSteps(ServerPlan plan, RunCoordinator coordinator, KnownWorkers workers) {
+    super(plan, coordinator, workers);
   }
 
   /**

@@ -4,7 +4,7 @@ import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Participant;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
-import org.estafette.algorithm.ledger.ExtraSteps;
+import org.estafette.algorithm.coordinator.Members;
 import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
@@ -34,14 +34,11 @@ public interface Server extends Participant {
   /** Whether rounds on these two shards get and train the same parameters. */
   boolean sameParameters(int shard, int other);
 
-  /** Says whether a worker has data of its own, so that no other can train in its place. */
-  void ownData(PeerId worker, boolean own);
+  /** See {@link Members#admit}. */
+  void admit(PeerId worker, boolean ownData, boolean divides);
 
-  /** Says whether steps on such data are {@link ExtraSteps}, or count towards the run's length. */
+  /** See {@link Members#extraSteps}. */
   void extraSteps(boolean extra);
-
-  /** Says whether a worker trains on any samples that an order names, or only on whole steps. */
-  void dividesSteps(PeerId worker, boolean divides);
 
   /** Names a worker on the run's own machine, which is believed if only one other opposes it. */
   void startedByCoordinator(PeerId worker);

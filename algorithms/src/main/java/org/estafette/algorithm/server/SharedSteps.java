@@ -4,11 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import org.estafette.algorithm.coordinator.RunCoordinator;
 import org.estafette.algorithm.data.StepNumbers;
-import org.estafette.algorithm.ledger.Choice;
 import org.estafette.algorithm.ledger.Range;
 import org.estafette.algorithm.ledger.SampleLedger;
 import org.estafette.algorithm.ledger.Samples;
@@ -24,36 +22,29 @@ import org.estafette.algorithm.train.TrainOrder;
  * long round takes at most half of the remaining steps, so that a joining node finds work.
  */
 sealed class SharedSteps extends StepBudget permits ScriptSteps {
-  final SampleLedger ledger;
+  private final SampleLedger ledger;
 
-  SharedSteps(ServerPlan plan, KnownWorkers workers) {
-    super(plan, workers);
-    this.ledger = new SampleLedger(plan.shards(), 1, batch);
-  }
-
-  /** Samples that came back go only to trusted workers. */
-  private Choice choice(KnownWorker worker, boolean standsBack) {
-    // After the budget was lowered, samples may have come back that lie beyond it.
-    long end = Math.max(totalSamples(), ledger.fresh(0));
-    return new Choice(end, !workers.divides(worker), standsBack);
+  SharedSteps(ServerPlan plan, RunCoordinator coordinator, KnownWorkers workers) {
+    super(plan, coordinator, workers);
+    this.ledger = coordinator.ledger();
   }
 
   @Override
   long samplesFor(KnownWorker worker, boolean standsBack) {
-    if (isAhead(worker)) {
+    if (coordinator.isAhead(worker.id())) {
       return 0;
     }
     if (ledger.endless()) {
       // A worker that cannot divide a batch takes a whole one for the last samples.
       return workers.divides(worker)
-          ? Math.max(0, unassignedSamples())
-          : Math.max(0, unassigned()) * batch;
+          ? Math.max(0, coordinator.unassignedSamples())
+          : Math.max(0, coordinator.unassigned()) * batch;
     }
-    long left = ledger.left(0, choice(worker, standsBack));
+    long left = ledger.left(0, coordinator.choice(worker.id(), standsBack));
     if (left == 0 && !standsBack && needsWholeBatch()) {
-      return unassignedSamples();
+      return coordinator.unassignedSamples();
     }
-    return Math.min(left, unassignedSamples());
+    return Math.min(left, coordinator.unassignedSamples());
   }
 
   /**
@@ -61,7 +52,7 @@ sealed class SharedSteps extends StepBudget permits ScriptSteps {
    * set aside does not count, since synchronous rounds never use its steps.
    */
   private boolean needsWholeBatch() {
-    return available()
+    return coordinator.available()
         && !workers.anyTrusted(w -> workers.divides(w) && !w.participation.aside())
         && !workers.any(KnownWorker::holdsSteps);
   }
@@ -72,21 +63,20 @@ sealed class SharedSteps extends StepBudget permits ScriptSteps {
    */
   @Override
   long limitFor(KnownWorker worker) {
-    return Math.max(1, Math.round(remaining() / workers.active.stepsPerStepOf(worker)));
+    return Math.max(1, Math.round(coordinator.remaining() / workers.active.stepsPerStepOf(worker)));
   }
 
   @Override
   long nextStep(int shard) {
-    return ledger.endless() ? position() : ledger.next(0) / batch;
+    return ledger.endless() ? coordinator.position() : ledger.next(0) / batch;
   }
 
   @Override
   Samples take(KnownWorker worker, int shard, Work work, boolean standsBack) {
-    if (ledger.left(0, choice(worker, standsBack)) == 0) {
-      repeat(ledger.completeBatch(0));
+    if (ledger.left(0, coordinator.choice(worker.id(), standsBack)) == 0) {
+      coordinator.completeBatch(0);
     }
-    return Objects.requireNonNull(
-        ledger.take(worker.id().slot(), 0, work, choice(worker, standsBack)));
+    return Objects.requireNonNull(coordinator.assign(worker.id(), 0, work, standsBack));
   }
 
   @Override
@@ -97,11 +87,6 @@ sealed class SharedSteps extends StepBudget permits ScriptSteps {
   @Override
   long startOfResent(Round round) {
     return round.start();
-  }
-
-  @Override
-  void putBack(Samples samples, boolean spoiled) {
-    ledger.giveBack(0, samples, spoiled);
   }
 
   @Override
@@ -121,20 +106,6 @@ sealed class SharedSteps extends StepBudget permits ScriptSteps {
 
   private List<OpenSteps> returned() {
     return OpenSamples.of(ledger.state().returned(), batch);
-  }
-
-  @Override
-  void restore(ServerState saved) {
-    super.restore(saved);
-    Set<Integer> holders =
-        saved.workers().stream()
-            .filter(w -> w.busySteps() > 0)
-            .map(WorkerRecord::slot)
-            .collect(Collectors.toSet());
-    List<OpenSteps> missing =
-        saved.open().stream().filter(open -> !holders.contains(open.slot())).toList();
-    long held = OpenSamples.count(saved.open(), batch) - OpenSamples.count(missing, batch);
-    ledger.restore(samplesDone() + held, OpenSamples.ranges(missing, batch));
   }
 
   /** The places of the workers stand among the returned steps, with their slots. */

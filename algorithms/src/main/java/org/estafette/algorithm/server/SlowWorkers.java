@@ -40,7 +40,7 @@ final class SlowWorkers {
 
   /** Has the roster plan anew. */
   void replan(double now) {
-    roster.replan(workers.all(), budget.total(), now);
+    roster.replan(workers.all(), budget.coordinator.total(), now);
   }
 
   /** Decides anew who is set aside, by the latest plan. */
@@ -96,7 +96,7 @@ final class SlowWorkers {
 
   /** The seconds after a round's first push for which a worker with such a link is awaited. */
   double patience(KnownWorker first) {
-    long batches = budget.total() / Math.max(1, workers.active.count());
+    long batches = budget.coordinator.total() / Math.max(1, workers.active.count());
     return Math.max(
         NOTABLE_SECONDS, RoundPlan.free(List.of(roster.pace(first)), batches).longestExchange());
   }

@@ -4,11 +4,12 @@ import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.RoundReport;
-import org.estafette.algorithm.ledger.ExtraSteps;
+import org.estafette.algorithm.coordinator.RunCoordinator;
 import org.estafette.algorithm.ledger.Samples;
 import org.estafette.algorithm.pace.BatchSize;
 import org.estafette.algorithm.scheduler.Round;
@@ -18,46 +19,28 @@ import org.estafette.algorithm.train.TrainOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The accounts of a run's samples: each is unassigned, held by a worker, or done. Every round ends
- * here, so that the accounts and the worker's state change together. The subclasses say where in
- * the data a round's samples lie.
+ * Reports the rounds of a server's workers to the {@link RunCoordinator}. Every round ends here, so
+ * that the coordinator's accounts and the worker's state change together. The subclasses say where
+ * in the data a round's samples lie.
  */
 abstract sealed class StepBudget permits OwnSteps, SharedSteps {
+  final RunCoordinator coordinator;
   final KnownWorkers workers;
 
   /** The samples of a whole step; 1 if the data is only counted in steps. */
   final int batch;
 
   private final BatchSize batchSize;
-  private final ExtraSteps extra;
+
   private final Set<KnownWorker> holders = new LinkedHashSet<>();
   private long[] shardProgress;
 
-  /** The length of the run. */
-  private long runSamples;
-
-  /** The samples up to which it can go for now, which are fewer if a script's loop ends sooner. */
-  private long totalSamples;
-
-  private long loopSamples = Long.MAX_VALUE;
-  private long doneSamples;
-  private long heldSamples;
-  private long doneSteps;
-  private boolean cutShort;
-
-  StepBudget(ServerPlan plan, KnownWorkers workers) {
+  StepBudget(ServerPlan plan, RunCoordinator coordinator, KnownWorkers workers) {
     this.workers = workers;
     this.batchSize = plan.batch();
     this.batch = batchSize.samples();
-    this.extra = new ExtraSteps(batch);
-    this.runSamples = samplesOf(plan.budget());
-    this.totalSamples = runSamples;
+    this.coordinator = coordinator;
     this.shardProgress = new long[plan.shardSizes().length];
-  }
-
-  /** A run without a limit has the largest budget that can be counted. */
-  private long samplesOf(long batches) {
-    return Math.min(batches, Long.MAX_VALUE / batch) * batch;
   }
 
   /**
@@ -73,7 +56,9 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
   /** About where a new round on that shard begins, in whole steps. */
   abstract long nextStep(int shard);
 
-  /** Takes the samples for that work, or for less, of which {@link #samplesFor} has found some. */
+  /**
+   * Assigns the samples for that work, or for less, of which {@link #samplesFor} has found some.
+   */
   abstract Samples take(KnownWorker worker, int shard, Work work, boolean standsBack);
 
   /** Where a round on that shard begins if it repeats a late one. */
@@ -82,75 +67,19 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
   /** Where a round begins if it is sent again. */
   abstract long startOfResent(Round round);
 
-  /**
-   * Returns samples to the data.
-   *
-   * @param spoiled whether their push was unusable
-   */
-  abstract void putBack(Samples samples, boolean spoiled);
-
   /** See {@link ServerState#open}. */
   abstract List<OpenSteps> openSteps();
 
-  /** The steps that are in the model, whatever their size. */
-  final long done() {
-    return doneSteps;
-  }
-
-  /** The samples that are in the model. */
-  final long samplesDone() {
-    return doneSamples;
-  }
-
-  /** See {@link ServerState#samples}. */
-  final long samplesToSave(long tokens) {
-    return doneSamples == batchSize.samplesIn(doneSteps, tokens, 0) ? 0 : doneSamples;
-  }
-
-  /** The whole batches that are in the model, which is the position in budget and schedule. */
-  final long position() {
-    return doneSamples / batch;
-  }
-
-  /** The whole batches of the run. */
-  final long total() {
-    return Math.ceilDiv(totalSamples, batch);
-  }
-
-  final long totalSamples() {
-    return totalSamples;
-  }
-
-  /** The batches that are not in the model yet. */
-  final long remaining() {
-    return total() - position();
-  }
-
-  /** The samples that are neither done nor held by a worker. */
-  final long unassignedSamples() {
-    return totalSamples - doneSamples - heldSamples;
-  }
-
-  /** The same in batches. */
-  final long unassigned() {
-    return Math.ceilDiv(unassignedSamples(), batch);
-  }
-
   /** The part of the budget that is done or held, from 0 to 1. */
   final double assignedShare() {
-    return Math.min(1.0, (double) (doneSamples + heldSamples) / totalSamples);
-  }
-
-  /** Whether unassigned samples are left. */
-  final boolean available() {
-    return unassignedSamples() > 0;
+    return Math.min(1.0, (double) coordinator.assignedSamples() / coordinator.totalSamples());
   }
 
   /**
    * Whether the budget is all assigned or {@linkplain #keptForOthers kept}, and was not cut short.
    */
   final boolean nearsItsEnd() {
-    return !cutShort && unassigned() <= keptForOthers(null);
+    return !coordinator.isCutShort() && coordinator.unassigned() <= keptForOthers(null);
   }
 
   /**
@@ -166,17 +95,13 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
 
   /** Whether no steps are left to assign, or a worker is on what may be its last round. */
   final boolean inLastRounds() {
-    return !available() || workers.any(w -> w.heldBack.mayBeLast() && !w.participation.aside());
-  }
-
-  /** Whether no samples are left for now. */
-  final boolean exhausted() {
-    return doneSamples >= totalSamples;
+    return !coordinator.available()
+        || workers.any(w -> w.heldBack.mayBeLast() && !w.participation.aside());
   }
 
   /** Whether the whole run is done, and not only a script's loop. */
   final boolean completed() {
-    return doneSamples >= runSamples && holders().isEmpty();
+    return coordinator.finished() && holders().isEmpty();
   }
 
   /**
@@ -196,74 +121,32 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
     return shardProgress;
   }
 
-  /** Replaces the plan's budget. */
-  final void resize(long localSteps) {
-    if (localSteps <= position()) {
-      throw new IllegalArgumentException(
-          "budget=" + localSteps + " local steps (expected more than the " + position() + " done)");
-    }
-    runSamples = samplesOf(localSteps);
-    totalSamples = Math.min(runSamples, loopSamples);
-    cutShort = false;
-  }
-
-  /** Hands out nothing from that step on, without ending the run there. */
-  final void stopAt(long step) {
-    loopSamples = samplesOf(step);
-    totalSamples = Math.min(runSamples, loopSamples);
-  }
-
-  /** Counts so many samples as done, although nobody has trained on them. */
-  final void skip(long samples) {
-    doneSamples += samples;
-  }
-
-  /** Cuts the budget down to what is assigned already. */
-  final void end() {
-    totalSamples -= unassignedSamples();
-    runSamples = totalSamples;
-    cutShort = true;
-  }
-
-  /** Takes so many samples out of the count of the model's, because they are trained again. */
-  final void repeat(long samples) {
-    doneSamples -= samples;
-  }
-
   /** Whether the worker can train on the samples of another's round. */
   final boolean canRepeat(KnownWorker worker, Round round) {
-    return !workers.takesExtraSteps(worker)
+    return !workers.members.takesExtraSteps(worker.id())
         && (workers.divides(worker) || samplesOf(round).areWholeBatches(batch));
-  }
-
-  /** See {@link ExtraSteps#isAhead}. */
-  final boolean isAhead(KnownWorker worker) {
-    return workers.takesExtraSteps(worker) && extra.isAhead(worker.id().slot(), doneSamples);
   }
 
   /**
    * A round as its worker is told of it. Extra steps have their own place in that worker's data.
    */
   final Assignment forWorker(KnownWorker worker, Assignment round) {
-    return workers.takesExtraSteps(worker)
-        ? round.from(extra.next(worker.id().slot(), doneSamples))
+    return workers.members.takesExtraSteps(worker.id())
+        ? round.from(coordinator.nextExtraStep(worker.id()))
         : round;
   }
 
   /** Holds the samples of a new round with that work, or with less if no more are left. */
   final Samples reserve(KnownWorker worker, int shard, Work work, boolean standsBack) {
-    long left = unassignedSamples();
-    int ofStep =
-        (int) (workers.divides(worker) ? Math.min(left, work.samplesOfStep(batch)) : batch);
-    Work most = new Work(Math.clamp(left / ofStep, 1, work.steps()), (double) ofStep / batch);
-    Samples taken = take(worker, shard, most, standsBack);
-    hold(shard, taken, 1);
+    Samples taken = take(worker, shard, work, standsBack);
+    shardProgress[shard] += taken.steps();
     return taken;
   }
 
   /** Counts the samples of a late round twice, until one of its workers has pushed or lost it. */
   final void reserveBackup(TrainOrder order) {
-    hold(order.shard(), samplesOf(order), 1);
+    coordinator.hold(samplesOf(order));
+    shardProgress[order.shard()] += order.steps();
   }
 
   /**
@@ -274,27 +157,17 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
    */
   final long complete(KnownWorker worker, PseudoGradient push) {
     RoundReport report = push.report();
-    boolean counts = !workers.takesExtraSteps(worker);
-    int steps = counts ? report.steps() : 0;
+    boolean counts = !workers.members.takesExtraSteps(worker.id());
     Samples assigned = held(worker);
-    hold(worker.shard(), assigned, -1);
-    if (!counts) {
-      extra.add(worker.id().slot(), doneSamples, report.steps());
-    }
-    if (steps < assigned.steps()) {
-      putBack(assigned.after(steps), false);
-    }
-    shardProgress[worker.shard()] += steps;
-    doneSteps += steps;
-    doneSamples += (long) steps * assigned.ofStep();
+    Samples done = coordinator.count(worker.id(), 0, assigned, report.steps());
+    shardProgress[worker.shard()] += done.steps() - assigned.steps();
     if (counts) {
-      Samples done = new Samples(assigned.first(), steps, assigned.ofStep());
       worker.heldBack.accepted(
           new UnsentSteps.Round(push.header().sequence(), worker.shard(), done, report.tokens()),
           report.part(),
           push.outline() != null);
       noteHolder(worker);
-      worker.shareTaken = Math.min(1, (double) steps / assigned.steps());
+      worker.shareTaken = Math.min(1, (double) done.steps() / assigned.steps());
     }
     worker.completeRound();
     return counts ? report.tokens() : 0;
@@ -318,14 +191,13 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
     int steps = 0;
     long samples = 0;
     for (UnsentSteps.Round round : rounds) {
-      putBack(round.samples(), false);
+      coordinator.withdraw(0, round.samples());
       int shard = round.shard() % shardProgress.length; // A resumed run may have fewer shards.
       shardProgress[shard] = Math.max(0, shardProgress[shard] - round.samples().steps());
       steps += round.samples().steps();
       samples += round.samples().count();
     }
-    doneSteps -= steps;
-    doneSamples -= samples;
+
     for (KnownWorker each : workers.all()) {
       each.stepsWithdrawn(steps);
     }
@@ -366,14 +238,16 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
 
   /** Takes back all samples that the worker holds. Those that a rival has too stay with it. */
   private void release(KnownWorker worker, boolean spoiled) {
-    hold(worker.shard(), held(worker), -1);
+    shardProgress[worker.shard()] -= worker.assignedSteps();
     if (worker.rival() == null) {
-      putBack(held(worker), spoiled);
+      coordinator.takeBack(0, held(worker), spoiled);
+    } else {
+      coordinator.release(held(worker));
     }
     TrainOrder overlapped = worker.overlapped();
     if (overlapped != null) {
-      hold(overlapped.shard(), samplesOf(overlapped), -1);
-      putBack(samplesOf(overlapped), spoiled);
+      shardProgress[overlapped.shard()] -= overlapped.steps();
+      coordinator.takeBack(0, samplesOf(overlapped), spoiled);
     }
   }
 
@@ -391,11 +265,6 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
     return Samples.of(order.shardStep(), new Work(order.steps(), order.share()), batch);
   }
 
-  private void hold(int shard, Samples samples, int sign) {
-    shardProgress[shard] += sign * (long) samples.steps();
-    heldSamples += sign * samples.count();
-  }
-
   /** The shards' progress without overlapped and repeated rounds, which a restored server lacks. */
   final long[] progressToSave() {
     long[] progress = shardProgress.clone();
@@ -410,7 +279,7 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
   }
 
   /** Goes on from a saved state, whose workers have been restored. */
-  void restore(ServerState saved) {
+  final void restore(ServerState saved) {
     long[] progress = saved.shardProgress();
     if (progress.length != shardProgress.length) {
       throw new IllegalArgumentException(
@@ -420,8 +289,18 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
               + shardProgress.length
               + ", the dataset's shard count)");
     }
-    doneSteps = saved.localSteps();
-    doneSamples = batchSize.samplesIn(doneSteps, saved.tokens(), saved.samples());
+    Set<Integer> training =
+        saved.workers().stream()
+            .filter(w -> w.busySteps() > 0)
+            .map(WorkerRecord::slot)
+            .collect(Collectors.toSet());
+    List<OpenSteps> missing =
+        saved.open().stream().filter(open -> !training.contains(open.slot())).toList();
+    coordinator.restore(
+        saved.localSteps(),
+        batchSize.samplesIn(saved.localSteps(), saved.tokens(), saved.samples()),
+        OpenSamples.ranges(missing, batch),
+        OpenSamples.count(saved.open(), batch) - OpenSamples.count(missing, batch));
     shardProgress = progress.clone();
     countHeld();
     holders.clear();
@@ -429,7 +308,8 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
   }
 
   private void countHeld() {
-    heldSamples = workers.all().stream().mapToLong(w -> held(w).count()).sum();
+    coordinator.releaseAll();
+    workers.all().forEach(worker -> coordinator.hold(held(worker)));
   }
 
   /** The accounts as they are. Unlike {@link #progressToSave}, this takes no round back. */

@@ -43,6 +43,6 @@ record WeighedWorkers(KnownWorkers known, StepBudget budget, Weighting weighting
 
   @Override
   public long stepsDone() {
-    return budget.done();
+    return budget.coordinator.stepsDone();
   }
 }

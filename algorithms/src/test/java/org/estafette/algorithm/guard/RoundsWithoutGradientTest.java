@@ -128,7 +128,7 @@ class RoundsWithoutGradientTest {
   void aWorkerThatAloneHasNoGradientsShouldStopUsingUpProblems(
       boolean synchronous, boolean ownData) {
     try (TwoWorkers run = run(REWARDS, synchronous)) {
-      run.rig.server.ownData(PeerId.worker(0), ownData);
+      run.rig.server.admit(PeerId.worker(0), ownData, false);
       for (int i = 0; i < 30; i++) {
         run.pushWithoutGradient(0, 0);
         run.push(1, 1);

@@ -11,7 +11,9 @@ import java.util.stream.LongStream;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
+import org.estafette.algorithm.coordinator.RunCoordinator;
 import org.estafette.algorithm.ledger.SampleLedger;
+import org.estafette.algorithm.pace.BatchSize;
 import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.scheduler.Link;
 import org.estafette.algorithm.scheduler.LinkTimes;
@@ -23,35 +25,41 @@ final class ExtraRoundsTest implements PeerLedger.Workers {
   private static final int STEPS = 60;
   private static final List<PeerId> PEERS = List.of(PeerId.worker(0), PeerId.worker(1));
 
-  private final Map<PeerId, List<DealtRound>> hands = new HashMap<>();
+  private final Map<PeerId, List<AssignedRound>> hands = new HashMap<>();
 
   @ParameterizedTest
   @ValueSource(doubles = {0.1, 0.5, 0.97})
   void bothKindsOfDataShouldBeTakenOnce(double ownTurns) {
     SampleLedger samples = new SampleLedger(new ShardChoice.Shared(), 2, 4);
+    RunCoordinator coordinator = new RunCoordinator(new BatchSize(4, 0), STEPS, samples);
     PeerLedger ledger =
-        PeerLedger.ofSharedData(
+        new PeerLedger(
+            coordinator,
             PeerProgress.NONE,
             PeerPlan.of(1, 2, 100),
-            samples,
-            STEPS,
             PeerLedger.HandOver.TO_NEIGHBOUR,
             this);
-    ledger.extraSteps(true);
-    ledger.joined(PEERS.stream().map(ExtraRoundsTest::member).toList(), _ -> true, 0);
+    coordinator.members().extraSteps(true);
+    coordinator.members().admit(PEERS.get(1), true, false);
+    ledger.joined(
+        PEERS.stream()
+            .map(id -> new KnownPeer(id, coordinator.members(), new Link(new LinkTimes())))
+            .toList(),
+        _ -> true,
+        0);
     List<Long> ofRun = new ArrayList<>();
     List<Long> own = new ArrayList<>();
     SplittableRandom random = new SplittableRandom(1);
 
-    for (int at = 1; at < 5000 && ledger.batchesDone().orElseThrow() < STEPS; at++) {
+    for (int at = 1; at < 5000 && !coordinator.finished(); at++) {
       boolean isOwn = random.nextDouble() < ownTurns;
       PeerId worker = PEERS.get(isOwn ? 1 : 0);
-      for (DealtRound round : hands.get(worker).stream().limit(1).toList()) {
+      for (AssignedRound round : hands.get(worker).stream().limit(1).toList()) {
         LongStream.range(round.start(), round.start() + round.steps())
             .forEach(step -> (isOwn ? own : ofRun).add(isOwn ? step : 2 * step + round.shard()));
         RoundReport report = new RoundReport(round.steps(), 10 * round.steps(), 1, 1, 0);
         RoundReceipt receipt =
-            new RoundReceipt(round.number(), at, Map.of(), new byte[0], null, 1, false);
+            new RoundReceipt(round.number(), at, at, Map.of(), new byte[0], null, 1, false);
         assertThat(
                 ledger.finished(new Decision.Mixed(worker, report, at, 0, 0, 1, 0, 1), receipt, at))
             .isTrue();
@@ -68,18 +76,16 @@ final class ExtraRoundsTest implements PeerLedger.Workers {
     return LongStream.range(0, count).boxed().toList();
   }
 
-  private static KnownPeer member(PeerId id) {
-    return new KnownPeer(
-        id, new PeerMembership.Abilities(id.slot() == 1, false), new Link(new LinkTimes()));
-  }
-
   @Override
-  public void deal(PeerId worker, List<DealtRound> rounds, boolean reminder) {
+  public void assign(PeerId worker, List<AssignedRound> rounds, boolean reminder) {
     hands.put(worker, rounds);
   }
 
   @Override
   public void release(PeerId worker) {}
+
+  @Override
+  public void decided(Decision decision) {}
 
   @Override
   public void goBack(PeerProgress to, List<PeerId> joining) {}

@@ -10,16 +10,21 @@ import java.util.stream.IntStream;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
+import org.estafette.algorithm.coordinator.RunCoordinator;
 import org.estafette.algorithm.ledger.Loop;
 import org.estafette.algorithm.ledger.LoopLedger;
 import org.estafette.algorithm.ledger.RecordedDeals;
 import org.estafette.algorithm.ledger.SampleLedger;
+import org.estafette.algorithm.pace.BatchSize;
 import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.scheduler.Link;
 import org.estafette.algorithm.scheduler.LinkTimes;
 import org.junit.jupiter.api.Test;
 
-/** Peers' deals through reports, losses, loops and restarts; see {@link RecordedDeals}. */
+/**
+ * The rounds that peers are assigned while they report, die, change loops and restart; see {@link
+ * RecordedDeals}.
+ */
 final class PeerDealsTest implements PeerLedger.Workers {
   private static final int WORKERS = 3;
   private static final int EVENTS = 150;
@@ -28,8 +33,9 @@ final class PeerDealsTest implements PeerLedger.Workers {
 
   private final SplittableRandom random = new SplittableRandom(1);
   private final List<String> lines = new ArrayList<>();
-  private final Map<PeerId, List<DealtRound>> hands = new HashMap<>();
+  private final Map<PeerId, List<AssignedRound>> hands = new HashMap<>();
   private final Map<PeerId, Long> reported = new HashMap<>();
+  private RunCoordinator coordinator;
   private PeerLedger ledger;
   private Loop loop = new Loop(0, 20, 0);
 
@@ -50,8 +56,9 @@ final class PeerDealsTest implements PeerLedger.Workers {
 
   private void run(String name, ShardChoice choice, int batch, long budget) throws IOException {
     SampleLedger samples = new SampleLedger(choice, WORKERS, batch);
-    ledger = PeerLedger.ofSharedData(PeerProgress.NONE, PLAN, samples, budget, HAND_OVER, this);
-    ledger.open(loop, 0);
+    coordinator = new RunCoordinator(new BatchSize(batch, 0), budget, samples);
+    ledger = new PeerLedger(coordinator, PeerProgress.NONE, PLAN, HAND_OVER, this);
+    coordinator.open(loop);
     ledger.joined(
         IntStream.range(0, WORKERS).mapToObj(s -> member(PeerId.worker(s), false)).toList(),
         _ -> true,
@@ -66,9 +73,10 @@ final class PeerDealsTest implements PeerLedger.Workers {
         ledger.left(worker, false, at);
       } else if (event < 6) {
         mean(worker, at, event == 3);
-      } else if (event == 6 || ledger.batchesDone().orElseThrow() >= loop.end()) {
+      } else if (event == 6 || coordinator.position() >= loop.end()) {
         loop = RecordedDeals.after(loop, random);
-        ledger.open(loop, at);
+        coordinator.open(loop);
+        ledger.assignToIdle(at);
       } else {
         report(worker, at);
       }
@@ -77,8 +85,8 @@ final class PeerDealsTest implements PeerLedger.Workers {
   }
 
   private KnownPeer member(PeerId id, boolean divides) {
-    KnownPeer member =
-        new KnownPeer(id, new PeerMembership.Abilities(false, divides), new Link(new LinkTimes()));
+    coordinator.members().admit(id, false, divides);
+    KnownPeer member = new KnownPeer(id, coordinator.members(), new Link(new LinkTimes()));
     member.pace = divides ? new RoundPace(3, 1, 1, random.nextInt(1, 9) / 8.0) : null;
     return member;
   }
@@ -101,19 +109,19 @@ final class PeerDealsTest implements PeerLedger.Workers {
       ledger.tick(at);
       return;
     }
-    DealtRound dealt = hands.get(worker).getFirst();
+    AssignedRound dealt = hands.get(worker).getFirst();
     int steps = Math.max(1, dealt.steps() - random.nextInt(4) / 3);
     reported.put(worker, (long) at);
     ledger.finished(
         new Decision.Mixed(worker, new RoundReport(steps, 10, 1, 1, 0), at, 0, 0, 1, 0, 1),
-        new RoundReceipt(dealt.number(), at, Map.of(), new byte[0], null, dealt.share(), false),
+        new RoundReceipt(dealt.number(), at, at, Map.of(), new byte[0], null, dealt.share(), false),
         at);
-    lines.add(worker + " reports " + steps + ", done " + ledger.samplesDone());
+    lines.add(worker + " reports " + steps + ", done " + coordinator.samplesDone());
   }
 
   @Override
-  public void deal(PeerId worker, List<DealtRound> rounds, boolean reminder) {
-    for (DealtRound r : rounds) {
+  public void assign(PeerId worker, List<AssignedRound> rounds, boolean reminder) {
+    for (AssignedRound r : rounds) {
       if (!hands.getOrDefault(worker, List.of()).contains(r)) {
         lines.add(
             "%s gets %s: %s x %s from %s:%x at %s"
@@ -128,6 +136,9 @@ final class PeerDealsTest implements PeerLedger.Workers {
   public void release(PeerId worker) {
     lines.add(worker + " may go");
   }
+
+  @Override
+  public void decided(Decision decision) {}
 
   @Override
   public void goBack(PeerProgress to, List<PeerId> joining) {

@@ -10,8 +10,10 @@ import java.util.Set;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
+import org.estafette.algorithm.coordinator.RunCoordinator;
 import org.estafette.algorithm.ledger.SampleLedger;
 import org.estafette.algorithm.ledger.Samples;
+import org.estafette.algorithm.pace.BatchSize;
 import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.scheduler.Link;
 import org.estafette.algorithm.scheduler.LinkTimes;
@@ -23,19 +25,21 @@ final class PeerLedgerTest implements PeerLedger.Workers {
   private static final PeerId A = PeerId.worker(0);
   private static final PeerId B = PeerId.worker(1);
 
-  private final Map<PeerId, List<DealtRound>> hands = new HashMap<>();
+  private final Map<PeerId, List<AssignedRound>> hands = new HashMap<>();
   private final List<String> told = new ArrayList<>();
+  private final RunCoordinator coordinator =
+      new RunCoordinator(
+          BatchSize.INDIVISIBLE, 8, new SampleLedger(new ShardChoice.Shared(), 2, 1));
   private final PeerLedger ledger =
-      PeerLedger.ofSharedData(
+      new PeerLedger(
+          coordinator,
           PeerProgress.NONE,
           PeerPlan.of(1, 2, 100).withTimeout(10),
-          new SampleLedger(new ShardChoice.Shared(), 2, 1),
-          8,
           PeerLedger.HandOver.TO_NEIGHBOUR,
           this);
 
   @Override
-  public void deal(PeerId worker, List<DealtRound> rounds, boolean reminder) {
+  public void assign(PeerId worker, List<AssignedRound> rounds, boolean reminder) {
     hands.put(worker, rounds);
   }
 
@@ -45,26 +49,29 @@ final class PeerLedgerTest implements PeerLedger.Workers {
   }
 
   @Override
+  public void decided(Decision decision) {}
+
+  @Override
   public void goBack(PeerProgress to, List<PeerId> joining) {
     told.add("back to " + to.steps() + " " + joining);
   }
 
-  private static KnownPeer member(PeerId id, boolean divides) {
-    return new KnownPeer(
-        id, new PeerMembership.Abilities(false, divides), new Link(new LinkTimes()));
+  private static KnownPeer member(PeerLedger of, PeerId id, boolean divides) {
+    of.coordinator().members().admit(id, false, divides);
+    return new KnownPeer(id, of.coordinator().members(), new Link(new LinkTimes()));
   }
 
   private void start(boolean secondHasModel) {
     ledger.joined(
-        List.of(member(A, false), member(B, false)),
+        List.of(member(ledger, A, false), member(ledger, B, false)),
         worker -> worker.equals(A) || secondHasModel,
         0);
   }
 
-  private boolean report(PeerId worker, long round, DealtRound dealt) {
+  private boolean report(PeerId worker, long round, AssignedRound dealt) {
     return ledger.finished(
         new Decision.Mixed(worker, new RoundReport(2, 20, 1, 1, 0), round, 0, 0, 1, 0, 1),
-        new RoundReceipt(dealt.number(), round, Map.of(), new byte[0], null, 1, false),
+        new RoundReceipt(dealt.number(), round, round, Map.of(), new byte[0], null, 1, false),
         round);
   }
 
@@ -80,7 +87,7 @@ final class PeerLedgerTest implements PeerLedger.Workers {
   @Test
   void aRepeatedReportShouldCountOnce() {
     start(true);
-    DealtRound first = hands.get(A).getFirst();
+    AssignedRound first = hands.get(A).getFirst();
     train(A, 1);
 
     assertThat(report(A, 1, first)).isFalse();
@@ -103,7 +110,7 @@ final class PeerLedgerTest implements PeerLedger.Workers {
   @Test
   void aStuckWorkersStepsShouldGoToAnIdleOneAndBeNamedIfTheyComeAfterAll() {
     start(true);
-    DealtRound stuck = hands.get(B).getFirst();
+    AssignedRound stuck = hands.get(B).getFirst();
     train(A, 1);
     train(A, 2);
     ledger.tick(5);
@@ -121,21 +128,21 @@ final class PeerLedgerTest implements PeerLedger.Workers {
   void aWorkerThatCannotDivideABatchShouldGetWholeOnesAmongTheOthersParts() {
     int batch = 8;
     PeerLedger mixed =
-        PeerLedger.ofSharedData(
+        new PeerLedger(
+            new RunCoordinator(
+                new BatchSize(batch, 0), 20, new SampleLedger(new ShardChoice.Shared(), 1, batch)),
             PeerProgress.NONE,
             PeerPlan.of(1, 1, 100),
-            new SampleLedger(new ShardChoice.Shared(), 1, batch),
-            20,
             PeerLedger.HandOver.TO_NEIGHBOUR,
             this);
-    KnownPeer dividing = member(A, true);
+    KnownPeer dividing = member(mixed, A, true);
     dividing.pace = new RoundPace(1, 1, 1, 3.0 / batch);
-    mixed.joined(List.of(dividing, member(B, false)), _ -> true, 0);
+    mixed.joined(List.of(dividing, member(mixed, B, false)), _ -> true, 0);
     int[] trained = new int[20 * batch];
 
     for (int round = 1; round < 200; round++) {
       PeerId worker = round % 2 == 0 ? A : B;
-      for (DealtRound dealt : hands.get(worker)) {
+      for (AssignedRound dealt : hands.get(worker)) {
         Samples samples = dealt.samples(batch);
         assertThat(samples.areWholeBatches(batch)).isEqualTo(worker.equals(B));
         for (int i = 0; i < samples.count(); i++) {
@@ -144,26 +151,26 @@ final class PeerLedgerTest implements PeerLedger.Workers {
         mixed.finished(
             new Decision.Mixed(worker, new RoundReport(1, 10, 1, 1, 0), round, 0, 0, 1, 0, 1),
             new RoundReceipt(
-                dealt.number(), round, Map.of(), new byte[0], null, dealt.share(), false),
+                dealt.number(), round, round, Map.of(), new byte[0], null, dealt.share(), false),
             round);
       }
     }
 
     assertThat(trained).containsOnly(1);
-    assertThat(mixed.batchesDone()).hasValue(20);
+    assertThat(mixed.coordinator().finished()).isTrue();
   }
 
   @Test
   void theLastHolderShouldHandInItsModelAtOnceAndAgainAfterItsRound() {
     start(false);
     train(A, 1);
-    ledger.leaving(A, false, 1, 1);
+    ledger.leaving(A, false, 1);
     assertThat(ledger.settle(false, 1)).isTrue();
     mean(1, 0);
     assertThat(ledger.settle(false, 1)).isFalse();
 
     train(A, 2);
-    ledger.leaving(A, true, 2, 2);
+    ledger.leaving(A, true, 2);
     assertThat(ledger.settle(false, 2)).isTrue();
     assertThat(told).isEmpty();
     mean(2, 0);

@@ -10,6 +10,7 @@ import java.util.stream.IntStream;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
+import org.estafette.algorithm.coordinator.RunCoordinator;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.pace.BatchSize;
 import org.estafette.algorithm.pace.LocalSteps;
@@ -20,14 +21,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** When the coordinator gives the peers their work and weights. */
-final class PeerMembershipTest implements PeerLedger.Workers, PeerMembership.Workers {
+final class PeerMembershipTest implements PeerMembership.Workers {
   private static final PeerId FAST = PeerId.worker(0);
   private static final PeerId SLOW = PeerId.worker(1);
 
   private final Map<PeerId, RoundPace> paces = new HashMap<>();
   private final PeerMembership membership =
       new PeerMembership(
-          PeerLedger.ofOwnShards(PeerProgress.NONE, PeerLedger.HandOver.TO_NEIGHBOUR, this),
+          new PeerLedger(
+              new RunCoordinator(BatchSize.INDIVISIBLE, Long.MAX_VALUE, null),
+              PeerProgress.NONE,
+              PeerPlan.of(1, 1, 100),
+              PeerLedger.HandOver.TO_NEIGHBOUR,
+              this),
           new PeerPaces(
               Scheduler.ofPeers(
                   new LocalSteps.ByCost(1, 0.3),
@@ -45,8 +51,8 @@ final class PeerMembershipTest implements PeerLedger.Workers, PeerMembership.Wor
   private void join(int firstSlot, int count, boolean hasModel, double secondsPerStep) {
     List<PeerId> ids =
         IntStream.range(firstSlot, firstSlot + count).mapToObj(PeerId::worker).toList();
-    PeerMembership.Abilities abilities = new PeerMembership.Abilities(false, false);
-    ids.forEach(id -> membership.joined(id, abilities, secondsPerStep));
+
+    ids.forEach(id -> membership.joined(id, secondsPerStep));
     membership.enter(ids, _ -> hasModel, 0);
   }
 
@@ -54,7 +60,7 @@ final class PeerMembershipTest implements PeerLedger.Workers, PeerMembership.Wor
     RoundReport report = new RoundReport(1, 100, seconds, 1, 0);
     membership.finished(
         new Decision.Mixed(worker, report, rounds, neighboursHeard, 0, 1, 0, 1),
-        new RoundReceipt(0, 0, Map.of(), new byte[0], null, 1, false),
+        new RoundReceipt(0, 0, 0, Map.of(), new byte[0], null, 1, false),
         2 * rounds);
   }
 
@@ -131,7 +137,7 @@ final class PeerMembershipTest implements PeerLedger.Workers, PeerMembership.Wor
   public void decided(Decision decision) {}
 
   @Override
-  public void deal(PeerId worker, List<DealtRound> dealt, boolean reminder) {}
+  public void assign(PeerId worker, List<AssignedRound> dealt, boolean reminder) {}
 
   @Override
   public void release(PeerId worker) {}

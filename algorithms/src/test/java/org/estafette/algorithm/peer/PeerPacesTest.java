@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
+import org.estafette.algorithm.coordinator.RunCoordinator;
+import org.estafette.algorithm.pace.BatchSize;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.scheduler.Link;
 import org.estafette.algorithm.scheduler.LinkTimes;
@@ -26,7 +28,10 @@ class PeerPacesTest {
   }
 
   private static KnownPeer member(PeerId id) {
-    return new KnownPeer(id, new PeerMembership.Abilities(false, false), new Link(new LinkTimes()));
+    return new KnownPeer(
+        id,
+        new RunCoordinator(BatchSize.INDIVISIBLE, 1, null).members(),
+        new Link(new LinkTimes()));
   }
 
   private static PeerPaces bySpeed(LocalSteps schedule) {

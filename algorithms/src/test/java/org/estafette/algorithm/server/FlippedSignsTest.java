@@ -73,7 +73,7 @@ class FlippedSignsTest {
     assertThat(rig.effects.decisions(Decision.Quarantined.class))
         .extracting(q -> q.worker().slot(), Decision.Quarantined::reason)
         .containsExactly(tuple(FLIPPED, Refusal.WRONG_DIRECTION));
-    rig.server.ownData(PeerId.worker(FLIPPED), false); // Registering again repairs nothing.
+    rig.server.admit(PeerId.worker(FLIPPED), false, false); // Registering again repairs nothing.
     train(10, SIGNAL, 0.4, -1);
     assertThat(rig.effects.decisions(Decision.Released.class)).isEmpty();
     train(40, SIGNAL, 0.4, 1);
@@ -112,7 +112,7 @@ class FlippedSignsTest {
   void replacingOneOfTwoWorkersShouldClearBoth() {
     start(2);
     train(60, SIGNAL, 0.4, -1);
-    rig.server.ownData(PeerId.worker(FLIPPED), false);
+    rig.server.admit(PeerId.worker(FLIPPED), false, false);
     train(4, SIGNAL, 0.4, 1);
     assertThat(rig.effects.decisions(Decision.Outlier.class))
         .extracting(Decision.Outlier::marked)
@@ -121,7 +121,7 @@ class FlippedSignsTest {
 
   @Test
   void ownDataMayPointElsewhere() {
-    rig.server.ownData(PeerId.worker(FLIPPED), true);
+    rig.server.admit(PeerId.worker(FLIPPED), true, false);
     start(4);
     train(100, SIGNAL, 0.4, -1);
     assertThat(rig.effects.decisions(Decision.Refused.class)).isEmpty();

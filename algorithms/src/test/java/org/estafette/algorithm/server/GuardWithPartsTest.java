@@ -41,8 +41,8 @@ class GuardWithPartsTest {
             StepScale.NORMALIZED,
             new BatchSize(8, 0));
     TwoWorkers run = new TwoWorkers(plan, true);
-    run.rig.server.dividesSteps(PeerId.worker(SLOW), true);
-    run.rig.server.dividesSteps(PeerId.worker(FAST), true);
+    run.rig.server.admit(PeerId.worker(SLOW), false, true);
+    run.rig.server.admit(PeerId.worker(FAST), false, true);
     for (int i = 0; i < 12; i++) {
       round(run, 10, 10);
     }

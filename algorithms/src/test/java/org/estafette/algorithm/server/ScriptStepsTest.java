@@ -10,8 +10,9 @@ import org.junit.jupiter.api.Test;
 final class ScriptStepsTest {
   private static final double QUICK = 0.0078125;
 
-  private final KnownWorkers workers = Policies.asynchronous(TwoWorkers.plan(1000, true)).workers();
-  private final ScriptSteps steps = new ScriptSteps(TwoWorkers.plan(1000, false), workers);
+  private final Policies policies = Policies.asynchronous(TwoWorkers.plan(1000, true));
+private final KnownWorkers workers = policies.workers();
+  private final ScriptSteps steps = new ScriptSteps(TwoWorkers.plan(1000, false), policies.budget().coordinator, workers);
 
   private KnownWorker join(int slot) {
     PeerId id = PeerId.worker(slot);

@@ -87,8 +87,8 @@ final class ServerDealsTest {
       } else if (event == 2) {
         // With only whole batches, the parts that are left have to be completed.
         boolean divide = random.nextBoolean();
-        server.workers.all().forEach(w -> server.dividesSteps(w.id(), divide));
-      } else if (server.budget.exhausted() || (event == 3 && idle())) {
+        server.workers.all().forEach(w -> server.admit(w.id(), false, divide));
+      } else if (server.budget.coordinator.exhausted() || (event == 3 && idle())) {
         loop = RecordedDeals.after(loop, random);
         open();
       } else {
@@ -102,7 +102,7 @@ final class ServerDealsTest {
     LinearOuter outer = new LinearOuter(new Rules.Sgd(1), 1, Precision.FLOAT64);
     ParameterServer fresh = new ParameterServer(plan, Float64Vector.zeros(1), outer);
     for (int slot = 1; slot < WORKERS; slot++) {
-      fresh.dividesSteps(PeerId.worker(slot), true);
+      fresh.admit(PeerId.worker(slot), false, true);
     }
     return fresh;
   }
@@ -146,7 +146,7 @@ final class ServerDealsTest {
               new Header(1, worker.id(), 1, worker.roundNumber(), 1, 0, 0),
               Lease.unpooled(Float32Vector.allocate(1)),
               new RoundReport(steps, 10, 1, 1, 0)));
-      lines.add(worker + " pushes " + steps + ", done " + budget.samplesDone());
+      lines.add(worker + " pushes " + steps + ", done " + budget.coordinator.samplesDone());
     }
   }
 

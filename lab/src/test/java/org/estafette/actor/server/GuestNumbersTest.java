@@ -212,12 +212,13 @@ final class GuestNumbersTest {
               new NeighbourModel(odd ? changed(header) : header, ExchangeTag.MODEL, parameters)));
     }
     long dealt = 0;
-    for (var deal = from.take(WorkerMessage.Deal.class);
+    for (var deal = from.take(WorkerMessage.Assign.class);
         deal.isPresent();
-        deal = from.take(WorkerMessage.Deal.class)) {
+        deal = from.take(WorkerMessage.Assign.class)) {
       dealt = deal.get().rounds().isEmpty() ? dealt : deal.get().rounds().getFirst().number();
     }
-    RoundReceipt receipt = new RoundReceipt(dealt, round, Map.of(), new byte[0], null, 1, false);
+    RoundReceipt receipt =
+        new RoundReceipt(dealt, round, round, Map.of(), new byte[0], null, 1, false);
     ServerMessage.Mixed mixed =
         new ServerMessage.Mixed(
             from.slot,

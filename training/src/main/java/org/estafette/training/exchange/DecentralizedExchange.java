@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntToDoubleFunction;
+import org.estafette.algorithm.coordinator.RunCoordinator;
 import org.estafette.algorithm.guard.GuardState;
 import org.estafette.algorithm.ledger.SampleLedger;
 import org.estafette.algorithm.pace.BatchSize;
@@ -78,8 +79,8 @@ public final class DecentralizedExchange extends Exchange {
       CoordinatedPeer.Reports reports) {
     return new CoordinatedPeer(
         ConfiguredPeers.worker(config, run, setup().model().trained(), first, joins),
-        deals()
-            ? new CoordinatedPeer.Steps.Dealt(setup().feed().shards())
+        assigns()
+            ? new CoordinatedPeer.Steps.Assigned(setup().feed().shards())
             : new CoordinatedPeer.Steps.Own(order -> inRun(order, stepsBefore)),
         longestStep,
         noticeSeconds(),
@@ -97,7 +98,7 @@ public final class DecentralizedExchange extends Exchange {
     Feed feed = setup().feed();
     long shard = order.shard();
     long first = feed.firstStepOfPeer(order.shard());
-    if (!deals() && feed.shards() > 1 && !ownShards()) {
+    if (!assigns() && feed.shards() > 1 && !ownShards()) {
       // It goes through all shards, on steps that no other worker takes.
       shard += CounterRandom.bits(0, order.shardStep()) >>> 2;
       first = order.shard() * feed.budget().steps();
@@ -114,7 +115,7 @@ public final class DecentralizedExchange extends Exchange {
 
   /** With other weights, runs without a server have always ignored {@code shards.choice}. */
   private boolean ownShards() {
-    return !deals()
+    return !assigns()
         && setup().feed().shards() > 1
         && (!config.server().outer().byAgreement()
             || config.shards().choice().name().equals("own"));
@@ -125,27 +126,25 @@ public final class DecentralizedExchange extends Exchange {
     return steps * (config.schedule().perShard() ? 1.0 : config.workers().count());
   }
 
-  /** Whether the coordinator deals the samples, so that each is taken once. */
-  public boolean deals() {
+  /** Whether the coordinator assigns the samples, so that each is taken once. */
+  public boolean assigns() {
     return setup().feed().assigned();
   }
 
-  /** The coordinator's account of a run that goes on from that state, or is new if it is null. */
+  /** The account of a run that goes on from that state, or is new if it is null. */
   public PeerLedger newLedger(@Nullable ServerState resume, PeerLedger.Workers workers) {
     Feed feed = setup().feed();
     BatchSize batch = feed.budget().batch();
-    PeerProgress start = PeerProgress.of(resume, batch);
-    PeerLedger.HandOver handOver = ConfiguredPeers.handOver(config);
-    ShardChoice sharing = feed.sharing();
-    return deals() || sharing instanceof ShardChoice.InStretches
-        ? PeerLedger.ofSharedData(
-            start,
-            ConfiguredPeers.plan(config, 0),
-            new SampleLedger(sharing, feed.shards(), batch.samples()),
-            feed.budget().steps(),
-            handOver,
-            workers)
-        : PeerLedger.ofOwnShards(start, handOver, workers);
+    SampleLedger shared =
+        assigns() || feed.sharing() instanceof ShardChoice.InStretches
+            ? new SampleLedger(feed.sharing(), feed.shards(), batch.samples())
+            : null;
+    return new PeerLedger(
+        new RunCoordinator(batch, feed.budget().steps(), shared),
+        PeerProgress.of(resume, batch),
+        ConfiguredPeers.plan(config, 0),
+        ConfiguredPeers.handOver(config),
+        workers);
   }
 
   /**
@@ -206,7 +205,7 @@ public final class DecentralizedExchange extends Exchange {
   private long samplesToSave(PeerProgress progress) {
     long implied =
         setup().feed().budget().batch().samplesIn(progress.steps(), progress.tokens(), 0);
-    return deals() && progress.samples() != implied ? progress.samples() : 0;
+    return progress.samples() != implied ? progress.samples() : 0;
   }
 
   /** The steps that each worker is taken to have behind it in a run that goes on from a mean. */
@@ -220,17 +219,7 @@ public final class DecentralizedExchange extends Exchange {
 
   /** The samples in a mean, counted in whole batches. */
   public double batches(PeerProgress progress) {
-    return setup()
-        .feed()
-        .budget()
-        .batches(progress.steps(), progress.tokens(), deals() ? progress.samples() : 0);
-  }
-
-  /** The steps of the budget that are done, when so many steps and tokens have been counted. */
-  public long stepsDone(PeerLedger ledger, long steps, long tokens) {
-    return ledger
-        .batchesDone()
-        .orElseGet(() -> setup().feed().budget().wholeSteps(steps, tokens, 0));
+    return (double) progress.samples() / setup().feed().budget().batch().samples();
   }
 
   private PeerPaces newPaces(int places) {

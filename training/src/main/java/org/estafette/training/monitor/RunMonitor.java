@@ -468,6 +468,9 @@ public final class RunMonitor {
                       + " step %,d to step %,d",
                   work.localSteps(),
                   mean.steps())));
+    }
+    // The mean may also have rounds that were withdrawn after it was taken.
+    if (lost != 0 || work.version() != mean.rounds()) {
       goBack(at, mean.tokens(), mean.steps(), batches, mean.rounds());
     }
     return lost > 0;
@@ -578,6 +581,7 @@ public final class RunMonitor {
    */
   private void mixed(double at, Decision.Mixed m) {
     count(at, m.worker(), m.report(), m.share(), work.version() + 1);
+    diverged.applied();
     counts.applied(0, false);
     exchanges.mixed(m);
     write(DecisionMetrics.of(at, m), m.share());

@@ -9,7 +9,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
-import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.peer.PeerProgress;
 
@@ -19,7 +18,8 @@ public final class WorkGaps {
    * What a checkpoint keeps, since a resume does not make up for it.
    *
    * @param lostWorkers workers without a server that went without handing in their model
-   * @param divergedSteps counted steps whose result such workers have discarded
+   * @param divergedSteps counted steps whose result such workers have discarded, in a run of 0.8.0
+   *     or earlier
    * @param irregularSteps see {@link PeerProgress}
    */
   public record Lasting(int lostWorkers, long divergedSteps, long irregularSteps) {
@@ -29,11 +29,11 @@ public final class WorkGaps {
 
   private final Set<PeerId> contributors = new HashSet<>();
   private final Set<Integer> shards = new HashSet<>();
-  private final Set<PeerId> diverged = new HashSet<>();
+
   private final List<List<PeerId>> awaited = new ArrayList<>();
   private Lasting before = Lasting.NONE;
   private PeerProgress mean = PeerProgress.NONE;
-  private long divergedSteps;
+
   private int absentNodes;
   private OptionalLong savedSteps = OptionalLong.empty();
 
@@ -46,17 +46,7 @@ public final class WorkGaps {
   synchronized void decided(Decision decision) {
     switch (decision) {
       case Decision.Applied a -> contributed(a.header().sender(), a.report());
-      case Decision.Refused r
-          when r.reason() == Refusal.DIVERGED || r.reason() == Refusal.NORM_TOO_LARGE ->
-          diverged.add(r.header().sender());
-      case Decision.Joined j -> diverged.remove(j.worker());
-      case Decision.Mixed m -> {
-        if (diverged.remove(m.worker())) {
-          divergedSteps += m.report().steps();
-        } else {
-          contributed(m.worker(), m.report());
-        }
-      }
+      case Decision.Mixed m -> contributed(m.worker(), m.report());
       default -> {}
     }
   }
@@ -96,7 +86,7 @@ public final class WorkGaps {
   public synchronized Lasting lasting() {
     return new Lasting(
         before.lostWorkers() + mean.lost().size(),
-        before.divergedSteps() + divergedSteps,
+        before.divergedSteps(),
         before.irregularSteps() + mean.irregularSteps());
   }
 

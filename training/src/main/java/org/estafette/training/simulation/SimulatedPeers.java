@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.peer.AssignedRound;
 import org.estafette.algorithm.peer.CoordinatedPeer;
-import org.estafette.algorithm.peer.DealtRound;
 import org.estafette.algorithm.peer.Peer;
 import org.estafette.algorithm.peer.PeerLedger;
 import org.estafette.algorithm.peer.PeerMembership;
@@ -39,8 +39,7 @@ import org.jspecify.annotations.Nullable;
  * The coordinator of a simulated run without a server. Its messages take no time. The models that
  * it gets and sends load the lines, but only the final ones are waited for.
  */
-final class SimulatedPeers
-    implements SimulationListener, PeerLedger.Workers, PeerMembership.Workers {
+final class SimulatedPeers implements SimulationListener, PeerMembership.Workers {
   private final RunParts parts;
   private final RunMonitor monitor;
   private final Supplier<PeerSimulator> simulator;
@@ -115,8 +114,8 @@ final class SimulatedPeers
                 new Reports(id));
     peers.put(id, peer);
     monitor.present(id);
-    membership.joined(
-        id, new PeerMembership.Abilities(false, parts.engine().divides()), secondsPerStep);
+    ledger.coordinator().members().admit(id, false, parts.engine().divides());
+    membership.joined(id, secondsPerStep);
     if (started) {
       membership.enter(List.of(id), _ -> !fetches, now());
       noteGraph();
@@ -133,7 +132,7 @@ final class SimulatedPeers
   }
 
   private void keepTicking() {
-    if (!ticking && parts.peers().deals()) {
+    if (!ticking && parts.peers().assigns()) {
       scheduleTick();
     }
   }
@@ -177,8 +176,8 @@ final class SimulatedPeers
   }
 
   @Override
-  public void deal(PeerId worker, List<DealtRound> rounds, boolean reminder) {
-    tell(worker, (peer, effects) -> peer.deal(rounds, reminder, effects));
+  public void assign(PeerId worker, List<AssignedRound> rounds, boolean reminder) {
+    tell(worker, (peer, effects) -> peer.assign(rounds, reminder, effects));
   }
 
   @Override
@@ -216,7 +215,7 @@ final class SimulatedPeers
 
   /** The steps of the budget that are done. */
   long position() {
-    return parts.peers().stepsDone(ledger, monitor.now().localSteps(), monitor.now().tokens());
+    return ledger.coordinator().position();
   }
 
   ExchangeTimes exchangeTimes() {
@@ -364,8 +363,8 @@ final class SimulatedPeers
     }
 
     @Override
-    public void leaving(boolean idle, long sequence) {
-      ledger.leaving(worker, idle, sequence, now());
+    public void leaving(boolean idle) {
+      ledger.leaving(worker, idle, now());
       settle();
     }
   }

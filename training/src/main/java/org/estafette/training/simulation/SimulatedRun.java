@@ -245,7 +245,7 @@ public final class SimulatedRun implements AutoCloseable {
         .mapToObj(PeerId::worker)
         .forEach(server::startedByCoordinator);
     for (int slot = 0; slot < trainers.length; slot++) {
-      server.dividesSteps(PeerId.worker(slot), slot >= chains.length && parts.engine().divides());
+      server.admit(PeerId.worker(slot), false, slot >= chains.length && parts.engine().divides());
     }
     if (config.simulation().parameters() > 0) {
       ServerSchedule.standsFor(server, config.simulation().parameters());

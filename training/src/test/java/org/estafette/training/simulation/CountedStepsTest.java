@@ -65,6 +65,11 @@ final class CountedStepsTest {
           + " simulation.jitter=0.1 simulation.parameters=150000000 simulation.latency=20ms"
           + " guard.norm-factor=off exchange.codec=auto ";
 
+  /** Peers send whole models, so theirs is smaller. */
+  private static final String PEERS = "exchange.codec=none simulation.parameters=1000000 ";
+
+  private static final String UNTUNED = "tuning=off local-steps.count=2 ";
+
   /** The ways in which updates travel. */
   enum Road {
     DIRECT("@first-beside=true"),
@@ -73,24 +78,34 @@ final class CountedStepsTest {
     FRAGMENTS("@guests=true exchange.codec=fragments exchange.overlap=false"),
     UNSCHEDULED(
         "@guests=true exchange.codec=fragments tuning=off local-steps.count=3 outer.rule=sgd"),
-    TOP_K("@guests=true exchange.codec=top-k");
+    TOP_K("@guests=true exchange.codec=top-k"),
+    GOSSIP(PEERS + "strategy=gossip"),
+    RELAY(PEERS + "strategy=relay"),
+    OVERLAPPED_RING(PEERS + UNTUNED + "strategy=gossip topology.kind=ring gossip.overlap=true"),
+    ASYNCHRONOUS_RELAY(PEERS + UNTUNED + "strategy=relay relay.asynchronous=true");
 
     final String settings;
 
     Road(String settings) {
       this.settings = settings;
-    }
+}
+
+boolean hasServer() {
+return !settings.startsWith(PEERS);
+}
   }
 
   enum Trouble {
     NONE,
     KILL,
-    LEAVE,
+LEAVE,
     REFUSAL,
     POOR_NETWORK,
     FAILOVER,
-    INTERRUPT
-  }
+    INTERRUPT,
+/** All workers but one die at once, as when their machine does. */
+KILLS
+}
 
   @TempDir Path dir;
 
@@ -103,7 +118,8 @@ final class CountedStepsTest {
             Stream.of(Trouble.values())
                 // Synchronous workers have no timeout, because their channel loses nothing.
                 .filter(trouble -> road != Road.SYNCHRONOUS || trouble != Trouble.POOR_NETWORK)
-                .flatMap(trouble ->
+                .filter(trouble -> trouble != (road.hasServer() ? Trouble.KILLS : Trouble.FAILOVER))
+.flatMap(trouble ->
                     IntStream.range(0, SEEDS).mapToObj(seed -> Arguments.of(road, trouble, seed))));
   }
 
@@ -129,6 +145,7 @@ final class CountedStepsTest {
     String fault =
         switch (trouble) {
           case KILL -> "{ kind = kill, " + who + ", downtime = 10 }";
+          case KILLS -> IntStream.range(1, workers).mapToObj(slot -> "{ kind = kill, who = worker-" + slot + ", at = " + at + ", downtime = 10 }").collect(Collectors.joining(","));
           case REFUSAL -> "{ kind = poison, " + who + ", venom = nan, seconds = 8 }";
           case POOR_NETWORK ->
               "{ kind = lose, probability = 0.05, at = 5, seconds = 1e6 }, { kind = kill, "
@@ -166,16 +183,15 @@ final class CountedStepsTest {
 
         assertThat(run.finished()).isTrue();
         assertThat(run.model().localSteps()).isEqualTo(STEPS);
-        double[] marks = marks(parts, run.server().parameters());
+        double[] marks = marks(parts, run.model().vectors().get(ServerState.PARAMETERS));
         // The scheduler's momentum of long rounds carries a step further than its weight.
         double momentum = road == Road.UNSCHEDULED ? 1.01 : 1.5;
-        double mostWeight =
-            metrics.stream()
+        // A peer's update weighs most if the peer is alone.
+        double mostWeight = !road.hasServer() ? 1 : metrics.stream()
                 .mapToDouble(m ->
                     m instanceof Metric.PushRecord push && push.weight() > 0 ? push.weight() : 0)
-                .max()
-                .orElseThrow();
-        assertThat(IntStream.range(0, STEPS).filter(step -> marks[step] < LEAST_WEIGHT))
+                .max().orElseThrow();
+assertThat(IntStream.range(0, STEPS).filter(step -> marks[step] < LEAST_WEIGHT))
             .as("the steps that the model lacks")
             .isEmpty();
         assertThat(
@@ -199,7 +215,7 @@ final class CountedStepsTest {
             null,
             HistoryListener.NONE,
             resume,
-            () -> new Marking(layout));
+            () -> new Marking(layout, parts.feed().shards()));
     run.start();
     return run;
   }
@@ -265,20 +281,22 @@ final class CountedStepsTest {
   private final class Marking implements LocalTrainer {
     private final long length;
     private final long[] blocks;
-    private int first;
+    private final int shards;
+private int first;
     private int steps;
 
-    Marking(Layout layout) {
+    Marking(Layout layout, int shards) {
+this.shards = shards;
       this.length = layout.length();
       this.blocks = blocks(layout);
     }
 
     @Override
     public TrainedRound train(TrainOrder order, BooleanSupplier interrupted) {
-      first = Math.toIntExact(order.shardStep());
+      first = Math.toIntExact(order.shardStep() * shards + order.shard());
       steps = 0;
       while (steps < order.steps() && !interrupted.getAsBoolean()) {
-        trained[first + steps++]++;
+        trained[first + shards * steps++]++;
       }
       return new TrainedRound(steps, (long) CONTEXT * steps, 1, 1, 0.01 * steps);
     }
@@ -286,7 +304,7 @@ final class CountedStepsTest {
     @Override
     public void pseudoGradient(FlatVector into) {
       into.fill(0);
-      for (int step = first; step < first + steps; step++) {
+      for (int step = first; step < first + shards * steps; step += shards) {
         for (int i = 0; i < Blocks.SIZE; i++) {
           into.set(blocks[step] + i, MARK);
         }

@@ -2,6 +2,7 @@ package org.estafette.training.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Collection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -169,12 +170,11 @@ final class PromisesTest {
     private final boolean kills;
     private final List<MarkingTrainer.Round> trained = new ArrayList<>();
     private final List<MarkingTrainer.Round> counted = new ArrayList<>();
-    private final Map<MarkingTrainer.Round, String> trainedBy = new HashMap<>();
 
-    /** The rounds of workers that were killed, or have left them to a neighbour that may be. */
-    private final Set<MarkingTrainer.Round> mayBeLost = new HashSet<>();
 
-    private final Set<String> going = new HashSet<>();
+
+
+
     private @Nullable ServerState saved;
     private @Nullable SavedCounters counters;
 
@@ -242,7 +242,7 @@ final class PromisesTest {
                     "{at="
                         + 5 * random.nextInt(1, 6)
                         + ", slot="
-                        + goes(random.nextInt(workers))
+                        + random.nextInt(workers)
                         + ", downtime="
                         + random.nextDouble(10)
                         + "}"));
@@ -250,10 +250,7 @@ final class PromisesTest {
       return ConfigReader.read(null, keys);
     }
 
-    private int goes(int slot) {
-      going.add("worker-" + slot);
-      return slot;
-    }
+
 
     private static void set(Map<String, String> keys, String settings) {
       for (String setting : settings.split(" ", -1)) {
@@ -288,7 +285,7 @@ final class PromisesTest {
             && push.outcome() != Metric.PushStatus.REFUSED) {
           forgetAllBut(monitor.now().localSteps());
           counted.add(trained.get(MarkingTrainer.numberOf(push.loss())));
-          trainedBy.put(counted.getLast(), push.worker());
+          
         }
       });
       if (counters != null) {
@@ -310,7 +307,7 @@ final class PromisesTest {
           boolean all = random.nextBoolean();
           IntStream.range(0, parts.config().workers().count())
               .filter(_ -> all || random.nextBoolean())
-              .forEach(slot -> run.leave(goes(slot)));
+              .forEach(run::leave);
         }
         runFor(run, disturbed && random.nextBoolean() ? random.nextDouble(20) : 5000);
         assertThat(run.now()).as("seconds; the run is stuck").isLessThan(5000);
@@ -349,19 +346,16 @@ final class PromisesTest {
       boolean peers = parts.config().withoutServer();
       boolean fragile =
           peers && ConfiguredPeers.handOver(parts.config()) == PeerLedger.HandOver.THROUGH_MEAN;
-      if (!regions && !fragile && !(kills && peers)) {
+      if (!regions && !fragile) {
         assertThat(kinds).doesNotContain("steps-missing");
       }
       if (!kills && peers) {
         assertThat(monitor.now().updates().wasted()).as("work that was not handed in").isNull();
       }
-      if (peers && !fragile) {
-        trainedBy.values().retainAll(going);
-        mayBeLost.addAll(trainedBy.keySet());
-        going.clear();
-        assertThat(counted.stream().filter(r -> !r.isIn(model) && !mayBeLost.contains(r)))
-            .as("rounds that the model lacks although their worker has stayed")
-            .isEmpty();
+      if (kills && peers) {
+        // The rounds that are withdrawn at a death need not be the run's latest ones.
+        checkModel(model, state, kinds);
+        return;
       }
       if (!kinds.contains("steps-missing")) {
         assertThat(counted.stream().filter(r -> !r.isIn(model)).map(MarkingTrainer.Round::number))
@@ -372,16 +366,28 @@ final class PromisesTest {
             .isGreaterThanOrEqualTo(state.localSteps());
       }
       if (byEpochs && state.finished()) {
-        Map<String, Long> uses =
-            counted.stream()
-                .flatMap(r -> r.examples().stream())
-                .collect(Collectors.groupingBy(example -> example, Collectors.counting()));
-        assertThat(uses.values())
-            .as("uses of each example")
-            .hasSize(objective == Objective.PREFERENCES ? 2 * RECORDS : RECORDS)
-            .containsOnly((long) EPOCHS);
+assertThat(uses(counted)).as("uses of each example").containsOnly((long) EPOCHS);
         assertThat(kinds).doesNotContain("data-left-out", "other-length");
       }
+    }
+
+    private void checkModel(FlatVector model, ServerState state, List<String> kinds) {
+      if (kinds.contains("steps-missing")) {
+        return;
+      }
+      List<MarkingTrainer.Round> inModel = trained.stream().filter(r -> r.isIn(model)).toList();
+      assertThat(steps(inModel.stream())).as("steps in the model").isGreaterThanOrEqualTo(state.localSteps());
+      if (byEpochs && state.finished()) {
+        assertThat(uses(inModel)).allMatch(uses -> uses >= EPOCHS, "is in the model once for each epoch");
+        assertThat(kinds).doesNotContain("data-left-out", "other-length");
+      }
+    }
+
+    /** How often each example is among these rounds, which must have all. */
+    private Collection<Long> uses(List<MarkingTrainer.Round> rounds) {
+      Map<String, Long> uses = rounds.stream().flatMap(r -> r.examples().stream()).collect(Collectors.groupingBy(example -> example, Collectors.counting()));
+      assertThat(uses).hasSize(objective == Objective.PREFERENCES ? 2 * RECORDS : RECORDS);
+      return uses.values();
     }
   }
 }

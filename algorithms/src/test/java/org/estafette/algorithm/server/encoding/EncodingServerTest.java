@@ -209,13 +209,10 @@ class EncodingServerTest {
     }
 
     @Override
-    public void ownData(PeerId who, boolean own) {}
+    public void admit(PeerId worker, boolean ownData, boolean divides) {}
 
     @Override
     public void extraSteps(boolean extra) {}
-
-    @Override
-    public void dividesSteps(PeerId who, boolean divides) {}
 
     @Override
     public void startedByCoordinator(PeerId who) {}

@@ -12,23 +12,18 @@ import org.estafette.algorithm.scheduler.Work;
  * @param position of that step in the learning-rate schedule
  * @param share of a batch that each step has
  */
-public record DealtRound(
+public record AssignedRound(
     long number, int shard, long start, int steps, long position, double share) {
 
   Samples samples(int batch) {
     return Samples.of(start, new Work(steps, share), batch);
   }
 
-  /** So many of its first steps. */
-  DealtRound first(int count) {
-    return new DealtRound(number, shard, start, count, position, share);
+  AssignedRound from(long step) {
+    return new AssignedRound(number, shard, step, steps, position, share);
   }
 
-  DealtRound from(long step) {
-    return new DealtRound(number, shard, step, steps, position, share);
-  }
-
-  DealtRound at(long other) {
-    return new DealtRound(number, shard, start, steps, other, share);
+  AssignedRound at(long other) {
+    return new AssignedRound(number, shard, start, steps, other, share);
   }
 }

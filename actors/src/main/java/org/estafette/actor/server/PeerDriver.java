@@ -4,12 +4,10 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import org.estafette.actor.control.PausableTimers;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.ServerMessage;
@@ -18,9 +16,10 @@ import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
+import org.estafette.algorithm.coordinator.RunCoordinator;
 import org.estafette.algorithm.ledger.Loop;
 import org.estafette.algorithm.ledger.LoopLedger;
-import org.estafette.algorithm.peer.DealtRound;
+import org.estafette.algorithm.peer.AssignedRound;
 import org.estafette.algorithm.peer.PeerLedger;
 import org.estafette.algorithm.peer.PeerMembership;
 import org.estafette.algorithm.peer.PeerProgress;
@@ -35,7 +34,7 @@ import org.estafette.training.record.Metric;
  * Connects the {@link PeerLedger} and the {@link PeerMembership} to the worker actors: it passes
  * the workers' reports in, and the decisions out. Used by the actor's thread.
  */
-final class PeerCoordinator {
+final class PeerDriver {
   private final RunActor.Setup setup;
   private final RunMonitor monitor;
   private final WorkerRegistry workers;
@@ -45,8 +44,6 @@ final class PeerCoordinator {
   private final PeerMembership membership;
   private final PeerGroup group;
   private final PeerNotes notes;
-  private final Set<PeerId> withOwnData = new HashSet<>();
-  private final Set<PeerId> dividing = new HashSet<>();
 
   /**
    * Workers that must join again to get the last mean. They wait here because the ledger and the
@@ -57,13 +54,10 @@ final class PeerCoordinator {
   /** The most steps that a round has been given. */
   private int mostSteps;
 
-  private long budgetSteps;
-  private boolean finished;
-
   /**
    * @param backAtMean is called when the run gives up the workers' models for its last mean
    */
-  PeerCoordinator(
+  PeerDriver(
       ActorContext<ServerMessage> context,
       TimerScheduler<ServerMessage> timers,
       PausableTimers<ServerMessage> pausable,
@@ -100,9 +94,6 @@ final class PeerCoordinator {
             membership,
             setup.parts().peers());
     this.mostSteps = setup.config().localSteps().count();
-    this.budgetSteps = setup.budget().steps();
-    // A run that was killed during its last validation has no steps left to deal.
-    this.finished = ledger.batchesDone().orElse(0) >= budgetSteps;
   }
 
   /** The group that welcomes workers, and tells them who is live. */
@@ -116,46 +107,19 @@ final class PeerCoordinator {
     // A worker that is left out is told so again, because the message may have been lost.
     workers.all().stream()
         .filter(w -> membership.isLeftOut(w.id()))
-        .forEach(PeerCoordinator::tellLeftOut);
+        .forEach(PeerDriver::tellLeftOut);
   }
 
   // Workers that come and go.
 
-  /** Says whether a worker that is about to join trains on data of its own. */
-  void ownData(PeerId worker, boolean own) {
-    if (own) {
-      withOwnData.add(worker);
-    } else {
-      withOwnData.remove(worker);
-    }
-  }
-
-  /** See {@link ModelSource#extraSteps}. */
-  void extraSteps(boolean extra) {
-    membership.extraSteps(extra);
-  }
-
-  /** Says whether a worker that is about to join can train on parts of batches. */
-  void dividesSteps(PeerId worker, boolean divides) {
-    if (divides) {
-      dividing.add(worker);
-    } else {
-      dividing.remove(worker);
-    }
-  }
-
   void joined(RegisteredWorker worker) {
-    PeerId id = worker.id();
-    membership.joined(
-        id,
-        new PeerMembership.Abilities(withOwnData.contains(id), dividing.contains(id)),
-        Double.NaN);
+    membership.joined(worker.id(), Double.NaN);
     group.joined(worker);
   }
 
   /** A worker asks to leave; it is released once its work is safe. */
   void onLeaving(ServerMessage.WantsToLeave m) {
-    ledger.leaving(PeerId.worker(m.slot()), m.idle(), m.sequence(), now());
+    ledger.leaving(PeerId.worker(m.slot()), m.idle(), now());
   }
 
   /** The workers that wait to be released. */
@@ -203,7 +167,7 @@ final class PeerCoordinator {
 
   // Reports.
 
-  /** Whether a round can have had that many steps. Only those of shared data are dealt. */
+  /** Whether a round can have had that many steps. Only those of shared data are assigned. */
   boolean hasOrdered(int steps) {
     return steps <= mostSteps;
   }
@@ -215,7 +179,7 @@ final class PeerCoordinator {
       return false;
     }
     notes.round(PeerId.worker(m.slot()), m.receipt());
-    finished = stepsDone() >= budgetSteps;
+
     return true;
   }
 
@@ -225,13 +189,7 @@ final class PeerCoordinator {
    */
   boolean countLate(ServerMessage.Mixed m) {
     monitor.superseded(m.superseded());
-    Decision.Mixed round = round(m);
-    if (!ledger.finished(round, m.receipt(), now())) {
-      return false;
-    }
-    decided(round);
-    finished = stepsDone() >= budgetSteps;
-    return true;
+    return ledger.finished(round(m), m.receipt(), now());
   }
 
   private static Decision.Mixed round(ServerMessage.Mixed m) {
@@ -326,34 +284,20 @@ final class PeerCoordinator {
     return ledger.hasHolderBesides(going);
   }
 
-  // The budget.
+  // Assignments.
 
-  /** The length of the run, in steps. */
-  long budgetSteps() {
-    return budgetSteps;
+  RunCoordinator coordinator() {
+    return ledger.coordinator();
   }
 
-  /** Changes the length of the run. */
-  void budget(long tokens) {
-    budgetSteps = setup.budget().steps(tokens);
-    ledger.budget(budgetSteps, now());
+  /** Gives the samples that have become available to the workers without a round. */
+  void assignToIdle() {
+    ledger.assignToIdle(now());
   }
 
   /** See {@link ModelSource#loops}. */
   Optional<LoopLedger> loops() {
     return setup.parts().feed().queued() ? Optional.of(new OfScripts()) : Optional.empty();
-  }
-
-  /** Whether the counted rounds have used up the budget. */
-  boolean finished() {
-    return finished;
-  }
-
-  private long stepsDone() {
-    return setup
-        .parts()
-        .peers()
-        .stepsDone(ledger, monitor.now().localSteps(), monitor.now().tokens());
   }
 
   // Decisions.
@@ -380,17 +324,18 @@ final class PeerCoordinator {
   private final class OfScripts implements LoopLedger {
     @Override
     public void open(Loop loop) {
-      ledger.open(loop, now());
+      coordinator().open(loop);
+      assignToIdle();
     }
 
     @Override
     public void parts(PeerId worker, int parts) {
-      membership.parts(worker, parts);
+      coordinator().members().parts(worker, parts);
     }
 
     @Override
     public double done() {
-      return (double) ledger.samplesDone() / Loop.UNITS;
+      return (double) coordinator().samplesDone() / Loop.UNITS;
     }
 
     /** Only the mean of the workers' steps is known. */
@@ -400,7 +345,7 @@ final class PeerCoordinator {
     }
   }
 
-  private final class ToWorkers implements PeerLedger.Workers, PeerMembership.Workers {
+  private final class ToWorkers implements PeerMembership.Workers {
     @Override
     public void leaveOut(PeerId id) {
       RegisteredWorker worker = Objects.requireNonNull(workers.find(id));
@@ -414,7 +359,7 @@ final class PeerCoordinator {
       tell(
           id,
           new WorkerMessage.SetPace(
-              pace.steps(), pace.length(), pace.stride(), stepsDone(), pace.share()));
+              pace.steps(), pace.length(), pace.stride(), coordinator().position(), pace.share()));
     }
 
     @Override
@@ -424,20 +369,20 @@ final class PeerCoordinator {
 
     @Override
     public void decided(Decision decision) {
-      PeerCoordinator.this.decided(decision);
+      PeerDriver.this.decided(decision);
     }
 
     @Override
-    public void deal(PeerId worker, List<DealtRound> dealt, boolean reminder) {
+    public void assign(PeerId worker, List<AssignedRound> assigned, boolean reminder) {
       RegisteredWorker to = workers.find(worker);
       if (to != null) {
-        to.actor().tell(new WorkerMessage.Deal(to.incarnation(), dealt, reminder));
+        to.actor().tell(new WorkerMessage.Assign(to.incarnation(), assigned, reminder));
       }
     }
 
     @Override
     public void release(PeerId worker) {
-      PeerCoordinator.this.release(worker);
+      PeerDriver.this.release(worker);
     }
 
     @Override

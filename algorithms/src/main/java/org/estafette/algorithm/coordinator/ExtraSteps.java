@@ -1,4 +1,4 @@
-package org.estafette.algorithm.ledger;
+package org.estafette.algorithm.coordinator;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -10,7 +10,7 @@ import java.util.Map;
  * <p>Each worker's data gets about as many steps as the run's, spread over the run. Without that
  * limit, a fast worker would repeat its data for as long as a slow one needs for the run's.
  */
-public final class ExtraSteps {
+final class ExtraSteps {
   private final int batch;
 
   /** By slot, the step of its data at which a worker goes on. */
@@ -19,7 +19,7 @@ public final class ExtraSteps {
   /**
    * @param batch the samples of a whole step
    */
-  public ExtraSteps(int batch) {
+  ExtraSteps(int batch) {
     this.batch = batch;
   }
 
@@ -29,17 +29,17 @@ public final class ExtraSteps {
    *
    * @param done the run's samples that are in the model
    */
-  public long next(int slot, long done) {
+  long next(int slot, long done) {
     return places.computeIfAbsent(slot, _ -> done / batch);
   }
 
   /** Whether the worker must wait for the run's data to catch up. */
-  public boolean isAhead(int slot, long done) {
+  boolean isAhead(int slot, long done) {
     return next(slot, done) > done / batch;
   }
 
   /** Counts a round of the worker. */
-  public void add(int slot, long done, int steps) {
+  void add(int slot, long done, int steps) {
     places.put(slot, next(slot, done) + steps);
   }
 }

@@ -11,11 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
+import org.estafette.algorithm.coordinator.Members;
+import org.estafette.algorithm.coordinator.RunCoordinator;
 import org.estafette.algorithm.ledger.Choice;
-import org.estafette.algorithm.ledger.ExtraSteps;
-import org.estafette.algorithm.ledger.Loop;
 import org.estafette.algorithm.ledger.SampleLedger;
 import org.estafette.algorithm.ledger.Samples;
 import org.estafette.algorithm.scheduler.Work;
@@ -24,26 +25,29 @@ import org.estafette.algorithm.server.OpenSteps;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deals each sample of the shared data once to the workers without a server, a few rounds ahead, so
- * that they need not wait for the coordinator.
+ * Keeps each worker without a server supplied with a few rounds of the shared data, so that it need
+ * not wait for the {@link RunCoordinator}.
  *
  * <p>While the configured workers are all there and take the same rounds, each gets the shard with
  * its number, so the run does not depend on who reports first. Otherwise each gets the earliest
  * steps that are left.
  */
-final class StepDealer {
-  /** The rounds that one worker has been dealt. */
+final class RoundsAhead {
+  /** The rounds that one worker has been assigned. */
   private static final class Holdings {
     final KnownPeer worker;
-    final List<DealtRound> rounds = new ArrayList<>();
+    final List<AssignedRound> rounds = new ArrayList<>();
 
     /** Rounds that others have got because it was overdue. */
-    final List<DealtRound> overdue = new ArrayList<>();
+    final List<AssignedRound> overdue = new ArrayList<>();
 
     /** Batches per second; 0 before its first round. */
     double speed;
 
     double since;
+
+    /** Its rounds that were overdue or unusable. */
+    int failures;
 
     Holdings(KnownPeer worker) {
       this.worker = worker;
@@ -51,28 +55,23 @@ final class StepDealer {
   }
 
   private final PeerPlan plan;
+  private final RunCoordinator coordinator;
+  private final Members members;
   private final SampleLedger ledger;
   private final PeerLedger.Workers workers;
   private final Map<PeerId, Holdings> holdings = new TreeMap<>();
-  private final ExtraSteps extra;
-  private boolean extraSteps;
+
   private boolean ownShards;
   private double speeds;
   private double longestRound;
   private long irregular;
-  private long roundsDealt;
+  private long roundsAssigned;
 
-  /** The whole batches of the run. */
-  private long budget;
-
-  /** The samples of the rounds that count. */
-  private long done;
-
-  StepDealer(PeerPlan plan, SampleLedger ledger, long budget, PeerLedger.Workers workers) {
+  RoundsAhead(PeerPlan plan, RunCoordinator coordinator, PeerLedger.Workers workers) {
     this.plan = plan;
-    this.ledger = ledger;
-    this.extra = new ExtraSteps(ledger.batch());
-    this.budget = budget;
+    this.coordinator = coordinator;
+    this.members = coordinator.members();
+    this.ledger = coordinator.ledger();
     this.workers = workers;
     this.ownShards = plan.pace() != PeerPlan.Pace.ASYNCHRONOUS;
   }
@@ -83,7 +82,7 @@ final class StepDealer {
     ownShards &=
         holdings.size() == ledger.shards()
             && joined.stream().allMatch(worker -> worker.id.slot() < ledger.shards());
-    joined.forEach(worker -> deal(Objects.requireNonNull(holdings.get(worker.id)), at));
+    joined.forEach(worker -> assign(Objects.requireNonNull(holdings.get(worker.id)), at));
   }
 
   /** The worker takes no more steps, so others get its rounds. */
@@ -92,30 +91,22 @@ final class StepDealer {
     if (held != null) {
       ownShards = false;
       speeds -= held.speed;
-      held.rounds.forEach(round -> giveBack(round, 0));
-      dealToIdle(at);
+      takeBack(held);
     }
-  }
-
-  /** See {@link PeerLedger#extraSteps}. */
-  void extraSteps(boolean on) {
-    extraSteps = on;
+    assignToIdle(at);
   }
 
   private boolean takesExtraSteps(Holdings held) {
-    return extraSteps && held.worker.abilities.ownData();
+    return members.takesExtraSteps(held.worker.id);
   }
 
-  /**
-   * The run's steps that a report completes, which are none for extra steps. Null if the report is
-   * a repetition, or comes too late.
-   */
-  @Nullable List<DealtRound> finished(PeerId worker, long number, RoundReport report, double at) {
+  /** Takes a reported round off its worker; null if the report is a repetition, or too late. */
+  @Nullable AssignedRound finished(PeerId worker, long number, RoundReport report, double at) {
     Holdings held = holdings.get(worker);
     if (held == null) {
       return null;
     }
-    DealtRound round =
+    AssignedRound round =
         held.rounds.stream().filter(r -> r.number() == number).findAny().orElse(null);
     if (round == null || report.steps() < 1 || report.steps() > round.steps()) {
       irregular += held.overdue.removeIf(r -> r.number() == number) ? report.steps() : 0;
@@ -123,59 +114,68 @@ final class StepDealer {
     }
     held.rounds.remove(round);
     held.since = at;
-    giveBack(round, takesExtraSteps(held) ? 0 : report.steps());
     if (report.seconds() > 0 && Double.isFinite(report.seconds())) {
       longestRound = Math.max(report.seconds(), longestRound);
       speeds -= held.speed;
       held.speed = round.share() / report.secondsPerStep();
       speeds += held.speed;
     }
-    if (takesExtraSteps(held)) {
-      extra.add(worker.slot(), done, report.steps());
-      deal(held, at);
-      dealToIdle(at);
-      return List.of();
-    }
-    done += round.first(report.steps()).samples(ledger.batch()).count();
-    deal(held, at);
-    idle().stream().filter(this::takesExtraSteps).forEach(waiting -> deal(waiting, at));
-    return List.of(round.first(report.steps()));
+    return round;
   }
 
-  private void deal(Holdings held, double at) {
+  /** Replaces a round that the coordinator has counted. */
+  void counted(PeerId worker, double at) {
+    Holdings held = Objects.requireNonNull(holdings.get(worker));
+    assign(held, at);
+    // Extra steps give their samples back, and other steps let a worker with extra ones go on.
+    idle().stream()
+        .filter(waiting -> takesExtraSteps(held) || takesExtraSteps(waiting))
+        .forEach(waiting -> assign(waiting, at));
+  }
+
+  /** Replaces a round whose update was unusable. Idle workers get its samples first. */
+  void failed(PeerId worker, double at) {
+    Holdings held = Objects.requireNonNull(holdings.get(worker));
+    held.failures++;
+    ownShards = false;
+    assignToIdle(at);
+    assign(held, at);
+  }
+
+  private void assign(Holdings held, double at) {
     PeerId worker = held.worker.id;
     held.since = held.rounds.isEmpty() ? at : held.since;
-    boolean divides = held.worker.divides();
-    if (!divides && nobodyCanTakeTheRest()) {
-      int shard = earliest(true);
-      done -= shard < 0 ? 0 : ledger.completeBatch(shard);
+    if (nobodyCanTakeTheRest(worker)) {
+      int shard = ledger.earliest(new Choice(coordinator.totalSamples(), false, false));
+      if (shard >= 0) {
+        coordinator.completeBatch(shard);
+      }
     }
     ownShards =
         ownShards
             && holdings.values().stream()
                 .allMatch(each -> takesFirstPace(each) && !takesExtraSteps(each));
     Work work = workOf(held);
-    boolean ahead = takesExtraSteps(held) && extra.isAhead(worker.slot(), done);
+    boolean ahead = coordinator.isAhead(worker);
     while (!ahead && (held.rounds.isEmpty() || getsAnother(held, work))) {
       long position = taken();
-      DealtRound round =
-          take(worker.slot(), ownShards ? worker.slot() : earliest(divides), work, divides);
+      AssignedRound round = take(worker, ownShards ? worker.slot() : earliest(worker), work);
       if (round == null) {
         break;
       }
       held.rounds.add(ownShards ? round : round.at(position));
     }
-    workers.deal(worker, forWorker(held), false);
+    workers.assign(worker, forWorker(held), false);
   }
 
   /** The rounds as their worker is told of them. Extra steps have their own place in its data. */
-  private List<DealtRound> forWorker(Holdings held) {
+  private List<AssignedRound> forWorker(Holdings held) {
     if (!takesExtraSteps(held)) {
       return List.copyOf(held.rounds);
     }
-    List<DealtRound> rounds = new ArrayList<>();
-    long step = extra.next(held.worker.id.slot(), done);
-    for (DealtRound round : held.rounds) {
+    List<AssignedRound> rounds = new ArrayList<>();
+    long step = coordinator.nextExtraStep(held.worker.id);
+    for (AssignedRound round : held.rounds) {
       rounds.add(round.from(step));
       step += round.steps();
     }
@@ -183,51 +183,46 @@ final class StepDealer {
   }
 
   /** Consecutive samples for that work, or for less; null if the shard has none left. */
-  private @Nullable DealtRound take(int slot, int shard, Work work, boolean divides) {
-    if (shard < 0 || batchesLeft() == 0) {
+  private @Nullable AssignedRound take(PeerId worker, int shard, Work work) {
+    if (shard < 0 || !coordinator.available()) {
       return null;
     }
     long taken = taken();
-    Work most = work.withSteps((int) Math.min(work.steps(), batchesLeft() / work.share()));
-    Samples samples = ledger.take(slot, shard, most, choice(divides));
+    Samples samples = coordinator.assign(worker, shard, work, false);
     if (samples == null) {
       return null;
     }
     int batch = ledger.batch();
     long position = ledger.inOrder() ? samples.first() / batch * ledger.shards() : taken;
     double share = samples.work(batch).share();
-    return new DealtRound(
-        ++roundsDealt, shard, samples.step(batch), samples.steps(), position, share);
+    return new AssignedRound(
+        ++roundsAssigned, shard, samples.step(batch), samples.steps(), position, share);
   }
 
-  /** Takes back a round, except for so many first steps. */
-  private void giveBack(DealtRound round, int steps) {
-    ledger.giveBack(round.shard(), round.samples(ledger.batch()).after(steps), false);
+  private void takeBack(Holdings held) {
+    held.rounds.forEach(
+        round -> coordinator.takeBack(round.shard(), round.samples(ledger.batch()), false));
   }
 
-  private Choice choice(boolean divides) {
-    return new Choice(budget * ledger.batch(), !divides, false);
-  }
-
-  private int earliest(boolean divides) {
-    return ledger.earliest(choice(divides));
+  private int earliest(PeerId worker) {
+    return ledger.earliest(coordinator.choice(worker, false));
   }
 
   /** The whole batches that have been taken. */
   private long taken() {
-    return ledger.taken() / ledger.batch();
+    return coordinator.assignedSamples() / ledger.batch();
   }
 
   /** The last of them may be a part. */
   private long batchesLeft() {
-    return Math.max(0, Math.min(budget, ledger.loop().end()) - taken());
+    return Math.max(0, coordinator.total() - taken());
   }
 
   /** Whether at most parts of batches are left, and nobody who could train on them. */
-  private boolean nobodyCanTakeTheRest() {
+  private boolean nobodyCanTakeTheRest(PeerId worker) {
     return holdings.values().stream()
-            .allMatch(held -> held.rounds.isEmpty() && !held.worker.divides())
-        && earliest(false) < 0;
+            .allMatch(held -> held.rounds.isEmpty() && !members.divides(held.worker.id))
+        && earliest(worker) < 0;
   }
 
   private boolean takesFirstPace(Holdings held) {
@@ -254,16 +249,19 @@ final class StepDealer {
         && (ownShards || batchesLeft() * held.speed >= (ahead + 2.0) * work.batches() * speeds);
   }
 
-  /** Those that have been overdue come last, or two of them could pass a round back and forth. */
+  /**
+   * Workers whose rounds have failed come last, or two of them could pass a round back and forth.
+   */
   private List<Holdings> idle() {
     return holdings.values().stream()
         .filter(held -> held.rounds.isEmpty())
-        .sorted(Comparator.comparingInt(held -> held.overdue.size()))
+        .sorted(Comparator.comparingInt(held -> held.failures))
         .toList();
   }
 
-  private void dealToIdle(double at) {
-    idle().forEach(held -> deal(held, at));
+  /** Gives the samples that have become available to the workers without a round. */
+  void assignToIdle(double at) {
+    idle().forEach(held -> assign(held, at));
   }
 
   /** Repeats what may have been lost, and gives the rounds of a stuck worker to idle ones. */
@@ -276,36 +274,16 @@ final class StepDealer {
           && !held.rounds.isEmpty()
           && at - held.since > limit) {
         ownShards = false;
-        held.rounds.forEach(round -> giveBack(round, 0));
+        takeBack(held);
         held.overdue.addAll(held.rounds);
+        held.failures += held.rounds.size();
         held.rounds.clear();
       }
-      workers.deal(worker, forWorker(held), true);
+      workers.assign(worker, forWorker(held), true);
     });
     if (batchesLeft() > 0) {
-      idle.forEach(held -> deal(held, at));
+      idle.forEach(held -> assign(held, at));
     }
-  }
-
-  void budget(long batches, double at) {
-    budget = batches;
-    dealToIdle(at);
-  }
-
-  /** See {@link SampleLedger#open}. */
-  void open(Loop loop, double at) {
-    done += ledger.open(loop);
-    dealToIdle(at);
-  }
-
-  /** The samples that count, without those of these rounds. */
-  long samplesDone(List<DealtRound> undone) {
-    return done - undone.stream().mapToLong(round -> round.samples(ledger.batch()).count()).sum();
-  }
-
-  /** The same in whole batches, with all rounds. */
-  long batchesDone() {
-    return done / ledger.batch();
   }
 
   /** Steps that were taken twice. */
@@ -314,24 +292,26 @@ final class StepDealer {
   }
 
   /** See {@link SampleLedger#missing}; the rounds that workers hold are not done either. */
-  List<OpenSteps> open(List<DealtRound> undone) {
-    List<DealtRound> all = new ArrayList<>(undone);
-    holdings.values().forEach(held -> all.addAll(held.rounds));
+  List<OpenSteps> open(List<ModelHolders.Counted> undone) {
     int batch = ledger.batch();
+    List<AssignedRound> held = holdings.values().stream().flatMap(h -> h.rounds.stream()).toList();
     return OpenSamples.of(
         ledger.missing(shard ->
-            all.stream().filter(r -> r.shard() == shard).map(r -> r.samples(batch)).toList()),
+            Stream.concat(
+                    undone.stream()
+                        .filter(r -> r.shard() == shard)
+                        .map(ModelHolders.Counted::samples),
+                    held.stream().filter(r -> r.shard() == shard).map(r -> r.samples(batch)))
+                .toList()),
         batch);
   }
 
-  /** Begins anew, without workers. */
+  /** Begins anew, without workers, after the coordinator has. */
   void restore(PeerProgress progress) {
     holdings.clear();
-    done = progress.samples();
     speeds = 0;
     irregular = progress.irregularSteps();
-    ownShards &= progress.open().isEmpty() && done % ledger.batch() == 0;
-    ledger.restore(done, OpenSamples.ranges(progress.open(), ledger.batch()));
-    done += ledger.open(ledger.loop());
+    ownShards &= progress.open().isEmpty() && progress.samples() % ledger.batch() == 0;
+    coordinator.open(ledger.loop());
   }
 }
