@@ -148,7 +148,7 @@ final class MeanModelTest {
     private final TestProbe<WorkerMessage> probe = TestProbe.create(system);
     private final ActorRef<ServerMessage> runActor;
     private final WorkerMessage.PeerRegistered admitted;
-private long reportedRound;
+    private long reportedRound;
 
     PlayedWorker(ActorRef<ServerMessage> runActor, String key) {
       this.runActor = runActor;
@@ -186,7 +186,13 @@ private long reportedRound;
       parameters.vector().fill(0.5);
       Header h =
           new Header(
-              run, PeerId.worker(admitted.slot()), admitted.incarnation(), 1, 0, wanted.id(), reportedRound);
+              run,
+              PeerId.worker(admitted.slot()),
+              admitted.incarnation(),
+              1,
+              0,
+              wanted.id(),
+              reportedRound);
       runActor.tell(
           new ServerMessage.Deliver(new NeighbourModel(h, ExchangeTag.MODEL, parameters)));
     }
@@ -230,7 +236,7 @@ private long reportedRound;
               0,
               new RoundReceipt(0, 0, 0, Map.of(), new byte[0], null, 1, false)));
       both.get(slot).reportedRound = 1;
-runActor.tell(new ServerMessage.WantsToLeave(slot, 1, true));
+      runActor.tell(new ServerMessage.WantsToLeave(slot, 1, true));
     }
     both.forEach(PlayedWorker::answers);
     both.forEach(worker -> worker.awaited(WorkerMessage.MayLeave.class));

@@ -18,7 +18,8 @@ final class ModelHoldersTest {
   private void report(int slot, long round, Map<Integer, Long> averaged) {
     PeerId worker = PeerId.worker(slot);
     holders.averaged(
-        new Decision.Mixed(worker, new RoundReport(1, 1, 1, 1, 0), round, averaged.size(), 0, 1, 0, 1),
+        new Decision.Mixed(
+            worker, new RoundReport(1, 1, 1, 1, 0), round, averaged.size(), 0, 1, 0, 1),
         new RoundReceipt(0, round - 1, round, averaged, new byte[0], null, 1, false));
     holders.counted(new Counted(holders.add(worker), round, round - 1, 0, new Samples(0, 1, 1), 1));
   }

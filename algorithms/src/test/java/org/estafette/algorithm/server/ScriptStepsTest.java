@@ -11,8 +11,9 @@ final class ScriptStepsTest {
   private static final double QUICK = 0.0078125;
 
   private final Policies policies = Policies.asynchronous(TwoWorkers.plan(1000, true));
-private final KnownWorkers workers = policies.workers();
-  private final ScriptSteps steps = new ScriptSteps(TwoWorkers.plan(1000, false), policies.budget().coordinator, workers);
+  private final KnownWorkers workers = policies.workers();
+  private final ScriptSteps steps =
+      new ScriptSteps(TwoWorkers.plan(1000, false), policies.budget().coordinator, workers);
 
   private KnownWorker join(int slot) {
     PeerId id = PeerId.worker(slot);

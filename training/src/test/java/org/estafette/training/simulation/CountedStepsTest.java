@@ -88,24 +88,24 @@ final class CountedStepsTest {
 
     Road(String settings) {
       this.settings = settings;
-}
+    }
 
-boolean hasServer() {
-return !settings.startsWith(PEERS);
-}
+    boolean hasServer() {
+      return !settings.startsWith(PEERS);
+    }
   }
 
   enum Trouble {
     NONE,
     KILL,
-LEAVE,
+    LEAVE,
     REFUSAL,
     POOR_NETWORK,
     FAILOVER,
     INTERRUPT,
-/** All workers but one die at once, as when their machine does. */
-KILLS
-}
+    /** All workers but one die at once, as when their machine does. */
+    KILLS
+  }
 
   @TempDir Path dir;
 
@@ -119,7 +119,7 @@ KILLS
                 // Synchronous workers have no timeout, because their channel loses nothing.
                 .filter(trouble -> road != Road.SYNCHRONOUS || trouble != Trouble.POOR_NETWORK)
                 .filter(trouble -> trouble != (road.hasServer() ? Trouble.KILLS : Trouble.FAILOVER))
-.flatMap(trouble ->
+                .flatMap(trouble ->
                     IntStream.range(0, SEEDS).mapToObj(seed -> Arguments.of(road, trouble, seed))));
   }
 
@@ -145,7 +145,11 @@ KILLS
     String fault =
         switch (trouble) {
           case KILL -> "{ kind = kill, " + who + ", downtime = 10 }";
-          case KILLS -> IntStream.range(1, workers).mapToObj(slot -> "{ kind = kill, who = worker-" + slot + ", at = " + at + ", downtime = 10 }").collect(Collectors.joining(","));
+          case KILLS ->
+              IntStream.range(1, workers)
+                  .mapToObj(slot ->
+                      "{ kind = kill, who = worker-" + slot + ", at = " + at + ", downtime = 10 }")
+                  .collect(Collectors.joining(","));
           case REFUSAL -> "{ kind = poison, " + who + ", venom = nan, seconds = 8 }";
           case POOR_NETWORK ->
               "{ kind = lose, probability = 0.05, at = 5, seconds = 1e6 }, { kind = kill, "
@@ -187,11 +191,17 @@ KILLS
         // The scheduler's momentum of long rounds carries a step further than its weight.
         double momentum = road == Road.UNSCHEDULED ? 1.01 : 1.5;
         // A peer's update weighs most if the peer is alone.
-        double mostWeight = !road.hasServer() ? 1 : metrics.stream()
-                .mapToDouble(m ->
-                    m instanceof Metric.PushRecord push && push.weight() > 0 ? push.weight() : 0)
-                .max().orElseThrow();
-assertThat(IntStream.range(0, STEPS).filter(step -> marks[step] < LEAST_WEIGHT))
+        double mostWeight =
+            !road.hasServer()
+                ? 1
+                : metrics.stream()
+                    .mapToDouble(m ->
+                        m instanceof Metric.PushRecord push && push.weight() > 0
+                            ? push.weight()
+                            : 0)
+                    .max()
+                    .orElseThrow();
+        assertThat(IntStream.range(0, STEPS).filter(step -> marks[step] < LEAST_WEIGHT))
             .as("the steps that the model lacks")
             .isEmpty();
         assertThat(
@@ -282,11 +292,11 @@ assertThat(IntStream.range(0, STEPS).filter(step -> marks[step] < LEAST_WEIGHT))
     private final long length;
     private final long[] blocks;
     private final int shards;
-private int first;
+    private int first;
     private int steps;
 
     Marking(Layout layout, int shards) {
-this.shards = shards;
+      this.shards = shards;
       this.length = layout.length();
       this.blocks = blocks(layout);
     }

@@ -2,18 +2,16 @@ package org.estafette.training.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Collection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -171,10 +169,6 @@ final class PromisesTest {
     private final List<MarkingTrainer.Round> trained = new ArrayList<>();
     private final List<MarkingTrainer.Round> counted = new ArrayList<>();
 
-
-
-
-
     private @Nullable ServerState saved;
     private @Nullable SavedCounters counters;
 
@@ -250,8 +244,6 @@ final class PromisesTest {
       return ConfigReader.read(null, keys);
     }
 
-
-
     private static void set(Map<String, String> keys, String settings) {
       for (String setting : settings.split(" ", -1)) {
         keys.put(setting.split("=", 2)[0], setting.split("=", 2)[1]);
@@ -285,7 +277,6 @@ final class PromisesTest {
             && push.outcome() != Metric.PushStatus.REFUSED) {
           forgetAllBut(monitor.now().localSteps());
           counted.add(trained.get(MarkingTrainer.numberOf(push.loss())));
-          
         }
       });
       if (counters != null) {
@@ -366,7 +357,7 @@ final class PromisesTest {
             .isGreaterThanOrEqualTo(state.localSteps());
       }
       if (byEpochs && state.finished()) {
-assertThat(uses(counted)).as("uses of each example").containsOnly((long) EPOCHS);
+        assertThat(uses(counted)).as("uses of each example").containsOnly((long) EPOCHS);
         assertThat(kinds).doesNotContain("data-left-out", "other-length");
       }
     }
@@ -376,16 +367,22 @@ assertThat(uses(counted)).as("uses of each example").containsOnly((long) EPOCHS)
         return;
       }
       List<MarkingTrainer.Round> inModel = trained.stream().filter(r -> r.isIn(model)).toList();
-      assertThat(steps(inModel.stream())).as("steps in the model").isGreaterThanOrEqualTo(state.localSteps());
+      assertThat(steps(inModel.stream()))
+          .as("steps in the model")
+          .isGreaterThanOrEqualTo(state.localSteps());
       if (byEpochs && state.finished()) {
-        assertThat(uses(inModel)).allMatch(uses -> uses >= EPOCHS, "is in the model once for each epoch");
+        assertThat(uses(inModel))
+            .allMatch(uses -> uses >= EPOCHS, "is in the model once for each epoch");
         assertThat(kinds).doesNotContain("data-left-out", "other-length");
       }
     }
 
     /** How often each example is among these rounds, which must have all. */
     private Collection<Long> uses(List<MarkingTrainer.Round> rounds) {
-      Map<String, Long> uses = rounds.stream().flatMap(r -> r.examples().stream()).collect(Collectors.groupingBy(example -> example, Collectors.counting()));
+      Map<String, Long> uses =
+          rounds.stream()
+              .flatMap(r -> r.examples().stream())
+              .collect(Collectors.groupingBy(example -> example, Collectors.counting()));
       assertThat(uses).hasSize(objective == Objective.PREFERENCES ? 2 * RECORDS : RECORDS);
       return uses.values();
     }
