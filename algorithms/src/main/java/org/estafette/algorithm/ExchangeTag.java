@@ -11,20 +11,26 @@ import java.util.Locale;
  *     trees
  * @param mass weight of the vector: in RelaySum the number of workers whose models are in the sum,
  *     in push-sum the weight w; 1 for a plain model
+ * @param steps local steps of the sender's round; 0 if the message follows none
  */
-public record ExchangeTag(int exchange, int part, double mass) {
+public record ExchangeTag(int exchange, int part, double mass, int steps) {
+  public ExchangeTag(int exchange, int part, double mass) {
+    this(exchange, part, mass, 0);
+  }
+
   /**
    * @throws IllegalArgumentException if a number is negative or the mass is not finite
    */
   public ExchangeTag {
-    if (exchange < 0 || part < 0 || !(mass >= 0 && mass < Double.POSITIVE_INFINITY)) {
+    if (exchange < 0 || part < 0 || steps < 0 || !(mass >= 0 && mass < Double.POSITIVE_INFINITY)) {
       throw new IllegalArgumentException(
           String.format(
               Locale.ROOT,
-              "tag exchange=%d, part=%d, mass=%s (expected >= 0, mass finite)",
+              "tag exchange=%d, part=%d, mass=%s, steps=%d (expected >= 0, mass finite)",
               exchange,
               part,
-              mass));
+              mass,
+              steps));
     }
   }
 

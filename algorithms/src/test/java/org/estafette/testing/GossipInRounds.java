@@ -7,8 +7,8 @@ import org.estafette.algorithm.method.Methods;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.peer.GraphView;
-import org.estafette.algorithm.peer.PeerMethod;
-import org.estafette.algorithm.peer.PeerMethodProvider;
+import org.estafette.algorithm.peer.PeerAlgorithm;
+import org.estafette.algorithm.peer.PeerAlgorithmProvider;
 import org.estafette.algorithm.peer.PeerPlan;
 import org.estafette.algorithm.peer.PeerPlan.Pace;
 import org.estafette.algorithm.peer.PeerProvider;
@@ -20,19 +20,19 @@ import org.estafette.topology.Topologies;
 import org.estafette.topology.TopologyOptions;
 
 /** Every registered gossip method that can run in synchronous rounds, with its default options. */
-public record GossipInRounds(PeerMethodProvider provider) {
+public record GossipInRounds(PeerAlgorithmProvider provider) {
   private static final Methods<PeerProvider> METHODS =
       Methods.of(PeerProvider.class, StrategyKind.GOSSIP);
 
   public static List<String> names() {
     return METHODS.all().stream()
-        .filter(p -> p instanceof PeerMethodProvider && p.paces().contains(Pace.SYNCHRONOUS))
+        .filter(p -> p instanceof PeerAlgorithmProvider && p.paces().contains(Pace.SYNCHRONOUS))
         .map(p -> p.methodInfo().name())
         .toList();
   }
 
   public static GossipInRounds of(String name) {
-    return new GossipInRounds((PeerMethodProvider) METHODS.get(name));
+    return new GossipInRounds((PeerAlgorithmProvider) METHODS.get(name));
   }
 
   private PeerProvider.Request request() {
@@ -45,7 +45,7 @@ public record GossipInRounds(PeerMethodProvider provider) {
         OptionValues.of(provider.methodInfo().options(), Map.of()));
   }
 
-  public PeerMethod make(Layout layout, Precision precision) {
+  public PeerAlgorithm make(Layout layout, Precision precision) {
     return provider.method(request(), layout, precision);
   }
 

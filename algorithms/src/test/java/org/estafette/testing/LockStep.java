@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
@@ -18,7 +19,7 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.View;
 import org.estafette.algorithm.peer.GraphView;
-import org.estafette.algorithm.peer.PeerMethod;
+import org.estafette.algorithm.peer.PeerAlgorithm;
 import org.estafette.algorithm.peer.PeerPlan;
 import org.estafette.algorithm.peer.PeerWorker;
 import org.estafette.algorithm.train.TrainOrder;
@@ -28,6 +29,7 @@ import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
 import org.estafette.memory.VectorPool;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs workers without a server in lock step, to replay traces exactly. Messages arrive immediately
@@ -53,7 +55,7 @@ public final class LockStep implements AutoCloseable {
     double[] loaded = {};
     long ordered;
     boolean live = true;
-    Decision.Mixed mixed;
+    Decision.@Nullable Mixed mixed;
 
     Node(int slot, PeerWorker peer) {
       this.slot = slot;
@@ -129,7 +131,7 @@ public final class LockStep implements AutoCloseable {
   public LockStep(
       PeerPlan plan,
       GraphView graphView,
-      IntFunction<PeerMethod> methods,
+      IntFunction<PeerAlgorithm> methods,
       double[][] starts,
       double rate,
       Step step) {
@@ -159,7 +161,7 @@ public final class LockStep implements AutoCloseable {
     return new View(PeerId.worker(node.slot), 1, generation, live);
   }
 
-  private static ExchangeTag tag(Message message) {
+  private static @Nullable ExchangeTag tag(Message message) {
     return switch (message) {
       case NeighbourModel m -> m.tag();
       case NeighbourShare s -> s.tag();
@@ -257,9 +259,9 @@ public final class LockStep implements AutoCloseable {
     }
   }
 
-  /** The decision that ended a worker's last round; null if it has not ended. */
+  /** The decision that ended a worker's last round, which must have ended. */
   public Decision.Mixed mixed(int slot) {
-    return nodes.get(slot).mixed;
+    return Objects.requireNonNull(nodes.get(slot).mixed);
   }
 
   public double[] parameters(int slot) {

@@ -1,10 +1,24 @@
 package org.estafette.testing;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.estafette.algorithm.Event;
+import org.estafette.algorithm.ExchangeTag;
+import org.estafette.algorithm.Message;
+import org.estafette.algorithm.NeighbourModel;
+import org.estafette.algorithm.NeighbourShare;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.Update;
+import org.estafette.algorithm.View;
+import org.estafette.algorithm.peer.GraphView;
 import org.estafette.algorithm.peer.Neighbourhood;
-import org.estafette.algorithm.peer.PeerMethod;
+import org.estafette.algorithm.peer.PeerAlgorithm;
+import org.estafette.algorithm.peer.PeerPlan;
+import org.estafette.algorithm.peer.PeerWorker;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
@@ -12,6 +26,7 @@ import org.estafette.algorithm.train.TrainerState;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.VectorPool;
+import org.estafette.simulation.MessagesOnly;
 
 /** All workers of a decentralised method in lock step: round by round, exchange by exchange. */
 public final class MethodsInStep {
@@ -27,121 +42,111 @@ public final class MethodsInStep {
     boolean lost(long round, int from, int to);
   }
 
-  private record InFlight(int from, int to, int part, double mass, Lease values) {}
+  private record InFlight(int from, int to, Update update) {}
 
-  private final List<? extends PeerMethod> methods;
-  private final List<? extends LocalTrainer> trainers;
-  private final List<FlatVector> x;
-  private final Graph graph;
+  private final List<Worker> workers = new ArrayList<>();
+  private final ArrayDeque<InFlight> wire = new ArrayDeque<>();
   private final Loss loss;
   private final FlatVector steps;
-  private final FlatVector delta;
   private final VectorPool pool;
-  private final List<Neighbourhood> places = new ArrayList<>();
   private long round;
   private int exchanges;
 
   public MethodsInStep(
-      List<? extends PeerMethod> methods,
+      List<? extends PeerAlgorithm> methods,
       List<? extends LocalTrainer> trainers,
       List<FlatVector> x,
       Graph graph,
       Loss loss) {
-    this.methods = methods;
-    this.trainers = trainers;
-    this.x = x;
-    this.graph = graph;
     this.loss = loss;
     FlatVector first = x.getFirst();
     this.steps = trainers.getFirst().precision().zeros(first.length());
-    this.delta = first.precision().zeros(first.length());
     this.pool = VectorPool.unbounded("lock step", first.precision(), first.length());
-    for (int i = 0; i < methods.size(); i++) {
-      places.add(graph.around(i, 0, 0));
-      methods.get(i).rewire(places.get(i), 1);
-      methods.get(i).begin(x.get(i));
+    boolean varying =
+        IntStream.range(1, 16)
+            .anyMatch(k -> !graph.around(0, k / 2, k % 2).equals(graph.around(0, 0, 0)));
+    GraphView view =
+        new GraphView() {
+          @Override
+          public Neighbourhood around(PeerId self, SortedSet<PeerId> live, long r, int exchange) {
+            return graph.around(self.slot(), r - 1, exchange);
+          }
+
+          @Override
+          public boolean varying() {
+            return varying;
+          }
+        };
+    SortedSet<PeerId> all = new TreeSet<>();
+    IntStream.range(0, methods.size()).forEach(i -> all.add(PeerId.worker(i)));
+    PeerPlan plan = PeerPlan.of(1, 1, Long.MAX_VALUE).withTimeout(1);
+    for (PeerId id : all) {
+      int i = id.slot();
+      PeerWorker peer = PeerWorker.starting(plan, view, methods.get(i), x.get(i));
+      Worker worker = new Worker(i, methods.get(i), trainers.get(i), peer);
+      worker.peer.on(new Event.Started(new View(id, 1, 1, all), 0), worker);
+      workers.add(worker);
     }
   }
 
   /** Takes {@code local} local steps on each worker, then the exchanges that the methods want. */
   public void round(int local) {
-    for (int i = 0; i < methods.size(); i++) {
-      train(i, local);
-    }
-    exchanges = 0;
-    List<Integer> active = new ArrayList<>();
-    for (int i = 0; i < methods.size(); i++) {
-      active.add(i);
-    }
-    while (!active.isEmpty()) {
-      exchange(active);
-      exchanges++;
-    }
+    exchanges = 1;
+    workers.forEach(worker -> worker.takeSteps(local));
+    do {
+      for (InFlight f = wire.poll(); f != null; f = wire.poll()) {
+        if (loss.lost(round, f.from(), f.to())) {
+          f.update().discard();
+        } else {
+          Worker to = workers.get(f.to());
+          to.peer.on(new Event.Received(f.update(), round), to);
+        }
+      }
+      for (Worker worker : workers) {
+        worker.peer.on(new Event.TimerFired("neighbours", round), worker);
+      }
+    } while (!wire.isEmpty() || workers.stream().anyMatch(w -> w.peer.round() <= round));
     round++;
   }
 
-  private void train(int i, int local) {
-    LocalTrainer trainer = trainers.get(i);
-    PeerMethod method = methods.get(i);
-    List<FlatVector> moments = method.moments();
-    if (!moments.isEmpty()) {
-      trainer.restore(new TrainerState(trainer.state().optimizerStep(), moments));
-    }
-    trainer.load(method.trainingPoint(x.get(i)));
-    long taken = round * local;
-    TrainedRound done = trainer.train(new TrainOrder(local, i, taken, taken, 1), () -> false);
-    trainer.pseudoGradient(steps);
-    delta.copyFrom(steps);
-    method.trained(x.get(i), delta, done.rate());
-  }
+  private final class Worker implements MessagesOnly {
+    final int slot;
+    final PeerAlgorithm method;
+    final LocalTrainer trainer;
+    final PeerWorker peer;
 
-  private void exchange(List<Integer> active) {
-    for (int i = 0; i < methods.size(); i++) {
-      Neighbourhood place = graph.around(i, round, exchanges);
-      if (!place.equals(places.get(i))) {
-        places.set(i, place);
-        methods.get(i).rewire(place, 1);
-      }
+    Worker(int slot, PeerAlgorithm method, LocalTrainer trainer, PeerWorker peer) {
+      this.peer = peer;
+      this.slot = slot;
+      this.method = method;
+      this.trainer = trainer;
     }
-    List<InFlight> letters = new ArrayList<>();
-    for (int i : active) {
-      for (int part = 0; part < methods.get(i).parts(); part++) {
-        compose(i, part, places.get(i), letters);
-      }
-    }
-    for (InFlight messageId : letters) {
-      if (loss.lost(round, messageId.from(), messageId.to())) {
-        messageId.values().close();
-      } else {
-        methods
-            .get(messageId.to())
-            .receive(
-                PeerId.worker(messageId.from()),
-                messageId.part(),
-                messageId.mass(),
-                messageId.values());
-      }
-    }
-    active.removeIf(i -> !methods.get(i).average(x.get(i)));
-  }
 
-  private void compose(int i, int part, Neighbourhood place, List<InFlight> letters) {
-    PeerMethod method = methods.get(i);
-    Lease shared = null;
-    double mass = 0;
-    for (PeerId to : place.to()) {
-      if (!(place.carries(to, part) && method.exchangesWith(to))) {
-        continue;
+    void takeSteps(int local) {
+      List<FlatVector> moments = method.moments();
+      if (!moments.isEmpty()) {
+        trainer.restore(new TrainerState(trainer.state().optimizerStep(), moments));
       }
-      Lease lease;
-      if (shared != null) {
-        lease = shared.retain();
-      } else {
-        lease = pool.lease();
-        mass = method.compose(to, part, lease.vector());
-        shared = method.alike() ? lease : null;
-      }
-      letters.add(new InFlight(i, to.slot(), part, mass, lease));
+      trainer.load(peer.parameters());
+      long taken = round * local;
+      TrainedRound done = trainer.train(new TrainOrder(local, slot, taken, taken, 1), () -> false);
+      trainer.pseudoGradient(steps);
+      Lease delta = pool.lease();
+      delta.vector().copyFrom(steps);
+      peer.on(new Event.RoundTrained(round + 1, done, 1, delta, false, round), this);
+    }
+
+    @Override
+    public void send(PeerId to, Message message) {
+      ExchangeTag tag =
+          message instanceof NeighbourModel m ? m.tag() : ((NeighbourShare) message).tag();
+      exchanges = Math.max(exchanges, tag.exchange() + 1);
+      wire.add(new InFlight(slot, to.slot(), (Update) message));
+    }
+
+    @Override
+    public Lease lease() {
+      return pool.lease();
     }
   }
 

@@ -9,8 +9,10 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.Decision;
+import org.estafette.algorithm.mailbox.FifoQueue;
+import org.estafette.algorithm.mailbox.QueueOptions;
 import org.estafette.algorithm.peer.GraphView;
-import org.estafette.algorithm.peer.PeerMethod;
+import org.estafette.algorithm.peer.PeerAlgorithm;
 import org.estafette.algorithm.peer.PeerPlan;
 import org.estafette.algorithm.peer.PeerWorker;
 import org.estafette.algorithm.peer.relay.Fill;
@@ -58,14 +60,14 @@ class PeerSimulatorTest {
           new PeerSimulator(
               simulation,
               (slot, incarnation) -> {
-                PeerMethod method = new RelaySgd(Fill.HOLD, 10, Precision.FLOAT64);
+                PeerAlgorithm method = new RelaySgd(Fill.HOLD, 10, Precision.FLOAT64);
                 Float64Vector x = Float64Vector.zeros(10);
                 boolean late = simulation.joins().stream().anyMatch(j -> j.slot() == slot);
                 return new SimulatedWorkerParts<>(
                     incarnation > 1 || late
                         ? PeerWorker.joining(plan, tree, method, x)
                         : PeerWorker.starting(plan, tree, method, x),
-                    method.delivery(plan.pace()).newMailbox(64),
+                    new FifoQueue(QueueOptions.of(64, 1)),
                     trainer,
                     StepTime.constant(1 + 0.1 * (slot % 7)));
               },
@@ -107,7 +109,7 @@ class PeerSimulatorTest {
   @Test
   void synchronousRoundsShouldBeThoseOfWorkersInStepBitForBit() {
     RandomQuadratics.Gradients gradients = TASK.gradients(0.1, 3);
-    List<PeerMethod> methods = new ArrayList<>();
+    List<PeerAlgorithm> methods = new ArrayList<>();
     for (int i = 0; i < N; i++) {
       methods.add(new RelaySgd(Fill.HOLD, 10, Precision.FLOAT64));
     }
@@ -207,7 +209,7 @@ class PeerSimulatorTest {
       PeerPlan plan,
       SimulationPlan simulation,
       GraphView graph,
-      Supplier<PeerMethod> method,
+      Supplier<PeerAlgorithm> method,
       VectorPool pool,
       HistoryListener history) {
     int length = (int) pool.length();
@@ -224,14 +226,14 @@ class PeerSimulatorTest {
     return new PeerSimulator(
         simulation,
         (slot, incarnation) -> {
-          PeerMethod own = method.get();
+          PeerAlgorithm own = method.get();
           boolean late = simulation.joins().stream().anyMatch(j -> j.slot() == slot);
           Float64Vector x = Float64Vector.zeros(length);
           return new SimulatedWorkerParts<>(
               incarnation > 1 || late
                   ? PeerWorker.joining(plan, graph, own, x)
                   : PeerWorker.starting(plan, graph, own, x),
-              own.delivery(plan.pace()).newMailbox(64),
+              new FifoQueue(QueueOptions.of(64, 1)),
               trainer,
               StepTime.constant(slot == 3 ? 0.3 : 1 + 0.1 * slot));
         },
@@ -300,11 +302,11 @@ class PeerSimulatorTest {
   }
 
   /** What links that take a second for each number add to three rounds. */
-  private static double secondsOnLinks(long length, Supplier<PeerMethod> method) {
+  private static double secondsOnLinks(long length, Supplier<PeerAlgorithm> method) {
     return seconds(length, method, new Link(0, 1)) - seconds(length, method, new Link(0, 0));
   }
 
-  private static double seconds(long length, Supplier<PeerMethod> method, Link link) {
+  private static double seconds(long length, Supplier<PeerAlgorithm> method, Link link) {
     VectorPool pool = VectorPool.unbounded("test", Precision.FLOAT64, length);
     try (PeerSimulator simulator =
         simulator(

@@ -8,8 +8,10 @@ import java.util.List;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
+import org.estafette.algorithm.mailbox.FifoQueue;
+import org.estafette.algorithm.mailbox.QueueOptions;
 import org.estafette.algorithm.peer.GraphView;
-import org.estafette.algorithm.peer.PeerMethod;
+import org.estafette.algorithm.peer.PeerAlgorithm;
 import org.estafette.algorithm.peer.PeerPlan;
 import org.estafette.algorithm.peer.PeerWorker;
 import org.estafette.algorithm.peer.relay.Fill;
@@ -60,13 +62,13 @@ class PeerFaultsTest {
         new PeerSimulator(
             SimulationPlan.of(N, new Link(0.1, 0)).faulty(new FaultPlan(3, plan)),
             (slot, incarnation) -> {
-              PeerMethod method = new RelaySgd(Fill.HOLD, 2, Precision.FLOAT64);
+              PeerAlgorithm method = new RelaySgd(Fill.HOLD, 2, Precision.FLOAT64);
               Float64Vector x = Float64Vector.zeros(2);
               return new SimulatedWorkerParts<>(
                   incarnation > 1
                       ? PeerWorker.joining(rules, chain, method, x)
                       : PeerWorker.starting(rules, chain, method, x),
-                  method.delivery(rules.pace()).newMailbox(16),
+                  new FifoQueue(QueueOptions.of(16, 1)),
                   trainer,
                   StepTime.constant(1));
             },

@@ -32,9 +32,9 @@ import org.estafette.algorithm.peer.AssignedRound;
 import org.estafette.algorithm.peer.CoordinatedPeer;
 import org.estafette.algorithm.peer.GraphView;
 import org.estafette.algorithm.peer.Peer;
+import org.estafette.algorithm.peer.PeerAlgorithm;
 import org.estafette.algorithm.peer.PeerLedger;
 import org.estafette.algorithm.peer.PeerMembership;
-import org.estafette.algorithm.peer.PeerMethod;
 import org.estafette.algorithm.peer.PeerPaces;
 import org.estafette.algorithm.peer.PeerPlan;
 import org.estafette.algorithm.peer.PeerProgress;
@@ -406,7 +406,7 @@ final class StableCrowdsTest {
 
     private SimulatedWorkerParts<Peer> worker(int slot) {
       PeerId id = PeerId.worker(slot);
-      PeerMethod method =
+      PeerAlgorithm method =
           (relay ? new RelaySweep.Provider() : new DpSgd.Provider())
               .method(
                   new PeerProvider.Request(PLAN, 1, 0.9, 0.999, 0, OptionValues.none()),
@@ -430,7 +430,7 @@ final class StableCrowdsTest {
         membership.enter(List.of(id), _ -> false, simulator.now());
       }
       return new SimulatedWorkerParts<>(
-          peer, method.delivery(PLAN.pace()).newMailbox(1024), trainer(), jumping(seconds));
+          peer, new FifoQueue(QueueOptions.of(1024, 1)), trainer(), jumping(seconds));
     }
 
     private GraphView graph(int size) {

@@ -95,6 +95,7 @@ final class ExamplesTest {
   @CsvSource({
     "lion, 64000, 0.9",
     "deadline, 32000, 0.9",
+    "impatient, 32000, 0.9",
     "newest, 128000, 0.9",
     "elastic, 128000, 0.9"
   })

@@ -2,6 +2,8 @@ package org.estafette.actor.worker;
 
 import akka.actor.typed.javadsl.ActorContext;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.estafette.actor.control.PausableTimers;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.Decision;
@@ -28,6 +30,7 @@ final class LocalEffects implements Effects, AutoCloseable {
   private final WorkerSlot slot;
   private final PausableTimers<WorkerMessage> timers;
   private final NextVectors next;
+  private final Map<String, Double> figures = new TreeMap<>();
   private boolean roundUnderWay;
   private boolean training;
 
@@ -148,6 +151,14 @@ final class LocalEffects implements Effects, AutoCloseable {
   @Override
   public void decided(Decision decision) {
     context.getLog().debug("{}: {}", key, decision);
+    if (decision instanceof Decision.Figure(String name, double value)) {
+      figures.put(name, value);
+    }
+  }
+
+  /** The latest figures of the worker's mailbox. */
+  Map<String, Double> figures() {
+    return figures;
   }
 
   /** Releases the vectors that were loaded for a round that has not begun. */

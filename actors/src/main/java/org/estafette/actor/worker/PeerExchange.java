@@ -17,6 +17,7 @@ import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
+import org.estafette.algorithm.Ending;
 import org.estafette.algorithm.Event;
 import org.estafette.algorithm.ExchangeTag;
 import org.estafette.algorithm.ForwardingEffects;
@@ -59,6 +60,7 @@ final class PeerExchange implements WorkerExchange {
   private final UpdateSink sink;
   private final @Nullable UpdateMessageQueue mailbox;
   private long supersededReported;
+  private long supersededInWorker;
   private Map<Integer, WorkerMessage.Address> addresses = Map.of();
   private long generation = -1;
   private WorkerMessage.@Nullable PeerRegistered registered;
@@ -313,6 +315,9 @@ final class PeerExchange implements WorkerExchange {
       long began = System.nanoTime();
       peer.on(event, effects);
       computing.add(System.nanoTime() - began);
+      if (mailbox != null) {
+        mailbox.advancedTo(peer.round());
+      }
     } else if (event instanceof Event.Received r && r.message() instanceof Update u) {
       u.discard();
     }
@@ -406,7 +411,8 @@ final class PeerExchange implements WorkerExchange {
 
     @Override
     public void finished(Decision.Mixed m, RoundReceipt receipt) {
-      long superseded = mailbox == null ? 0 : mailbox.superseded() - supersededReported;
+      long superseded =
+          supersededInWorker + (mailbox == null ? 0 : mailbox.superseded()) - supersededReported;
       supersededReported += superseded;
       RoundReport r = m.report();
       server.tell(
@@ -506,6 +512,11 @@ final class PeerExchange implements WorkerExchange {
         default -> {}
       }
       super.decided(decision);
+    }
+
+    @Override
+    public void ended(Header message, Ending ending) {
+      supersededInWorker += ending == Ending.SUPERSEDED ? 1 : 0;
     }
 
     private ServerMessage refused(int self, Decision.Refused r) {

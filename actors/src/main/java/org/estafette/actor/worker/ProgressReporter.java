@@ -115,6 +115,7 @@ final class ProgressReporter implements AutoCloseable {
   /** A round's figures for display. The mean of a long round would lag behind a rising reward. */
   Map<String, Double> figures(TrainedRound soFar) {
     Map<String, Double> figures = new TreeMap<>(soFar.figures());
+    figures.putAll(local.figures());
     setup.parts().rewards().ifPresent(rewards -> figures.putAll(rewards.recentFigures()));
     return figures;
   }

@@ -1,5 +1,6 @@
 package org.estafette.actor.mailbox;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -14,8 +15,10 @@ import com.typesafe.config.ConfigFactory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Queue;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -30,7 +33,6 @@ import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.mailbox.Admission;
 import org.estafette.algorithm.mailbox.FifoQueue;
-import org.estafette.algorithm.mailbox.GossipQueue;
 import org.estafette.algorithm.mailbox.MergingQueue;
 import org.estafette.algorithm.mailbox.QueueOptions;
 import org.estafette.algorithm.mailbox.UpdateQueue;
@@ -77,7 +79,7 @@ final class UpdateMailboxTest {
 
     @Override
     public Object failed(RuntimeException cause) {
-      return new Failed(cause.getMessage());
+      return new Failed(requireNonNull(cause.getMessage()));
     }
   }
 
@@ -175,7 +177,7 @@ final class UpdateMailboxTest {
     UpdateMessageQueue queue =
         MailboxRegistry.get(Adapter.toClassic(KIT.system())).find(Adapter.toClassic(actor));
     assertThat(queue).isNotNull();
-    return queue;
+    return requireNonNull(queue);
   }
 
   private void open(int expected) {
@@ -212,7 +214,7 @@ final class UpdateMailboxTest {
 
   @Test
   void shouldCountWhatANewerModelOfTheSameWorkerSuperseded() {
-    ActorRef<Command> actor = held(new GossipQueue(QueueOptions.of(1024, 1)));
+    ActorRef<Command> actor = held(new NewestOfEach());
     for (int i = 1; i <= 4; i++) {
       actor.tell(new Push(model(0, i)));
     }
@@ -317,5 +319,35 @@ final class UpdateMailboxTest {
     }
     assertThat(queue.dequeue()).isNull();
     assertThat(queue.numberOfMessages()).isZero();
+  }
+
+  /** A user's queue that keeps only the newest model of each sender. */
+  private static final class NewestOfEach implements UpdateQueue {
+    private final SequencedMap<PeerId, Update> waiting = new LinkedHashMap<>();
+
+    @Override
+    public Admission offer(Update update) {
+      Update older = waiting.put(update.header().sender(), update);
+      if (older == null) {
+        return new Admission.Accepted();
+      }
+      older.discard();
+      return new Admission.Superseded(older.header());
+    }
+
+    @Override
+    public @Nullable Update poll() {
+      return ready() ? waiting.pollFirstEntry().getValue() : null;
+    }
+
+    @Override
+    public boolean ready() {
+      return !waiting.isEmpty();
+    }
+
+    @Override
+    public int size() {
+      return waiting.size();
+    }
   }
 }

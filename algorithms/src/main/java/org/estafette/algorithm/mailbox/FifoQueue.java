@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.method.MethodInfo;
+import org.estafette.algorithm.method.StrategyKind;
 import org.jspecify.annotations.Nullable;
 
 /** Delivers updates in order of arrival; refuses those beyond its capacity. */
@@ -46,7 +47,7 @@ public final class FifoQueue implements UpdateQueue {
 
   /** {@code estafette.mailbox = "fifo"}. */
   @AutoService(MailboxProvider.class)
-  public static final class Provider implements MailboxProvider {
+  public static class Provider implements MailboxProvider {
     @Override
     public MethodInfo methodInfo() {
       return MethodInfo.of("fifo", "The method of the other keys, in order of arrival.");
@@ -55,6 +56,26 @@ public final class FifoQueue implements UpdateQueue {
     @Override
     public UpdateQueue create(QueueOptions options) {
       return new FifoQueue(options);
+    }
+  }
+
+  /** {@code estafette.mailbox = "gossip"}, whose worker sorts the updates itself. */
+  @AutoService(MailboxProvider.class)
+  public static final class OfGossip extends Provider {
+    @Override
+    public MethodInfo methodInfo() {
+      return MethodInfo.of("gossip", "Gossip; sets strategy.")
+          .only(StrategyKind.RELAY, StrategyKind.GOSSIP);
+    }
+  }
+
+  /** {@code estafette.mailbox = "relay"}, whose worker sorts the updates itself. */
+  @AutoService(MailboxProvider.class)
+  public static final class OfRelay extends Provider {
+    @Override
+    public MethodInfo methodInfo() {
+      return MethodInfo.of("relay", "RelaySum; sets strategy.")
+          .only(StrategyKind.RELAY, StrategyKind.GOSSIP);
     }
   }
 }

@@ -16,7 +16,8 @@ import org.estafette.memory.FlatVector;
  * death is assigned again. A checkpoint holds the mailbox's {@linkplain Context#vector vectors},
  * but not its fields.
  *
- * <p>A user's mailbox is a class with a public constructor that takes {@link QueueOptions}.
+ * <p>A user's mailbox is a class with a public constructor that takes {@link QueueOptions}. One for
+ * workers without a server extends this interface through {@code PeerMailbox}.
  */
 @API(status = API.Status.STABLE)
 @FunctionalInterface
@@ -76,6 +77,11 @@ public interface Mailbox {
 
     /** Δ, the base minus the sender's parameters. Only read it, and only while the update waits. */
     FlatVector values();
+
+    /** Which of its sender's vectors it is, if a neighbour passes on several in a round. */
+    default int part() {
+      return 0;
+    }
   }
 
   /** What a mailbox sees of the run, and what it can do. It is valid only during a call. */

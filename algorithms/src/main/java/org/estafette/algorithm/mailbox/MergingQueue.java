@@ -38,11 +38,6 @@ public final class MergingQueue implements UpdateQueue {
     this.period = options.period();
   }
 
-  @Override
-  public Delivery delivery() {
-    return Delivery.PUSHES;
-  }
-
   /**
    * {@inheritDoc}
    *

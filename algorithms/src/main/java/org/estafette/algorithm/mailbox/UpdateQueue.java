@@ -20,11 +20,6 @@ public interface UpdateQueue {
   /** The next update; null if nothing can be delivered yet. */
   @Nullable Update poll();
 
-  /** How it delivers; consumers that need something else refuse it. */
-  default Delivery delivery() {
-    return Delivery.EACH;
-  }
-
   /** Whether {@link #poll} would return an update. */
   boolean ready();
 

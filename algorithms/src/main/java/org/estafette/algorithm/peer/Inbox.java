@@ -1,23 +1,28 @@
 package org.estafette.algorithm.peer;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
+import java.util.function.Consumer;
 import org.estafette.algorithm.Decision;
-import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Ending;
+import org.estafette.algorithm.ExchangeTag;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
+import org.estafette.algorithm.mailbox.Mailbox.Arrival;
+import org.estafette.algorithm.peer.IncomingEdge.Waiting;
 import org.estafette.algorithm.peer.PeerPlan.Pace;
+import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A worker's queued messages per incoming edge. Knows which belong to the current graph and whether
- * everything for the next exchange has arrived.
+ * A worker's queued messages per incoming edge. Knows which of them the mailbox gets in the current
+ * exchange, and which are still missing.
  */
 final class Inbox {
   /**
@@ -28,7 +33,7 @@ final class Inbox {
 
   private final PeerContext context;
   private final PeerPlan plan;
-  private final PeerMethod method;
+  private final PeerAlgorithm method;
   private final boolean async;
   private final Map<PeerId, IncomingEdge> edges = new TreeMap<>();
 
@@ -75,7 +80,8 @@ final class Inbox {
    * Follows the worker into the graph of a new generation. Workers that were not live {@code
    * before} become newcomers, except in the first generation that this worker sees.
    */
-  void rewire(Set<PeerId> before, Effects effects) {
+  void rewire(Set<PeerId> before) {
+    highestRound = 0;
     Neighbourhood now = context.neighbourhood();
     Set<PeerId> live = context.live;
     long generation = context.generation;
@@ -84,14 +90,10 @@ final class Inbox {
     for (IncomingEdge e : edges.values()) {
       e.forget();
       while (!e.waiting.isEmpty() && e.waiting.getFirst().generation() < generation) {
-        drop(
-            e,
-            0,
-            Refusal.OLD_EPOCH,
-            "epoch=" + e.waiting.getFirst().generation() + " (expected " + generation + ")",
-            effects);
+        Waiting w = e.waiting.getFirst();
+        refuse(w, Refusal.OLD_EPOCH, "epoch=" + w.generation() + " (expected " + generation + ")");
       }
-      for (IncomingEdge.Waiting w : e.waiting) {
+      for (Waiting w : e.waiting) {
         if (w.generation() == generation) {
           e.note(w.tag().part(), w.header().version());
         }
@@ -133,39 +135,45 @@ final class Inbox {
   }
 
   /** The new generation does not include this worker: drops everything. */
-  void leave(Effects effects) {
+  void leave() {
     String detail = "epoch=" + context.generation + " does not include this worker";
-    dropAll(Refusal.OLD_EPOCH, detail, effects);
+    dropAll(Refusal.OLD_EPOCH, detail);
     edges.clear();
   }
 
   /** Refuses what is queued for later rounds, after this worker's last one. */
-  void end(Effects effects) {
-    dropAll(Refusal.RUN_OVER, "all " + plan.rounds() + " rounds are done", effects);
+  void end() {
+    dropAll(Refusal.RUN_OVER, "all " + plan.rounds() + " rounds are done");
   }
 
-  private void dropAll(Refusal why, String detail, Effects effects) {
+  private void dropAll(Refusal why, String detail) {
     for (IncomingEdge e : edges.values()) {
       while (!e.waiting.isEmpty()) {
-        drop(e, 0, why, detail, effects);
+        refuse(e.waiting.getFirst(), why, detail);
       }
     }
   }
 
-  /** Queues a message that {@link MessageValidator#check} has accepted. */
-  void keep(IncomingEdge.Waiting w, Effects effects) {
-    Header h = w.header();
-    int part = w.tag().part();
+  /**
+   * Queues a message that {@link MessageValidator#check} has accepted.
+   *
+   * @param mailbox gets it at once if it has missed its round
+   */
+  void keep(Header h, ExchangeTag tag, Lease values, Consumer<Arrival> mailbox) {
+    boolean late =
+        !async
+            && h.generation() == context.generation
+            && IncomingEdge.position(h.version(), tag.exchange()) < need;
+    long missed = late ? Math.max(1, IncomingEdge.roundOf(need) - h.version()) : 0;
+    long staleness = async ? Math.max(0, context.round + 1 - h.round()) : missed;
+    Waiting w = new Waiting(h, tag, values, context.now, staleness);
+    int part = tag.part();
     IncomingEdge e = edge(h.sender());
     boolean firstMessage = !e.expected;
     if (h.incarnation() > e.incarnation) {
       while (!e.waiting.isEmpty()) {
-        drop(
-            e,
-            e.waiting.size() - 1,
-            Refusal.OLD_INCARNATION,
-            "incarnation=" + e.incarnation + " (expected " + h.incarnation() + ")",
-            effects);
+        String detail = "incarnation=" + e.incarnation + " (expected " + h.incarnation() + ")";
+        refuse(e.waiting.getLast(), Refusal.OLD_INCARNATION, detail);
       }
       if (e.incarnation > 0) {
         e.forget();
@@ -185,54 +193,61 @@ final class Inbox {
         finished.put(e.id, h.incarnation());
       }
     }
-    if (async && method.conflatable()) {
-      // The newest message replaces older ones.
-      for (int i = e.waiting.size() - 1; i >= 0; i--) {
-        IncomingEdge.Waiting older = e.waiting.get(i);
-        if (older.tag().part() == part && older.generation() == h.generation()) {
-          e.waiting.remove(i).lease().close();
-          effects.ended(older.header(), Ending.SUPERSEDED);
-        }
-      }
-    } else if (h.generation() == context.generation && w.position() < need && !async) {
-      if (method.takesLate()) {
-        deliver(e, w, effects);
-      } else {
-        // The first message of a new incarnation, but too late for its round.
-        w.lease().close();
-        effects.decided(
-            new Decision.Refused(h, Refusal.ROUND_OVER, "round=" + h.version() + " was skipped"));
-      }
+    e.add(w);
+    if (late && !method.takesLate()) {
+      // The first message of a new incarnation, but too late for its round.
+      skip(w);
       return;
     }
-    e.add(w);
-    while (!async && e.positions() > lookAhead) {
+    if ((async || late) && method.conflatable()) {
+      supersedeBy(w, e);
+    }
+    if (late) {
+      e.offered.add(w);
+      mailbox.accept(w);
+    }
+    while (!async && !late && e.positions() > lookAhead) {
       e.overrun = true;
-      drop(
-          e,
-          0,
+      refuse(
+          e.waiting.getFirst(),
           Refusal.BACKLOG,
-          "more than " + lookAhead + " rounds of " + e.id + " are queued (this worker is behind)",
-          effects);
+          "more than " + lookAhead + " rounds of " + e.id + " are queued (this worker is behind)");
     }
   }
 
-  private void drop(IncomingEdge e, int index, Refusal why, String detail, Effects effects) {
-    IncomingEdge.Waiting w = e.waiting.remove(index);
-    w.lease().close();
-    effects.decided(new Decision.Refused(w.header(), why, detail));
-  }
-
-  /** Whether every message that the next average has to wait for has arrived. */
-  boolean complete() {
-    for (IncomingEdge e : edges.values()) {
-      if (awaited(e)
-          && !arrived(e)
-          && !((plan.ordered() || e.overrun) && e.newestQueued(context.generation) > need)) {
-        return false;
+  private void supersedeBy(Waiting w, IncomingEdge e) {
+    for (int i = e.waiting.indexOf(w) - 1; i >= 0; i--) {
+      Waiting older = e.waiting.get(i);
+      if (older.part() == w.part() && older.generation() == w.generation()) {
+        e.remove(older);
+        older.lease().close();
+        context.effects().ended(older.header(), Ending.SUPERSEDED);
       }
     }
-    return true;
+  }
+
+  void refuse(Waiting w, Refusal why, String detail) {
+    edge(w.sender()).remove(w);
+    w.lease().close();
+    context.effects().decided(new Decision.Refused(w.header(), why, detail));
+  }
+
+  private void skip(Waiting w) {
+    refuse(w, Refusal.ROUND_OVER, "round=" + w.header().version() + " was skipped");
+  }
+
+  /** The neighbours whose message for the current exchange is still to come. */
+  SortedSet<PeerId> missing() {
+    SortedSet<PeerId> missing = new TreeSet<>();
+    for (IncomingEdge e : edges.values()) {
+      if (!async
+          && awaited(e)
+          && !arrived(e)
+          && !((plan.ordered() || e.overrun) && e.newestQueued(context.generation) > need)) {
+        missing.add(e.id);
+      }
+    }
+    return missing;
   }
 
   private boolean awaited(IncomingEdge e) {
@@ -243,71 +258,92 @@ final class Inbox {
         && IncomingEdge.roundOf(need) <= e.last;
   }
 
-  /** The neighbours whose message the next average needs, whether it has arrived or not. */
-  Set<PeerId> awaited() {
-    return edges.values().stream()
-        .filter(this::awaited)
-        .map(e -> e.id)
-        .collect(Collectors.toCollection(TreeSet::new));
-  }
-
   private boolean arrived(IncomingEdge e) {
     Neighbourhood here = context.neighbourhood();
     for (int part = 0; part < method.parts(); part++) {
-      if (here.carries(e.id, part) && e.find(context.generation, need, part) == null) {
+      if (here.carries(e.id, part)
+          && e.taken[part] != need
+          && e.find(context.generation, need, part) == null) {
         return false;
       }
     }
     return true;
   }
 
-  /** The highest absolute round among the messages delivered by the last {@link #take}. */
+  /** The highest absolute round among the messages that were used in time in this exchange. */
   long highestRound() {
     return highestRound;
   }
 
+  private boolean isDue(Waiting w) {
+    return w.generation() == context.generation && (async || w.position() <= need);
+  }
+
+  /** After a lost message, one end of an edge may consider it closed while the other does not. */
+  private boolean isOfThisExchange(IncomingEdge e, Waiting w) {
+    return async || e.source && w.position() == need && method.exchangesWith(e.id);
+  }
+
+  /** Gives the mailbox the messages that it may use in this exchange, by their senders' slots. */
+  void offerDue(Consumer<Arrival> mailbox) {
+    for (IncomingEdge e : edges.values()) {
+      for (Waiting w = nextDue(e); w != null; w = nextDue(e)) {
+        e.offered.add(w);
+        mailbox.accept(w);
+      }
+    }
+  }
+
+  private @Nullable Waiting nextDue(IncomingEdge e) {
+    for (int i = 0; i < e.waiting.size() && isDue(e.waiting.get(i)); i++) {
+      Waiting w = e.waiting.get(i);
+      if (!e.offered.contains(w) && (isOfThisExchange(e, w) || method.takesLate() && e.source)) {
+        return w;
+      }
+    }
+    return null;
+  }
+
+  /** Adds the messages that the mailbox has got and not used yet. */
+  void addOffered(List<Arrival> all) {
+    edges.values().forEach(e -> all.addAll(e.offered));
+  }
+
+  boolean holds(Waiting w) {
+    IncomingEdge e = edges.get(w.sender());
+    return e != null && e.offered.contains(w);
+  }
+
+  /** Counts a message as averaged, and hands over its lease. */
+  Lease take(Waiting w) {
+    IncomingEdge e = edge(w.sender());
+    e.remove(w);
+    e.heard |= isOfThisExchange(e, w);
+    e.taken[w.part()] = Math.max(e.taken[w.part()], w.position());
+    if (w.staleness() == 0) {
+      highestRound = Math.max(highestRound, w.header().round());
+    }
+    context.effects().ended(w.header(), Ending.AVERAGED);
+    context.observer.taken(w);
+    return w.lease();
+  }
+
   /**
-   * Delivers this exchange's messages to the method, in the order of the neighbours' slots.
+   * Refuses what the mailbox has not used of this exchange and of earlier ones.
    *
    * @return number of neighbours from which something new was used
    */
-  int take(Effects effects) {
+  int endExchange() {
     int fresh = 0;
     highestRound = 0;
     for (IncomingEdge e : edges.values()) {
-      boolean any = false;
-      for (int i = 0; i < e.waiting.size(); ) {
-        IncomingEdge.Waiting w = e.waiting.get(i);
-        if (w.generation() != context.generation || w.position() > need && !async) {
-          break;
-        }
-        if (method.takesLate() && w.position() < e.taken[w.tag().part()]) {
-          // A newer message missed its round and was delivered on arrival; this one is outdated.
-          e.waiting.remove(i).lease().close();
-          effects.ended(w.header(), Ending.SUPERSEDED);
-          continue;
-        }
-        // After a lost message, one end of an edge may consider it closed while the other does not.
-        boolean now = async || e.source && w.position() == need && method.exchangesWith(e.id);
-        if (now || method.takesLate() && e.source) {
-          e.waiting.remove(i);
-          deliver(e, w, effects);
-          any |= now;
-        } else {
-          drop(e, i, Refusal.ROUND_OVER, "round=" + w.header().version() + " was skipped", effects);
-        }
+      while (!e.waiting.isEmpty() && isDue(e.waiting.getFirst())) {
+        skip(e.waiting.getFirst());
       }
-      fresh += any ? 1 : 0;
+      fresh += e.heard ? 1 : 0;
+      e.heard = false;
     }
     return fresh;
-  }
-
-  private void deliver(IncomingEdge e, IncomingEdge.Waiting w, Effects effects) {
-    int part = w.tag().part();
-    e.taken[part] = Math.max(e.taken[part], w.position());
-    highestRound = Math.max(highestRound, w.header().round());
-    effects.ended(w.header(), Ending.AVERAGED);
-    method.receive(e.id, part, w.tag().mass(), w.lease());
   }
 
   /** Number of queued messages. */

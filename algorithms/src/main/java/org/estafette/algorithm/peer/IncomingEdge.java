@@ -7,6 +7,8 @@ import java.util.List;
 import org.estafette.algorithm.ExchangeTag;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.mailbox.Mailbox.Arrival;
+import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +19,38 @@ import org.jspecify.annotations.Nullable;
  */
 final class IncomingEdge {
   /** A queued message; it owns the lease. */
-  record Waiting(Header header, ExchangeTag tag, Lease lease) {
+  record Waiting(Header header, ExchangeTag tag, Lease lease, double at, long staleness)
+      implements Arrival {
+    @Override
+    public PeerId sender() {
+      return header.sender();
+    }
+
+    @Override
+    public int steps() {
+      return tag.steps();
+    }
+
+    @Override
+    public long baseVersion() {
+      return Math.max(0, header.round() - 1);
+    }
+
+    @Override
+    public double weight() {
+      return tag.mass();
+    }
+
+    @Override
+    public FlatVector values() {
+      return lease.vector();
+    }
+
+    @Override
+    public int part() {
+      return tag.part();
+    }
+
     long generation() {
       return header.generation();
     }
@@ -38,6 +71,9 @@ final class IncomingEdge {
 
   /** Sorted by generation, position and part. */
   final List<Waiting> waiting = new ArrayList<>(2);
+
+  /** Those of {@link #waiting} that the mailbox has got. */
+  final List<Waiting> offered = new ArrayList<>(2);
 
   /** Newest position used in this generation, for each part. */
   final long[] taken;
@@ -63,6 +99,9 @@ final class IncomingEdge {
 
   /** Whether it is a source in the current graph. */
   boolean source;
+
+  /** Whether the mailbox has used a message that was sent for the current exchange. */
+  boolean heard;
 
   /** Whether its queue overflowed, which means that this worker has fallen behind. */
   boolean overrun;
@@ -95,6 +134,7 @@ final class IncomingEdge {
     Arrays.fill(newest, NOTHING);
     Arrays.fill(seen, 0);
     overrun = false;
+    heard = false;
     since = 0;
     last = Long.MAX_VALUE;
   }
@@ -126,6 +166,11 @@ final class IncomingEdge {
       at--;
     }
     waiting.add(at, message);
+  }
+
+  void remove(Waiting message) {
+    waiting.remove(message);
+    offered.remove(message);
   }
 
   /** Number of different positions queued. */
@@ -162,5 +207,6 @@ final class IncomingEdge {
   void clear() {
     waiting.forEach(w -> w.lease().close());
     waiting.clear();
+    offered.clear();
   }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MessageValidator {
   private final PeerContext context;
-  private final PeerMethod method;
+  private final PeerAlgorithm method;
   private final boolean async;
   private final Inbox inbox;
 

@@ -3,6 +3,7 @@ package org.estafette.algorithm.peer;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
 import org.estafette.memory.FlatVector;
@@ -24,9 +25,16 @@ final class PeerContext {
 
   final PeerPlan plan;
   final GraphView graphView;
-  final PeerMethod method;
+  final PeerAlgorithm method;
   final FlatVector x;
   private @Nullable Neighbourhood around;
+
+  PeerObserver observer = new PeerObserver() {};
+
+  /** The time of the event that is being handled. */
+  double now;
+
+  private @Nullable Effects effects;
 
   Phase phase = Phase.NEW;
   PeerId self = PeerId.SERVER;
@@ -46,11 +54,21 @@ final class PeerContext {
   /** Sequence number of the last message. */
   private long sequence;
 
-  PeerContext(PeerPlan plan, GraphView graphView, PeerMethod method, FlatVector x) {
+  PeerContext(PeerPlan plan, GraphView graphView, PeerAlgorithm method, FlatVector x) {
     this.plan = plan;
     this.graphView = graphView;
     this.method = method;
     this.x = x;
+  }
+
+  /** Begins to handle an event. */
+  void during(double at, Effects ofEvent) {
+    now = at;
+    effects = ofEvent;
+  }
+
+  Effects effects() {
+    return Objects.requireNonNull(effects);
   }
 
   /** Its neighbours in the next exchange. */
@@ -63,14 +81,16 @@ final class PeerContext {
     generation = newGeneration;
     live = graphView.shared(nowLive);
     tick = 0;
-    around = graphView.around(self, live, 1, 0);
-    return around;
+    return neighbourhoodIn(1, 0);
   }
 
-  /** Its neighbours in a time-varying graph, for the current exchange of that round. */
-  Neighbourhood neighbourhoodIn(long inRound) {
-    around = graphView.around(self, live, Math.max(inRound, 1), exchange);
-    return around;
+  /** Switches the worker and its method to the neighbours of that exchange. */
+  Neighbourhood neighbourhoodIn(long inRound, int inExchange) {
+    Neighbourhood next = graphView.around(self, live, Math.max(inRound, 1), inExchange);
+    around = next;
+    observer.rewired(next, generation);
+    method.rewire(next, generation);
+    return next;
   }
 
   /** A header without a sequence number, for decisions about its own round. */

@@ -4,7 +4,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import org.apiguardian.api.API;
-import org.estafette.algorithm.mailbox.Delivery;
 import org.estafette.algorithm.method.MethodProvider;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.OptionValues;
@@ -63,9 +62,6 @@ public interface PeerProvider extends MethodProvider {
   default int vectors(Request request, int neighbours) {
     return 0;
   }
-
-  /** The mailbox delivery that its workers need. */
-  Delivery delivery(Request request);
 
   /**
    * A worker.

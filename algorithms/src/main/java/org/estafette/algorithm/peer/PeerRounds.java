@@ -3,9 +3,9 @@ package org.estafette.algorithm.peer;
 import java.util.List;
 import java.util.Objects;
 import org.estafette.algorithm.Decision;
-import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Event;
 import org.estafette.algorithm.RoundReport;
+import org.estafette.algorithm.peer.MailboxContext.Exchange;
 import org.estafette.algorithm.peer.PeerContext.Phase;
 import org.estafette.algorithm.peer.PeerPlan.Pace;
 import org.estafette.memory.FlatVector;
@@ -13,18 +13,19 @@ import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The round loop of a {@link PeerWorker}: local steps, exchanges, averages, and waiting for
- * messages.
+ * The round loop of a {@link PeerWorker}: local steps, and exchanges that last until its mailbox
+ * ends them.
  */
 final class PeerRounds {
   static final String TIMEOUT = "neighbours";
 
   private final PeerPlan plan;
-  private final PeerMethod method;
+  private final PeerAlgorithm method;
   private final FlatVector x;
   private final PeerContext context;
   private final Inbox inbox;
   private final Outbox outbox;
+  private final MailboxContext mailbox;
   private final RoundOrders orders;
 
   /** The worker joined late or came back: it continues with the others' newest round. */
@@ -49,13 +50,14 @@ final class PeerRounds {
 
   private @Nullable RoundReport report;
 
-  PeerRounds(PeerContext context, Inbox inbox, Outbox outbox) {
+  PeerRounds(PeerContext context, Inbox inbox, Outbox outbox, MailboxContext mailbox) {
     this.plan = context.plan;
     this.method = context.method;
     this.x = context.x;
     this.context = context;
     this.inbox = inbox;
     this.outbox = outbox;
+    this.mailbox = mailbox;
     this.orders = new RoundOrders(new RoundPace(plan.steps(), 1, plan.scheduleStride()));
   }
 
@@ -85,41 +87,42 @@ final class PeerRounds {
   }
 
   /** Starts training from x. */
-  void startTraining(Effects effects) {
+  void startTraining() {
+    context.observer.began(x);
     method.begin(x);
     if (context.round >= plan.rounds()) {
       context.phase = Phase.DONE;
       return;
     }
     context.phase = Phase.TRAINING;
-    greet(effects);
+    greet();
     needNext();
-    train(effects);
+    train();
   }
 
   /** In overlapped rounds, sends the message for the first average if the method wants it. */
-  void greet(Effects effects) {
+  void greet() {
     if (plan.pace() == Pace.OVERLAPPED && method.greets()) {
-      send(context.round, effects);
+      send(context.round);
     }
   }
 
-  private void train(Effects effects) {
+  private void train() {
     if (busy) {
       retrain = true;
       return;
     }
     List<FlatVector> moments = method.moments();
     if (!moments.isEmpty()) {
-      effects.loadMoments(moments);
+      context.effects().loadMoments(moments);
     }
-    effects.load(method.trainingPoint(x));
+    context.effects().load(method.trainingPoint(x));
     busy = true;
-    effects.train(context.round + 1, orders.order(context.self.slot(), context.round));
+    context.effects().train(context.round + 1, orders.order(context.self.slot(), context.round));
   }
 
   /** Handles the end of the local steps. */
-  void trained(Event.RoundTrained e, Effects effects) {
+  void trained(Event.RoundTrained e) {
     busy = false;
     try (Lease delta = e.delta()) {
       if (context.phase != Phase.TRAINING) {
@@ -128,11 +131,11 @@ final class PeerRounds {
       }
       if (retrain || e.result().steps() == 0) {
         retrain = false;
-        train(effects);
+        train();
         return;
       }
       if (e.diverged()) {
-        DivergenceCheck.discardRound(e, context.localHeader(context.round + 1), effects);
+        DivergenceCheck.discardRound(e, context.localHeader(context.round + 1), context.effects());
       }
       report = e.report(context.self.slot());
       // The length counts on an average over so many workers, who may have left or not be heard.
@@ -141,7 +144,7 @@ final class PeerRounds {
       if (length != 1) {
         delta.vector().scale(length);
       }
-      method.trained(x, delta.vector(), length * e.result().rate());
+      mailbox.open(delta.retain(), e.result().steps(), length * e.result().rate());
     }
     long next = inbox.next(context.tick, behind);
     boolean skips = behind ? next > 1 : next > context.tick + 1;
@@ -149,12 +152,12 @@ final class PeerRounds {
     context.tick = next;
     if (skips) {
       // Tells the others not to wait for the rounds that this worker skips.
-      outbox.parametersToAll(effects);
+      outbox.parametersToAll();
     }
     context.exchange = 0;
     context.phase = Phase.WAITING;
     if (plan.pace() == Pace.SYNCHRONOUS) {
-      send(context.round + 1, effects);
+      send(context.round + 1);
       inbox.need(context.tick, 0);
     } else {
       if (skips) {
@@ -163,31 +166,29 @@ final class PeerRounds {
       }
       inbox.need(context.tick - 1, 0);
     }
-    advance(false, effects);
+    advance();
   }
 
   /** Switches to the neighbours of that round, in a time-varying graph. */
   private void selectNeighbours(long inRound) {
     if (context.graphView.varying()) {
-      Neighbourhood around = context.neighbourhoodIn(inRound);
-      method.rewire(around, context.generation);
-      inbox.sources(around);
+      inbox.sources(context.neighbourhoodIn(inRound, context.exchange));
     }
   }
 
-  private void send(long absoluteRound, Effects effects) {
+  private void send(long absoluteRound) {
     selectNeighbours(context.tick);
-    outbox.exchange(absoluteRound, effects);
+    mailbox.passOn(absoluteRound);
   }
 
   /** Repeats the exchange of the same local steps in a new graph, after a change while waiting. */
-  void exchangeAgain(Effects effects) {
-    stopWaiting(effects);
+  void exchangeAgain() {
+    stopWaiting();
     if (plan.pace() == Pace.SYNCHRONOUS) {
       if (context.exchange == 0 || method.averagesOnce()) {
         context.exchange = 0;
         context.tick = 1;
-        send(context.round + 1, effects);
+        send(context.round + 1);
         inbox.need(context.tick, 0);
       } else {
         // This round is already partly averaged, while the others start from its first exchange.
@@ -195,83 +196,75 @@ final class PeerRounds {
         inbox.need(0, context.exchange);
       }
     } else {
-      greet(effects);
+      greet();
       context.tick = 1;
       inbox.need(0, 0);
     }
-    advance(false, effects);
+    advance();
   }
 
-  /** Completes exchanges and rounds as long as all required messages have arrived. */
-  void advance(boolean timedOut, Effects effects) {
-    boolean now = timedOut;
-    while (context.phase == Phase.WAITING && (now || alone || complete())) {
-      now = false;
-      stopWaiting(effects);
-      fresh = Math.max(context.exchange == 0 ? 0 : fresh, inbox.take(effects));
-      boolean more = method.average(x);
-      if (!more) {
-        endRound(effects);
-        continue;
+  /** Lets the mailbox decide, and goes on for as long as it ends exchanges. */
+  void advance() {
+    while (context.phase == Phase.WAITING) {
+      boolean nothingSent = plan.pace() == Pace.OVERLAPPED && context.tick == 1 && !method.greets();
+      mailbox.expectsNobody |= alone || nothingSent;
+      Exchange decided = mailbox.decide();
+      if (decided == Exchange.OPEN) {
+        if (!timerRunning && Double.isFinite(plan.timeout()) && !mailbox.expected().isEmpty()) {
+          timerRunning = true;
+          context.effects().setTimer(TIMEOUT, plan.timeout());
+        }
+        return;
       }
-      if (plan.pace() != Pace.SYNCHRONOUS) {
-        throw new IllegalStateException(
-            "pace="
-                + plan.pace()
-                + ": the method averages more than once a round (expected synchronous rounds)");
+      stopWaiting();
+      long othersRound = othersRound();
+      fresh = Math.max(context.exchange == 0 ? 0 : fresh, inbox.endExchange());
+      if (decided == Exchange.ANSWERED) {
+        endRound(othersRound);
+        return;
       }
       context.exchange++;
       if (!alone) {
-        send(context.round + 1, effects);
+        send(context.round + 1);
       }
       inbox.need(context.tick, context.exchange);
     }
-    if (context.phase == Phase.WAITING && !timerRunning && Double.isFinite(plan.timeout())) {
-      timerRunning = true;
-      effects.setTimer(TIMEOUT, plan.timeout());
-    }
   }
 
-  private boolean complete() {
-    return switch (plan.pace()) {
-      case ASYNCHRONOUS -> true;
-      case OVERLAPPED -> context.tick == 1 && !method.greets() || inbox.complete();
-      case SYNCHRONOUS -> inbox.complete();
-    };
-  }
-
-  private void endRound(Effects effects) {
+  private void endRound(long othersRound) {
     long counted = context.round + 1;
-    context.round = Math.min(plan.rounds(), Math.max(counted, othersRound()));
+    context.round = Math.min(plan.rounds(), Math.max(counted, othersRound));
     int sources = context.neighbourhood().from().size();
-    effects.decided(
-        new Decision.Mixed(
-            context.self,
-            Objects.requireNonNull(report),
-            context.round,
-            fresh,
-            Math.max(0, sources - fresh),
-            method.mass(),
-            method.spread(),
-            1));
+    context
+        .effects()
+        .decided(
+            new Decision.Mixed(
+                context.self,
+                Objects.requireNonNull(report),
+                context.round,
+                fresh,
+                Math.max(0, sources - fresh),
+                method.mass(),
+                method.spread(),
+                1));
     context.exchange = 0;
     alone = false;
     if (plan.pace() != Pace.SYNCHRONOUS) {
-      send(context.round, effects);
+      send(context.round);
     }
     if (context.round >= plan.rounds()) {
       context.phase = Phase.DONE;
-      inbox.end(effects);
+      inbox.end();
       boolean followed = context.round > counted && plan.pace() == Pace.SYNCHRONOUS;
       if (followed || context.graphView.varying() && changed) {
         // The last message did not announce the end, or did not reach everyone who may wait.
-        outbox.parametersToAll(effects);
+        outbox.parametersToAll();
       }
       return;
     }
     context.phase = Phase.TRAINING;
     needNext();
-    train(effects);
+    train();
   }
 
   /** The round just averaged, as counted by the neighbours. */
@@ -283,19 +276,24 @@ final class PeerRounds {
     };
   }
 
-  /** Cancels the timeout. */
-  void stopWaiting(Effects effects) {
+  /** Cancels the timeout, or what followed from it. */
+  void stopWaiting() {
+    mailbox.expectsNobody = false;
     if (timerRunning) {
       timerRunning = false;
-      effects.cancelTimer(TIMEOUT);
+      context.effects().cancelTimer(TIMEOUT);
     }
   }
 
   /** Handles an expired timer. */
-  void timer(String name, Effects effects) {
+  void timer(String name) {
     if (name.equals(TIMEOUT) && context.phase == Phase.WAITING && timerRunning) {
       timerRunning = false;
-      advance(true, effects);
+      mailbox.expectsNobody = true;
+      advance();
+    } else if (name.equals(MailboxContext.DEADLINE)) {
+      mailbox.deadlineReached();
+      advance();
     }
   }
 }

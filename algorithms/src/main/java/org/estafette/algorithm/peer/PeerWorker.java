@@ -25,15 +25,15 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 
 /**
- * Runs a decentralised {@link PeerMethod}: rounds, waiting, membership, and matching messages to
- * rounds. The method decides what is averaged.
+ * Runs a {@link PeerMailbox}: local steps, membership, and matching messages to rounds. The mailbox
+ * decides when a round ends, what is averaged, and what is passed on.
  *
  * <p><b>Matching rounds.</b> Messages are matched by (generation, rounds since the generation
  * began, exchange), not by the worker's own count: after a change of the live set all workers count
  * from zero, and an interrupted round is exchanged again in the new graph without losing its local
  * steps. The absolute count follows the highest one received, so that workers finish together.
  *
- * <p><b>Waiting.</b> In synchronous and overlapped rounds a worker waits for each neighbour that
+ * <p><b>Waiting.</b> In synchronous and overlapped rounds the mailbox expects each neighbour that
  * was live in the previous generation, too. It does not wait for a newcomer until that has sent its
  * first message, because the newcomer must first fetch parameters and take local steps. Nor does it
  * wait for a neighbour that has finished, or, over {@linkplain PeerPlan#ordered() ordered} links,
@@ -48,17 +48,18 @@ public final class PeerWorker implements Peer {
   private static final String ASK = "parameters";
 
   private final PeerPlan plan;
-  private final PeerMethod method;
+  private final PeerAlgorithm method;
   private final boolean joins;
   private final PeerContext context;
   private final Inbox inbox;
   private final MessageValidator validator;
   private final Outbox outbox;
+  private final MailboxContext mailbox;
   private final PeerRounds rounds;
   private final BootstrapPeers bootstrap = new BootstrapPeers();
 
   private PeerWorker(
-      PeerPlan plan, GraphView graphView, PeerMethod method, FlatVector x, boolean joins) {
+      PeerPlan plan, GraphView graphView, PeerAlgorithm method, FlatVector x, boolean joins) {
     this.plan = plan;
     this.method = method;
     this.joins = joins;
@@ -66,7 +67,8 @@ public final class PeerWorker implements Peer {
     this.inbox = new Inbox(context);
     this.validator = new MessageValidator(context, inbox);
     this.outbox = new Outbox(context);
-    this.rounds = new PeerRounds(context, inbox, outbox);
+    this.mailbox = new MailboxContext(context, inbox, outbox);
+    this.rounds = new PeerRounds(context, inbox, outbox, mailbox);
   }
 
   /**
@@ -75,7 +77,7 @@ public final class PeerWorker implements Peer {
    * @param x the initial parameters, the same on all workers; the worker owns them from now on
    */
   public static PeerWorker starting(
-      PeerPlan plan, GraphView graphView, PeerMethod method, FlatVector x) {
+      PeerPlan plan, GraphView graphView, PeerAlgorithm method, FlatVector x) {
     return new PeerWorker(plan, graphView, method, x, false);
   }
 
@@ -85,114 +87,123 @@ public final class PeerWorker implements Peer {
    * @param x vector of the model's length and precision; its content is used only if nobody answers
    */
   public static PeerWorker joining(
-      PeerPlan plan, GraphView graphView, PeerMethod method, FlatVector x) {
+      PeerPlan plan, GraphView graphView, PeerAlgorithm method, FlatVector x) {
     return new PeerWorker(plan, graphView, method, x, true);
+  }
+
+  /** Shows what it does from now on to that observer. */
+  public PeerWorker observedBy(PeerObserver observer) {
+    context.observer = observer;
+    return this;
   }
 
   @Override
   public void on(Event event, Effects effects) {
+    context.during(event.at(), effects);
     switch (event) {
-      case Event.Started e -> started(e.view(), effects);
-      case Event.RoundTrained e -> rounds.trained(e, effects);
-      case Event.Received e -> received(e.message(), effects);
-      case Event.PeersChanged e -> changed(e.view(), effects);
-      case Event.TimerFired e -> timer(e.timer(), effects);
+      case Event.Started e -> started(e.view());
+      case Event.RoundTrained e -> rounds.trained(e);
+      case Event.Received e -> received(e.message());
+      case Event.PeersChanged e -> changed(e.view());
+      case Event.TimerFired e -> timer(e.timer());
       case Event.RoundDropped e -> {}
       case Event.Rejected e ->
           effects.decided(new Decision.Refused(e.header(), e.reason(), "refused by the mailbox"));
     }
   }
 
-  private void started(View view, Effects effects) {
+  private void started(View view) {
     context.self = view.self();
     context.incarnation = view.incarnation();
     SortedSet<PeerId> all = new TreeSet<>(view.live());
     all.add(context.self);
-    wire(view.generation(), all, effects);
+    wire(view.generation(), all);
     if (joins) {
-      join(effects);
+      join();
     } else {
-      rounds.startTraining(effects);
+      rounds.startTraining();
     }
   }
 
-  private void changed(View view, Effects effects) {
+  private void changed(View view) {
     if (view.generation() <= context.generation || context.phase == Phase.NEW) {
       return;
     }
     if (!view.live().contains(context.self)) {
       // The new generation does not include this worker, so its messages would be refused.
-      rounds.stopWaiting(effects);
-      effects.cancelTimer(ASK);
+      rounds.stopWaiting();
+      context.effects().cancelTimer(ASK);
       context.generation = view.generation();
       context.live = new TreeSet<>();
-      inbox.leave(effects);
+      inbox.leave();
+      mailbox.abandon();
       context.phase = context.phase == Phase.DONE ? Phase.DONE : Phase.OUT;
       return;
     }
-    wire(view.generation(), view.live(), effects);
+    wire(view.generation(), view.live());
     switch (context.phase) {
-      case OUT -> join(effects);
-      case WAITING -> rounds.exchangeAgain(effects);
-      case TRAINING -> rounds.greet(effects);
+      case OUT -> join();
+      case WAITING -> rounds.exchangeAgain();
+      case TRAINING -> rounds.greet();
       // Workers in the new graph do not know yet that this one has finished.
-      case DONE -> outbox.parametersToAll(effects);
+      case DONE -> outbox.parametersToAll();
       default -> {}
     }
   }
 
   /** Switches to the graph of a new generation. */
-  private void wire(long newGeneration, SortedSet<PeerId> nowLive, Effects effects) {
+  private void wire(long newGeneration, SortedSet<PeerId> nowLive) {
     boolean first = !joins && context.generation == Long.MIN_VALUE;
     SortedSet<PeerId> before = context.live;
     Neighbourhood now = context.enter(newGeneration, new TreeSet<>(nowLive));
-    method.rewire(now, context.generation);
-    inbox.rewire(before, effects);
+    inbox.rewire(before);
     rounds.rewired(first);
     bootstrap.candidates(now, context.live);
     TreeSet<PeerId> all = new TreeSet<>(now.from());
     all.addAll(now.to());
-    effects.decided(new Decision.Rewired(context.self, context.generation, List.copyOf(all)));
+    context
+        .effects()
+        .decided(new Decision.Rewired(context.self, context.generation, List.copyOf(all)));
   }
 
   // Joining.
 
-  private void join(Effects effects) {
+  private void join() {
     context.phase = Phase.JOINING;
-    ask(effects);
+    ask();
   }
 
-  private void ask(Effects effects) {
+  private void ask() {
     PeerId candidate = bootstrap.ask();
     if (candidate == null) {
-      rounds.startTraining(effects); // No other worker is live.
+      rounds.startTraining(); // No other worker is live.
       return;
     }
-    effects.send(candidate, new Pull(context.header(context.round), Double.NaN));
-    effects.setTimer(ASK, plan.askAgain());
+    context.effects().send(candidate, new Pull(context.header(context.round), Double.NaN));
+    context.effects().setTimer(ASK, plan.askAgain());
   }
 
-  private void pulled(Pull pull, Effects effects) {
+  private void pulled(Pull pull) {
     Header h = pull.header();
     Outcome.Refused refusal = validator.checkRun(h);
     if (refusal != null) {
-      effects.decided(new Decision.Refused(h, refusal.reason(), refusal.detail()));
+      context.effects().decided(new Decision.Refused(h, refusal.reason(), refusal.detail()));
     } else if (context.phase == Phase.JOINING) {
       bootstrap.markJoining(h.sender());
       if (bootstrap.mustSeed(context.self)) {
-        effects.cancelTimer(ASK);
-        rounds.startTraining(effects);
+        context.effects().cancelTimer(ASK);
+        rounds.startTraining();
       }
     } else if (context.phase == Phase.TRAINING
         || context.phase == Phase.WAITING
         || context.phase == Phase.DONE) {
-      outbox.parameters(h.sender(), effects);
+      outbox.parameters(h.sender());
     }
   }
 
-  private void answered(NeighbourModel answer, Effects effects) {
+  private void answered(NeighbourModel answer) {
     Header h = answer.header();
-    effects.ended(h, Ending.HEARD);
+    context.effects().ended(h, Ending.HEARD);
     if (context.phase == Phase.JOINING) {
       context.x.copyFrom(answer.parameters().vector());
       context.round = h.round();
@@ -200,10 +211,10 @@ public final class PeerWorker implements Peer {
         context.tick = h.version();
       }
       rounds.fallBehind();
-      effects.cancelTimer(ASK);
-      effects.decided(new Decision.Joined(context.self, context.incarnation));
+      context.effects().cancelTimer(ASK);
+      context.effects().decided(new Decision.Joined(context.self, context.incarnation));
       answer.discard();
-      rounds.startTraining(effects);
+      rounds.startTraining();
       return;
     }
     answer.discard(); // A second answer is normal.
@@ -211,44 +222,46 @@ public final class PeerWorker implements Peer {
     if (h.round() >= plan.rounds()) {
       inbox.gone(h.sender(), h.incarnation());
     }
-    rounds.advance(false, effects);
+    rounds.advance();
   }
 
-  private void timer(String name, Effects effects) {
+  private void timer(String name) {
     if (name.equals(ASK) && context.phase == Phase.JOINING) {
-      ask(effects);
+      ask();
     } else {
-      rounds.timer(name, effects);
+      rounds.timer(name);
     }
   }
 
   // Messages.
 
-  private void received(Message message, Effects effects) {
+  private void received(Message message) {
     switch (message) {
-      case Pull p -> pulled(p, effects);
-      case NeighbourModel m -> update(m, m.tag(), m.parameters(), effects);
-      case NeighbourShare s -> update(s, s.tag(), s.values(), effects);
+      case Pull p -> pulled(p);
+      case NeighbourModel m -> update(m, m.tag(), m.parameters());
+      case NeighbourShare s -> update(s, s.tag(), s.values());
       case KeyMessage keys -> {} // Only for secure aggregation.
       case Update other -> {
         String detail = other.getClass().getSimpleName() + " (expected a message from a neighbour)";
-        effects.decided(new Decision.Refused(other.header(), Refusal.WRONG_SHAPE, detail));
+        context
+            .effects()
+            .decided(new Decision.Refused(other.header(), Refusal.WRONG_SHAPE, detail));
         other.discard();
       }
     }
   }
 
-  private void update(Update update, ExchangeTag tag, Lease values, Effects effects) {
+  private void update(Update update, ExchangeTag tag, Lease values) {
     Header h = update.header();
     Outcome.Refused refusal = validator.check(update, tag, values.vector());
     if (refusal != null) {
-      effects.decided(new Decision.Refused(h, refusal.reason(), refusal.detail()));
+      context.effects().decided(new Decision.Refused(h, refusal.reason(), refusal.detail()));
       values.close();
     } else if (tag.isAnswer()) {
-      answered((NeighbourModel) update, effects);
+      answered((NeighbourModel) update);
     } else {
-      inbox.keep(new IncomingEdge.Waiting(h, tag, values), effects);
-      rounds.advance(false, effects);
+      inbox.keep(h, tag, values, mailbox::offer);
+      rounds.advance();
     }
   }
 
@@ -290,12 +303,13 @@ public final class PeerWorker implements Peer {
         context.round,
         context.tick,
         context.exchange,
-        inbox.awaited());
+        context.phase == Phase.WAITING ? inbox.missing() : List.of());
   }
 
   @Override
   public void close() {
     inbox.clear();
+    mailbox.abandon();
     method.close();
   }
 }

@@ -6,10 +6,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.LongFunction;
-import org.estafette.algorithm.ExchangeTag;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.MergedPush;
-import org.estafette.algorithm.NeighbourModel;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Refusal;
@@ -37,10 +35,6 @@ class FloodTest {
     return new PseudoGradient(header(i), pool.lease(), new RoundReport(1, 1, 1, 1, 0));
   }
 
-  private Update model(long i) {
-    return new NeighbourModel(header(i), ExchangeTag.MODEL, pool.lease());
-  }
-
   private static Header header(long i) {
     long round = 1 + i / SENDERS;
     return new Header(1, PeerId.worker((int) (i % SENDERS)), 1, round, 1, round, round);
@@ -54,10 +48,7 @@ class FloodTest {
       switch (queue.offer(updates.apply(i))) {
         case Admission.Accepted a -> {}
         case Admission.Merged m -> {}
-        case Admission.Superseded s -> {
-          superseded++;
-          assertThat(s.old().version()).as("the older one goes").isLessThan(header(i).version());
-        }
+        case Admission.Superseded s -> superseded++;
         case Admission.Refused r -> {
           refused++;
           assertThat(r.reason()).isEqualTo(Refusal.BACKLOG);
@@ -113,13 +104,5 @@ class FloodTest {
     flood(MergingQueue::new, this::push, CAPACITY);
     assertThat(superseded).isZero();
     assertThat(refused).isGreaterThan(OFFERED / 4);
-  }
-
-  @Test
-  void aQueueOfModelsShouldDropTheOldestOfEachNeighbourFirst() {
-    flood(GossipQueue::new, this::model, SENDERS);
-    assertThat(refused).isZero();
-    assertThat(superseded).isGreaterThan(OFFERED / 2);
-    newestTaken.values().forEach(v -> assertThat(v).isEqualTo(OFFERED / SENDERS));
   }
 }

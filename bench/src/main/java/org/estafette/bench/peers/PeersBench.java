@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import org.estafette.algorithm.mailbox.FifoQueue;
 import org.estafette.algorithm.mailbox.QueueOptions;
 import org.estafette.algorithm.peer.GraphView;
-import org.estafette.algorithm.peer.PeerMethod;
+import org.estafette.algorithm.peer.PeerAlgorithm;
 import org.estafette.algorithm.peer.PeerPlan;
 import org.estafette.algorithm.peer.PeerWorker;
 import org.estafette.algorithm.peer.relay.Fill;
@@ -65,7 +65,7 @@ public final class PeersBench {
       double workerRoundsPerSecond,
       double error) {}
 
-  private record Variant(String name, GraphView graph, Supplier<PeerMethod> method) {}
+  private record Variant(String name, GraphView graph, Supplier<PeerAlgorithm> method) {}
 
   /** Runs the benchmark and writes its results. */
   public static void main(String[] args) throws IOException, InterruptedException {

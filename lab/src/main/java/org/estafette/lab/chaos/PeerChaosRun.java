@@ -7,10 +7,12 @@ import java.util.function.UnaryOperator;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
+import org.estafette.algorithm.mailbox.FifoQueue;
+import org.estafette.algorithm.mailbox.QueueOptions;
 import org.estafette.algorithm.mailbox.UpdateQueue;
 import org.estafette.algorithm.peer.Peer;
-import org.estafette.algorithm.peer.PeerMethod;
-import org.estafette.algorithm.peer.PeerMethodProvider;
+import org.estafette.algorithm.peer.PeerAlgorithm;
+import org.estafette.algorithm.peer.PeerAlgorithmProvider;
 import org.estafette.algorithm.peer.PeerProvider;
 import org.estafette.algorithm.peer.PeerWorker;
 import org.estafette.algorithm.train.LocalTrainer;
@@ -52,7 +54,7 @@ public final class PeerChaosRun {
    * @param replayed whether the replay's method has the same bug
    */
   record Mutation(
-      UnaryOperator<PeerMethod> method,
+      UnaryOperator<PeerAlgorithm> method,
       UnaryOperator<UpdateQueue> mailbox,
       UnaryOperator<Peer> peer,
       boolean replayed) {
@@ -109,9 +111,7 @@ public final class PeerChaosRun {
             history.events(),
             new PeerChecker.Run(
                 run.kind().invariant(),
-                run.kind().provider() instanceof PeerMethodProvider methodProvider
-                    ? who -> method(methodProvider, mutation.replayed())
-                    : null,
+                who -> replica(who.id().slot(), who.incarnation()),
                 held,
                 run.stableFrom()));
     return new Verdict(
@@ -132,37 +132,35 @@ public final class PeerChaosRun {
     incarnations++;
     LocalTrainer trainer = run.trainer();
     trainers.put(slot, trainer);
+    Peer peer = peer(slot, incarnation, mutation.method());
+    if (peer instanceof PeerWorker worker) {
+      worker.observedBy(history.recording(PeerId.worker(slot), incarnation));
+    }
+    return new SimulatedWorkerParts<>(
+        mutation.peer().apply(peer),
+        mutation.mailbox().apply(new FifoQueue(QueueOptions.of(64, 1))),
+        trainer,
+        StepTime.constant(0.1 + 0.05 * slot));
+  }
+
+  private Peer replica(int slot, int incarnation) {
+    return mutation
+        .peer()
+        .apply(peer(slot, incarnation, mutation.replayed() ? mutation.method() : m -> m));
+  }
+
+  private Peer peer(int slot, int incarnation, UnaryOperator<PeerAlgorithm> bug) {
     boolean late =
         incarnation > 1 || run.network().joins().stream().anyMatch(j -> j.slot() == slot);
     Float64Vector x = Float64Vector.zeros(PeerChaosCase.LAYOUT.length());
     x.fill(5);
-    StepTime time = StepTime.constant(0.1 + 0.05 * slot);
     PeerProvider provider = run.kind().provider();
-    if (!(provider instanceof PeerMethodProvider methodProvider)) {
-      return new SimulatedWorkerParts<>(
-          mutation
-              .peer()
-              .apply(provider.create(run.request(), run.graph(), PeerChaosCase.LAYOUT, x, late)),
-          provider.delivery(run.request()).newMailbox(64),
-          trainer,
-          time);
+    if (provider instanceof PeerAlgorithmProvider good) {
+      provider =
+          (PeerAlgorithmProvider)
+              (request, layout, p) -> bug.apply(good.method(request, layout, p));
     }
-    PeerMethod method =
-        history.recording(PeerId.worker(slot), incarnation, method(methodProvider, true));
-    Peer peer =
-        late
-            ? PeerWorker.joining(run.request().plan(), run.graph(), method, x)
-            : PeerWorker.starting(run.request().plan(), run.graph(), method, x);
-    return new SimulatedWorkerParts<>(
-        mutation.peer().apply(peer),
-        mutation.mailbox().apply(method.delivery(run.kind().pace()).newMailbox(64)),
-        trainer,
-        time);
-  }
-
-  private PeerMethod method(PeerMethodProvider provider, boolean mutated) {
-    PeerMethod method = provider.method(run.request(), PeerChaosCase.LAYOUT, Precision.FLOAT64);
-    return mutated ? mutation.method().apply(method) : method;
+    return provider.create(run.request(), run.graph(), PeerChaosCase.LAYOUT, x, late);
   }
 
   private void decided(double at, PeerId who, Decision decision) {

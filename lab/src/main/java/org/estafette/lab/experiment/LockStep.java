@@ -1,26 +1,31 @@
 package org.estafette.lab.experiment;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.estafette.algorithm.Event;
+import org.estafette.algorithm.Message;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.Update;
+import org.estafette.algorithm.View;
 import org.estafette.algorithm.peer.GraphView;
-import org.estafette.algorithm.peer.Neighbourhood;
-import org.estafette.algorithm.peer.PeerMethod;
+import org.estafette.algorithm.peer.PeerAlgorithm;
 import org.estafette.algorithm.peer.PeerPlan;
+import org.estafette.algorithm.peer.PeerWorker;
+import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.memory.FlatVector;
-import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.VectorPool;
 import org.estafette.simulation.Consensus;
 import org.estafette.simulation.MessageLoss;
+import org.estafette.simulation.MessagesOnly;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the workers of a decentralised method in lock step, without clock, participants or
- * mailboxes: in each round all train, send, receive and average. This matches the papers'
- * simulations and allows thousands of short runs per second.
+ * Runs the workers of a decentralised method in lock step, without a clock or a network: in each
+ * round all train, send, receive and average, as in the papers' simulations.
  */
 public final class LockStep implements AutoCloseable {
   /** A worker's local work of one round. */
@@ -35,30 +40,15 @@ public final class LockStep implements AutoCloseable {
     double take(int worker, long round, FlatVector at, FlatVector delta);
   }
 
-  private final List<PeerMethod> methods;
-  private final GraphView graph;
-  private final SortedSet<PeerId> workers;
-  private final Neighbourhood[] neighbourhoods;
-  private final PeerPlan.Pace pace;
+  private record Sent(int from, int to, Update update) {}
+
+  private final List<Worker> workers = new ArrayList<>();
+  private final ArrayDeque<Sent> sent = new ArrayDeque<>();
   private final Work work;
   private final MessageLoss losses;
   private final VectorPool pool;
-  private final FlatVector[] x;
-  private final FlatVector[] delta;
   private final Consensus consensus;
-  private final List<Sent> sent = new ArrayList<>();
   private long rounds;
-  private long averagings;
-  private int inFlight;
-
-  /** A message between composition and delivery; instances are reused. */
-  private static final class Sent {
-    int from;
-    int to;
-    int part;
-    double mass;
-    Lease values = Lease.unpooled(Float64Vector.zeros(0));
-  }
 
   /**
    * Workers that all start from the same point.
@@ -68,7 +58,7 @@ public final class LockStep implements AutoCloseable {
    * @param start x⁰, copied
    */
   public LockStep(
-      List<? extends PeerMethod> methods,
+      List<? extends PeerAlgorithm> methods,
       GraphView graph,
       PeerPlan.Pace pace,
       Work work,
@@ -78,158 +68,122 @@ public final class LockStep implements AutoCloseable {
       throw new IllegalArgumentException(
           "pace=" + pace + " (expected rounds; asynchronous workers need a PeerSimulator)");
     }
-    this.methods = List.copyOf(methods);
     SortedSet<PeerId> all = new TreeSet<>();
     for (int i = 0; i < methods.size(); i++) {
       all.add(PeerId.worker(i));
     }
-    this.graph = graph;
-    this.workers = graph.shared(all);
-    this.neighbourhoods = new Neighbourhood[methods.size()];
-    this.pace = pace;
     this.work = work;
     this.losses = losses;
     this.pool = VectorPool.unbounded("lock step", start.precision(), start.length());
-    this.x = new FlatVector[methods.size()];
-    this.delta = new FlatVector[methods.size()];
     this.consensus = new Consensus(start);
-    for (int i = 0; i < x.length; i++) {
-      x[i] = start.precision().zeros(start.length());
-      x[i].copyFrom(start);
-      delta[i] = start.precision().zeros(start.length());
+    PeerPlan plan = PeerPlan.of(1, 1, Long.MAX_VALUE).withPace(pace).withTimeout(1);
+    for (PeerId id : all) {
+      FlatVector x = start.precision().zeros(start.length());
+      x.copyFrom(start);
+      Worker worker =
+          new Worker(id, PeerWorker.starting(plan, graph, methods.get(id.slot()), x), x);
+      workers.add(worker);
+      worker.peer.on(new Event.Started(new View(id, 1, 1, all), 0), worker);
     }
-    rewire();
-    begin();
-  }
-
-  private void begin() {
-    for (int i = 0; i < x.length; i++) {
-      methods.get(i).begin(x[i]);
-    }
-    if (pace == PeerPlan.Pace.OVERLAPPED && methods.getFirst().greets()) {
-      composeAll();
-    }
+    deliver();
   }
 
   /** One round of all workers. */
   public void round() {
-    for (int i = 0; i < x.length; i++) {
-      PeerMethod method = methods.get(i);
-      double rate = work.take(i, rounds, method.trainingPoint(x[i]), delta[i]);
-      method.trained(x[i], delta[i], rate);
+    for (Worker worker : workers) {
+      Lease delta = pool.lease();
+      double rate = work.take(worker.id.slot(), rounds, worker.peer.parameters(), delta.vector());
+      TrainedRound step = new TrainedRound(1, 1, 0, 0, rate);
+      worker.peer.on(new Event.RoundTrained(rounds + 1, step, 1, delta, false, rounds), worker);
     }
-    boolean again;
-    do {
-      rewire();
-      if (pace == PeerPlan.Pace.SYNCHRONOUS) {
-        composeAll();
-      }
-      deliver();
-      again = false;
-      for (int i = 0; i < x.length; i++) {
-        again |= methods.get(i).average(x[i]);
-      }
-      averagings++;
-      if (pace == PeerPlan.Pace.OVERLAPPED) {
-        rewire();
-        composeAll();
-      }
-    } while (again);
+    deliver();
     rounds++;
   }
 
-  private void rewire() {
-    if (averagings == 0 || graph.varying()) {
-      for (int i = 0; i < x.length; i++) {
-        neighbourhoods[i] = graph.around(PeerId.worker(i), workers, averagings + 1, 0);
-        methods.get(i).rewire(neighbourhoods[i], 1);
-      }
-    }
-  }
-
-  private void composeAll() {
-    for (int i = 0; i < x.length; i++) {
-      compose(i);
-    }
-  }
-
-  private void compose(int i) {
-    PeerMethod method = methods.get(i);
-    Neighbourhood around = neighbourhoods[i];
-    List<PeerId> to = around.to();
-    for (int part = 0; part < method.parts(); part++) {
-      Lease shared = null;
-      double mass = 0;
-      for (int k = 0; k < to.size(); k++) {
-        PeerId receiver = to.get(k);
-        if (!around.carries(receiver, part) || !method.exchangesWith(receiver)) {
-          continue;
-        }
-        Lease lease;
-        if (shared == null || !method.alike()) {
-          lease = pool.lease();
-          mass = method.compose(receiver, part, lease.vector());
-          shared = lease;
-        } else {
-          lease = shared.retain();
-        }
-        add(i, receiver.slot(), part, mass, lease);
-      }
-    }
-  }
-
-  private void add(int from, int to, int part, double mass, Lease values) {
-    if (inFlight == sent.size()) {
-      sent.add(new Sent());
-    }
-    Sent s = sent.get(inFlight++);
-    s.from = from;
-    s.to = to;
-    s.part = part;
-    s.mass = mass;
-    s.values = values;
-  }
-
+  /** Delivers what is not lost, and lets those that still wait time out. */
   private void deliver() {
-    for (int m = 0; m < inFlight; m++) {
-      Sent s = sent.get(m);
-      // The parts of an exchange form one message, so they are lost together.
-      if (losses.loses(s.from, s.to, averagings)) {
-        s.values.close();
-      } else {
-        methods.get(s.to).receive(PeerId.worker(s.from), s.part, s.mass, s.values);
+    do {
+      for (Sent s = sent.poll(); s != null; s = sent.poll()) {
+        // The parts of an exchange form one message, so they are lost together.
+        if (losses.loses(s.from, s.to, rounds)) {
+          s.update.discard();
+        } else {
+          Worker to = workers.get(s.to);
+          to.peer.on(new Event.Received(s.update, rounds), to);
+        }
       }
-    }
-    inFlight = 0;
+      workers.forEach(Worker::timeOut);
+    } while (!sent.isEmpty() || workers.stream().anyMatch(worker -> worker.timer != null));
   }
 
   /** The number of workers, n. */
   public int workers() {
-    return x.length;
+    return workers.size();
   }
 
   /** A worker's parameters; live. */
   public FlatVector parameters(int worker) {
-    return x[worker];
+    return workers.get(worker).x;
   }
 
   /** x̄, the mean of the workers' parameters; valid until the next call. */
   public FlatVector mean() {
-    return consensus.mean(Arrays.asList(x));
+    return consensus.mean(models());
   }
 
   /** Ξ² = (1/n)·Σ_i ‖x̄ − x_i‖². */
   public double consensusDistance2() {
-    return consensus.distance2(Arrays.asList(x));
+    return consensus.distance2(models());
   }
 
-  /** Releases the methods' leases. */
+  private List<FlatVector> models() {
+    return workers.stream().map(worker -> worker.x).toList();
+  }
+
   @Override
   public void close() {
-    for (int m = 0; m < inFlight; m++) {
-      sent.get(m).values.close();
+    workers.forEach(worker -> worker.peer.close());
+  }
+
+  /** The work reads the training point and the moments where they are, so nothing is loaded. */
+  private final class Worker implements MessagesOnly {
+    final PeerId id;
+    final PeerWorker peer;
+    final FlatVector x;
+    @Nullable String timer;
+
+    Worker(PeerId id, PeerWorker peer, FlatVector x) {
+      this.id = id;
+      this.peer = peer;
+      this.x = x;
     }
-    inFlight = 0;
-    methods.forEach(PeerMethod::close);
+
+    void timeOut() {
+      String due = timer;
+      timer = null;
+      if (due != null) {
+        peer.on(new Event.TimerFired(due, rounds), this);
+      }
+    }
+
+    @Override
+    public void send(PeerId to, Message message) {
+      sent.add(new Sent(id.slot(), to.slot(), (Update) message));
+    }
+
+    @Override
+    public Lease lease() {
+      return pool.lease();
+    }
+
+    @Override
+    public void setTimer(String name, double seconds) {
+      timer = name;
+    }
+
+    @Override
+    public void cancelTimer(String name) {
+      timer = null;
+    }
   }
 }

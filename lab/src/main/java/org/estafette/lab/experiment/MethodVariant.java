@@ -6,7 +6,7 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.estafette.algorithm.peer.GraphView;
-import org.estafette.algorithm.peer.PeerMethod;
+import org.estafette.algorithm.peer.PeerAlgorithm;
 import org.estafette.algorithm.peer.PeerPlan;
 import org.estafette.algorithm.peer.relay.Fill;
 import org.estafette.algorithm.peer.relay.RelayGrad;
@@ -38,7 +38,7 @@ import org.estafette.topology.TopologyOptions;
  * @param methods creates one instance of the method per worker
  */
 record MethodVariant(
-    String name, GraphView graph, double correction, Supplier<List<PeerMethod>> methods) {
+    String name, GraphView graph, double correction, Supplier<List<PeerAlgorithm>> methods) {
   static final String HOLD = "RelaySGD chain, hold";
   static final String PREVIOUS = "RelaySGD chain, previous model";
   static final String HALF = "RelaySGD chain, half step";
@@ -50,7 +50,7 @@ record MethodVariant(
   static final String TRACKING = "gradient tracking ring";
 
   private static final int DIMENSION = 10;
-  private static final LongFunction<PeerMethod> DPSGD =
+  private static final LongFunction<PeerAlgorithm> DPSGD =
       length -> new DpSgd(length, Precision.FLOAT64, false);
 
   /** Elements of a vector of ten parameters, padding included. */
@@ -177,19 +177,19 @@ record MethodVariant(
   private static MethodVariant sgp(int n, int averagings) {
     return new MethodVariant(
         "SGP, " + averagings + " averagings",
-        GraphView.exponential(1),
+        GraphView.exponential(averagings),
         1,
         many(n, () -> new GradientPush(LENGTH, Precision.FLOAT64, averagings)));
   }
 
   private static MethodVariant gossip(
-      String name, Graph graph, LongFunction<PeerMethod> method, int dimension) {
+      String name, Graph graph, LongFunction<PeerAlgorithm> method, int dimension) {
     long length = Layout.of("x", dimension).length();
     return new MethodVariant(
         name, gossiping(graph), 1, many(graph.size(), () -> method.apply(length)));
   }
 
-  private static Supplier<List<PeerMethod>> many(int n, Supplier<PeerMethod> one) {
+  private static Supplier<List<PeerAlgorithm>> many(int n, Supplier<PeerAlgorithm> one) {
     return () -> Stream.generate(one).limit(n).toList();
   }
 

@@ -3,10 +3,9 @@ package org.estafette.lab.experiment;
 import java.util.List;
 import org.estafette.algorithm.mailbox.FifoQueue;
 import org.estafette.algorithm.mailbox.QueueOptions;
-import org.estafette.algorithm.mailbox.UpdateQueue;
 import org.estafette.algorithm.peer.GraphView;
 import org.estafette.algorithm.peer.Peer;
-import org.estafette.algorithm.peer.PeerMethod;
+import org.estafette.algorithm.peer.PeerAlgorithm;
 import org.estafette.algorithm.peer.PeerPlan;
 import org.estafette.algorithm.peer.PeerWorker;
 import org.estafette.algorithm.train.ReferenceTrainer;
@@ -43,7 +42,7 @@ record QuadraticPeers(
   /** Creates one worker's instance of a method. */
   @FunctionalInterface
   interface Method {
-    PeerMethod make(long length, Precision precision);
+    PeerAlgorithm make(long length, Precision precision);
   }
 
   /** Workers of a round-based method; replacements fetch their parameters from a neighbour. */
@@ -51,30 +50,20 @@ record QuadraticPeers(
     return simulator(
         simulation,
         (incarnation, x) -> {
-          PeerMethod instance = method.make(x.length(), Precision.FLOAT64);
-          UpdateQueue mailbox = instance.delivery(plan.pace()).newMailbox(256);
-          Peer peer =
-              incarnation == 1
-                  ? PeerWorker.starting(plan, graph, instance, x)
-                  : PeerWorker.joining(plan, graph, instance, x);
-          return new Worker(peer, mailbox);
+          PeerAlgorithm instance = method.make(x.length(), Precision.FLOAT64);
+          return incarnation == 1
+              ? PeerWorker.starting(plan, graph, instance, x)
+              : PeerWorker.joining(plan, graph, instance, x);
         });
   }
 
   /** Workers of AD-PSGD. */
   PeerSimulator pairwise(SimulationPlan simulation, long seed) {
-    return simulator(
-        simulation,
-        (incarnation, x) ->
-            new Worker(
-                PairwiseWorker.starting(plan, graph, x, seed),
-                new FifoQueue(QueueOptions.of(256, 1))));
+    return simulator(simulation, (incarnation, x) -> PairwiseWorker.starting(plan, graph, x, seed));
   }
 
-  private record Worker(Peer peer, UpdateQueue mailbox) {}
-
   private interface Factory {
-    Worker create(int incarnation, FlatVector x);
+    Peer create(int incarnation, FlatVector x);
   }
 
   private PeerSimulator simulator(SimulationPlan simulation, Factory factory) {
@@ -84,10 +73,10 @@ record QuadraticPeers(
     return new PeerSimulator(
         simulation,
         (slot, incarnation) -> {
-          Worker worker = factory.create(incarnation, Float64Vector.zeros(length));
+          Peer peer = factory.create(incarnation, Float64Vector.zeros(length));
           return new SimulatedWorkerParts<>(
-              worker.peer(),
-              worker.mailbox(),
+              peer,
+              new FifoQueue(QueueOptions.of(256, 1)),
               trainer,
               StepTime.constant(secondsPerStep.get(slot)));
         },

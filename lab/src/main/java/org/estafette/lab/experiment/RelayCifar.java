@@ -13,7 +13,7 @@ import org.estafette.algorithm.image.ConvNet;
 import org.estafette.algorithm.image.ConvNetConfig;
 import org.estafette.algorithm.image.ImageTask;
 import org.estafette.algorithm.peer.GraphView;
-import org.estafette.algorithm.peer.PeerMethod;
+import org.estafette.algorithm.peer.PeerAlgorithm;
 import org.estafette.algorithm.peer.PeerPlan;
 import org.estafette.algorithm.peer.relay.Fill;
 import org.estafette.algorithm.peer.relay.RelaySgd;
@@ -79,13 +79,17 @@ public final class RelayCifar implements Experiment {
    * @param rate learning rate
    */
   private record Variant(
-      String name, boolean main, GraphView graph, double rate, LongFunction<PeerMethod> factory) {
-    List<PeerMethod> methods(long length) {
+      String name,
+      boolean main,
+      GraphView graph,
+      double rate,
+      LongFunction<PeerAlgorithm> factory) {
+    List<PeerAlgorithm> methods(long length) {
       return Stream.generate(() -> factory.apply(length)).limit(N).toList();
     }
 
     /** If the method provides a momentum m: Δ ← (Δ + η·μ·m)/(1 + μ). */
-    void momentum(PeerMethod method, double eta, FlatVector delta) {
+    void momentum(PeerAlgorithm method, double eta, FlatVector delta) {
       List<FlatVector> moments = method.moments();
       if (!moments.isEmpty()) {
         delta.axpy(eta * MU, moments.getFirst());
@@ -179,7 +183,7 @@ public final class RelayCifar implements Experiment {
             false,
             ring,
             RATE,
-            length -> new QuasiGlobalMomentum(dpSgd(length), length, Precision.FLOAT32, MU)),
+            length -> new QuasiGlobalMomentum(length, Precision.FLOAT32, MU)),
         new Variant(
             "exact diffusion ring",
             false,
@@ -188,7 +192,7 @@ public final class RelayCifar implements Experiment {
             length -> new D2(length, Precision.FLOAT32, true)));
   }
 
-  private static PeerMethod dpSgd(long length) {
+  private static PeerAlgorithm dpSgd(long length) {
     return new DpSgd(length, Precision.FLOAT32, false);
   }
 
@@ -214,7 +218,7 @@ public final class RelayCifar implements Experiment {
       try (ConvNet first = new ConvNet(device, config, 1)) {
         first.initialize(start, effort.seed());
       }
-      List<PeerMethod> methods = variant.methods(trainer.dimension());
+      List<PeerAlgorithm> methods = variant.methods(trainer.dimension());
       LockStep.Work work =
           (worker, round, at, delta) -> {
             trainer.load(at);

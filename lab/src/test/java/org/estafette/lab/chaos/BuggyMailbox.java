@@ -7,6 +7,8 @@ import org.estafette.algorithm.Update;
 import org.estafette.algorithm.mailbox.Admission;
 import org.estafette.algorithm.mailbox.UpdateQueue;
 import org.estafette.memory.FlatVector;
+import org.estafette.memory.Float64Vector;
+import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /** Mailboxes, and carriers, with one deliberate bug each. */
@@ -137,8 +139,11 @@ abstract class BuggyMailbox implements UpdateQueue {
     public @Nullable Update poll() {
       Update update = super.poll();
       if (update instanceof NeighbourModel m && turn()) {
-        FlatVector v = m.parameters().vector();
+        FlatVector v = Float64Vector.zeros(m.parameters().vector().length());
+        v.copyFrom(m.parameters().vector());
         v.set(0, v.get(0) + 1e-9);
+        m.discard();
+        return new NeighbourModel(m.header(), m.tag(), Lease.unpooled(v));
       }
       return update;
     }

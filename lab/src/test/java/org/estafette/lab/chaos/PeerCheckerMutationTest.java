@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.estafette.algorithm.mailbox.UpdateQueue;
 import org.estafette.algorithm.peer.Peer;
+import org.estafette.algorithm.peer.PeerAlgorithm;
 import org.estafette.algorithm.peer.PeerMethod;
 import org.estafette.history.Violation.Guarantee;
 import org.estafette.lab.chaos.PeerChaosRun.Mutation;
@@ -36,35 +37,36 @@ class PeerCheckerMutationTest {
 
   @Test
   void contributionsThatAreSentBackShouldBeDetectedAsCountedTwice() {
-    assertThat(broken("relay", inMethod(BuggyMethod.Echoing::new)))
+    assertThat(broken("relay", inMethod(BuggyPeerMailbox::echoing)))
         .containsExactly(Guarantee.COUNTED_ONCE);
-    assertThat(broken("relay-overlapped", inMethod(BuggyMethod.Echoing::new)))
+    assertThat(broken("relay-overlapped", inMethod(BuggyPeerMailbox::echoing)))
         .containsExactly(Guarantee.COUNTED_ONCE);
-    assertThat(broken("gradients", inMethod(BuggyMethod.Echoing::new)))
+    assertThat(broken("gradients", inMethod(BuggyPeerMailbox::echoing)))
         .containsExactly(Guarantee.COUNTED_ONCE);
   }
 
   @Test
   void sumsThatAreNotThoseOfTheirContributionsShouldBeDetected() {
     for (String kind : new String[] {"relay", "relay-overlapped", "gradients"}) {
-      assertThat(broken(kind, inMethod(m -> new BuggyMethod.Padding(m, 0))))
+      assertThat(broken(kind, inMethod(m -> BuggyPeerMailbox.padding(m, 0))))
           .as("%s", kind)
           .containsExactly(Guarantee.SUMS_OF_CONTRIBUTIONS);
     }
-    assertThat(broken("relay-half", inMethod(BuggyMethod.Drifting::new)))
+    assertThat(broken("relay-half", inMethod(BuggyPeerMailbox::drifting)))
         .containsExactly(Guarantee.SUMS_OF_CONTRIBUTIONS);
   }
 
   @Test
   void massThatIsTakenTwiceOrLostShouldBeDetected() {
     for (String kind : new String[] {"push-sum-weighted", "push-sum"}) {
-      assertThat(broken(kind, inMethod(BuggyMethod.Doubling::new)))
+      assertThat(broken(kind, inMethod(m -> new BuggyMethod.Doubling((PeerMethod) m))))
           .as("%s", kind)
           .containsExactly(Guarantee.MASS_CONSERVED);
     }
-    assertThat(broken("push-sum-weighted", inMethod(BuggyMethod.Leaking::new)))
+    assertThat(broken("push-sum-weighted", inMethod(m -> new BuggyMethod.Leaking((PeerMethod) m))))
         .containsExactly(Guarantee.MASS_CONSERVED);
-    assertThat(broken("push-sum-asynchronous", inMethod(BuggyMethod.Leaking::new)))
+    assertThat(
+            broken("push-sum-asynchronous", inMethod(m -> new BuggyMethod.Leaking((PeerMethod) m))))
         .containsExactly(Guarantee.MASS_CONSERVED);
     assertThat(broken("ad-psgd", inPeer(BuggyPeer.Drifting::new)))
         .containsExactly(Guarantee.MASS_CONSERVED);
@@ -73,7 +75,7 @@ class PeerCheckerMutationTest {
   @Test
   void meansThatMoveShouldBeDetected() {
     for (String kind : new String[] {"dp-sgd", "qg", "sgp"}) {
-      assertThat(broken(kind, inMethod(BuggyMethod.Drifting::new)))
+      assertThat(broken(kind, inMethod(BuggyPeerMailbox::drifting)))
           .as("%s", kind)
           .containsExactly(Guarantee.MEAN_CONSERVED);
     }
@@ -81,15 +83,15 @@ class PeerCheckerMutationTest {
 
   @Test
   void correctionsThatDoNotCancelShouldBeDetected() {
-    assertThat(broken("gradient-tracking", inMethod(m -> new BuggyMethod.Padding(m, 1))))
+    assertThat(broken("gradient-tracking", inMethod(m -> BuggyPeerMailbox.padding(m, 1))))
         .containsExactly(Guarantee.CORRECTIONS_CANCEL);
-    assertThat(broken("exact-diffusion", inMethod(m -> new BuggyMethod.Padding(m, 0))))
+    assertThat(broken("exact-diffusion", inMethod(m -> BuggyPeerMailbox.padding(m, 0))))
         .containsExactly(Guarantee.CORRECTIONS_CANCEL);
   }
 
   @Test
   void parametersThatAreNotTheReplayShouldBeDetected() {
-    Mutation secretly = new Mutation(BuggyMethod.Drifting::new, q -> q, p -> p, false);
+    Mutation secretly = new Mutation(BuggyPeerMailbox::drifting, q -> q, p -> p, false);
     assertThat(broken("gossip-dp-sgd-asynchronous", secretly))
         .containsExactly(Guarantee.PARAMETERS_ARE_THE_REPLAY);
   }
@@ -145,7 +147,7 @@ class PeerCheckerMutationTest {
     }
   }
 
-  private static Mutation inMethod(UnaryOperator<PeerMethod> mutation) {
+  private static Mutation inMethod(UnaryOperator<PeerAlgorithm> mutation) {
     return new Mutation(mutation, q -> q, p -> p, true);
   }
 

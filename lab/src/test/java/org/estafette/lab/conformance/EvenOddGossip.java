@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.peer.GraphView;
 import org.estafette.algorithm.peer.Neighbourhood;
+import org.estafette.algorithm.peer.PeerAlgorithm;
 import org.estafette.algorithm.peer.PeerMethod;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
@@ -38,13 +39,13 @@ final class EvenOddGossip implements PeerMethod {
     this.delta = Float64Vector.zeros(length);
   }
 
-  static List<PeerMethod> of(
+  static List<PeerAlgorithm> of(
       List<PeerMethod> even, List<PeerMethod> odd, GraphView a, GraphView b) {
     SortedSet<PeerId> workers = new TreeSet<>();
     for (int i = 0; i < even.size(); i++) {
       workers.add(PeerId.worker(i));
     }
-    List<PeerMethod> all = new ArrayList<>();
+    List<PeerAlgorithm> all = new ArrayList<>();
     for (PeerId id : workers) {
       all.add(
           new EvenOddGossip(

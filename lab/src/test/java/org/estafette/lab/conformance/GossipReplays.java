@@ -9,7 +9,7 @@ import java.util.function.LongFunction;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.peer.GraphView;
 import org.estafette.algorithm.peer.Neighbourhood;
-import org.estafette.algorithm.peer.PeerMethod;
+import org.estafette.algorithm.peer.PeerAlgorithm;
 import org.estafette.algorithm.train.InnerOptimizer;
 import org.estafette.algorithm.train.Momentum;
 import org.estafette.algorithm.train.Sgd;
@@ -56,9 +56,7 @@ final class GossipReplays {
             : t.name().contains("heavy") ? QuasiGlobalForm.HEAVY_BALL : QuasiGlobalForm.NESTEROV;
     return chain(
         t,
-        length ->
-            new QuasiGlobalMomentum(
-                new DpSgd(length, Precision.FLOAT64, false), length, Precision.FLOAT64, mu(t)),
+        length -> new QuasiGlobalMomentum(length, Precision.FLOAT64, mu(t)),
         form.optimizer(mu(t), 0));
   }
 
@@ -135,7 +133,7 @@ final class GossipReplays {
   }
 
   private static List<Check> chain(
-      Trace t, LongFunction<PeerMethod> method, InnerOptimizer optimizer) {
+      Trace t, LongFunction<PeerAlgorithm> method, InnerOptimizer optimizer) {
     return scenarios(
         t,
         t.entry().get("trace"),
@@ -150,7 +148,7 @@ final class GossipReplays {
   private static List<Check> scenarios(
       Trace t,
       JsonNode traces,
-      LongFunction<PeerMethod> method,
+      LongFunction<PeerAlgorithm> method,
       InnerOptimizer optimizer,
       java.util.function.IntFunction<MethodsInStep.Graph> graph) {
     List<Check> checks = new ArrayList<>();
@@ -164,13 +162,13 @@ final class GossipReplays {
       Trace t,
       String name,
       JsonNode expected,
-      LongFunction<PeerMethod> method,
+      LongFunction<PeerAlgorithm> method,
       InnerOptimizer optimizer,
       java.util.function.IntFunction<MethodsInStep.Graph> graphs) {
     PeerScenario scenario = new PeerScenario(t.file().get("inputs"), name);
     int n = scenario.workers();
     List<FlatVector> x = new ArrayList<>();
-    List<PeerMethod> methods = new ArrayList<>();
+    List<PeerAlgorithm> methods = new ArrayList<>();
     for (FlatVector start : scenario.start()) {
       x.add(start);
       methods.add(method.apply(start.length()));
@@ -207,7 +205,7 @@ final class GossipReplays {
       Compare c,
       int round,
       JsonNode expected,
-      List<PeerMethod> methods,
+      List<PeerAlgorithm> methods,
       MethodsInStep.Graph graph,
       int n) {
     String at = "round " + round;

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
 import org.estafette.algorithm.peer.GraphView;
-import org.estafette.algorithm.peer.PeerMethod;
+import org.estafette.algorithm.peer.PeerAlgorithm;
 import org.estafette.algorithm.peer.PeerPlan;
 import org.estafette.algorithm.peer.PeerPlan.Pace;
 import org.estafette.algorithm.peer.relay.Fill;
@@ -61,7 +61,7 @@ final class RelayReplays {
     return compare.done();
   }
 
-  private static IntFunction<PeerMethod> method(
+  private static IntFunction<PeerAlgorithm> method(
       RelayGossipFile file, String name, JsonNode parameters) {
     if (name.startsWith("relay_grad")) {
       return slot -> new RelayGrad(file.dimension(), Precision.FLOAT64);

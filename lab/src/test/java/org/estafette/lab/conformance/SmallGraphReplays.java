@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.estafette.algorithm.peer.PeerMethod;
+import org.estafette.algorithm.peer.PeerAlgorithm;
 import org.estafette.algorithm.train.ReferenceTrainer;
 import org.estafette.lab.experiment.LockStep;
 import org.estafette.lab.experiment.model.DecayingGossip;
@@ -12,7 +12,6 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Precision;
-import org.estafette.methods.peer.gossip.DpSgd;
 import org.estafette.methods.peer.gossip.EdgeBasis;
 import org.estafette.methods.peer.gossip.PowerGossip;
 import org.estafette.methods.peer.gossip.QuasiGlobalForm;
@@ -74,13 +73,11 @@ final class SmallGraphReplays {
     String text = t.entry().get("description").asText();
     double rate = RunReplays.number(text, "\\beta=(\\d*\\.?\\d+)", Double.NaN);
     double mu = RunReplays.number(text, "beta=(\\d*\\.?\\d+)", Double.NaN);
-    List<PeerMethod> methods = new ArrayList<>();
+    List<PeerAlgorithm> methods = new ArrayList<>();
     List<ReferenceTrainer> trainers = new ArrayList<>();
     List<FlatVector> x = new ArrayList<>();
     for (double centre : Trace.numbers(t.inputs().get("c"))) {
-      methods.add(
-          new QuasiGlobalMomentum(
-              new DpSgd(1, Precision.FLOAT64, false), 1, Precision.FLOAT64, mu));
+      methods.add(new QuasiGlobalMomentum(1, Precision.FLOAT64, mu));
       ReferenceTrainer.Objective parabola =
           (_, _, at, gradient) -> {
             gradient.set(0, at.get(0) - centre);
@@ -119,7 +116,7 @@ final class SmallGraphReplays {
           Arrays.setAll(p, i -> MAGNIFIED * t.inputs().get("P0").get(i).asDouble());
           Arrays.setAll(q, i -> MAGNIFIED * t.inputs().get("Q0").get(i).asDouble());
         };
-    List<PeerMethod> methods = new ArrayList<>();
+    List<PeerAlgorithm> methods = new ArrayList<>();
     List<ReferenceTrainer> trainers = new ArrayList<>();
     List<FlatVector> x = new ArrayList<>();
     for (JsonNode matrix : start) {
@@ -151,7 +148,10 @@ final class SmallGraphReplays {
   }
 
   private static MethodsInStep inStep(
-      List<PeerMethod> methods, List<ReferenceTrainer> trainers, List<FlatVector> x, double[][] w) {
+      List<PeerAlgorithm> methods,
+      List<ReferenceTrainer> trainers,
+      List<FlatVector> x,
+      double[][] w) {
     return new MethodsInStep(
         methods, trainers, x, (i, _, _) -> Mixing.around(w, i), (_, _, _) -> false);
   }

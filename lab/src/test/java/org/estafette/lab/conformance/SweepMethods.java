@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.estafette.algorithm.peer.GraphView;
+import org.estafette.algorithm.peer.PeerAlgorithm;
 import org.estafette.algorithm.peer.PeerMethod;
 import org.estafette.algorithm.peer.PeerPlan.Pace;
 import org.estafette.lab.experiment.LockStep;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param step how the local step uses gradient and momentum
  */
 record SweepMethods(
-    GraphView graph, Pace pace, Supplier<List<PeerMethod>> methods, LocalStep step) {
+    GraphView graph, Pace pace, Supplier<List<PeerAlgorithm>> methods, LocalStep step) {
   private static final double MU = 0.9;
 
   /** The direction of a local step. */
@@ -51,7 +52,7 @@ record SweepMethods(
 
   LockStep start(RandomQuadratics task, double rate) {
     RandomQuadratics.Gradients gradients = task.gradients(0, 0);
-    List<PeerMethod> workers = methods.get();
+    List<PeerAlgorithm> workers = methods.get();
     Float64Vector start = Float64Vector.zeros(length(task.dimension()));
     FlatVector[] momentum = new FlatVector[workers.size()];
     Arrays.setAll(momentum, i -> Float64Vector.zeros(start.length()));
@@ -91,12 +92,12 @@ record SweepMethods(
       return averagings == 0
           ? null
           : gossip(
-              GraphView.exponential(1),
+              GraphView.exponential(averagings),
               n,
               length -> new GradientPush(length, Precision.FLOAT64, averagings),
               LocalStep.GRADIENT);
     }
-    LongFunction<PeerMethod> plain = length -> new DpSgd(length, Precision.FLOAT64, false);
+    LongFunction<PeerAlgorithm> plain = length -> new DpSgd(length, Precision.FLOAT64, false);
     return switch (algorithm) {
       case "gossip", "all_reduce" -> over(topology, variant, n, plain, LocalStep.GRADIENT);
       case "gossip_overlap" ->
@@ -112,7 +113,7 @@ record SweepMethods(
               topology,
               variant,
               n,
-              length -> new QuasiGlobalMomentum(plain.apply(length), length, Precision.FLOAT64, MU),
+              length -> new QuasiGlobalMomentum(length, Precision.FLOAT64, MU),
               LocalStep.NORMALISED);
       case "gt" ->
           over(
@@ -146,15 +147,21 @@ record SweepMethods(
   }
 
   private static @Nullable SweepMethods over(
-      String topology, String variant, int n, LongFunction<PeerMethod> method, LocalStep step) {
+      String topology, String variant, int n, LongFunction<PeerAlgorithm> method, LocalStep step) {
     if (topology.equals("double_binary_trees")) {
       DoubleTrees trees = DoubleTrees.binary(n);
       GraphView even = gossiping(trees.a());
       GraphView odd = gossiping(trees.b());
+      // Only a PeerMethod can be wrapped, and one exchange of gradient push is plain gossip.
+      LongFunction<PeerMethod> half =
+          length ->
+              method.apply(length) instanceof PeerMethod itself
+                  ? itself
+                  : new GradientPush(length, Precision.FLOAT64, 1);
       return new SweepMethods(
           EvenOddGossip.both(even, odd),
           Pace.SYNCHRONOUS,
-          () -> EvenOddGossip.of(instances(n, method), instances(n, method), even, odd),
+          () -> EvenOddGossip.of(instances(n, half), instances(n, half), even, odd),
           step);
     }
     String kind = Topologies.canonical(topology);
@@ -180,12 +187,12 @@ record SweepMethods(
   }
 
   private static SweepMethods gossip(
-      GraphView graph, int n, LongFunction<PeerMethod> method, LocalStep step) {
+      GraphView graph, int n, LongFunction<PeerAlgorithm> method, LocalStep step) {
     return new SweepMethods(graph, Pace.SYNCHRONOUS, () -> instances(n, method), step);
   }
 
-  private static List<PeerMethod> instances(int n, LongFunction<PeerMethod> method) {
-    List<PeerMethod> all = new ArrayList<>();
+  private static <T> List<T> instances(int n, LongFunction<T> method) {
+    List<T> all = new ArrayList<>();
     for (int i = 0; i < n; i++) {
       all.add(method.apply(length(10)));
     }

@@ -68,7 +68,8 @@ final class SweepRelays {
     GraphView graph = tree(topology, n);
     return graph == null
         ? null
-        : new SweepMethods(graph, pace, methods, SweepMethods.LocalStep.GRADIENT);
+        : new SweepMethods(
+            graph, pace, () -> List.copyOf(methods.get()), SweepMethods.LocalStep.GRADIENT);
   }
 
   private static @Nullable GraphView tree(String topology, int n) {
@@ -82,8 +83,8 @@ final class SweepRelays {
     return GraphView.relay(RelayTree.of(trees.a(), 0), RelayTree.of(trees.b(), 0));
   }
 
-  private static List<PeerMethod> instances(int n, Supplier<PeerMethod> one) {
-    List<PeerMethod> all = new ArrayList<>();
+  private static <T> List<T> instances(int n, Supplier<T> one) {
+    List<T> all = new ArrayList<>();
     for (int i = 0; i < n; i++) {
       all.add(one.get());
     }

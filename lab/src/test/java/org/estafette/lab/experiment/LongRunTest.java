@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 import java.util.ArrayList;
 import java.util.List;
 import org.estafette.algorithm.peer.GraphView;
-import org.estafette.algorithm.peer.PeerMethod;
+import org.estafette.algorithm.peer.PeerAlgorithm;
 import org.estafette.algorithm.peer.PeerPlan;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.memory.FlatVector;
@@ -26,7 +26,7 @@ class LongRunTest {
   private static final int ROUNDS = 3000;
 
   private static LockStep workers(GossipInRounds method, int n, Precision precision) {
-    List<PeerMethod> methods = new ArrayList<>();
+    List<PeerAlgorithm> methods = new ArrayList<>();
     Layout layout = Layout.builder().add("b", LENGTH).build();
     for (int i = 0; i < n; i++) {
       methods.add(method.make(layout, precision));

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.peer.GraphView;
-import org.estafette.algorithm.peer.PeerMethod;
+import org.estafette.algorithm.peer.PeerAlgorithm;
 import org.estafette.algorithm.peer.PeerPlan;
 import org.estafette.algorithm.peer.relay.Fill;
 import org.estafette.algorithm.peer.relay.RelayGrad;
@@ -94,7 +94,8 @@ class FaultTest06DuplicatesAndReorderingSimTest {
         MixingMatrix::metropolisHastings);
   }
 
-  private void shouldBeTheSame(Supplier<PeerMethod> method, GraphView graph, Invariant invariant) {
+  private void shouldBeTheSame(
+      Supplier<PeerAlgorithm> method, GraphView graph, Invariant invariant) {
     PeerRig rig =
         new PeerRig(
             graph, PeerPlan.of(1, 1, 60), method, invariant, t -> 0.02, Double.POSITIVE_INFINITY);

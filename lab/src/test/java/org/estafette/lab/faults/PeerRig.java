@@ -12,8 +12,11 @@ import java.util.function.Supplier;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
+import org.estafette.algorithm.mailbox.FifoQueue;
+import org.estafette.algorithm.mailbox.QueueOptions;
 import org.estafette.algorithm.peer.GraphView;
-import org.estafette.algorithm.peer.PeerMethod;
+import org.estafette.algorithm.peer.PeerAlgorithm;
+import org.estafette.algorithm.peer.PeerObserver;
 import org.estafette.algorithm.peer.PeerPlan;
 import org.estafette.algorithm.peer.PeerWorker;
 import org.estafette.algorithm.train.ReferenceTrainer;
@@ -48,7 +51,7 @@ import org.estafette.simulation.StepTime;
 record PeerRig(
     GraphView graph,
     PeerPlan plan,
-    Supplier<PeerMethod> method,
+    Supplier<PeerAlgorithm> method,
     Invariant invariant,
     DoubleUnaryOperator rate,
     double stableFrom) {
@@ -132,14 +135,10 @@ record PeerRig(
         new PeerSimulator(
             network,
             (slot, incarnation) -> {
-              PeerMethod watched =
-                  history.recording(PeerId.worker(slot), incarnation, method.get());
-              Float64Vector x = Float64Vector.zeros(DIMENSION);
+              PeerObserver recording = history.recording(PeerId.worker(slot), incarnation);
               return new SimulatedWorkerParts<>(
-                  incarnation > 1
-                      ? PeerWorker.joining(plan, graph, watched, x)
-                      : PeerWorker.starting(plan, graph, watched, x),
-                  watched.delivery(plan.pace()).newMailbox(64),
+                  worker(incarnation).observedBy(recording),
+                  new FifoQueue(QueueOptions.of(64, 1)),
                   trainer,
                   StepTime.constant(0.2 + 0.02 * slot));
             },
@@ -165,9 +164,16 @@ record PeerRig(
     PeerChecker.Result result =
         PeerChecker.check(
             history.events(),
-            new PeerChecker.Run(invariant, who -> method.get(), held, stableFrom));
+            new PeerChecker.Run(invariant, who -> worker(who.incarnation()), held, stableFrom));
     return new Outcome(
         finished, parameters, live, decisions, history.events(), result.violations());
+  }
+
+  private PeerWorker worker(int incarnation) {
+    Float64Vector x = Float64Vector.zeros(DIMENSION);
+    return incarnation > 1
+        ? PeerWorker.joining(plan, graph, method.get(), x)
+        : PeerWorker.starting(plan, graph, method.get(), x);
   }
 
   static SimulationPlan network(FaultPlan faults) {

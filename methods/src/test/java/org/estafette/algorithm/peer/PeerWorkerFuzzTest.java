@@ -48,7 +48,7 @@ class PeerWorkerFuzzTest {
     final SplittableRandom random;
     final int workers;
     final GraphView graph;
-    final Supplier<PeerMethod> method;
+    final Supplier<PeerAlgorithm> method;
     final PeerPlan plan;
     final NetworkConditions activeFaults;
 
@@ -77,8 +77,7 @@ class PeerWorkerFuzzTest {
             case 2 -> () -> new RelaySgd(Fill.HOLD, DIMENSION, Precision.FLOAT64);
             case 3, 4 -> () -> new PlainGossip(exchanges, DIMENSION);
             case 5 -> () -> new AsyncPushSum(DIMENSION, Precision.FLOAT64, PushSum.Step.WEIGHTED);
-            case 6 ->
-                () -> new ConsensusControl(new DpSgd(DIMENSION, Precision.FLOAT64, false), 0.2, 6);
+            case 6 -> () -> new ConsensusControl(DIMENSION, Precision.FLOAT64, 0.2, 6);
             case 7 -> () -> new DpSgd(DIMENSION, Precision.FLOAT64, true);
             case 8 -> () -> new GradientTracking(DIMENSION, Precision.FLOAT64);
             default ->

@@ -1,5 +1,6 @@
 package org.estafette.algorithm.peer;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
@@ -49,7 +50,7 @@ class PeerWorkerNetTest {
     return GraphView.relay(RelayTree.of(graph(kind, n), 0));
   }
 
-  private static PeerMethod hold() {
+  private static PeerAlgorithm hold() {
     return new RelaySgd(Fill.HOLD, DIMENSION, Precision.FLOAT64);
   }
 
@@ -59,7 +60,7 @@ class PeerWorkerNetTest {
 
   /** Starts {@code n} workers of unequal speed. */
   private static void begin(
-      PeerNet net, int n, PeerPlan plan, GraphView graph, Supplier<PeerMethod> method) {
+      PeerNet net, int n, PeerPlan plan, GraphView graph, Supplier<PeerAlgorithm> method) {
     for (int slot = 0; slot < n; slot++) {
       net.add(
           slot,
@@ -98,11 +99,11 @@ class PeerWorkerNetTest {
             RelayTree.of(graph("binary-tree", 6), 0),
             RelayTree.of(graph("reversed-binary-tree", 6), 0));
     GraphView ring = GraphView.gossip(graph("ring", 6), MixingMatrix::metropolisHastings);
-    Supplier<PeerMethod> two = () -> new RelaySgd(Fill.HOLD, DIMENSION, Precision.FLOAT64);
-    Supplier<PeerMethod> grad = () -> new RelayGrad(DIMENSION, Precision.FLOAT64);
-    Supplier<PeerMethod> once = () -> new PlainGossip(1, DIMENSION);
-    Supplier<PeerMethod> thrice = () -> new PlainGossip(3, DIMENSION);
-    Supplier<PeerMethod> hold = PeerWorkerNetTest::hold;
+    Supplier<PeerAlgorithm> two = () -> new RelaySgd(Fill.HOLD, DIMENSION, Precision.FLOAT64);
+    Supplier<PeerAlgorithm> grad = () -> new RelayGrad(DIMENSION, Precision.FLOAT64);
+    Supplier<PeerAlgorithm> once = () -> new PlainGossip(1, DIMENSION);
+    Supplier<PeerAlgorithm> thrice = () -> new PlainGossip(3, DIMENSION);
+    Supplier<PeerAlgorithm> hold = PeerWorkerNetTest::hold;
     return Stream.of(
         Arguments.of("relay on a chain", 6, tree("chain", 6), hold, Pace.SYNCHRONOUS),
         Arguments.of("relay on a star", 12, tree("star", 12), hold, Pace.SYNCHRONOUS),
@@ -120,7 +121,7 @@ class PeerWorkerNetTest {
   @ParameterizedTest(name = "{0}")
   @MethodSource("methods")
   void shouldGiveTheSameNumbersWhateverTheDelaysAndDuplicates(
-      String name, int n, GraphView graph, Supplier<PeerMethod> method, Pace pace) {
+      String name, int n, GraphView graph, Supplier<PeerAlgorithm> method, Pace pace) {
     PeerPlan plan = PeerPlan.of(1, 2, 12).withPace(pace);
     for (long seed : seeds().toArray()) {
       List<Map<Integer, double[]>> runs = new ArrayList<>();
@@ -180,8 +181,8 @@ class PeerWorkerNetTest {
       List<Integer> left = slots(0, 2, 4, 5, 6);
       assertThat(error(net, left)).as("seed=" + seed).isLessThan(1e-8);
       for (int slot : left) {
-        assertThat(net.nodes.get(slot).peer.finished()).as("seed=" + seed).isTrue();
-        assertThat(net.nodes.get(slot).peer.round()).isEqualTo(300);
+        assertThat(requireNonNull(net.nodes.get(slot)).peer.finished()).as("seed=" + seed).isTrue();
+        assertThat(requireNonNull(net.nodes.get(slot)).peer.round()).isEqualTo(300);
       }
       assertThat(net.refused.getOrDefault(Refusal.OLD_EPOCH, 0)).isPositive();
     }
@@ -210,7 +211,7 @@ class PeerWorkerNetTest {
       GraphView graph = tree("chain", 4);
       begin(net, 4, plan, graph, PeerWorkerNetTest::hold);
       net.run(60);
-      long before = net.nodes.get(0).peer.round();
+      long before = requireNonNull(net.nodes.get(0)).peer.round();
       // Its first local steps take as long as many rounds of the others.
       PeerNet.Node late =
           net.join(
@@ -221,7 +222,7 @@ class PeerWorkerNetTest {
           .containsExactly(PeerId.worker(4));
       assertThat(late.roundsEndedAt.size()).isLessThan(500 - (int) before + 5);
       assertThat(error(net, slots(0, 1, 2, 3, 4))).as("seed=" + seed).isLessThan(1e-8);
-      List<Double> ends = net.nodes.get(0).roundsEndedAt;
+      List<Double> ends = requireNonNull(net.nodes.get(0)).roundsEndedAt;
       for (int i = 1; i < ends.size(); i++) {
         assertThat(ends.get(i) - ends.get(i - 1))
             .as("virtual seconds of a round, seed=" + seed)
@@ -241,7 +242,9 @@ class PeerWorkerNetTest {
       net.run(30);
       net.join(4, 1, 100, PeerWorker.joining(plan, graph, hold(), Float64Vector.zeros(DIMENSION)));
       net.run(100);
-      assertThat(net.nodes.get(0).peer.round()).as("seed=" + seed).isGreaterThan(60);
+      assertThat(requireNonNull(net.nodes.get(0)).peer.round())
+          .as("seed=" + seed)
+          .isGreaterThan(60);
     }
   }
 
@@ -278,7 +281,8 @@ class PeerWorkerNetTest {
       net.start();
       net.run(3000);
       assertThat(error(net, slots(0, 1, 2, 3, 4, 5))).as("seed=" + seed).isLessThan(1e-8);
-      assertThat(net.nodes.get(0).peer.round()).isGreaterThan(3 * net.nodes.get(1).peer.round());
+      assertThat(requireNonNull(net.nodes.get(0)).peer.round())
+          .isGreaterThan(3 * requireNonNull(net.nodes.get(1)).peer.round());
     }
   }
 
@@ -298,8 +302,10 @@ class PeerWorkerNetTest {
       }
       net.start();
       net.run(400);
-      long front = net.nodes.get(0).peer.round();
-      assertThat(net.nodes.get(2).peer.round()).as("seed=" + seed).isGreaterThan(front - 12);
+      long front = requireNonNull(net.nodes.get(0)).peer.round();
+      assertThat(requireNonNull(net.nodes.get(2)).peer.round())
+          .as("seed=" + seed)
+          .isGreaterThan(front - 12);
       net.run(1e6);
       assertThat(error(net, slots(0, 1, 2))).as("seed=" + seed).isLessThan(0.2);
       assertThat(net.nodes.values()).allMatch(node -> node.peer.finished());

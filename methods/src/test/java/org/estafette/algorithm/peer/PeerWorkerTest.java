@@ -1,10 +1,12 @@
 package org.estafette.algorithm.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Event;
 import org.estafette.algorithm.ExchangeTag;
@@ -15,10 +17,8 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.View;
-import org.estafette.algorithm.mailbox.Delivery;
-import org.estafette.algorithm.peer.PeerPlan.Pace;
+import org.estafette.algorithm.mailbox.Mailbox.Arrival;
 import org.estafette.algorithm.peer.relay.Fill;
-import org.estafette.algorithm.peer.relay.RelayGrad;
 import org.estafette.algorithm.peer.relay.RelaySgd;
 import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.memory.Float64Vector;
@@ -95,6 +95,75 @@ class PeerWorkerTest {
 
   private Refusal lastRefusal() {
     return effects.decisions(Decision.Refused.class).getLast().reason();
+  }
+
+  private PeerWorker withMailbox(BiConsumer<Arrival, PeerMailbox.Peers> onArrival) {
+    PeerMailbox mailbox =
+        new PeerMailbox() {
+          @Override
+          public void receive(Arrival update, Peers run) {
+            onArrival.accept(update, run);
+          }
+
+          @Override
+          public void passOn(Peers run) {}
+        };
+    PeerWorker w =
+        PeerWorker.starting(PeerPlan.of(1, 4, 10), CHAIN, mailbox, Float64Vector.zeros(2));
+    workers.add(w);
+    w.on(new Event.Started(view(1, 0, 1, 2), 0), effects);
+    return w;
+  }
+
+  @Test
+  void aMailboxShouldGetEachUpdateInItsRoundOrAsStale() {
+    List<String> seen = new ArrayList<>();
+    PeerWorker w =
+        withMailbox((update, run) -> {
+          seen.add(
+              update.sender() + " base " + update.baseVersion() + " stale " + update.staleness());
+          run.apply(update, 1);
+          if (update.sender().equals(run.self())) {
+            run.answer(run.self());
+          }
+        });
+    receive(w, model(0, 1, 1, 2, 100));
+    receive(w, model(0, 1, 1, 1, 10));
+    assertThat(seen).isEmpty();
+    train(w, 1);
+    receive(w, model(2, 1, 1, 1, 1000));
+    train(w, 1);
+    assertThat(seen)
+        .containsExactly(
+            "worker-1 base 0 stale 0",
+            "worker-0 base 0 stale 0",
+            "worker-2 base 0 stale 1",
+            "worker-1 base 1 stale 0",
+            "worker-0 base 1 stale 0");
+    assertThat(w.parameters().get(0)).isEqualTo(-1112);
+  }
+
+  @Test
+  void aRoundThatItsMailboxNeverEndsShouldKeepTheOwnStepsAndRefuseTheRest() {
+    PeerWorker w = withMailbox((_, _) -> {});
+    train(w, 1);
+    receive(w, model(0, 1, 1, 1, 10));
+    assertThat(w.round()).isZero();
+    receive(w, model(2, 1, 1, 1, 10));
+    assertThat(w.round()).isEqualTo(1);
+    assertThat(w.parameters().get(0)).isEqualTo(-1);
+    assertThat(effects.decisions(Decision.Refused.class)).hasSize(2);
+  }
+
+  @Test
+  void aMailboxShouldNeitherLoseItsWorkersStepsNorPassOnOutOfTurn() {
+    assertThatThrownBy(() -> train(withMailbox((_, run) -> run.answer(run.self())), 1))
+        .hasMessageContaining("after applying its update");
+    assertThatThrownBy(() -> train(withMailbox((own, run) -> run.refuse(own, Refusal.BACKLOG)), 1))
+        .hasMessageContaining("refuses its own");
+    assertThatThrownBy(() ->
+            train(withMailbox((_, run) -> run.pass(run.neighbours().to(), run.model(), 1)), 1))
+        .hasMessageContaining("expected a call in passOn");
   }
 
   @Test
@@ -297,15 +366,5 @@ class PeerWorkerTest {
     assertThat(w.round()).isEqualTo(6);
     assertThat(w.parameters().get(1)).isEqualTo(2.5);
     assertThat(effects.trained).containsExactly(1L, 7L);
-  }
-
-  @Test
-  void shouldChooseTheMailboxThatLosesNothing() {
-    try (RelaySgd models = new RelaySgd(Fill.HOLD, 2, Precision.FLOAT64);
-        RelayGrad shares = new RelayGrad(2, Precision.FLOAT64)) {
-      assertThat(models.delivery(Pace.SYNCHRONOUS)).isEqualTo(Delivery.ROUNDS);
-      assertThat(models.delivery(Pace.ASYNCHRONOUS)).isEqualTo(Delivery.NEWEST);
-      assertThat(shares.delivery(Pace.ASYNCHRONOUS)).isEqualTo(Delivery.EACH);
-    }
   }
 }

@@ -1,5 +1,6 @@
 package org.estafette.actor.cluster;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -24,6 +25,7 @@ import org.estafette.training.record.summary.Exchanges;
 import org.estafette.training.run.FailingModel;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.run.TinyRuns;
+import org.estafette.training.simulation.WitnessMailbox;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -95,8 +97,7 @@ final class PeerClusterTest {
 
   private static Exchanges exchanges(Coordinator coordinator) {
     Exchanges e = coordinator.now().updates().exchanges();
-    assertThat(e).isNotNull();
-    return e;
+    return requireNonNull(e);
   }
 
   @ParameterizedTest
@@ -129,7 +130,7 @@ final class PeerClusterTest {
       assertThat(ended.reason()).isEqualTo("finished");
       assertThat(ended.failure()).isEmpty();
       assertThat(ended.checkpoint()).isNotNull();
-      assertThat(CheckpointStore.verify(ended.checkpoint()).ok()).isTrue();
+      assertThat(CheckpointStore.verify(requireNonNull(ended.checkpoint())).ok()).isTrue();
       RunMonitor.Snapshot s = coordinator.now();
       double first = rounds().findFirst().orElseThrow().loss();
       assertThat(s.trainLoss()).isLessThan(first - 0.2);
@@ -145,6 +146,25 @@ final class PeerClusterTest {
       assertThat(e.repairs()).isZero();
       assertThat(s.restarts()).isZero();
       assertThat(s.updates().pushes().refused()).doesNotContainKeys("not_finite", "wrong_shape");
+      assertThat(coordinator.port().leased()).as("leased vectors").isZero();
+    }
+  }
+
+  @Test
+  void aUsersMailboxShouldSeeWhatItSeesInTheSimulator() throws Exception {
+    try (RunParts parts =
+        parts(
+            "strategy", "gossip",
+            "mailbox", WitnessMailbox.class.getName(),
+            "local-steps.count", "3")) {
+      Coordinator coordinator = Coordinator.start(plan(parts, null, 4, 0));
+      try (coordinator) {
+        assertThat(end(coordinator).finished()).isTrue();
+      }
+      assertThat(exchanges(coordinator).fresh()).isPositive();
+      assertThat(requireNonNull(coordinator.now().telemetry()).figures())
+          .containsEntry("steps_heard", 3.0)
+          .containsEntry("stale", 0.0);
       assertThat(coordinator.port().leased()).as("leased vectors").isZero();
     }
   }
@@ -293,7 +313,7 @@ final class PeerClusterTest {
         saved =
             parts
                 .checkpoints(dir.resolve("checkpoints"), 3, "tiny")
-                .read(CheckpointStore.open(end(coordinator).checkpoint()));
+                .read(CheckpointStore.open(requireNonNull(end(coordinator).checkpoint())));
       }
     }
     assertThat(saved.finished()).isTrue();

@@ -213,6 +213,11 @@ public record RunConfig(
     return source().getString("estafette.tuning").equals("on");
   }
 
+  /** The name of what workers without a server run. */
+  public String peerMethod() {
+    return mailbox.isOfPeers() ? mailbox.name().replaceFirst(".*\\.", "") : peers.method().name();
+  }
+
   /** A short name such as "async delayed-nesterov", for users and summaries. */
   public String strategy() {
     return switch (strategyKind) {
@@ -230,14 +235,14 @@ public record RunConfig(
       case RELAY ->
           (peers.asynchronous() ? "async " : "")
               + "relay "
-              + peers.method().name()
+              + peerMethod()
               + ", "
               + (peers.doubleTrees() ? "double " : "")
               + ownGraph().orElse(topology.kind());
       case GOSSIP ->
           (peers.asynchronous() ? "async " : "")
               + "gossip "
-              + peers.method().name()
+              + peerMethod()
               + ", "
               + ownGraph().orElse(topology.kind());
     };

@@ -29,10 +29,11 @@ public final class ConfiguredMailbox {
         : ConfiguredMethods.mailboxOfRule(config);
   }
 
-  /** Whether a user's {@link Mailbox} is named, which may keep any number of updates. */
+  /**
+   * Whether a user's {@link Mailbox} for a server is named, which may keep any number of updates.
+   */
   public static boolean hasOwnMethod(RunConfig config) {
-    String policy = config.mailbox().section(config.mailbox().name()).get(POLICY);
-    return policy != null && UserClasses.isA(policy, Mailbox.class);
+    return config.mailbox().isA(Mailbox.class) && !config.mailbox().isOfPeers();
   }
 
   /**
@@ -42,15 +43,26 @@ public final class ConfiguredMailbox {
    */
   public static UpdateQueue create(RunConfig config) {
     QueueOptions options = options(config);
+    String name = name(config);
+    if (config.mailbox().isOfPeers() && !config.withoutServer()) {
+      throw new ConfigException(
+          "estafette.mailbox = "
+              + name
+              + ", with strategy = "
+              + config.strategy()
+              + " (expected gossip or relay: a PeerMailbox runs in workers without a server)");
+    }
     if (namesClass(config)) {
       return instance(config) instanceof UpdateQueue own ? own : new FifoQueue(options);
     }
-    String name = name(config);
-    // Gossip and relay each need one queue if the workers wait for each other, and another if not.
-    MailboxProvider provider =
-        config.withoutServer() && name.equals(config.strategyKind().toString())
-            ? ConfiguredPeers.delivery(config).defaultProvider()
-            : MethodKind.MAILBOXES.get(name);
+    MailboxProvider provider = MethodKind.MAILBOXES.get(name);
+    if (!provider.methodInfo().strategies().contains(config.strategyKind())) {
+      throw new ConfigException(
+          "estafette.mailbox = "
+              + name
+              + "; expected "
+              + MethodKind.expectedFor(config.strategyKind(), MethodKind.MAILBOXES));
+    }
     return UserClasses.call("mailbox", name, () -> provider.create(options));
   }
 
@@ -61,38 +73,21 @@ public final class ConfiguredMailbox {
         "mailbox", name, () -> QueueOptions.of(config.mailbox().section(name), period));
   }
 
-  private static Object instance(RunConfig config) {
+  static Object instance(RunConfig config) {
     QueueOptions options = options(config);
+    String policy = Objects.requireNonNull(options.values().get(POLICY));
     return UserClasses.instantiate(
-        Objects.requireNonNull(options.values().get(POLICY)),
-        "mailboxes." + name(config) + "." + POLICY,
+        policy,
+        policy.equals(name(config)) ? "mailbox" : "mailboxes." + name(config) + "." + POLICY,
         "",
         new Class<?>[] {UpdateQueue.class, Mailbox.class},
         new Class<?>[] {QueueOptions.class},
         options);
   }
 
-  /**
-   * Creates the mailbox once, so that mistakes are reported before anything is started.
-   *
-   * @throws ConfigException if its class cannot be used, expects other messages, or would drop
-   *     messages that the method needs
-   */
+  /** Creates the queue once, so that mistakes are reported before anything is started. */
   public static void check(RunConfig config) {
-    ConfiguredPeers.checkMailbox(config, create(config));
-    String name = name(config);
-    if (!namesClass(config)
-        && !MethodKind.MAILBOXES
-            .get(name)
-            .methodInfo()
-            .strategies()
-            .contains(config.strategyKind())) {
-      throw new ConfigException(
-          "estafette.mailbox = "
-              + name
-              + "; expected "
-              + MethodKind.expectedFor(config.strategyKind(), MethodKind.MAILBOXES));
-    }
+    create(config);
   }
 
   /** Whether the policy is a user's class, or comes from a user's provider. */
@@ -125,8 +120,9 @@ public final class ConfiguredMailbox {
 
   private static String name(RunConfig config) {
     String name = config.mailbox().name();
-    return name.equals("auto")
-        ? ConfiguredPeers.delivery(config).defaultProvider().methodInfo().name()
-        : name;
+    if (!name.equals("auto")) {
+      return name;
+    }
+    return config.withoutServer() ? config.strategyKind().toString() : "delayed-nesterov";
   }
 }

@@ -1,14 +1,17 @@
 package org.estafette.training.method;
 
+import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
-import org.estafette.algorithm.mailbox.Delivery;
-import org.estafette.algorithm.mailbox.UpdateQueue;
+import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.peer.GraphView;
 import org.estafette.algorithm.peer.Peer;
+import org.estafette.algorithm.peer.PeerAlgorithmProvider;
 import org.estafette.algorithm.peer.PeerLedger;
+import org.estafette.algorithm.peer.PeerMailbox;
 import org.estafette.algorithm.peer.PeerPaces;
 import org.estafette.algorithm.peer.PeerPlan;
 import org.estafette.algorithm.peer.PeerPlan.Pace;
@@ -16,6 +19,7 @@ import org.estafette.algorithm.peer.PeerProvider;
 import org.estafette.algorithm.train.InnerOptimizer;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
+import org.estafette.memory.Precision;
 import org.estafette.topology.DoubleTrees;
 import org.estafette.topology.Graph;
 import org.estafette.topology.RelayTree;
@@ -40,7 +44,41 @@ public final class ConfiguredPeers {
    * @throws ConfigException if it is a class that cannot be used
    */
   static PeerProvider provider(RunConfig config) {
-    return kind(config).provider(config.peers().method());
+    return config.mailbox().isOfPeers()
+        ? new OwnMailbox(config)
+        : kind(config).provider(config.peers().method());
+  }
+
+  /** A user's mailbox, on the tree of a relay or on the graph and weights of gossip. */
+  private record OwnMailbox(RunConfig config) implements PeerAlgorithmProvider {
+    @Override
+    public MethodInfo methodInfo() {
+      return MethodInfo.of("mailbox", "A PeerMailbox of the user.");
+    }
+
+    @Override
+    public Set<Pace> paces() {
+      return EnumSet.allOf(Pace.class);
+    }
+
+    @Override
+    public GraphRequirements graphNeeds() {
+      return config.strategyKind() == StrategyKind.RELAY
+          ? new GraphRequirements.Tree(1, Integer.MAX_VALUE)
+          : PeerAlgorithmProvider.super.graphNeeds();
+    }
+
+    @Override
+    public boolean sendsWholeModels() {
+      try (PeerMailbox mailbox = (PeerMailbox) ConfiguredMailbox.instance(config)) {
+        return mailbox.conflatable();
+      }
+    }
+
+    @Override
+    public PeerMailbox method(Request request, Layout layout, Precision precision) {
+      return (PeerMailbox) ConfiguredMailbox.instance(config);
+    }
   }
 
   private static PeerProvider.Request request(RunConfig config, long run) {
@@ -164,6 +202,16 @@ public final class ConfiguredPeers {
     }
     String section = config.strategyKind().toString();
     String method = kind(config).key();
+    if (config.mailbox().isOfPeers() && !config.hasDefault(method)) {
+      throw new ConfigException(
+          String.format(
+              Locale.ROOT,
+              "estafette.%s = %s, with mailbox = %s (expected only one of them, as each is a"
+                  + " method)",
+              method,
+              config.peers().method().name(),
+              config.mailbox().name()));
+    }
     PeerProvider provider = provider(config);
     if (config.peers().overlap()
         && (config.peers().asynchronous() || !provider.paces().contains(Pace.OVERLAPPED))) {
@@ -191,7 +239,11 @@ public final class ConfiguredPeers {
     if (config.peers().doubleTrees()) {
       checkDoubleTrees(config);
     }
-    delivery(config);
+    try {
+      provider.vectors(request(config, 0), 1); // The method checks its options when it is created.
+    } catch (IllegalArgumentException e) {
+      throw new ConfigException("estafette." + section + ": " + e.getMessage());
+    }
   }
 
   private static String methodsSupporting(RunConfig config, Pace pace) {
@@ -213,40 +265,8 @@ public final class ConfiguredPeers {
             && tree.most() < 2) {
       throw new ConfigException(
           "estafette.relay.trees = double, with relay.form = "
-              + config.peers().method().name()
+              + provider(config).methodInfo().name()
               + " (expected single: it relays over one tree only)");
-    }
-  }
-
-  static Delivery delivery(RunConfig config) {
-    try {
-      return config.withoutServer()
-          ? provider(config).delivery(request(config, 0))
-          : Delivery.PUSHES;
-    } catch (IllegalArgumentException e) {
-      throw new ConfigException("estafette." + config.strategyKind() + ": " + e.getMessage());
-    }
-  }
-
-  /**
-   * Checks that the mailbox policy accepts the messages of this method and does not drop those it
-   * needs.
-   *
-   * @throws ConfigException if it does not fit
-   */
-  static void checkMailbox(RunConfig config, UpdateQueue mailbox) {
-    try {
-      delivery(config).check(mailbox);
-    } catch (IllegalArgumentException e) {
-      throw new ConfigException(
-          "estafette.mailbox = "
-              + config.mailbox().name()
-              + ", with "
-              + (config.withoutServer()
-                  ? kind(config).key() + " = " + provider(config).methodInfo().name()
-                  : "strategy = " + config.strategy())
-              + ": "
-              + e.getMessage());
     }
   }
 }

@@ -303,6 +303,9 @@ final class SimulatedPeers implements SimulationListener, PeerMembership.Workers
       graph = r.generation();
       monitor.graph(at, graph, false);
     }
+    if (decision instanceof Decision.Figure(String name, double value)) {
+      monitor.figures(at, who, Map.of(name, value));
+    }
     if (decision instanceof Decision.Rewired || decision instanceof Decision.Refused) {
       monitor.decided(at, decision);
     }

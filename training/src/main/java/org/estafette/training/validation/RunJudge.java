@@ -255,7 +255,7 @@ public final class RunJudge {
               + " those, so the model may lack work. Use the default method where workers come and"
               + " go.",
           exchanges.held(),
-          config.peers().method().name());
+          config.peerMethod());
     }
     int lost = lasting.lostWorkers();
     if (lost > 0) {

@@ -286,11 +286,11 @@ public final class UpdateCodec {
   }
 
   private static void tag(ByteBuffer b, ExchangeTag p) {
-    b.putInt(p.exchange()).putInt(p.part()).putDouble(p.mass());
+    b.putInt(p.exchange()).putInt(p.part()).putDouble(p.mass()).putInt(p.steps());
   }
 
   private static ExchangeTag tag(ByteBuffer b) {
-    return new ExchangeTag(b.getInt(), b.getInt(), b.getDouble());
+    return new ExchangeTag(b.getInt(), b.getInt(), b.getDouble(), b.getInt());
   }
 
   private static void outcome(ByteBuffer b, Outcome outcome) {

@@ -67,7 +67,6 @@ final class NeighbourPlansTest {
         "4 | gossip | gossip.method=d2 topology.lazy=true gossip.asynchronous=true | synchronous"
             + " rounds | expected",
         "4 | gossip | gossip.method=qg gossip.overlap=true | gossip.overlap | dp-sgd",
-        "4 | gossip | gossip.method=ad-psgd mailbox=relay | estafette.mailbox | fifo",
         "4 | relay | relay.trees=double topology.kind=chain | relay.trees | binary-tree",
         "4 | relay | relay.asynchronous=true relay.overlap=true | relay.asynchronous | expected",
         "4 | relay | relay.asynchronous=true relay.fill=half | fill = half | hold",
@@ -86,15 +85,10 @@ final class NeighbourPlansTest {
             + " dp-sgd",
         "4 | gossip | gossip.method=sgp gossip.overlap=true | gossip.overlap | dp-sgd",
         "4 | gossip | gossip.asynchronous=true gossip.overlap=true | gossip.overlap | unless",
-        "4 | relay | mailbox=gossip | only the newest | relay or fifo",
-        "4 | gossip | gossip.asynchronous=true mailbox=relay | order of their rounds | gossip or"
-            + " fifo",
-        "4 | gossip | mailbox=delayed-nesterov | pushes for a server | relay or fifo",
-        "4 | relay | mailbox=delayed-nesterov | pushes for a server | relay or fifo",
-        "4 | async | mailbox=relay | pushes for a server | delayed-nesterov",
-        "4 | sync | mailbox=gossip | pushes for a server | delayed-nesterov",
-        "4 | gossip | gossip.method=ad-psgd mailbox=own"
-            + " mailboxes.own.policy=org.estafette.algorithm.mailbox.GossipQueue | ad-psgd | fifo",
+        "4 | gossip | mailbox=delayed-nesterov | mailbox = delayed-nesterov | gossip",
+        "4 | relay | mailbox=delayed-nesterov | mailbox = delayed-nesterov | relay",
+        "4 | async | mailbox=relay | mailbox = relay | delayed-nesterov",
+        "4 | sync | mailbox=gossip | mailbox = gossip | delayed-nesterov",
       })
   void shouldRefuseWhatCannotWorkWithReasonAndRemedy(
       String workers, String strategy, String settings, String reason, String remedy) {

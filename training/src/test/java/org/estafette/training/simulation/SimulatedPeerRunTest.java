@@ -1,5 +1,6 @@
 package org.estafette.training.simulation;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,7 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
+import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.summary.Exchanges;
@@ -60,8 +65,7 @@ final class SimulatedPeerRunTest {
     Outcome second = run(settings);
     assertThat(second.metrics()).isEqualTo(first.metrics());
     assertThat(first.end().validated().validationLoss()).isNotNull().isLessThan(4.5);
-    Exchanges e = first.end().updates().exchanges();
-    assertThat(e).isNotNull();
+    Exchanges e = requireNonNull(first.end().updates().exchanges());
     assertThat(e.consensus()).isNotNull().isPositive();
     assertThat(e.fresh()).isPositive();
   }
@@ -93,12 +97,97 @@ final class SimulatedPeerRunTest {
             "topology.kind", "chain",
             "simulation.deaths", "[{ at = 22, slot = 1, downtime = 30 }]");
     assertThat(run.end().updates().exchanges()).isNotNull();
-    assertThat(run.end().updates().exchanges().generation()).isGreaterThan(1);
+    assertThat(requireNonNull(run.end().updates().exchanges()).generation()).isGreaterThan(1);
     assertThat(run.metrics())
         .anyMatch(m ->
             m instanceof Metric.WorkerEvent e
                 && e.worker().equals("worker-0")
                 && e.reason().startsWith("neighbours are now worker-2"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "gossip, gossip.overlap, false",
+    "gossip, gossip.overlap, true",
+    "gossip, gossip.asynchronous, true",
+    "relay, relay.overlap, false"
+  })
+  void aUsersMailboxShouldTrainAndOutliveAWorker(String strategy, String key, String value)
+      throws Exception {
+    Outcome run =
+        run(
+            "strategy",
+            strategy,
+            key,
+            value,
+            "mailbox",
+            WitnessMailbox.class.getName(),
+            "workers.count",
+            "4",
+            "local-steps.count",
+            "3",
+            "local-steps.schedule",
+            "fixed",
+            "simulation.deaths",
+            "[{ at = 22, slot = 1 }]");
+    assertThat(run.end().validated().validationLoss()).isNotNull().isLessThan(4.5);
+    assertThat(requireNonNull(run.end().updates().exchanges()).fresh()).isPositive();
+    assertThat(requireNonNull(run.end().telemetry()).figures())
+        .hasEntrySatisfying("alive", mean -> assertThat(mean).isLessThan(3.5))
+        .containsEntry("steps_heard", 3.0)
+        .containsEntry("deadlines", 0.0);
+  }
+
+  @Test
+  void aUsersMailboxAloneShouldChooseGossipAndNameTheRun() throws Exception {
+    String name = WitnessMailbox.class.getName();
+    RunConfig alone = ConfigReader.read(null, Map.of("mailbox", name));
+    assertThat(alone.strategy()).startsWith("gossip WitnessMailbox");
+    RunConfig tuned =
+        ConfigReader.read(
+            null,
+            Map.of("mailbox", name, "strategy", "relay", "workers.count", "8", "tuning", "on"));
+    assertThat(tuned.hasDefault("relay.form")).as("tuning chooses no second method").isTrue();
+  }
+
+  @Test
+  void aUsersMailboxShouldDecideHowLongItsRoundsWait() throws Exception {
+    List<Outcome> runs = new ArrayList<>();
+    for (String seconds : List.of("1000", "0.1")) {
+      runs.add(
+          run(
+              "mailbox", "own",
+              "mailboxes.own.policy", WitnessMailbox.class.getName(),
+              "mailboxes.own.seconds", seconds,
+              "strategy", "gossip",
+              "workers.count", "3",
+              "workers.speeds", "[1, 1, 0.25]"));
+    }
+    RunMonitor.Snapshot patient = runs.getFirst().end();
+    RunMonitor.Snapshot hasty = runs.getLast().end();
+    assertThat(requireNonNull(patient.telemetry()).figures())
+        .containsEntry("deadlines", 0.0)
+        .containsEntry("stale", 0.0);
+    assertThat(requireNonNull(hasty.telemetry()).figures().get("deadlines")).isPositive();
+    assertThat(requireNonNull(hasty.telemetry()).figures().get("stale"))
+        .as("late models reach the mailbox")
+        .isPositive();
+    assertThat(hasty.trainingSeconds()).isLessThan(0.6 * patient.trainingSeconds());
+    assertThat(hasty.validated().validationLoss()).isNotNull().isLessThan(4.5);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "async, tokens, 9600, expected gossip or relay",
+    "gossip, gossip.method, d2, expected only one of them",
+    "relay, relay.form, sweep, expected only one of them"
+  })
+  void aUsersMailboxShouldBeRefusedWhereItWouldNotRun(
+      String strategy, String key, String value, String remedy) {
+    assertThatThrownBy(
+            () -> run("strategy", strategy, key, value, "mailbox", WitnessMailbox.class.getName()))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContaining(remedy);
   }
 
   @Test

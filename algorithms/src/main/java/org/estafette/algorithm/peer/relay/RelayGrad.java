@@ -108,7 +108,6 @@ public final class RelayGrad implements PeerMethod {
   @Override
   public boolean average(FlatVector x) {
     sweep();
-    tree.clearOperands();
     tree.operand(x, 1);
     tree.operand(delta, -1.0 / workers);
     mass = 1;
@@ -128,12 +127,6 @@ public final class RelayGrad implements PeerMethod {
   @Override
   public double mass() {
     return mass;
-  }
-
-  /** Gradients say nothing about the distance to the neighbours. */
-  @Override
-  public double spread() {
-    return Double.NaN;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package org.estafette.algorithm.peer.relay;
 
 import com.google.auto.service.AutoService;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -11,8 +12,8 @@ import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.peer.Neighbourhood;
-import org.estafette.algorithm.peer.PeerMethod;
-import org.estafette.algorithm.peer.PeerMethodProvider;
+import org.estafette.algorithm.peer.PeerAlgorithmProvider;
+import org.estafette.algorithm.peer.PeerMailbox;
 import org.estafette.algorithm.peer.PeerPlan.Pace;
 import org.estafette.algorithm.peer.PeerProvider;
 import org.estafette.memory.FlatVector;
@@ -37,15 +38,14 @@ import org.jspecify.annotations.Nullable;
  * <p>Asynchronous workers use the newest message of each edge: {@link Fill#HOLD}. Momentum is the
  * inner optimizer's.
  */
-public final class RelaySgd implements PeerMethod {
+public final class RelaySgd implements PeerMailbox {
   private final Fill fill;
   private final double keep;
-  private RelaySums[] trees = {new RelaySums()};
+  private final List<RelaySums> trees = new ArrayList<>(List.of(new RelaySums()));
   private final FlatVector half;
   private final FlatVector scratch;
   private final @Nullable FlatVector start;
   private long generation = Long.MIN_VALUE;
-  private int workers = 1;
   private double mass = 1;
   private double spread = Double.NaN;
 
@@ -72,43 +72,73 @@ public final class RelaySgd implements PeerMethod {
   }
 
   @Override
-  public int vectors(int neighbours) {
-    return (start == null ? 2 : 3) + trees.length * RelaySums.vectors(neighbours);
+  public void receive(Arrival update, Peers run) {
+    if (update.sender().equals(run.self())) {
+      try (Lease delta = run.take(update)) {
+        trees.getFirst().operand(run.model(), 1 - keep).operand(delta.vector(), -1).sumInto(half);
+      }
+      trees.forEach(RelaySums::invalidate);
+    } else if (update.staleness() > 0) {
+      hold(update, run);
+    }
+  }
+
+  /** m_{i→j} = h_i + Σ_{k≠j} m_{k→i}, with the number of models in it as its weight. */
+  @Override
+  public void passOn(Peers run) {
+    for (int part = 0; part < trees.size(); part++) {
+      RelaySums tree = trees.get(part);
+      for (PeerId j : tree.neighbours()) {
+        run.pass(List.of(j), part, message -> tree.others(half, j, message));
+      }
+    }
   }
 
   @Override
-  public void rewire(Neighbourhood around, long newGeneration) {
-    if (newGeneration == generation) {
+  public void wake(Peers run) {
+    if (!run.expected().isEmpty()) {
       return;
     }
-    generation = newGeneration;
-    workers = around.workers();
-    if (around.partners().size() == 2 && trees.length == 1) {
-      trees = new RelaySums[] {trees[0], new RelaySums()};
+    run.waiting().forEach(update -> hold(update, run));
+    if (fill != Fill.HOLD) {
+      trees.forEach(RelaySums::dropOld);
     }
-    for (int part = 0; part < trees.length; part++) {
-      trees[part].rewire(around.partners().isEmpty() ? around.from() : around.partners().get(part));
+    spread = RelaySums.spread(trees, half, scratch);
+    FlatVector x = run.model();
+    int n = run.neighbours().workers();
+    // The odd coordinates come first, because x itself is an operand of both averages.
+    double odd = trees.size() == 2 ? average(trees.getLast(), n, x, scratch) : Double.MAX_VALUE;
+    mass = Math.min(odd, average(trees.getFirst(), n, x, x));
+    for (long c = 1; trees.size() == 2 && c < x.length(); c += 2) {
+      x.set(c, scratch.get(c));
     }
+    run.answer(run.self());
   }
 
-  @Override
-  public int parts() {
-    return trees.length;
+  private void hold(Arrival update, Peers run) {
+    trees.get(update.part()).replace(update.sender(), update.weight(), run.take(update));
   }
 
-  @Override
-  public boolean alike() {
-    return false;
-  }
-
-  @Override
-  public boolean conflatable() {
-    return true;
-  }
-
-  @Override
-  public boolean takesLate() {
-    return fill == Fill.HOLD;
+  /** into ← (S + (n − Q)·f)/n, and returns Q. */
+  private double average(RelaySums tree, int n, FlatVector x, FlatVector into) {
+    double received = tree.count();
+    double count = 1 + received;
+    double exact = 1 / (fill == Fill.COUNT ? count : n);
+    double each = x.precision() == Precision.FLOAT32 ? (float) exact : exact;
+    double missing = fill == Fill.START || fill == Fill.PREVIOUS ? n - count : 0;
+    // The worker's half step gets the remaining weight, including rounding errors: float32 weights
+    // that do not add up to 1 would shrink or blow up the parameters round by round.
+    tree.operand(half, 1 - each * (received + missing)).heldOperands(each);
+    double filled = each * missing * (1 - keep);
+    if (start != null && filled != 0) {
+      tree.operand(start, filled);
+    }
+    double kept = keep + (fill == Fill.PREVIOUS ? filled : 0);
+    if (kept != 0) {
+      tree.operand(x, kept);
+    }
+    tree.sumInto(into);
+    return count;
   }
 
   @Override
@@ -120,116 +150,36 @@ public final class RelaySgd implements PeerMethod {
     half.scale(1 - keep);
   }
 
+  /** The sums of a former tree would count some models twice. */
   @Override
-  public void trained(FlatVector x, FlatVector delta, double rate) {
-    RelaySums any = trees[0];
-    any.clearOperands();
-    any.operand(x, 1 - keep);
-    any.operand(delta, -1);
-    any.sumInto(half);
-    for (RelaySums tree : trees) {
-      tree.invalidate();
-    }
-  }
-
-  @Override
-  public double compose(PeerId to, int part, FlatVector into) {
-    return trees[part].others(half, to, into);
-  }
-
-  @Override
-  public void receive(PeerId from, int part, double count, Lease values) {
-    trees[part].replace(from, count, values);
-  }
-
-  @Override
-  public boolean average(FlatVector x) {
-    for (RelaySums tree : trees) {
-      deleteLost(tree);
-    }
-    spread = measureSpread();
-    if (trees.length == 1) {
-      mass = average(trees[0], x, x);
-    } else {
-      // The odd coordinates first: x itself is an operand of both.
-      mass = average(trees[1], x, scratch);
-      mass = Math.min(mass, average(trees[0], x, x));
-      for (long c = 1; c < x.length(); c += 2) {
-        x.set(c, scratch.get(c));
-      }
-    }
-    return false;
-  }
-
-  /** Except with HOLD, a missing message is left out of both the average and the relayed sums. */
-  private void deleteLost(RelaySums tree) {
-    if (fill == Fill.HOLD) {
+  public void rewire(Neighbourhood around, long newGeneration) {
+    if (newGeneration == generation) {
       return;
     }
-    for (List<RelaySums.Entry> edge : tree.edges()) {
-      if (!edge.isEmpty() && !edge.getFirst().fresh) {
-        tree.drop(edge, 0);
-      }
+    generation = newGeneration;
+    if (around.partners().size() > trees.size()) {
+      trees.add(new RelaySums());
+    }
+    for (int part = 0; part < trees.size(); part++) {
+      trees
+          .get(part)
+          .rewire(around.partners().isEmpty() ? around.from() : around.partners().get(part));
     }
   }
 
-  /** Returns Q. */
-  private double average(RelaySums tree, FlatVector x, FlatVector into) {
-    double received = 0;
-    for (List<RelaySums.Entry> edge : tree.edges()) {
-      for (RelaySums.Entry e : edge) {
-        received += e.count;
-      }
-    }
-    double count = 1 + received;
-    double each = rounded(1 / (fill == Fill.COUNT ? count : workers));
-    double missing = fill == Fill.START || fill == Fill.PREVIOUS ? workers - count : 0;
-    // The worker's half step gets the remaining weight, including rounding errors: float32 weights
-    // that do not add up to 1 would shrink or blow up the parameters round by round.
-    double own = 1 - each * (received + missing);
-    tree.clearOperands();
-    tree.operand(half, own);
-    for (List<RelaySums.Entry> edge : tree.edges()) {
-      for (RelaySums.Entry e : edge) {
-        tree.operand(e.vector(), each);
-        e.fresh = false;
-      }
-    }
-    double fromStart = start == null ? 0 : each * missing * (1 - keep);
-    double fromX = keep + (fill == Fill.PREVIOUS ? each * missing * (1 - keep) : 0);
-    if (start != null && fromStart != 0) {
-      tree.operand(start, fromStart);
-    }
-    if (fromX != 0) {
-      tree.operand(x, fromX);
-    }
-    tree.sumInto(into);
-    return count;
+  @Override
+  public int parts() {
+    return trees.size();
   }
 
-  private double rounded(double weight) {
-    return half.precision() == Precision.FLOAT32 ? (float) weight : weight;
+  @Override
+  public boolean takesLate() {
+    return fill == Fill.HOLD;
   }
 
-  /** RMS distance between the worker's half step and the mean model of each fresh message. */
-  private double measureSpread() {
-    double sum = 0;
-    int received = 0;
-    for (RelaySums tree : trees) {
-      for (List<RelaySums.Entry> edge : tree.edges()) {
-        for (RelaySums.Entry e : edge) {
-          if (e.fresh && e.count > 0) {
-            tree.clearOperands();
-            tree.operand(e.vector(), 1 / e.count);
-            tree.operand(half, -1);
-            tree.sumInto(scratch);
-            sum += scratch.squaredNorm();
-            received++;
-          }
-        }
-      }
-    }
-    return received == 0 ? Double.NaN : Math.sqrt(sum / received);
+  @Override
+  public int vectors(int neighbours) {
+    return (start == null ? 2 : 3) + trees.size() * RelaySums.vectors(neighbours);
   }
 
   @Override
@@ -244,9 +194,7 @@ public final class RelaySgd implements PeerMethod {
 
   @Override
   public void close() {
-    for (RelaySums tree : trees) {
-      tree.close();
-    }
+    trees.forEach(RelaySums::close);
   }
 
   private static final Option<Fill> FILL =
@@ -271,7 +219,7 @@ public final class RelaySgd implements PeerMethod {
   }
 
   /** Base class of the two providers. */
-  abstract static class BaseProvider implements PeerMethodProvider {
+  abstract static class BaseProvider implements PeerAlgorithmProvider {
     @Override
     public Set<Pace> paces() {
       return EnumSet.allOf(Pace.class);
@@ -292,7 +240,7 @@ public final class RelaySgd implements PeerMethod {
     }
 
     @Override
-    public PeerMethod method(Request request, Layout layout, Precision precision) {
+    public RelaySgd method(Request request, Layout layout, Precision precision) {
       return of(request, 0, layout, precision);
     }
   }
@@ -311,7 +259,7 @@ public final class RelaySgd implements PeerMethod {
     }
 
     @Override
-    public PeerMethod method(Request request, Layout layout, Precision precision) {
+    public RelaySgd method(Request request, Layout layout, Precision precision) {
       return of(request, request.get(MIX), layout, precision);
     }
   }

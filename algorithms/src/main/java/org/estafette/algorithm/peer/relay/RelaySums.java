@@ -73,6 +73,56 @@ final class RelaySums implements AutoCloseable {
     return edges;
   }
 
+  List<PeerId> neighbours() {
+    return neighbours;
+  }
+
+  /** The number of models in the held messages. */
+  double count() {
+    double count = 0;
+    for (List<Entry> edge : edges) {
+      count += countOf(edge);
+    }
+    return count;
+  }
+
+  /** Drops the messages that did not arrive in this exchange. */
+  void dropOld() {
+    for (List<Entry> edge : edges) {
+      if (!edge.isEmpty() && !edge.getFirst().fresh) {
+        drop(edge, 0);
+      }
+    }
+  }
+
+  /** Makes every held message an operand, after which it is no longer fresh. */
+  void heldOperands(double weight) {
+    for (List<Entry> edge : edges) {
+      for (Entry e : edge) {
+        operand(e.vector(), weight);
+        e.fresh = false;
+      }
+    }
+  }
+
+  /** RMS distance between {@code own} and the mean model of each fresh message; NaN for none. */
+  static double spread(List<RelaySums> trees, FlatVector own, FlatVector scratch) {
+    double sum = 0;
+    int received = 0;
+    for (RelaySums tree : trees) {
+      for (List<Entry> edge : tree.edges) {
+        for (Entry e : edge) {
+          if (e.fresh && e.count > 0) {
+            tree.operand(e.vector(), 1 / e.count).operand(own, -1).sumInto(scratch);
+            sum += scratch.squaredNorm();
+            received++;
+          }
+        }
+      }
+    }
+    return Math.sqrt(sum / received);
+  }
+
   private int index(PeerId neighbour) {
     int i = Collections.binarySearch(neighbours, neighbour);
     if (i < 0) {
@@ -127,7 +177,6 @@ final class RelaySums implements AutoCloseable {
   }
 
   private double direct(FlatVector own, int excluded, FlatVector into) {
-    operands = 0;
     operand(own, 1);
     double count = 1;
     for (int k = 0; k < edges.size(); k++) {
@@ -135,7 +184,7 @@ final class RelaySums implements AutoCloseable {
         count += operandsOf(edges.get(k));
       }
     }
-    into.weightedSum(xs, weights, operands);
+    sumInto(into);
     return count;
   }
 
@@ -151,23 +200,21 @@ final class RelaySums implements AutoCloseable {
     return count;
   }
 
-  void clearOperands() {
-    operands = 0;
-  }
-
   /** One more operand of {@link #sumInto}. */
-  void operand(FlatVector x, double weight) {
+  RelaySums operand(FlatVector x, double weight) {
     if (operands == xs.length) {
       xs = Arrays.copyOf(xs, 2 * operands);
       weights = Arrays.copyOf(weights, 2 * operands);
     }
     xs[operands] = x;
     weights[operands++] = weight;
+    return this;
   }
 
-  /** into ← Σ weight·operand; into may be one of them. */
+  /** into ← Σ weight·operand; into may be one of them. The next sum begins empty. */
   void sumInto(FlatVector into) {
     into.weightedSum(xs, weights, operands);
+    operands = 0;
   }
 
   /** The vectors that it allocates for that many neighbours. */
@@ -187,12 +234,11 @@ final class RelaySums implements AutoCloseable {
     prefixCount = 1;
     // suffixSums[k] = sum of the messages from k + 1, k + 2, …
     for (int k = degree - 2; k >= 0; k--) {
-      operands = 0;
       if (k < degree - 2) {
         operand(suffixSums.get(k + 1), 1);
       }
       operandsOf(edges.get(k + 1));
-      suffixSums.get(k).weightedSum(xs, weights, operands);
+      sumInto(suffixSums.get(k));
     }
     next = 0;
     sumsValid = true;
@@ -200,7 +246,6 @@ final class RelaySums implements AutoCloseable {
 
   private double fromRunningSums(int at, FlatVector into) {
     FlatVector sum = Objects.requireNonNull(prefixSum);
-    operands = 0;
     operand(sum, 1);
     double count = prefixCount;
     if (at < neighbours.size() - 1) {
@@ -209,7 +254,7 @@ final class RelaySums implements AutoCloseable {
         count += countOf(edges.get(k));
       }
     }
-    into.weightedSum(xs, weights, operands);
+    sumInto(into);
     for (Entry e : edges.get(at)) {
       if (!e.relayed) {
         sum.axpy(1, e.vector());

@@ -76,11 +76,6 @@ public final class RelaySweep implements PeerMethod {
   }
 
   @Override
-  public boolean conflatable() {
-    return true;
-  }
-
-  @Override
   public void trained(FlatVector x, FlatVector delta, double rate) {
     half.difference(x, delta);
   }
@@ -104,15 +99,8 @@ public final class RelaySweep implements PeerMethod {
     }
     // Rounded weights that do not add up to 1 would shrink or blow up the parameters.
     double each = half.precision() == Precision.FLOAT32 ? (float) (1.0 / workers) : 1.0 / workers;
-    mass = 1;
-    tree.clearOperands();
-    tree.operand(half, each);
-    for (List<RelaySums.Entry> edge : tree.edges()) {
-      if (!edge.isEmpty()) {
-        tree.operand(edge.getFirst().vector(), each);
-        mass += edge.getFirst().count;
-      }
-    }
+    mass = 1 + tree.count();
+    tree.operand(half, each).heldOperands(each);
     tree.operand(x, 1 - each * mass);
     tree.sumInto(x);
     half.axpy(-1, x);

@@ -6,12 +6,20 @@ import static org.assertj.core.api.Assertions.within;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.SortedSet;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.estafette.algorithm.PeerId;
-import org.estafette.algorithm.peer.Neighbourhood;
+import org.estafette.algorithm.peer.GraphView;
+import org.estafette.algorithm.train.ReferenceTrainer;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
+import org.estafette.testing.MethodsInStep;
+import org.estafette.topology.RelayTree;
+import org.estafette.topology.Topologies;
+import org.estafette.topology.TopologyOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -84,34 +92,29 @@ class RelaySumsTest {
   @Test
   void shouldNeitherShrinkNorBlowUpParametersOnWhichAllAgree() {
     // Three workers: 1/3 is not exact in float32.
-    RelaySgd method = new RelaySgd(Fill.HOLD, LENGTH, Precision.FLOAT32);
-    method.rewire(
-        new Neighbourhood(
-            PeerId.worker(0),
-            3,
-            neighbours(2),
-            neighbours(2),
-            1,
-            List.of(1.0, 1.0),
-            List.of(1.0, 1.0)),
-        1);
-    FlatVector x = Precision.FLOAT32.zeros(LENGTH);
-    x.fill(1.2345);
-    double start = x.get(0);
-    FlatVector still = Precision.FLOAT32.zeros(LENGTH);
-    method.begin(x);
+    List<RelaySgd> methods =
+        Stream.generate(() -> new RelaySgd(Fill.HOLD, LENGTH, Precision.FLOAT32)).limit(3).toList();
+    List<FlatVector> x = Stream.generate(() -> Precision.FLOAT32.zeros(LENGTH)).limit(3).toList();
+    x.forEach(v -> v.fill(1.2345));
+    double start = x.getFirst().get(0);
+    ReferenceTrainer still = new ReferenceTrainer(LENGTH, (_, _, _, _) -> 0, _ -> 0);
+    GraphView star =
+        GraphView.relay(RelayTree.of(Topologies.named("star", 3, TopologyOptions.defaults()), 0));
+    SortedSet<PeerId> all = new TreeSet<>(neighbours(2));
+    all.add(PeerId.worker(0));
+    MethodsInStep workers =
+        new MethodsInStep(
+            methods,
+            List.of(still, still, still),
+            x,
+            (i, _, _) -> star.around(PeerId.worker(i), all, 1, 0),
+            (_, _, _) -> false);
     for (int round = 0; round < 20_000; round++) {
-      method.trained(x, still, 0.1);
-      for (PeerId n : neighbours(2)) {
-        FlatVector m = Precision.FLOAT32.zeros(LENGTH);
-        m.copyFrom(x);
-        method.receive(n, 0, 1, Lease.unpooled(m));
-      }
-      method.average(x);
+      workers.round(1);
     }
-    assertThat(x.get(0)).isCloseTo(start, within(1e-6));
-    assertThat(method.mass()).isEqualTo(3);
-    assertThat(method.spread()).isLessThan(1e-6);
-    method.close();
+    assertThat(x.getFirst().get(0)).isCloseTo(start, within(1e-6));
+    assertThat(methods.getFirst().mass()).isEqualTo(3);
+    assertThat(methods.getFirst().spread()).isLessThan(1e-6);
+    methods.forEach(RelaySgd::close);
   }
 }

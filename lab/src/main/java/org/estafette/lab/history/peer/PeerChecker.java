@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import org.estafette.algorithm.peer.PeerMethod;
+import org.estafette.algorithm.peer.Peer;
 import org.estafette.history.VectorDigest;
 import org.estafette.history.Violation;
 import org.estafette.history.Violation.Guarantee;
@@ -18,14 +18,14 @@ public final class PeerChecker {
    * What is known of the run besides its history.
    *
    * @param invariant the invariant of its method
-   * @param methods recreates a worker's method for the replay; null if workers have none
+   * @param replicas creates a worker anew for the replay; null for no replay
    * @param held messages that each worker holds at the end
    * @param stableFrom time from which relayed sums must be complete again after the last fault;
    *     infinite if never
    */
   public record Run(
       Invariant invariant,
-      @Nullable Function<WorkerIncarnation, PeerMethod> methods,
+      @Nullable Function<WorkerIncarnation, Peer> replicas,
       Map<WorkerIncarnation, Integer> held,
       double stableFrom) {}
 
@@ -58,8 +58,8 @@ public final class PeerChecker {
       case Invariant.Pairs l -> checks.add(new PairwiseAverageCheck(findings, deliveries));
       case Invariant.None l -> {}
     }
-    if (run.methods() != null) {
-      checks.add(new ReplayCheck(findings, deliveries, run.methods()));
+    if (run.replicas() != null) {
+      checks.add(new ReplayCheck(findings, run.replicas()));
     }
     for (PeerHistoryEvent event : facts) {
       checks.forEach(w -> w.accept(event));

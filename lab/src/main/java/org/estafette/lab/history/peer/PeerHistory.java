@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.function.DoubleFunction;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Ending;
 import org.estafette.algorithm.Event;
@@ -16,15 +16,18 @@ import org.estafette.algorithm.NeighbourModel;
 import org.estafette.algorithm.NeighbourShare;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Update;
-import org.estafette.algorithm.peer.PeerMethod;
+import org.estafette.algorithm.mailbox.Mailbox.Arrival;
+import org.estafette.algorithm.peer.Neighbourhood;
+import org.estafette.algorithm.peer.PeerObserver;
 import org.estafette.history.HistoryListener;
 import org.estafette.history.VectorDigest;
 import org.estafette.memory.FlatVector;
+import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Records a run without a server, including all vectors, so it suits small models only. Events must
- * be reported in order, and each worker's method wrapped with {@link #recording}.
+ * be reported in order, and each worker with rounds observed by {@link #recording}.
  */
 public final class PeerHistory implements HistoryListener {
   private final List<PeerHistoryEvent> events = new ArrayList<>();
@@ -32,16 +35,56 @@ public final class PeerHistory implements HistoryListener {
   private final Map<WorkerIncarnation, FlatVector> lastParameters = new HashMap<>();
   private final Set<WorkerIncarnation> recorded = new HashSet<>();
   private double now;
+  private @Nullable Event handling;
 
-  /** Wraps a method so that its inputs and results are recorded. */
-  public PeerMethod recording(PeerId who, int incarnation, PeerMethod method) {
+  /** Records the inputs and results of a worker's mailbox. Its messages are recorded when sent. */
+  public PeerObserver recording(PeerId who, int incarnation) {
     WorkerIncarnation self = new WorkerIncarnation(who, incarnation);
     recorded.add(self);
-    return new RecordingPeerMethod(method, self, this);
+    return new PeerObserver() {
+      @Override
+      public void rewired(Neighbourhood around, long generation) {
+        events.add(new PeerHistoryEvent.Wired(now, self, generation, around));
+      }
+
+      @Override
+      public void began(FlatVector x) {
+        events.add(new PeerHistoryEvent.Began(now, self, copy(x)));
+      }
+
+      @Override
+      public void trained(FlatVector x, FlatVector delta, double rate) {
+        events.add(new PeerHistoryEvent.Trained(now, self, copy(x), copy(delta), rate));
+      }
+
+      @Override
+      public void taken(Arrival m) {
+        long digest = VectorDigest.of(m.values());
+        events.add(new PeerHistoryEvent.Taken(now, self, m.sender(), m.part(), m.weight(), digest));
+      }
+
+      @Override
+      public void averaged(FlatVector x, double mass, boolean more) {
+        events.add(new PeerHistoryEvent.Averaged(now, self, copy(x), mass, more));
+      }
+    };
   }
 
-  void write(DoubleFunction<PeerHistoryEvent> event) {
-    events.add(event.apply(now));
+  private static Event copy(Event event) {
+    return switch (event) {
+      case Event.RoundTrained t ->
+          new Event.RoundTrained(
+              t.round(), t.result(), t.seconds(), copy(t.delta()), false, t.at());
+      case Event.Received(NeighbourModel m, double at) ->
+          new Event.Received(new NeighbourModel(m.header(), m.tag(), copy(m.parameters())), at);
+      case Event.Received(NeighbourShare s, double at) ->
+          new Event.Received(new NeighbourShare(s.header(), s.tag(), copy(s.values())), at);
+      default -> event;
+    };
+  }
+
+  private static Lease copy(Lease values) {
+    return Lease.unpooled(copy(values.vector()));
   }
 
   static FlatVector copy(FlatVector v) {
@@ -105,6 +148,7 @@ public final class PeerHistory implements HistoryListener {
   @Override
   public void beforeEvent(double at, PeerId who, int incarnation, Event event) {
     now = at;
+    handling = copy(event);
     incarnations.put(who, incarnation);
     WorkerIncarnation self = new WorkerIncarnation(who, incarnation);
     if (event instanceof Event.RoundTrained t && !recorded.contains(self)) {
@@ -115,6 +159,7 @@ public final class PeerHistory implements HistoryListener {
   @Override
   public void afterEvent(double at, PeerId who, int incarnation, FlatVector x) {
     WorkerIncarnation self = new WorkerIncarnation(who, incarnation);
+    events.add(new PeerHistoryEvent.Handled(at, self, Objects.requireNonNull(handling), copy(x)));
     if (recorded.contains(self)) {
       return;
     }
@@ -131,7 +176,7 @@ public final class PeerHistory implements HistoryListener {
     events.add(new PeerHistoryEvent.Gone(at, new WorkerIncarnation(who, incarnation)));
   }
 
-  private static FlatVector vector(Update message) {
+  static FlatVector vector(Update message) {
     return switch (message) {
       case NeighbourModel m -> m.parameters().vector();
       case NeighbourShare s -> s.values().vector();
@@ -139,7 +184,7 @@ public final class PeerHistory implements HistoryListener {
     };
   }
 
-  private static ExchangeTag tag(Update message) {
+  static ExchangeTag tag(Update message) {
     return switch (message) {
       case NeighbourModel m -> m.tag();
       case NeighbourShare s -> s.tag();

@@ -1,6 +1,7 @@
 package org.estafette.lab.history.peer;
 
 import org.estafette.algorithm.Ending;
+import org.estafette.algorithm.Event;
 import org.estafette.algorithm.ExchangeTag;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
@@ -97,6 +98,14 @@ public sealed interface PeerHistoryEvent {
 
   /** A worker without rounds took over another's parameters. */
   record Joined(double at, WorkerIncarnation who) implements OfWorker {}
+
+  /**
+   * A worker has handled an event, and has sent the messages that precede this.
+   *
+   * @param x its parameters afterwards
+   */
+  record Handled(double at, WorkerIncarnation who, Event event, FlatVector x)
+      implements PeerHistoryEvent {}
 
   /** An incarnation has ended, and its queued messages are lost. */
   record Gone(double at, WorkerIncarnation who) implements OfWorker {}

@@ -91,7 +91,4 @@ abstract class AbstractPushSum implements PeerMethod {
   public double spread() {
     return spread;
   }
-
-  @Override
-  public void close() {}
 }

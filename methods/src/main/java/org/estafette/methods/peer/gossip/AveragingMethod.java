@@ -35,8 +35,15 @@ abstract class AveragingMethod implements PeerMethod {
   }
 
   @Override
-  public boolean conflatable() {
-    return true;
+  public void trained(FlatVector x, FlatVector delta, double rate) {
+    own.difference(x, delta);
+  }
+
+  @Override
+  public boolean average(FlatVector x) {
+    averaging.mean(0, own, x, true);
+    own.copyFrom(x);
+    return false;
   }
 
   @Override

@@ -10,7 +10,6 @@ import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.method.StrategyKind;
-import org.estafette.algorithm.peer.ForwardingPeerMethod;
 import org.estafette.algorithm.peer.Neighbourhood;
 import org.estafette.algorithm.peer.PeerMethod;
 import org.estafette.algorithm.peer.PeerMethodProvider;
@@ -39,14 +38,13 @@ import org.estafette.memory.Precision;
  * <p>The answer in a message is based on the previous exchange; the first one on the distance left
  * by the previous round plus ‖Δ‖. With fraction ∞ there is one exchange a round.
  */
-public final class ConsensusControl extends ForwardingPeerMethod {
+public final class ConsensusControl extends AveragingMethod {
   private static final double DECAY = 0.9;
 
   private final double fraction;
   private final int maxExchanges;
   private final Set<PeerId> requesting = new HashSet<>();
   private Neighbourhood around = Neighbourhood.NONE;
-  private long generation;
   private List<PeerId> open = List.of();
 
   /** The running mean of ‖Δ‖, 0 before the first round. */
@@ -58,13 +56,11 @@ public final class ConsensusControl extends ForwardingPeerMethod {
   private int exchanges;
 
   /**
-   * Wraps a method that has one exchange per round and messages of mass 1.
-   *
    * @param fraction target distance in units of the running mean of ‖Δ‖
    * @param maxExchanges maximum number of exchanges per round
    */
-  public ConsensusControl(PeerMethod inner, double fraction, int maxExchanges) {
-    super(inner);
+  public ConsensusControl(long length, Precision precision, double fraction, int maxExchanges) {
+    super(1, Averaging.Missing.RESCALE, length, precision);
     if (!(fraction > 0)) {
       throw new IllegalArgumentException("fraction=" + fraction + " (expected > 0)");
     }
@@ -78,9 +74,8 @@ public final class ConsensusControl extends ForwardingPeerMethod {
   @Override
   public void rewire(Neighbourhood to, long newGeneration) {
     around = to;
-    generation = newGeneration;
     openAll();
-    inner.rewire(to, newGeneration);
+    super.rewire(to, newGeneration);
   }
 
   private void openAll() {
@@ -92,7 +87,7 @@ public final class ConsensusControl extends ForwardingPeerMethod {
 
   @Override
   public boolean exchangesWith(PeerId neighbour) {
-    return open.contains(neighbour) && inner.exchangesWith(neighbour);
+    return open.contains(neighbour);
   }
 
   @Override
@@ -104,9 +99,9 @@ public final class ConsensusControl extends ForwardingPeerMethod {
     int all = open.size();
     openAll();
     if (open.size() != all) {
-      inner.rewire(around, generation);
+      averaging.rewire(around);
     }
-    inner.trained(x, delta, rate);
+    super.trained(x, delta, rate);
   }
 
   private double target() {
@@ -115,7 +110,7 @@ public final class ConsensusControl extends ForwardingPeerMethod {
 
   @Override
   public double compose(PeerId to, int part, FlatVector into) {
-    double mass = inner.compose(to, part, into);
+    double mass = super.compose(to, part, into);
     return wantsMore ? mass + 1 : mass;
   }
 
@@ -124,14 +119,14 @@ public final class ConsensusControl extends ForwardingPeerMethod {
     if (mass > 1) {
       requesting.add(from);
     }
-    inner.receive(from, part, 1, values);
+    super.receive(from, part, 1, values);
   }
 
   @Override
   public boolean average(FlatVector x) {
-    inner.average(x);
+    super.average(x);
     exchanges++;
-    double distance = inner.spread();
+    double distance = super.spread();
     if (!Double.isNaN(distance)) {
       lastDistance = distance;
     }
@@ -146,7 +141,7 @@ public final class ConsensusControl extends ForwardingPeerMethod {
     }
     if (next.size() != open.size()) {
       open = next;
-      inner.rewire(NeighbourhoodWeights.only(around, next), generation);
+      averaging.rewire(NeighbourhoodWeights.only(around, next));
     }
     return true;
   }
@@ -176,9 +171,7 @@ public final class ConsensusControl extends ForwardingPeerMethod {
     @Override
     public PeerMethod method(Request request, Layout layout, Precision precision) {
       return new ConsensusControl(
-          new DpSgd(layout.length(), precision, false),
-          request.get(TARGET),
-          request.get(EXCHANGES));
+          layout.length(), precision, request.get(TARGET), request.get(EXCHANGES));
     }
   }
 }

@@ -5,12 +5,14 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.StrategyKind;
-import org.estafette.algorithm.peer.PeerMethod;
-import org.estafette.algorithm.peer.PeerMethodProvider;
+import org.estafette.algorithm.peer.Neighbourhood;
+import org.estafette.algorithm.peer.PeerAlgorithmProvider;
+import org.estafette.algorithm.peer.PeerMailbox;
 import org.estafette.algorithm.peer.PeerPlan.Pace;
 import org.estafette.algorithm.peer.PeerProvider;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
+import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
 
 /**
@@ -21,10 +23,14 @@ import org.estafette.memory.Precision;
  *
  * <p>If a message is lost, the remaining weights are renormalized.
  */
-public final class DpSgd extends AveragingMethod {
+public final class DpSgd implements PeerMailbox {
   private final boolean overlap;
+  private final Averaging averaging;
+
+  /** The vector that is passed on. */
+  private final FlatVector own;
+
   private final FlatVector step;
-  private boolean pending;
 
   /**
    * For vectors of that length and precision.
@@ -32,19 +38,44 @@ public final class DpSgd extends AveragingMethod {
    * @param overlap whether messages carry the parameters before the local steps
    */
   public DpSgd(long length, Precision precision, boolean overlap) {
-    super(1, Averaging.Missing.RESCALE, length, precision);
+    this.averaging = new Averaging(1, Averaging.Missing.RESCALE, length, precision);
+    this.own = precision.zeros(length);
     this.overlap = overlap;
     this.step = precision.zeros(overlap ? length : 0);
   }
 
   @Override
-  public int vectors(int neighbours) {
-    return super.vectors(neighbours) + (overlap ? 1 : 0);
+  public void receive(Arrival update, Peers run) {
+    if (update.sender().equals(run.self())) {
+      try (Lease delta = run.take(update)) {
+        if (overlap) {
+          own.copyFrom(run.model());
+          step.copyFrom(delta.vector());
+        } else {
+          own.difference(run.model(), delta.vector());
+        }
+      }
+    }
   }
 
   @Override
-  public boolean greets() {
-    return overlap;
+  public void passOn(Peers run) {
+    run.pass(run.neighbours().to(), own, 1);
+  }
+
+  @Override
+  public void wake(Peers run) {
+    if (!run.expected().isEmpty()) {
+      return;
+    }
+    run.waiting().forEach(update -> averaging.put(update.sender(), 0, run.take(update)));
+    FlatVector x = run.model();
+    averaging.mean(0, own, x, true);
+    if (overlap) {
+      x.axpy(-1, step);
+    }
+    own.copyFrom(x);
+    run.answer(run.self());
   }
 
   @Override
@@ -53,30 +84,38 @@ public final class DpSgd extends AveragingMethod {
   }
 
   @Override
-  public void trained(FlatVector x, FlatVector delta, double rate) {
-    if (overlap) {
-      own.copyFrom(x);
-      step.copyFrom(delta);
-      pending = true;
-    } else {
-      own.difference(x, delta);
-    }
+  public void rewire(Neighbourhood around, long generation) {
+    averaging.rewire(around);
   }
 
   @Override
-  public boolean average(FlatVector x) {
-    averaging.mean(0, own, x, true);
-    if (pending) {
-      x.axpy(-1, step);
-      pending = false;
-    }
-    own.copyFrom(x);
+  public boolean greets() {
+    return overlap;
+  }
+
+  @Override
+  public boolean takesLate() {
     return false;
+  }
+
+  @Override
+  public double spread() {
+    return averaging.spread();
+  }
+
+  @Override
+  public int vectors(int neighbours) {
+    return overlap ? 3 : 2;
+  }
+
+  @Override
+  public void close() {
+    averaging.close();
   }
 
   /** {@code estafette.gossip.method = "dp-sgd"}. */
   @AutoService(PeerProvider.class)
-  public static final class Provider implements PeerMethodProvider {
+  public static final class Provider implements PeerAlgorithmProvider {
     @Override
     public MethodInfo methodInfo() {
       return MethodInfo.of("dp-sgd", "Plain averaging.").only(StrategyKind.GOSSIP);
@@ -88,7 +127,7 @@ public final class DpSgd extends AveragingMethod {
     }
 
     @Override
-    public PeerMethod method(Request request, Layout layout, Precision precision) {
+    public DpSgd method(Request request, Layout layout, Precision precision) {
       return new DpSgd(layout.length(), precision, request.pace() == Pace.OVERLAPPED);
     }
   }

@@ -44,14 +44,13 @@ public final class GradientPush extends AveragingMethod {
 
   @Override
   public void trained(FlatVector x, FlatVector delta, double rate) {
-    own.difference(x, delta);
+    super.trained(x, delta, rate);
     done = 0;
   }
 
   @Override
   public boolean average(FlatVector x) {
-    averaging.mean(0, own, x, true);
-    own.copyFrom(x);
+    super.average(x);
     done++;
     return done < averagings;
   }

@@ -23,7 +23,6 @@ import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.View;
-import org.estafette.algorithm.mailbox.Delivery;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.peer.DivergenceCheck;
@@ -471,11 +470,6 @@ public final class PairwiseWorker implements Peer {
     @Override
     public GraphRequirements graphNeeds() {
       return new GraphRequirements.Connection();
-    }
-
-    @Override
-    public Delivery delivery(Request request) {
-      return Delivery.EACH; // Every request and reply counts.
     }
 
     @Override

@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.Set;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.StrategyKind;
-import org.estafette.algorithm.peer.ForwardingPeerMethod;
 import org.estafette.algorithm.peer.PeerMethod;
 import org.estafette.algorithm.peer.PeerMethodProvider;
 import org.estafette.algorithm.peer.PeerPlan.Pace;
@@ -24,7 +23,7 @@ import org.estafette.memory.Precision;
  * from d, the round's displacement including exchanges, normalized to global norm 1: m ← β₁m + (1 −
  * β₁)d, v ← β₂v + (1 − β₂)d².
  */
-public final class QuasiGlobalAdam extends ForwardingPeerMethod {
+public final class QuasiGlobalAdam extends AveragingMethod {
   private static final double EPSILON = 1e-8;
 
   private final double beta1;
@@ -33,10 +32,9 @@ public final class QuasiGlobalAdam extends ForwardingPeerMethod {
   private final FlatVector second;
   private final FlatVector moved;
 
-  /** Wraps another method. Its inner optimizer is AdamW with the same β. */
-  public QuasiGlobalAdam(
-      PeerMethod inner, long length, Precision precision, double beta1, double beta2) {
-    super(inner);
+  /** Its inner optimizer is AdamW with the same β. */
+  public QuasiGlobalAdam(long length, Precision precision, double beta1, double beta2) {
+    super(1, Averaging.Missing.RESCALE, length, precision);
     this.beta1 = beta1;
     this.beta2 = beta2;
     this.first = precision.zeros(length);
@@ -57,19 +55,17 @@ public final class QuasiGlobalAdam extends ForwardingPeerMethod {
   @Override
   public void trained(FlatVector x, FlatVector delta, double sumOfRates) {
     moved.copyFrom(x);
-    inner.trained(x, delta, sumOfRates);
+    super.trained(x, delta, sumOfRates);
   }
 
   @Override
   public boolean average(FlatVector x) {
-    boolean more = inner.average(x);
-    if (!more) {
-      moved.axpy(-1, x);
-      moved.scale(1 / (Math.sqrt(moved.squaredNorm()) + EPSILON));
-      // A step of rate 0 refreshes the moments and leaves x unchanged.
-      x.adamStep(first, second, moved, new AdamStep(0, beta1, beta2, EPSILON, 0, 1, 1));
-    }
-    return more;
+    super.average(x);
+    moved.axpy(-1, x);
+    moved.scale(1 / (Math.sqrt(moved.squaredNorm()) + EPSILON));
+    // A step of rate 0 refreshes the moments and leaves x unchanged.
+    x.adamStep(first, second, moved, new AdamStep(0, beta1, beta2, EPSILON, 0, 1, 1));
+    return false;
   }
 
   /** {@code estafette.gossip.method = "qg-adam"}. */
@@ -94,12 +90,7 @@ public final class QuasiGlobalAdam extends ForwardingPeerMethod {
 
     @Override
     public PeerMethod method(Request request, Layout layout, Precision precision) {
-      return new QuasiGlobalAdam(
-          new DpSgd(layout.length(), precision, false),
-          layout.length(),
-          precision,
-          request.beta1(),
-          request.beta2());
+      return new QuasiGlobalAdam(layout.length(), precision, request.beta1(), request.beta2());
     }
   }
 }

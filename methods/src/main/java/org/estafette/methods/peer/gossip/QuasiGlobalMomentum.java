@@ -10,7 +10,6 @@ import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.method.StrategyKind;
-import org.estafette.algorithm.peer.ForwardingPeerMethod;
 import org.estafette.algorithm.peer.PeerMethod;
 import org.estafette.algorithm.peer.PeerMethodProvider;
 import org.estafette.algorithm.peer.PeerPlan.Pace;
@@ -29,7 +28,7 @@ import org.estafette.memory.Precision;
  *
  * <p>A round without messages counts like any other; its displacement is the worker's own steps.
  */
-public final class QuasiGlobalMomentum extends ForwardingPeerMethod {
+public final class QuasiGlobalMomentum extends AveragingMethod {
   private static final double SMALLEST_RATE = 1e-8;
 
   private final double mu;
@@ -38,12 +37,12 @@ public final class QuasiGlobalMomentum extends ForwardingPeerMethod {
   private double rate;
 
   /**
-   * Wraps another method. Its inner optimizer is {@code form.optimizer(mu, …)}.
+   * Its inner optimizer is {@code form.optimizer(mu, …)}.
    *
    * @param mu μ
    */
-  public QuasiGlobalMomentum(PeerMethod inner, long length, Precision precision, double mu) {
-    super(inner);
+  public QuasiGlobalMomentum(long length, Precision precision, double mu) {
+    super(1, Averaging.Missing.RESCALE, length, precision);
     if (!(mu >= 0 && mu < 1)) {
       throw new IllegalArgumentException("mu=" + mu + " (expected in [0, 1))");
     }
@@ -66,19 +65,19 @@ public final class QuasiGlobalMomentum extends ForwardingPeerMethod {
   public void trained(FlatVector x, FlatVector delta, double sumOfRates) {
     rate = sumOfRates;
     moved.copyFrom(x);
-    inner.trained(x, delta, sumOfRates);
+    super.trained(x, delta, sumOfRates);
   }
 
   @Override
   public boolean average(FlatVector x) {
-    boolean more = inner.average(x);
+    super.average(x);
     // Without steps, the movement says nothing about the gradient.
-    if (!more && rate > 0) {
+    if (rate > 0) {
       moved.axpy(-1, x);
       momentum.scale(mu);
       momentum.axpy((1 - mu) / Math.max(rate, SMALLEST_RATE), moved);
     }
-    return more;
+    return false;
   }
 
   @Override
@@ -117,11 +116,7 @@ public final class QuasiGlobalMomentum extends ForwardingPeerMethod {
 
     @Override
     public PeerMethod method(Request request, Layout layout, Precision precision) {
-      return new QuasiGlobalMomentum(
-          new DpSgd(layout.length(), precision, false),
-          layout.length(),
-          precision,
-          request.get(MOMENTUM));
+      return new QuasiGlobalMomentum(layout.length(), precision, request.get(MOMENTUM));
     }
   }
 }

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.estafette.algorithm.peer.GraphView;
-import org.estafette.algorithm.peer.PeerMethod;
+import org.estafette.algorithm.peer.PeerAlgorithm;
 import org.estafette.algorithm.peer.PeerPlan;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.memory.Precision;
@@ -33,7 +33,7 @@ class GossipFailureTest {
   }
 
   private static LockStep workers(
-      Supplier<PeerMethod> method, GraphView graph, double[] curvature) {
+      Supplier<PeerAlgorithm> method, GraphView graph, double[] curvature) {
     double[][] starts = new double[WORKERS][1];
     return new LockStep(
         PeerPlan.of(1, 1, Long.MAX_VALUE),
@@ -62,14 +62,14 @@ class GossipFailureTest {
     return weighted / sum;
   }
 
-  static Stream<Supplier<PeerMethod>> corrected() {
+  static Stream<Supplier<PeerAlgorithm>> corrected() {
     return Stream.of(
         () -> new D2(1, Precision.FLOAT64, true), () -> new GradientTracking(1, Precision.FLOAT64));
   }
 
   @ParameterizedTest
   @MethodSource("corrected")
-  void correctedMethodsShouldReachTheOptimumOfTheSurvivors(Supplier<PeerMethod> method) {
+  void correctedMethodsShouldReachTheOptimumOfTheSurvivors(Supplier<PeerAlgorithm> method) {
     double[] curvature = {1, 0.5, 0.75, 0.6, 0.9, 0.8};
     try (LockStep all = workers(method, gossip("complete"), curvature)) {
       for (int round = 0; round < 37; round++) {
@@ -95,7 +95,7 @@ class GossipFailureTest {
     GraphView graph =
         GraphView.pushSum(
             DirectedGraph.of(Topologies.named("complete", WORKERS, TopologyOptions.defaults())));
-    Supplier<PeerMethod> pushSum = () -> new PushSum(1, Precision.FLOAT64, PushSum.Step.PLAIN);
+    Supplier<PeerAlgorithm> pushSum = () -> new PushSum(1, Precision.FLOAT64, PushSum.Step.PLAIN);
     try (LockStep all = workers(pushSum, graph, curvature)) {
       for (int round = 0; round < 20; round++) {
         all.round(Set.of());
@@ -120,7 +120,7 @@ class GossipFailureTest {
         new LockStep(
             PeerPlan.of(1, 1, Long.MAX_VALUE).withTimeout(1),
             gossip("ring"),
-            slot -> new ConsensusControl(new DpSgd(1, Precision.FLOAT64, false), 0.3, 12),
+            slot -> new ConsensusControl(1, Precision.FLOAT64, 0.3, 12),
             new double[WORKERS][1],
             0.1,
             (worker, round, at) -> new double[] {at[0] - target(worker)})) {

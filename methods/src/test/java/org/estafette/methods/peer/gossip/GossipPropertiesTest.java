@@ -9,7 +9,7 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.peer.GraphView;
-import org.estafette.algorithm.peer.PeerMethod;
+import org.estafette.algorithm.peer.PeerAlgorithm;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.train.InnerOptimizer;
 import org.estafette.algorithm.train.ReferenceTrainer;
@@ -30,7 +30,7 @@ class GossipPropertiesTest {
   private static final long SEED = 20_26;
 
   private final List<FlatVector> x = new ArrayList<>();
-  private List<PeerMethod> methods = new ArrayList<>();
+  private List<PeerAlgorithm> methods = new ArrayList<>();
   private List<ReferenceTrainer> trainers = new ArrayList<>();
 
   static List<String> names() {
@@ -45,7 +45,7 @@ class GossipPropertiesTest {
 
   private MethodsInStep workers(
       GossipInRounds kind,
-      Supplier<PeerMethod> make,
+      Supplier<PeerAlgorithm> make,
       Precision precision,
       boolean startEqual,
       MethodsInStep.Loss loss) {
@@ -201,7 +201,7 @@ class GossipPropertiesTest {
     assertThat(apart()).isLessThan(0.6 * before);
   }
 
-  private static PeerMethod dpSgd() {
+  private static PeerAlgorithm dpSgd() {
     return new DpSgd(LAYOUT.length(), Precision.FLOAT64, false);
   }
 
@@ -215,7 +215,7 @@ class GossipPropertiesTest {
       MethodsInStep all =
           workers(
               GossipInRounds.of("consensus-control"),
-              () -> new ConsensusControl(dpSgd(), fraction, 60),
+              () -> new ConsensusControl(LAYOUT.length(), Precision.FLOAT64, fraction, 60),
               Precision.FLOAT64,
               true,
               GossipPropertiesTest::noLoss);

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.peer.GraphView;
-import org.estafette.algorithm.peer.PeerMethod;
+import org.estafette.algorithm.peer.PeerAlgorithm;
 import org.estafette.algorithm.peer.PeerPlan;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.train.ReferenceTrainer;
@@ -88,7 +88,7 @@ class GossipWorkerTest {
   }
 
   private static MethodsInStep bare(GossipInRounds method, GraphView graph, List<FlatVector> x) {
-    List<PeerMethod> methods = new ArrayList<>();
+    List<PeerAlgorithm> methods = new ArrayList<>();
     List<ReferenceTrainer> trainers = new ArrayList<>();
     TreeSet<PeerId> live = new TreeSet<>();
     for (int i = 0; i < WORKERS; i++) {

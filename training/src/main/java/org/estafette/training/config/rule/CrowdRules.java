@@ -198,6 +198,7 @@ final class CrowdRules {
   private static boolean hasUsualPeers(Draft run) {
     return run.isOpen("relay.form")
         && run.hasDefault("gossip.method")
+        && !MailboxRules.isOfPeers(run)
         && Stream.of(
                 "topology.kind",
                 "topology.weights",

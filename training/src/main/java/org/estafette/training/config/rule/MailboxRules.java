@@ -2,6 +2,8 @@ package org.estafette.training.config.rule;
 
 import java.util.List;
 import java.util.Locale;
+import org.estafette.algorithm.peer.PeerMailbox;
+import org.estafette.training.config.key.UserClasses;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
 
@@ -21,7 +23,9 @@ final class MailboxRules {
               selects(NESTEROV, RULE),
               selects("sync", "strategy"),
               selects("gossip", "strategy"),
-              selects("relay", "strategy")));
+              selects("relay", "strategy"),
+              Rule.choose(
+                  "strategy", "gossip", MailboxRules::isOfPeers, "the mailbox needs no server")));
 
   private MailboxRules() {}
 
@@ -55,6 +59,16 @@ final class MailboxRules {
   private static Rule selects(String mailbox, String key) {
     return Rule.choose(
         key, mailbox, run -> names(run, mailbox), "the mailbox " + mailbox + " is this method");
+  }
+
+  /** Whether a user's mailbox takes the place of the method of gossip or relay. */
+  static boolean isOfPeers(Draft run) {
+    String name = run.text(MAILBOX);
+    String policy = "mailboxes." + name + ".policy";
+    if (!name.contains(".") && run.isOpen(policy)) {
+      return false;
+    }
+    return UserClasses.isA(name.contains(".") ? name : run.text(policy), PeerMailbox.class);
   }
 
   /** A user's class may have taken the name. */

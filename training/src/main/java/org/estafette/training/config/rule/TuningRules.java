@@ -506,7 +506,7 @@ final class TuningRules {
   }
 
   private static boolean tunesRelay(Draft run) {
-    return run.hasStrategy("relay");
+    return run.hasStrategy("relay") && !MailboxRules.isOfPeers(run);
   }
 
   /** Such vectors cannot be compressed. A user's class is not loaded to find out. */

@@ -10,15 +10,17 @@ import org.estafette.algorithm.mailbox.QueueOptions;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Scope;
+import org.estafette.algorithm.peer.PeerMailbox;
 import org.estafette.training.config.key.Keys;
 import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.config.key.SectionReader;
+import org.estafette.training.config.key.UserClasses;
 
 /**
  * {@code estafette.mailbox}.
  *
- * @param name a section of {@code estafette.mailboxes} or a registered policy; "auto" for the one
- *     that fits the strategy
+ * @param name a section of {@code estafette.mailboxes}, a class or a registered policy; "auto" for
+ *     the one that fits the strategy
  * @param sections {@code estafette.mailboxes}, as text
  */
 public record MailboxSection(String name, Map<String, String> sections) {
@@ -60,7 +62,8 @@ public record MailboxSection(String name, Map<String, String> sections) {
           NAME,
           "auto, one of "
               + String.join(", ", registered)
-              + ", or the name of a section of estafette.mailboxes that has a 'policy' class");
+              + ", a class with its package, or the name of a section of estafette.mailboxes that"
+              + " has a 'policy' class");
     }
     List<Option<?>> options = new ArrayList<>(List.of(QueueOptions.CAPACITY));
     if (!section.containsKey("policy")) {
@@ -76,7 +79,18 @@ public record MailboxSection(String name, Map<String, String> sections) {
     return mailbox;
   }
 
-  /** The keys of a section; empty if it does not exist. */
+  /** Whether a user's class of that type is named. */
+  public boolean isA(Class<?> type) {
+    String policy = section(name).get("policy");
+    return policy != null && UserClasses.isA(policy, type);
+  }
+
+  /** Whether a user's mailbox takes the place of the method of gossip or relay. */
+  public boolean isOfPeers() {
+    return isA(PeerMailbox.class);
+  }
+
+  /** The keys of a section; empty if it does not exist. A class is its own policy. */
   public Map<String, String> section(String name) {
     Map<String, String> own = new TreeMap<>();
     sections.forEach((key, value) -> {
@@ -84,6 +98,9 @@ public record MailboxSection(String name, Map<String, String> sections) {
         own.put(key.substring(name.length() + 1), value);
       }
     });
+    if (name.contains(".") && MethodKind.MAILBOXES.find(name).isEmpty()) {
+      own.putIfAbsent("policy", name);
+    }
     return own;
   }
 }
