@@ -130,7 +130,7 @@ final class FineTuneDefaultsTest {
     assertThat(own.getInt("model.lora.rank")).isEqualTo(2);
     assertThat(own.getString("data.pack-tokens")).isEqualTo("context");
     assertThat(own.getDouble("inner.rate")).isEqualTo(0.01);
-    assertThat(own.getString("outer.weight")).isEqualTo("auto");
+    assertThat(own.getString("outer.weight")).isEqualTo("by-agreement");
     assertThat(own.getDouble("schedule.scaling")).isEqualTo(1);
   }
 

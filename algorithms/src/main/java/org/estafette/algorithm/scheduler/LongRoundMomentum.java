@@ -6,12 +6,15 @@ import static org.estafette.algorithm.scheduler.Constants.MOMENTUM;
 
 import java.util.Map;
 import java.util.function.Supplier;
+import org.estafette.algorithm.outer.DelayedNesterov;
+import org.estafette.kernel.LinearStep;
 import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delayed Nesterov momentum (arXiv 2401.09135) for as long as slow links make rounds long. Short
- * rounds get none, because the workers' own momentum spans them, and they need no vectors.
+ * Gives a run with plain outer steps the momentum of {@link DelayedNesterov} for as long as slow
+ * links make rounds long. Short rounds get none, because the workers' own momentum spans them, and
+ * they need no vectors.
  *
  * <p>The paper refreshes the momentum after N pushes. Here workers come and go and count unequally,
  * so it is refreshed after each turn, in which the pushes' shares of all weights add up to 1.
@@ -62,10 +65,12 @@ public final class LongRoundMomentum {
   public void endTurn(Supplier<FlatVector> parameters) {
     if (decay > 0 && momentum != null && start != null) {
       FlatVector x = parameters.get();
+      // The pushes are in x already, and how far they have moved it is the rule's buffer.
       start.axpy(-1, x);
-      momentum.scale(decay);
-      momentum.axpy(1, start);
-      x.axpy(-decay, momentum);
+      LinearStep renewal = new DelayedNesterov(1, decay, 1, 0).step(0, 0);
+      momentum.scale(renewal.decay());
+      momentum.axpy(renewal.intoMomentum(), start);
+      x.axpy(-renewal.fromMomentum(), momentum);
     }
     // The mean of one or two workers is too noisy to be worth following.
     double others = 1 - squares / shares;

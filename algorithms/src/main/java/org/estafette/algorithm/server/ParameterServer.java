@@ -97,7 +97,7 @@ public final class ParameterServer implements Server {
     this(
         plan,
         mailbox,
-        Policies.asynchronous(plan),
+        Policies.asynchronous(plan, outer),
         Averaging.UNIFORM,
         scheduled -> new WholeModel(plan, scheduled, parameters, outer, new Mean()));
     if (outer instanceof PhasedOuter) {
@@ -125,7 +125,7 @@ public final class ParameterServer implements Server {
     return new ParameterServer(
         plan,
         new SynchronousRound(),
-        Policies.synchronous(plan, terms, outer instanceof PhasedOuter phased ? phased : null),
+        Policies.synchronous(plan, terms, outer),
         terms.averaging(),
         scheduled ->
             new WholeModel(plan, scheduled, parameters, outer, terms.aggregation()).reservingSum());

@@ -7,7 +7,9 @@ import org.estafette.algorithm.coordinator.RunCoordinator;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.ledger.LoopLedger;
 import org.estafette.algorithm.ledger.SampleLedger;
+import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.outer.PhasedOuter;
+import org.estafette.algorithm.outer.RuleTraits;
 import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.scheduler.OptimizerLimits;
 import org.estafette.algorithm.scheduler.Scheduler;
@@ -37,7 +39,12 @@ record Policies(
   /** With weights by steps for rewards, short rounds expire if an exchange lasts so many steps. */
   private static final double LONGEST_EXCHANGE_WITH_REWARDS = 8;
 
+  /** For a shared model that has its own outer optimizers. */
   static Policies asynchronous(ServerPlan plan) {
+    return asynchronous(plan, null);
+  }
+
+  static Policies asynchronous(ServerPlan plan, @Nullable OuterOptimizer outer) {
     boolean sharesData = sharesSteps(plan) || plan.favoursTheFast();
     boolean waits = sharesData && !plan.localSteps().usesAll();
     Waiting rule = sharesSteps(plan) ? Waiting.ADDS_LITTLE : Waiting.STALE;
@@ -45,7 +52,7 @@ record Policies(
     boolean deadline = plan.grace().share() > 0 && plan.grace().quorum() == 0;
     Scheduler scheduler =
         plan.byAgreement()
-            ? planned(plan, deadline ? Timing.DEADLINE : Timing.FREE)
+            ? planned(plan, outer, deadline ? Timing.DEADLINE : Timing.FREE)
             : wholeSteps(plan, waits ? rule : Waiting.NOBODY, asynchronousFormula(plan, waits));
     RunCoordinator coordinator = coordinatorOf(plan);
     KnownWorkers workers =
@@ -63,12 +70,13 @@ record Policies(
   }
 
   /**
-   * @param phased the outer optimizer, if a round takes several exchanges
+   * @param outer null for a shared model that has its own outer optimizers
    */
-  static Policies synchronous(ServerPlan plan, RoundTerms terms, @Nullable PhasedOuter phased) {
+  static Policies synchronous(ServerPlan plan, RoundTerms terms, @Nullable OuterOptimizer outer) {
+    PhasedOuter phased = outer instanceof PhasedOuter several ? several : null;
     Scheduler scheduler =
         plan.byAgreement()
-            ? planned(plan, Timing.SYNCHRONOUS)
+            ? planned(plan, outer, Timing.SYNCHRONOUS)
             : wholeSteps(plan, Waiting.NOBODY, formula(plan));
     boolean waits = plan.byAgreement() && !plan.localSteps().usesAll();
     RunCoordinator coordinator = coordinatorOf(plan);
@@ -121,12 +129,14 @@ record Policies(
     return plan.guard().rewards() != null;
   }
 
-  private static Scheduler planned(ServerPlan plan, Timing timing) {
+  private static Scheduler planned(ServerPlan plan, @Nullable OuterOptimizer outer, Timing timing) {
     // A step with rewards reports the tokens of its problems, but learns from their answers.
     double peakRate =
         hasRewards(plan) ? Double.NaN : plan.stepScale().peakRate(plan.rate(), plan.budget());
     // Longer steps that may also be stale leave no room for more than their mean.
     boolean averages = plan.rate() instanceof ScaledRate && timing != Timing.SYNCHRONOUS;
+    // The rate and the momentum of a rule are meant for the mean, and would overshoot with more.
+    averages |= outer != null && !RuleTraits.of(outer).plain();
     OptimizerLimits optimizer = new OptimizerLimits(peakRate, averages ? 1 : MOST_WEIGHT);
     return Scheduler.ofServer(
         timing, plan.localSteps(), plan.batch(), optimizer, plan.overlapAbove());

@@ -15,6 +15,7 @@ import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.outer.PhasedOuter;
 import org.estafette.algorithm.outer.RuleOnSums;
+import org.estafette.algorithm.outer.RuleTraits;
 import org.estafette.algorithm.robust.Aggregation;
 import org.estafette.algorithm.robust.Mean;
 import org.estafette.algorithm.robust.RobustBuffer;
@@ -45,6 +46,9 @@ final class WholeModel implements SharedModel {
   private final CoverageParts parts;
   private final @Nullable LongRoundMomentum momentum;
 
+  /** Weights by agreement are a mean already, so they make up for a rule that divides again. */
+  private final int divisor;
+
   /** A round's mean, or a push with the factors of its parts; null until one is needed. */
   private @Nullable FlatVector sum;
 
@@ -61,7 +65,9 @@ final class WholeModel implements SharedModel {
     this.scheduled = scheduled;
     this.parameters = new GlobalParameters(parameters);
     this.outer = outer;
-    this.momentum = scheduled.weighting().momentum();
+    RuleTraits rule = RuleTraits.of(outer);
+    this.momentum = rule.plain() ? scheduled.weighting().momentum() : null;
+    this.divisor = plan.byAgreement() ? rule.divisor() : 1;
     this.aggregation = aggregation;
     this.parts = new CoverageParts(parameters.length());
     this.snapshots =
@@ -159,7 +165,7 @@ final class WholeModel implements SharedModel {
 
   @Override
   public double commonWeight(double amongAll) {
-    return amongAll;
+    return amongAll * divisor;
   }
 
   @Override

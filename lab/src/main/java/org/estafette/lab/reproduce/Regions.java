@@ -149,7 +149,15 @@ final class Regions implements Experiment {
       Map<String, String> far =
           Map.of("simulation.latency", "30s", "simulation.regions.count", "2");
       Map<String, String> own =
-          Map.of("outer.rule", "delayed-nesterov", "outer.rate", "1", "outer.period", "4");
+          Map.of(
+              "outer.rule",
+              "delayed-nesterov",
+              "outer.rate",
+              "1",
+              "outer.period",
+              "4",
+              "outer.weight",
+              "auto");
       Map<String, String> servers =
           Map.of("simulation.regions.servers", "true", "regions.pushes", "16");
       VirtualRun halos =

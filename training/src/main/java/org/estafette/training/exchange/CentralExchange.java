@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.outer.OuterOptimizer;
+import org.estafette.algorithm.outer.RuleTraits;
 import org.estafette.algorithm.random.KeyedNoise;
 import org.estafette.algorithm.server.InitialParameters;
 import org.estafette.algorithm.server.LocalSgdWorker;
@@ -210,7 +211,9 @@ public non-sealed class CentralExchange extends Exchange {
     // Even a worker that joins later may train only some of the parameters.
     boolean partial = setup().model().modular() || EngineKind.innerModel(plan.config()).isPresent();
     Footprint server = node.ofServer(node.outerVectors(), partial);
-    if (config.server().outer().byAgreement() && node.local() + node.remote() > 2) {
+    if (config.server().outer().byAgreement()
+        && RuleTraits.of(ConfiguredMethods.outer(config, 1, Precision.FLOAT32)).plain()
+        && node.local() + node.remote() > 2) {
       server = server.plus(node.vectors("server", "momentum of long rounds", 2));
     }
     if (optimizerSnapshot().isEmpty() || node.local() == 0) {

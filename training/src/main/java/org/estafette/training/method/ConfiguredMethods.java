@@ -280,13 +280,10 @@ public final class ConfiguredMethods {
 
   private static void checkAgreement(RunConfig config) {
     OuterSection outer = config.server().outer();
-    if (!outer.rule().name().equals("sgd")
-        || !outer.mean()
-        || config.ownStrategy().named()
-        || localSteps(config).updates() > 0) {
+    if (!outer.mean() || config.ownStrategy().named() || localSteps(config).updates() > 0) {
       throw new ConfigException(
-          "estafette.outer.weight = by-agreement sets the length and the momentum of the outer step"
-              + " itself (expected outer.rule = sgd with the mean, a built-in strategy and no"
+          "estafette.outer.weight = by-agreement gives each push a weight of its own"
+              + " (expected outer.aggregation.rule = mean, a built-in strategy and no"
               + " global batch); choose another outer.weight");
     }
   }

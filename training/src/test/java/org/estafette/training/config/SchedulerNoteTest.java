@@ -22,7 +22,7 @@ final class SchedulerNoteTest {
 
   @ParameterizedTest
   @CsvSource({
-    "outer.rule=nesterov schedule.warmup=0.1, outer.rule = nesterov",
+    "outer.weight=by-speed schedule.warmup=0.1, outer.weight = by-speed",
     "strategy=sync local-steps.schedule=fixed, local-steps.schedule = fixed",
     "strategy=gossip topology.kind=torus, topology.kind = torus"
   })
@@ -34,7 +34,8 @@ final class SchedulerNoteTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"schedule.warmup=0.1", "tuning=off outer.rule=nesterov"})
+  @ValueSource(
+      strings = {"schedule.warmup=0.1", "outer.rule=nesterov", "tuning=off outer.rule=nesterov"})
   void aRunThatLosesNothingShouldHearNothing(String settings) {
     assertThat(notes(settings)).isEmpty();
   }

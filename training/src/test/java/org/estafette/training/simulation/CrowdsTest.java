@@ -252,8 +252,24 @@ final class CrowdsTest {
   }
 
   @Test
-  void agreementShouldBeRefusedWithAnotherOuterRule() {
-    assertThatThrownBy(() -> run("outer.weight=by-agreement outer.rule=nesterov"))
-        .hasMessageContaining("expected outer.rule = sgd");
+  void agreementShouldBeRefusedWithARobustAggregate() {
+    assertThatThrownBy(() ->
+            run(
+                "outer.weight=by-agreement strategy=sync workers.count=3"
+                    + " outer.aggregation.rule=median"))
+        .hasMessageContaining("expected outer.aggregation.rule = mean");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"outer.rule=nesterov, 1", "mailbox=delayed-nesterov, 4"})
+  void aRuleWithMomentumShouldGetTheMeanOfEachRound(String rule, int divisor) throws IOException {
+    run("workers.count=4 model.batch=4 inner.rate=1e-5 " + rule);
+    double mean =
+        metrics.stream()
+            .filter(Metric.PushRecord.class::isInstance)
+            .mapToDouble(push -> ((Metric.PushRecord) push).weight())
+            .average()
+            .orElseThrow();
+    assertThat(4 * mean / divisor).isBetween(0.9, 1.1);
   }
 }

@@ -257,6 +257,7 @@ final class TuningRules {
                       scalesRate(run)
                           || (isFineTuning(run)
                               && CrowdRules.byAgreement(run)
+                              && (hasPlainRule(run) || !run.hasServer())
                               && !RewardRules.hasRewards(run)),
                   run -> Math.round(2 / RateRules.shareOfSmallSteps(run)),
                   "the learning rate grows with the number of workers, whose updates are"
@@ -442,17 +443,21 @@ final class TuningRules {
   }
 
   private static boolean addsSteps(Draft run) {
-    return isFineTuning(run) && choosesMerging(run);
+    return isFineTuning(run) && choosesMerging(run) && hasPlainRule(run);
   }
 
-  /** Not if the user names another method for the outer step, or if it must be a mean. */
+  /** Another outer rule lengthens the steps itself. */
+  private static boolean hasPlainRule(Draft run) {
+    return run.isOpen("outer.rule") || run.is("outer.rule", "sgd");
+  }
+
+  /** Not if the user says how pushes are combined, or if they must be a plain mean. */
   static boolean choosesMerging(Draft run) {
     return (isAsync(run) || run.hasStrategy("sync"))
         && !isPrivate(run)
         && !run.values().get(PrivacySection.MASKED)
         && !mayHavePhases(run)
         && !run.is(SCHEDULE, "global-batch")
-        && (run.isOpen("outer.rule") || run.is("outer.rule", "sgd"))
         && run.hasDefault("outer.averaging")
         && run.hasDefault("outer.aggregation.rule");
   }

@@ -50,7 +50,7 @@ final class TuningTest {
     assertThat(config.server().grace().window().open()).isTrue();
     assertThat(config.exchange().overlap()).isEqualTo(ExchangeSection.Overlap.AUTO);
     assertThat(with("strategy=sync").exchange().overlap()).isEqualTo(ExchangeSection.Overlap.AUTO);
-    assertThat(with("strategy=sync", "outer.rule=nesterov").exchange().overlap())
+    assertThat(with("strategy=sync", "outer.weight=1").exchange().overlap())
         .isEqualTo(ExchangeSection.Overlap.OFF);
   }
 
@@ -90,7 +90,7 @@ final class TuningTest {
 
   @ParameterizedTest
   @CsvSource({
-    "sync, outer.rule=nesterov",
+    "sync, outer.averaging=tokens",
     "sync, local-steps.schedule=fixed",
     "gossip, topology.kind=ring",
     "relay, relay.form=mix"
@@ -98,6 +98,18 @@ final class TuningTest {
   void aPublishedMethodThatIsAskedForShouldKeepItsMeaning(String strategy, String setting) {
     assertThat(with("strategy=" + strategy).server().outer().byAgreement()).isTrue();
     assertThat(with("strategy=" + strategy, setting).server().outer().byAgreement()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "async, mailbox=delayed-nesterov",
+    "async, outer.rule=adamw",
+    "sync, outer.rule=nesterov"
+  })
+  void aNamedOuterRuleShouldKeepTheScheduler(String strategy, String rule) {
+    RunConfig named = with("strategy=" + strategy, rule);
+    assertThat(named.server().outer().byAgreement()).isTrue();
+    assertThat(named.localSteps()).isEqualTo(with("strategy=" + strategy).localSteps());
   }
 
   @Test
@@ -202,7 +214,7 @@ final class TuningTest {
     assertThat(merging(with(tune, "schedule.scaling=1"))).isEqualTo("by-agreement 1.0");
     assertThat(merging(with(tune, "outer.weight=by-steps"))).isEqualTo("by-steps 1.0");
     assertThat(merging(with(tune, "strategy=sync"))).isEqualTo("by-agreement 2.0");
-    assertThat(merging(with(tune, "outer.rule=delayed-nesterov"))).isEqualTo("auto 1.0");
+    assertThat(merging(with(tune, "outer.rule=delayed-nesterov"))).isEqualTo("by-agreement 1.0");
   }
 
   @Test
@@ -222,7 +234,7 @@ final class TuningTest {
     assertThat(merging(ConfigReader.recorded(present, ConfigReader.set(other))))
         .isEqualTo("by-agreement 2.0");
     assertThat(merging(ConfigReader.recorded(present, ConfigReader.set(rule))))
-        .isEqualTo("by-speed 1.0");
+        .isEqualTo("by-agreement 1.0");
   }
 
   @Test
