@@ -159,7 +159,11 @@ final class DirectExchangeTest {
           .orElseThrow();
     }
 
-    String notes() {
+    double meanSeen() {
+return seen.stream().mapToDouble(Double::doubleValue).average().orElseThrow();
+}
+
+String notes() {
       return metrics.stream()
           .flatMap(m -> m instanceof Metric.RunEvent e ? Stream.of(e.text()) : Stream.empty())
           .collect(Collectors.joining("\n"));
@@ -317,6 +321,19 @@ final class DirectExchangeTest {
     assertThat(direct.notes()).contains(DIRECTLY).doesNotContain("all updates go through");
     direct.assertHasEveryPushOnce();
     assertThat(direct.seen()).allSatisfy(share -> assertThat(share).isBetween(0.9, 1.05));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"delayed-nesterov", "nesterov", "fedbuff"})
+  void anOuterRuleShouldMoveTheModelAsFarAsThroughTheCoordinator(String rule) throws Exception {
+    String method = "tokens=24000 outer.weight=by-agreement outer.rule=" + rule;
+    Outcome direct = run(method + " exchange.route=direct");
+    Outcome central = run(method + " exchange.route=coordinator @coordinator-upload=1e9 @coordinator-download=1e9");
+    double expected = central.moved().getFirst();
+    
+    assertThat(direct.notes()).contains(DIRECTLY);
+    assertThat(direct.moved()).allSatisfy(share -> assertThat(share / expected).isBetween(0.94, 1.06));
+    assertThat(direct.meanSeen() / central.meanSeen()).isBetween(0.93, 1.07);
   }
 
   @Test
