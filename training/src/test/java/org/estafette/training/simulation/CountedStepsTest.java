@@ -82,7 +82,9 @@ final class CountedStepsTest {
     GOSSIP(PEERS + "strategy=gossip"),
     RELAY(PEERS + "strategy=relay"),
     OVERLAPPED_RING(PEERS + UNTUNED + "strategy=gossip topology.kind=ring gossip.overlap=true"),
-    ASYNCHRONOUS_RELAY(PEERS + UNTUNED + "strategy=relay relay.asynchronous=true");
+    ASYNCHRONOUS_RELAY(PEERS + UNTUNED + "strategy=relay relay.asynchronous=true"),
+    DIRECT_WITH_MAILBOX("@first-beside=true exchange.route=direct " + GatheringMailbox.SETTINGS),
+    DIRECT_WITH_MOMENTUM("@first-beside=true exchange.route=direct mailbox=delayed-nesterov");
 
     final String settings;
 
