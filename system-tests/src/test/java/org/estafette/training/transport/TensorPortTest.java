@@ -3,15 +3,18 @@ package org.estafette.training.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.util.BitSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.estafette.algorithm.ExchangeTag;
 import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Header;
+import org.estafette.algorithm.NamedSums;
 import org.estafette.algorithm.NeighbourModel;
 import org.estafette.algorithm.NeighbourShare;
 import org.estafette.algorithm.Outcome;
+import org.estafette.algorithm.Outline;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.RoundReport;
@@ -97,6 +100,22 @@ final class TensorPortTest {
               assertThat(m.parameters().vector().get(99)).isEqualTo(0.25);
             });
     assertThat(port.unreadable()).isZero();
+  }
+
+  @Test
+  void shouldCarryAnOutlineAndNamedSumsInPlaceOfTheirTensors() {
+    Outline outline = new Outline(2, 1, 4, new byte[] {3}, Outline.Sample.of(new double[] {1, -1}));
+    PseudoGradient push =
+        new PseudoGradient(header(ALICE, 1), filled(1), new RoundReport(1, 1, 1, 1, 0), outline);
+    NamedSums sums = new NamedSums(List.of(new NamedSums.Change(5, 1, 3, new BitSet())), 2, 1);
+    GlobalModel answer =
+        new GlobalModel(
+            header(PeerId.SERVER, 1), Update.NO_TENSOR, 1, new Outcome.Welcome(), null, 7, sums);
+    send(PeerId.SERVER, push);
+    send(BOB, answer);
+    await().until(() -> toBob.size() == 1 && toServer.size() == 1);
+    assertThat(toServer.peek()).usingRecursiveComparison().isEqualTo(push.with(Update.NO_TENSOR));
+    assertThat(toBob).containsExactly(answer);
   }
 
   private void sendModel(PeerId to) {

@@ -160,10 +160,10 @@ final class DirectExchangeTest {
     }
 
     double meanSeen() {
-return seen.stream().mapToDouble(Double::doubleValue).average().orElseThrow();
-}
+      return seen.stream().mapToDouble(Double::doubleValue).average().orElseThrow();
+    }
 
-String notes() {
+    String notes() {
       return metrics.stream()
           .flatMap(m -> m instanceof Metric.RunEvent e ? Stream.of(e.text()) : Stream.empty())
           .collect(Collectors.joining("\n"));
@@ -328,11 +328,15 @@ String notes() {
   void anOuterRuleShouldMoveTheModelAsFarAsThroughTheCoordinator(String rule) throws Exception {
     String method = "tokens=24000 outer.weight=by-agreement outer.rule=" + rule;
     Outcome direct = run(method + " exchange.route=direct");
-    Outcome central = run(method + " exchange.route=coordinator @coordinator-upload=1e9 @coordinator-download=1e9");
+    Outcome central =
+        run(
+            method
+                + " exchange.route=coordinator @coordinator-upload=1e9 @coordinator-download=1e9");
     double expected = central.moved().getFirst();
-    
+
     assertThat(direct.notes()).contains(DIRECTLY);
-    assertThat(direct.moved()).allSatisfy(share -> assertThat(share / expected).isBetween(0.94, 1.06));
+    assertThat(direct.moved())
+        .allSatisfy(share -> assertThat(share / expected).isBetween(0.94, 1.06));
     assertThat(direct.meanSeen() / central.meanSeen()).isBetween(0.93, 1.07);
   }
 
