@@ -211,7 +211,8 @@ final class CountedStepsTest {
                     .filter(step -> marks[step] > momentum * mostWeight * trained[step]))
             .as("the steps that it has more often than they were trained")
             .isEmpty();
-        if (trouble == Trouble.NONE) {
+        // Members that a mailbox holds past their round miss the turns of their fragments.
+        if (trouble == Trouble.NONE && road != Road.DIRECT_WITH_MAILBOX) {
           assertThat(IntStream.of(trained).sum()).as("the steps trained").isLessThan(STEPS * 5 / 4);
         }
       }
