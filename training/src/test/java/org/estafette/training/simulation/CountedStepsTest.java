@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
@@ -189,7 +190,8 @@ final class CountedStepsTest {
 
         assertThat(run.finished()).isTrue();
         assertThat(run.model().localSteps()).isEqualTo(STEPS);
-        double[] marks = marks(parts, run.model().vectors().get(ServerState.PARAMETERS));
+        double[] marks =
+            marks(parts, Objects.requireNonNull(run.model().vectors().get(ServerState.PARAMETERS)));
         // The scheduler's momentum of long rounds carries a step further than its weight.
         double momentum = road == Road.UNSCHEDULED ? 1.01 : 1.5;
         // A peer's update weighs most if the peer is alone.
