@@ -273,7 +273,7 @@ final class ConfigReaderTest {
     assertThat(averaging.shards().count()).isEqualTo(4);
     RunConfig each = with("workers.count", "4", "outer.rule", "nesterov", "tuning", "off");
     assertThat(each.server().outer().weight()).isEqualTo(0.5);
-    RunConfig sync = with("workers.count", "4", "outer.rule", "nesterov", "strategy", "sync");
+    RunConfig sync = with("workers.count", "4", "outer.weight", "auto", "strategy", "sync");
     assertThat(sync.server().outer().weight()).isEqualTo(1);
     assertThat(sync.server().outer().workers()).isEqualTo(1);
     assertThat(with("staleness.max", "3").server().staleness().max()).hasValue(3);
